@@ -4,7 +4,7 @@ import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { may, mustBeAllowed } from '../core/catalog/may.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../runtime/time/clock.ts';
 import { AccessTokens } from './access-tokens.ts';
 import { Accounts, passwordAttempts } from './accounts.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';

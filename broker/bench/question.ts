@@ -1,4 +1,4 @@
-import type { MaintenanceSettings } from '../runtime/maintenance.ts';
+import type { MaintenanceSettings } from '../runtime/store/maintenance.ts';
 import type { ThreadTimes } from './process-load.ts';
 
 /** How much is done to answer a question; a small scale for tests, the full one for claims. */

@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { limits } from '../../proto/limits.ts';
 import type { Chasqui } from '../../tui/client/client.ts';
 import type { NodeSettings } from '../main.ts';
-import type { MaintenanceSettings } from '../runtime/maintenance.ts';
+import type { MaintenanceSettings } from '../runtime/store/maintenance.ts';
 import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
 import type { NodeAnswers } from './bench-node.ts';
 import { BenchProcess, type EndSignal } from './bench-process.ts';

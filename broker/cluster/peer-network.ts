@@ -3,12 +3,12 @@ import type { Actor } from '../core/catalog/may.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { PeerClock } from '../runtime/compare-clocks.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
-import type { Requests } from '../runtime/partition-runner.ts';
+import type { TravellingReply } from '../runtime/membership/travelling-reply.ts';
+import type { Requests } from '../runtime/partition/partition-runner.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
-import type { SnapshotChunk } from '../runtime/snapshot.ts';
-import type { TravellingReply } from '../runtime/travelling-reply.ts';
+import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
+import type { PeerClock } from '../runtime/time/compare-clocks.ts';
 
 /** One of the names is there. */
 export interface PeerFeedQuery {

@@ -1,7 +1,7 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { type Counter, type Gauge, type Histogram, Registry } from 'prom-client';
-import type { NodeFigures } from '../runtime/node-figures.ts';
-import type { QueueFigures, QueueMetricsQuery } from '../runtime/queue-figures.ts';
+import type { NodeFigures } from '../runtime/figures/node-figures.ts';
+import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
 import { makeMetric } from './make-metric.ts';
 import { type Metric, type NodeMetricName, nodeMetricTable } from './metric-table.ts';
 import { queueMetricsText } from './queue-metrics.ts';

@@ -1,5 +1,5 @@
 import { type Counter, type Gauge, Registry } from 'prom-client';
-import type { QueueFigures } from '../runtime/queue-figures.ts';
+import type { QueueFigures } from '../runtime/figures/queue-figures.ts';
 import { makeMetric } from './make-metric.ts';
 import { type Metric, type QueueMetricName, queueMetricTable } from './metric-table.ts';
 

@@ -1,5 +1,5 @@
 import type { StorageStats } from '../../storage-adapters/storage-adapter.ts';
-import { storedCluster } from '../runtime/stored-cluster.ts';
+import { storedCluster } from '../runtime/membership/stored-cluster.ts';
 import { withExistingStore } from './with-existing-store.ts';
 
 export interface StoreDescription extends StorageStats {

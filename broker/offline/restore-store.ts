@@ -4,8 +4,8 @@ import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialect
 import { takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { syncFolder } from '../../storage-adapters/dialects/sync-folder.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
-import { prepareDataFolder } from '../runtime/data-folder.ts';
-import { forgetStore } from '../runtime/store-note.ts';
+import { prepareDataFolder } from '../runtime/store/data-folder.ts';
+import { forgetStore } from '../runtime/store/store-note.ts';
 
 export interface RestoredStore {
   readonly bytes: number;

@@ -4,8 +4,8 @@ import { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../core/group/group-fold.ts';
 import type { Fold } from '../core/log/fold.ts';
 import { Replica } from '../core/log/replica.ts';
-import { noteOf } from '../runtime/store-guard.ts';
-import { addRows, noRows, storedLog, storedRows } from '../runtime/stored-rows.ts';
+import { noteOf } from '../runtime/store/store-guard.ts';
+import { addRows, noRows, storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './with-existing-store.ts';
 
 export interface VerifiedPartition {

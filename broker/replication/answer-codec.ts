@@ -12,7 +12,7 @@ import { encodeReusing } from '../../proto/reused-writer.ts';
 import type { PeerAnswer } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PublishOutcome, Refused, SettleOutcome } from '../core/partition/partition-input.ts';
-import type { TravellingReply } from '../runtime/travelling-reply.ts';
+import type { TravellingReply } from '../runtime/membership/travelling-reply.ts';
 import { fromClaim } from './call-codec.ts';
 import { decoded, Malformed, numberOf } from './malformed.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';

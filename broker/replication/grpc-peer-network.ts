@@ -8,9 +8,9 @@ import {
   type PeerVitals,
 } from '../cluster/peer-network.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { NodeClock } from '../runtime/node-clock.ts';
-import type { SnapshotChunk } from '../runtime/snapshot.ts';
-import type { After } from '../runtime/within-time.ts';
+import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
+import type { NodeClock } from '../runtime/time/node-clock.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { fetchSnapshot } from './fetch-snapshot.ts';
 import { formatPeerAddress, isUnspecified, type PeerAddress, parsePeerAddress } from './peer-address.ts';
 import { PeerCredentials, type PeerTls } from './peer-credentials.ts';

@@ -1,7 +1,7 @@
 import { type Client, type ClientUnaryCall, type Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { type PeerAnswer, type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { After } from '../runtime/within-time.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { decodeAnswer } from './answer-codec.ts';
 import { encodeCall } from './call-codec.ts';
 import { Malformed } from './malformed.ts';

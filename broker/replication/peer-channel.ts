@@ -1,5 +1,5 @@
 import { Client, connectivityState } from '@grpc/grpc-js';
-import type { NodeClock } from '../runtime/node-clock.ts';
+import type { NodeClock } from '../runtime/time/node-clock.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { clientOptions } from './peer-service.ts';

@@ -11,7 +11,7 @@ import {
 import { SnapshotRequest } from '../../proto/peer-messages.ts';
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { After } from '../runtime/within-time.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { CallAnswering } from './call-answering.ts';
 import { FrontDoor } from './front-door.ts';
 import { decoded } from './malformed.ts';

@@ -1,5 +1,5 @@
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../runtime/time/clock.ts';
 import { decodeFrame, encodeHeartbeat, encodeMessage, type Vitals } from './frame-codec.ts';
 import { Malformed } from './malformed.ts';
 import { PartJoiner } from './part-joiner.ts';

@@ -1,7 +1,7 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { Part } from '../../proto/peer-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { SnapshotChunk } from '../runtime/snapshot.ts';
+import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { asBuffer } from './peer-service.ts';
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 

@@ -1,7 +1,7 @@
 import { type ISnapshotManifest, type ISnapshotPiece, SnapshotPiece } from '../../proto/peer-messages.ts';
 import type { IndexBlock, LogRow, SnapshotManifest } from '../../storage-adapters/storage-adapter.ts';
 import type { BrokerError } from '../core/broker-error.ts';
-import type { SnapshotChunk } from '../runtime/snapshot.ts';
+import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { fromCallError, toCallError } from './answer-codec.ts';
 import { decoded, Malformed, numberOf } from './malformed.ts';
 import { toStarts } from './peer-message-codec.ts';

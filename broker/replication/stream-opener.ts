@@ -1,6 +1,6 @@
 import { Client, type ClientDuplexStream, type Metadata, type ServiceError } from '@grpc/grpc-js';
-import type { NodeClock } from '../runtime/node-clock.ts';
-import type { After } from '../runtime/within-time.ts';
+import type { NodeClock } from '../runtime/time/node-clock.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { checkWelcome, introduce, type PeerIdentity } from './peer-identity.ts';

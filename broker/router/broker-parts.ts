@@ -3,7 +3,7 @@ import type { StorageStats } from '../../storage-adapters/storage-adapter.ts';
 import type { CatalogFold, ClusterRecord } from '../core/catalog/catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { FeedHub } from '../runtime/feed/feed-hub.ts';
-import type { ClusterDescription } from '../runtime/membership.ts';
+import type { ClusterDescription } from '../runtime/membership/membership.ts';
 import type { EventSources } from './gather-events.ts';
 import type { FeedNodes } from './gather-feed.ts';
 import type { PartitionPorts } from './partition-ports.ts';

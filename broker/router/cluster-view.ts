@@ -1,8 +1,8 @@
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import { lacksRoom } from '../core/partition/admission.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
-import type { ClusterDescription } from '../runtime/membership.ts';
-import type { LedPartition } from '../runtime/node-description.ts';
+import type { ClusterDescription } from '../runtime/membership/membership.ts';
+import type { LedPartition } from '../runtime/membership/node-description.ts';
 import type { ClusterView } from './router.ts';
 
 type Parts = Omit<ClusterView, 'id' | 'storage'>;

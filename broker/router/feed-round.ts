@@ -1,4 +1,4 @@
-import type { After } from '../runtime/within-time.ts';
+import type { After } from '../runtime/time/within-time.ts';
 
 /** So much later than the first another node may answer. What it says after that it says again when it is asked next. */
 const latenessMs = 500;

@@ -1,6 +1,6 @@
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { After } from '../runtime/within-time.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import { FeedRound } from './feed-round.ts';
 import { isUnknownName } from './known-here.ts';

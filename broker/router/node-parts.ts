@@ -3,7 +3,7 @@ import type { StorageStats } from '../../storage-adapters/storage-adapter.ts';
 import type { CatalogFold, ClusterRecord } from '../core/catalog/catalog-fold.ts';
 import { warningsOf } from '../runtime/events/own-watch.ts';
 import type { FeedHub } from '../runtime/feed/feed-hub.ts';
-import type { ClusterDescription } from '../runtime/membership.ts';
+import type { ClusterDescription } from '../runtime/membership/membership.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { BrokerParts, DefinitionCalls, FeedPeers } from './broker-parts.ts';
 import type { EventSources } from './gather-events.ts';

@@ -1,12 +1,12 @@
 import type { PeerAnswer, PeerCall } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
+import { type TravellingReply, unpackReply } from '../runtime/membership/travelling-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import type { Requests } from '../runtime/partition-runner.ts';
-import { publishInParts } from '../runtime/publish-in-parts.ts';
+import type { Requests } from '../runtime/partition/partition-runner.ts';
+import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
+import type { QueueRunner } from '../runtime/partition/runners.ts';
 import type { AnswerOf, PartitionQuery } from '../runtime/queries/partition-query.ts';
-import type { QueueRunner } from '../runtime/runners.ts';
-import { type TravellingReply, unpackReply } from '../runtime/travelling-reply.ts';
 import type { PartitionPort } from './partition-port.ts';
 
 /** From this node to a partition, wherever that is led. Nothing is copied on the way when it is led here. */

@@ -1,5 +1,5 @@
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
-import type { Requests } from '../runtime/partition-runner.ts';
+import type { Requests } from '../runtime/partition/partition-runner.ts';
 import type { AnswerOf, PartitionQuery } from '../runtime/queries/partition-query.ts';
 
 /** The way to a partition's leader, here or on another node: plain data goes there and comes back, nothing of it is touched. */

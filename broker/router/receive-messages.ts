@@ -1,6 +1,6 @@
 import { BrokerError } from '../core/broker-error.ts';
 import type { Grant } from '../core/dispatch/group-dispatcher.ts';
-import { type After, withinTime } from '../runtime/within-time.ts';
+import { type After, withinTime } from '../runtime/time/within-time.ts';
 import type { PartitionPort } from './partition-port.ts';
 import type { ReceiveRequest } from './router.ts';
 import { type GroupTarget, knownNowhere, unlessPending } from './target.ts';

@@ -6,7 +6,7 @@ import { formatLease } from '../core/dispatch/lease-token.ts';
 import type { SipKey } from '../core/dispatch/sip-hash.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { countOf } from '../runtime/count-of.ts';
-import type { After } from '../runtime/within-time.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { alterGroup } from './alter-group.ts';
 import type { BrokerParts } from './broker-parts.ts';
 import { browseMessages } from './browse-messages.ts';

@@ -7,7 +7,7 @@ import { topicRefusal } from '../core/partition/admission.ts';
 import type { Producer, PublishMessage, PublishOutcome } from '../core/partition/partition-input.ts';
 import { markPrivate, parseAddress } from '../core/routing/filter.ts';
 import { formatMessageId } from '../core/routing/message-id.ts';
-import { requireRoomInJournal } from '../runtime/require-room-in-journal.ts';
+import { requireRoomInJournal } from '../runtime/store/require-room-in-journal.ts';
 import type { BrokerParts } from './broker-parts.ts';
 import { isUnknownName } from './known-here.ts';
 import type { PartitionPort } from './partition-port.ts';

@@ -3,8 +3,8 @@ import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import type { CatalogWriter } from '../auth/catalog-writer.ts';
 import { type AuthOptions, createAuth, type NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { Clock } from '../runtime/clock.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
+import type { Clock } from '../runtime/time/clock.ts';
 
 const catalogAgainMs = 200;
 const catalogAway: ReadonlySet<ErrorCode> = new Set([

@@ -5,9 +5,9 @@ import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { PublishMessage, Refused, SettleAction } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { RowBatch } from '../../core/replica/row-batch.ts';
+import type { TravellingReply } from '../../runtime/membership/travelling-reply.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
-import type { SnapshotChunk } from '../../runtime/snapshot.ts';
-import type { TravellingReply } from '../../runtime/travelling-reply.ts';
+import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
 /** What nodes say to each other, of every kind. */
 export const natural = fc.oneof(fc.nat(300), fc.maxSafeNat());

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type PeerCall, type PeerEnd, type PeerNetwork, PeerUnreachable } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SnapshotChunk } from '../../runtime/snapshot.ts';
+import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import { messageOf } from './message-of.ts';
 
 export interface ContractNode {

@@ -1,5 +1,5 @@
 import { type EventCode, type EventFacts, eventTable, eventText } from '../../../proto/event-table.ts';
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../time/clock.ts';
 
 /** An event at one node, or one that this node noticed elsewhere. Plain data: nodes send it to each other. */
 export interface NodeEvent {

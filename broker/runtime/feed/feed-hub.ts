@@ -4,7 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts';
 import { formatLevels, type Levels } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../time/clock.ts';
 import { Feed, type FeedEntry, type FeedSubject, feedEntry } from './feed.ts';
 
 /**

@@ -6,7 +6,7 @@ import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
-import type { QueueRunner } from '../runners.ts';
+import type { QueueRunner } from '../partition/runners.ts';
 import { consumerNames } from './consumers-of.ts';
 import type { RankedQueue } from './partition-query.ts';
 import { isBefore, Nearest } from './rank-queues.ts';

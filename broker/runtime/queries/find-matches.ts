@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { MatchRun } from '../../core/group/recent-matches.ts';
-import { storedMatches } from '../stored-matches.ts';
+import { storedMatches } from '../store/stored-matches.ts';
 import type { QuerySource } from './query-source.ts';
 
 const scanLimit = 1_000;

@@ -6,7 +6,7 @@ import type { GroupFold } from '../../core/group/group-fold.ts';
 import type { TopicStream } from '../../core/group/topic-stream.ts';
 import type { Replica } from '../../core/log/replica.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
-import type { QueueRunner } from '../runners.ts';
+import type { QueueRunner } from '../partition/runners.ts';
 
 /** What questions about a partition are answered from. It changes while an answer waits for the store: look each time. */
 export interface QuerySource {

@@ -9,11 +9,16 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { InstalledLog } from '../../core/replica/replica-input.ts';
 import type { RowBatch } from '../../core/replica/row-batch.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
-import { FollowerReads } from '../follower-reads.ts';
-import { Journal } from '../journal.ts';
-import { type CommonInput, type PartitionMachine, PartitionRunner, type RunnerTools } from '../partition-runner.ts';
-import { ReadAhead } from '../read-ahead.ts';
-import { RowCache } from '../row-cache.ts';
+import { FollowerReads } from '../partition/follower-reads.ts';
+import {
+  type CommonInput,
+  type PartitionMachine,
+  PartitionRunner,
+  type RunnerTools,
+} from '../partition/partition-runner.ts';
+import { Journal } from '../store/journal.ts';
+import { ReadAhead } from '../store/read-ahead.ts';
+import { RowCache } from '../store/row-cache.ts';
 import { CapriciousStorage } from './capricious-storage.ts';
 import { TestClock } from './with-runtime.ts';
 

@@ -3,9 +3,9 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import { coordinateAlone } from '../../cluster/standalone/coordinate-alone.ts';
 import { NodeParts } from '../../router/node-parts.ts';
 import { NodeRouter } from '../../router/node-router.ts';
-import type { Clock } from '../clock.ts';
-import { type MaintenanceSettings, maintenanceDefaults } from '../maintenance.ts';
 import { NodeRuntime, type RuntimeOptions } from '../node-runtime.ts';
+import { type MaintenanceSettings, maintenanceDefaults } from '../store/maintenance.ts';
+import type { Clock } from '../time/clock.ts';
 
 /** Time that stands still until it is told to pass. */
 export class TestClock implements Clock {

@@ -9,7 +9,7 @@ import {
 import { BrokerError } from '../../core/broker-error.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { Vitals } from '../../replication/frame-codec.ts';
-import type { SnapshotChunk } from '../../runtime/snapshot.ts';
+import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import type { Random } from '../simulation/random.ts';
 import { copyOf } from './copy-of.ts';

@@ -5,7 +5,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { decodeCall, encodeCall } from '../../replication/call-codec.ts';
 import { Malformed } from '../../replication/malformed.ts';
 import { partitionRequest, peerCall } from '../../replication/test/peer-arbitraries.ts';
-import { answerPeer } from '../../runtime/answer-peer.ts';
+import { answerPeer } from '../../runtime/membership/answer-peer.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { FuzzCounts } from './fuzz-counts.ts';
 

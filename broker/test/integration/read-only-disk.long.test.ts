@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
-import { maintenanceDefaults } from '../../runtime/maintenance.ts';
+import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
 import { missingGuardedDisk, withGuardedDisk } from '../rig/guarded-disk.ts';
 import { QueueAsker } from '../rig/queue-asker.ts';
 import { testUnless } from '../rig/test-unless.ts';

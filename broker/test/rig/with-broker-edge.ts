@@ -3,7 +3,7 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import { createAuth } from '../../auth/create-auth.ts';
 import { buildApp } from '../../listeners/http/app.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
-import type { MaintenanceSettings } from '../../runtime/maintenance.ts';
+import type { MaintenanceSettings } from '../../runtime/store/maintenance.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { type Call, callerOf } from './call-app.ts';
 import { unheardMetrics } from './unheard-metrics.ts';

@@ -1,6 +1,6 @@
 import { Entry } from '../../../proto/log-messages.ts';
 import type { LogRow } from '../../../storage-adapters/storage-adapter.ts';
-import { isRowRetained } from '../../runtime/prune.ts';
+import { isRowRetained } from '../../runtime/store/prune.ts';
 import { reachesNaively } from './naive-filter.ts';
 import type { NaivePartition } from './naive-partition.ts';
 import { isHeld } from './naive-queue.ts';

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-const membership = 'broker/runtime/membership.ts';
+const membership = 'broker/runtime/membership/membership.ts';
 const runtime = 'broker/runtime/node-runtime.ts';
 const stories = { test: 'broker/test/cluster-simulation/cluster-scenarios.test.ts' };
 
@@ -8,7 +8,7 @@ const stories = { test: 'broker/test/cluster-simulation/cluster-scenarios.test.t
 export const clusterMutants: readonly Mutant[] = [
   {
     name: 'cluster: what was appended when a node stopped is called refused',
-    file: 'broker/runtime/partition-runner.ts',
+    file: 'broker/runtime/partition/partition-runner.ts',
     find: 'for (const effect of machine?.stepDown() ?? []) {',
     replace: 'for (const effect of machine?.stepDown().slice(Number.MAX_SAFE_INTEGER) ?? []) {',
     breaks: 'Its sender sends it again under another name, and it is there twice.',
@@ -16,7 +16,7 @@ export const clusterMutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: whoever is asked in vain is asked for ever',
-    file: 'broker/runtime/peer-calls.ts',
+    file: 'broker/runtime/membership/peer-calls.ts',
     find: 'if (leadsNoMore || error instanceof PeerUnreachable) this.#tools.leaders.doubt(partition);',
     replace:
       'if ((leadsNoMore && partition < 0) || error instanceof PeerUnreachable) this.#tools.leaders.doubt(partition);',
@@ -97,7 +97,7 @@ export const clusterMutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: a leader does not ask whether there is a newer one',
-    file: 'broker/runtime/partition-runner.ts',
+    file: 'broker/runtime/partition/partition-runner.ts',
     find: 'if (!handsOut(value)) {',
     replace: 'if (!handsOut(value) || id >= 0) {',
     breaks: 'A leader that was cut off hands out what the new one has settled.',
@@ -121,7 +121,7 @@ export const clusterMutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: a snapshot omits one retained row',
-    file: 'broker/runtime/snapshot.ts',
+    file: 'broker/runtime/store/snapshot.ts',
     find: 'const kept = rows.filter((row) => isRowRetained(fold, row));',
     replace: 'const kept = rows.filter((row) => isRowRetained(fold, row)).slice(1);',
     breaks: 'A node that came up from it cannot deliver a message that waits.',

@@ -55,11 +55,11 @@ export const deletionMutants: readonly Mutant[] = [
   },
   {
     name: 'deletion: nobody ends a seal whose remover died',
-    file: 'broker/runtime/old-seals.ts',
+    file: 'broker/runtime/catalog/old-seals.ts',
     find: 'now - seal.at < sealMs ||',
     replace: 'now - seal.at > -sealMs ||',
     breaks: 'The queue takes no messages any more.',
-    killer: { test: 'broker/runtime/old-seals.test.ts' },
+    killer: { test: 'broker/runtime/catalog/old-seals.test.ts' },
   },
   {
     name: 'deletion: a removal that was overtaken counts as done',

@@ -1,10 +1,10 @@
 import type { Mutant } from './mutant.ts';
 
-const runner = 'broker/runtime/partition-runner.ts';
-const replica = 'broker/runtime/partition-replica.ts';
-const machineTest = { test: 'broker/runtime/partition-runner.test.ts' };
-const replicaTest = { test: 'broker/runtime/partition-replica.test.ts' };
-const snapshotTest = { test: 'broker/runtime/snapshot.test.ts' };
+const runner = 'broker/runtime/partition/partition-runner.ts';
+const replica = 'broker/runtime/partition/partition-replica.ts';
+const machineTest = { test: 'broker/runtime/partition/partition-runner.test.ts' };
+const replicaTest = { test: 'broker/runtime/partition/partition-replica.test.ts' };
+const snapshotTest = { test: 'broker/runtime/store/snapshot.test.ts' };
 
 /** What a node does between the replica code and the machine that answers clients. */
 export const hostingMutants: readonly Mutant[] = [
@@ -91,7 +91,7 @@ export const hostingMutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot: one retained row stays behind',
-    file: 'broker/runtime/snapshot.ts',
+    file: 'broker/runtime/store/snapshot.ts',
     find: 'if (kept.length > 0) yield kept;',
     replace: 'if (kept.length > 1) yield kept.slice(1);',
     breaks: 'A node that came up from a snapshot lacks a message that waits.',
@@ -107,7 +107,7 @@ export const hostingMutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot: one that broke off counts as taken',
-    file: 'broker/runtime/snapshot.ts',
+    file: 'broker/runtime/store/snapshot.ts',
     find: 'return { floor: 0, end: 0, highWatermark: 0, starts: [] };',
     replace: 'return { floor: 0, end: 1, highWatermark: 1, starts: [] };',
     breaks: 'A copy without entries counts for one that has them.',
@@ -115,7 +115,7 @@ export const hostingMutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot: what arrived of one that broke off stays',
-    file: 'broker/runtime/snapshot.ts',
+    file: 'broker/runtime/store/snapshot.ts',
     find: 'await storage.truncate(partition, 0);',
     replace: '',
     breaks: 'The store refuses whatever comes after it.',
@@ -123,10 +123,10 @@ export const hostingMutants: readonly Mutant[] = [
   },
   {
     name: 'hosting: a copy is looked at by all who want it at the same time',
-    file: 'broker/runtime/membership.ts',
+    file: 'broker/runtime/membership/membership.ts',
     find: 'if (hosting === undefined) {',
     replace: 'if (hosting === undefined || partition >= 0) {',
     breaks: 'What one has read of a doubtful copy another one removes, and it is acknowledged all the same.',
-    killer: { test: 'broker/runtime/membership.test.ts' },
+    killer: { test: 'broker/runtime/membership/membership.test.ts' },
   },
 ];

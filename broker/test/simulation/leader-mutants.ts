@@ -17,11 +17,11 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'leaders: definitions are copied from a catalog that is older than the log',
-    file: 'broker/runtime/definitions.ts',
+    file: 'broker/runtime/catalog/definitions.ts',
     find: 'return Math.max(compared, runner.replica.fold.catalogApplied);',
     replace: 'return Math.max(compared, Math.min(0, runner.replica.fold.catalogApplied));',
     breaks: 'A leader whose node lags removes queues that are newer than its catalog.',
-    killer: { test: 'broker/runtime/definitions.test.ts' },
+    killer: { test: 'broker/runtime/catalog/definitions.test.ts' },
   },
   {
     name: 'leaders: what was removed before its creation was copied is forgotten',
@@ -97,15 +97,15 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'leaders: what a follower does not have yet is called lost',
-    file: 'broker/runtime/undecided-answers.ts',
+    file: 'broker/runtime/partition/undecided-answers.ts',
     find: 'if (highWatermark > first && epochs.at(first) !== leaderEpoch) return lost;',
     replace: 'if (highWatermark >= first && epochs.at(first) !== leaderEpoch) return lost;',
     breaks: 'A message is called refused and is delivered.',
-    killer: { test: 'broker/runtime/undecided-answers.test.ts' },
+    killer: { test: 'broker/runtime/partition/undecided-answers.test.ts' },
   },
   {
     name: 'time: a clock that was set is followed at once',
-    file: 'broker/runtime/compare-clocks.ts',
+    file: 'broker/runtime/time/compare-clocks.ts',
     find: '(hasLasted && machines * 2 > peers.length + 1)',
     replace: '((hasLasted || peers.length >= 0) && machines * 2 > peers.length + 1)',
     breaks: 'Everything with a time to live expires when a clock is wrong for a moment.',

@@ -1,4 +1,4 @@
-import type { MachineClock } from '../../runtime/clock.ts';
+import type { MachineClock } from '../../runtime/time/clock.ts';
 import type { Random } from './random.ts';
 import type { World } from './world.ts';
 

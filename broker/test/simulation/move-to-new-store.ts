@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
-import { installSnapshot } from '../../runtime/snapshot.ts';
+import { installSnapshot } from '../../runtime/store/snapshot.ts';
 import type { SimulatedDisk } from './simulated-disk.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 

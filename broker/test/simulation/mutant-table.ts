@@ -242,7 +242,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'pruning: history ends at the checkpoint',
-    file: 'broker/runtime/maintenance.ts',
+    file: 'broker/runtime/store/maintenance.ts',
     find: 'Math.min(replica.trimmed, plan.offset)',
     replace: 'plan.offset',
     breaks: 'Messages that ended are forgotten long before the history is said to end.',
@@ -266,7 +266,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'pruning: passed index blocks stay',
-    file: 'broker/runtime/prune.ts',
+    file: 'broker/runtime/store/prune.ts',
     find: 'blocks.filter((block) => block.lastOffset < cursor)',
     replace: 'blocks.filter((block) => block.lastOffset < cursor && cursor < 0)',
     breaks: 'The index of a busy queue grows for ever.',
@@ -274,7 +274,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'checkpoint: one group is left unwritten',
-    file: 'broker/runtime/checkpoint.ts',
+    file: 'broker/runtime/store/checkpoint.ts',
     find: 'replica.fold.takeDirtyParts(stored);',
     replace: 'replica.fold.takeDirtyParts(stored).slice(1);',
     breaks: 'A queue falls back to what it was some checkpoints ago.',
@@ -282,7 +282,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'checkpoint: what failed is not tried again',
-    file: 'broker/runtime/maintenance.ts',
+    file: 'broker/runtime/store/maintenance.ts',
     find: 'replica.fold.markDirty(plan.parts.map(({ group }) => group));',
     replace: 'replica.fold.markDirty([]);',
     breaks: 'After a full disk the next checkpoint leaves out the groups of the one that failed.',
@@ -290,7 +290,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot: the index blocks stay behind',
-    file: 'broker/runtime/snapshot.ts',
+    file: 'broker/runtime/store/snapshot.ts',
     find: 'blocks.push(...chunk.blocks);',
     replace: 'blocks.push(...chunk.blocks.slice(1));',
     breaks: 'A node that came up from a snapshot does not find all that waits.',
@@ -298,7 +298,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'snapshot: why the dead are dead stays behind',
-    file: 'broker/runtime/snapshot.ts',
+    file: 'broker/runtime/store/snapshot.ts',
     find: 'rows.filter((row) => isRowRetained(fold, row))',
     replace: 'rows.filter((row) => row.stream !== 0 && isRowRetained(fold, row))',
     breaks: 'Dead letters have no reason on a node that came up from a snapshot.',
@@ -306,7 +306,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'journal: answers before the disk does',
-    file: 'broker/runtime/journal.ts',
+    file: 'broker/runtime/store/journal.ts',
     find: 'await this.#storage.append(items.flatMap(',
     replace: 'void this.#storage.append(items.flatMap(',
     breaks: 'A confirmed message is gone after a crash.',
@@ -314,15 +314,15 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'journal: the rows of a refused transaction stay in memory',
-    file: 'broker/runtime/row-cache.ts',
+    file: 'broker/runtime/store/row-cache.ts',
     find: 'chunks.at(chunks.size - 1)!.baseOffset >= from)',
     replace: 'chunks.at(chunks.size - 1)!.baseOffset > from)',
     breaks: 'What a full disk refused is delivered in the place of what came after.',
-    killer: { test: 'broker/runtime/row-cache.test.ts' },
+    killer: { test: 'broker/runtime/store/row-cache.test.ts' },
   },
   {
     name: 'journal: a failed disk counts as a full one',
-    file: 'broker/runtime/journal.ts',
+    file: 'broker/runtime/store/journal.ts',
     find: "if (!(error instanceof StorageError && error.code === 'full')) {",
     replace: 'if (!(error instanceof StorageError)) {',
     breaks: 'What may be in the log is called refused.',
@@ -378,7 +378,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'checkpoint: undone by a floor that the disk has no room for',
-    file: 'broker/runtime/maintenance.ts',
+    file: 'broker/runtime/store/maintenance.ts',
     find: '    // The checkpoint stands, whether or not the store has room to delete.\n',
     replace: '    progress.checkpointOffset = checkpointOffset;\n',
     breaks: 'A node writes the same checkpoint again, and its store refuses that.',

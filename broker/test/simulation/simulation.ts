@@ -4,7 +4,7 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { placesOf } from '../../core/routing/place.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { QueueRunner } from '../../runtime/runners.ts';
+import type { QueueRunner } from '../../runtime/partition/runners.ts';
 import type { Anomaly } from './anomaly.ts';
 import { audit } from './audit.ts';
 import { auditSharedRows, auditStore, sharedRowCounts } from './audit-store.ts';

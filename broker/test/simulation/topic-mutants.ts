@@ -84,7 +84,7 @@ export const topicMutants: readonly Mutant[] = [
   },
   {
     name: 'topics: nobody looks at shared rows',
-    file: 'broker/runtime/maintenance.ts',
+    file: 'broker/runtime/store/maintenance.ts',
     find: 'if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) await',
     replace: 'if (sharedEnded < 0) await',
     breaks: 'Rows of topics stay for ever.',
@@ -100,7 +100,7 @@ export const topicMutants: readonly Mutant[] = [
   },
   {
     name: 'topics: a row is judged without its address',
-    file: 'broker/runtime/prune.ts',
+    file: 'broker/runtime/store/prune.ts',
     find: "fold.isRetained(offset, stream, Entry.decode(bytes).message?.address ?? '')",
     replace: "fold.isRetained(offset, stream, Entry.decode(bytes).message ? '' : 'none')",
     breaks: 'Rows go that a subscription still needs.',
@@ -140,11 +140,11 @@ export const topicMutants: readonly Mutant[] = [
   },
   {
     name: 'subscriptions: rows read ahead are those of any partition',
-    file: 'broker/runtime/read-ahead.ts',
+    file: 'broker/runtime/store/read-ahead.ts',
     find: 'function placeOf(partition: number, group: number): string {',
     replace: 'function placeOf(_: number, group: number, partition = 0): string {',
     breaks: 'A message is delivered with the payload of another.',
-    killer: { test: 'broker/runtime/read-ahead.test.ts' },
+    killer: { test: 'broker/runtime/store/read-ahead.test.ts' },
   },
   {
     name: 'subscriptions: a wildcard is known in one partition only',
@@ -284,13 +284,13 @@ export const topicMutants: readonly Mutant[] = [
   },
   {
     name: 'pruning: an index goes after the checkpoint that has passed it',
-    file: 'broker/runtime/maintenance.ts',
+    file: 'broker/runtime/store/maintenance.ts',
     find: `await pruneBlocks(this.#pruned, partition, fold, cursors);
     await writeCheckpoint(this.#storage, partition, plan);`,
     replace: `await writeCheckpoint(this.#storage, partition, plan);
     await pruneBlocks(this.#pruned, partition, fold, cursors);`,
     breaks: 'The index of a queue that is idle after a crash stays for ever.',
-    killer: { test: 'broker/runtime/maintenance.test.ts' },
+    killer: { test: 'broker/runtime/store/maintenance.test.ts' },
   },
   {
     name: 'topics: one goes while a subscription is about it',

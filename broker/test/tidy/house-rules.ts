@@ -24,8 +24,8 @@ export const houseRules: readonly HouseRule[] = [
     forbids: /\bthrow new (?:Type|Range|Syntax)?Error\(/,
   },
   {
-    name: 'a span is measured by a steady clock, and dates come from the clock of the node: runtime/clock.ts',
-    appliesTo: (path) => path.startsWith('broker/') && ships(path) && path !== 'broker/runtime/clock.ts',
+    name: 'a span is measured by a steady clock, and dates come from the clock of the node: runtime/time/clock.ts',
+    appliesTo: (path) => path.startsWith('broker/') && ships(path) && path !== 'broker/runtime/time/clock.ts',
     forbids: /\bDate\.now\(\)|\bnew Date\(\)/,
   },
   {

@@ -8,7 +8,7 @@ import type { Fold } from '../../../broker/core/log/fold.ts';
 import { Replica } from '../../../broker/core/log/replica.ts';
 import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/with-existing-store.ts';
-import { storedLog } from '../../../broker/runtime/stored-rows.ts';
+import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';

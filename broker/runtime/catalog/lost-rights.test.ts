@@ -1,0 +1,84 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { IEntry } from '../../../proto/log-messages.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { LeaseHolder } from '../../core/dispatch/group-dispatcher.ts';
+import { defaultGroupOptions } from '../../core/group/group-options.ts';
+import { LostRights } from './lost-rights.ts';
+
+const queue = { name: 'work', owner: 'ada', options: { ...defaultGroupOptions, private: true } };
+const grant = (...rights: string[]): IEntry => ({ grantDefined: { user: 'bob', grant: { pattern: 'work', rights } } });
+
+/** Bob holds leases of a private queue by a grant, at a node that leads its partition. */
+async function withHolder(
+  body: (rig: {
+    apply(entry: IEntry): void;
+    /** Looks for lost rights, and catches up with `missed` before it acts. */
+    look(missed?: IEntry | BrokerError): Promise<void>;
+    ended: LeaseHolder[];
+    changes: () => number;
+  }) => Promise<void>,
+): Promise<void> {
+  const fold = new CatalogFold();
+  let offset = 0;
+  const apply = (entry: IEntry) => fold.apply(offset++, entry);
+  for (const entry of [
+    { epochStart: {} },
+    { groupDefined: queue },
+    { userDefined: { name: 'bob' } },
+    grant('consume'),
+  ]) {
+    apply(entry);
+  }
+  const ended: LeaseHolder[] = [];
+  const machine = { holders: [{ group: 1, user: 'bob', token: undefined }] };
+  const runner = {
+    machine,
+    isServing: true,
+    tell: ({ type: _, ...holder }: { type: string } & LeaseHolder) => ended.push(holder),
+  };
+  let missed: IEntry | BrokerError | undefined;
+  const catchUp = async () => {
+    if (missed instanceof BrokerError) throw missed;
+    if (missed !== undefined) apply(missed);
+  };
+  const rights = new LostRights({ catalog: { replica: { fold } }, sharedCatalog: { catchUp } } as never);
+  let changes = 0;
+  rights.onChange = () => changes++;
+  const look = async (later?: IEntry | BrokerError) => {
+    missed = later;
+    rights.tick([runner as never]);
+    await new Promise((resolve) => setImmediate(resolve));
+  };
+  await look();
+  await body({ apply, look, ended, changes: () => changes });
+}
+
+test('leases end once when their holder has lost the right, and not before', () =>
+  withHolder(async ({ apply, look, ended, changes }) => {
+    assert.equal(ended, []);
+    apply(grant());
+    await look();
+    await look();
+    assert.equal(ended, [{ group: 1, user: 'bob', token: undefined }]);
+    assert.is(changes(), 2, 'once at the start, once for the grant');
+  }));
+
+test('leases stay when the node has only not heard yet of the right that let their holder in', () =>
+  withHolder(async ({ apply, look, ended }) => {
+    apply(grant());
+    await look(grant('consume'));
+    assert.equal(ended, []);
+  }));
+
+test('while the catalog is away no lease ends, and the node looks again', () =>
+  withHolder(async ({ apply, look, ended }) => {
+    apply(grant());
+    await look(new BrokerError('catalog_unavailable'));
+    assert.equal(ended, []);
+    await look();
+    assert.is(ended.length, 1);
+  }));
+
+test.run();

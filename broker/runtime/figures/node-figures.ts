@@ -1,0 +1,76 @@
+import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
+import { addFoldSize, type FoldSize, noFold } from '../../core/group/fold-size.ts';
+import type { Failures } from '../../core/partition/queue-partition.ts';
+import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+import type { Journal } from '../store/journal.ts';
+import type { RefusingSends } from './refusing-sends.ts';
+
+/** What a node has and has done, at one moment. Of messages: of partitions that it leads. */
+export interface NodeFigures {
+  readonly isReady: boolean;
+  readonly isCoordinatorReachable: boolean;
+  readonly led: number;
+  readonly followed: number;
+  /** Of those that it leads. */
+  readonly lackingCopies: number;
+  readonly refusingSends: RefusingSends;
+  readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
+  /** Since the process began. */
+  readonly accepted: number;
+  readonly acked: number;
+  readonly delivered: number;
+  readonly redelivered: number;
+  readonly failures: Readonly<Failures>;
+  /** Of all copies. */
+  readonly fold: Readonly<FoldSize>;
+  readonly journal: Pick<Journal, 'handedInBytes' | 'inFlightBytes'>;
+  readonly storage: Pick<StorageStats, 'bytes' | 'freeBytes'>;
+}
+
+export function partitionFigures(
+  hosted: HostedPartitions,
+): Omit<NodeFigures, 'isReady' | 'isCoordinatorReachable' | 'refusingSends' | 'journal' | 'storage'> {
+  const led = hosted.all.filter(({ isServing }) => isServing);
+  const fold = { ...noFold };
+  const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
+  for (const { machine, replica } of hosted.data) {
+    addFoldSize(fold, replica.fold);
+    if (machine === undefined) continue;
+    messages.leased += machine.leased;
+    for (const { live, scheduled, dead } of replica.fold.groups.values()) {
+      messages.ready += live - scheduled.count;
+      messages.scheduled += scheduled.count;
+      messages.dead += dead.count;
+    }
+  }
+  messages.ready = Math.max(0, messages.ready - messages.leased);
+  return {
+    led: led.length,
+    followed: hosted.all.length - led.length,
+    lackingCopies: led.filter(({ protocol }) => {
+      const { replicas, inSync } = protocol.machine!.leading!.view.record;
+      return inSync.length < replicas.length;
+    }).length,
+    messages,
+    fold,
+    ...counted(hosted),
+  };
+}
+
+function counted({
+  totals,
+  data,
+}: HostedPartitions): Pick<NodeFigures, 'accepted' | 'acked' | 'delivered' | 'redelivered' | 'failures'> {
+  const sum = <T>(all: readonly T[], count: (one: T) => number) => all.reduce((total, one) => total + count(one), 0);
+  return {
+    accepted: sum(totals, (one) => one.in.total),
+    acked: sum(totals, (one) => one.out.total),
+    delivered: sum(data, (one) => one.delivered),
+    redelivered: sum(data, (one) => one.redelivered.total),
+    failures: {
+      dead: sum(totals, ({ failures }) => failures.dead),
+      expired: sum(totals, ({ failures }) => failures.expired),
+      dropped: sum(totals, ({ failures }) => failures.dropped),
+    },
+  };
+}

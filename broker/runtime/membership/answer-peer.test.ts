@@ -1,0 +1,28 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
+import type { PeerCall } from '../../cluster/peer-network.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
+import type { NodeRuntime } from '../node-runtime.ts';
+import { answerPeer } from './answer-peer.ts';
+
+const done = { type: 'done', count: 1 } as const;
+
+/** A leader that takes whatever reaches it. */
+const leader = (inFlightBytes: number) =>
+  ({ inFlightBytes, runner: () => ({ isServing: true, request: async () => done }) }) as unknown as NodeRuntime;
+
+const ask = (runtime: NodeRuntime, input: object) =>
+  answerPeer(runtime, 'n2', { type: 'request', partition: 1, input } as PeerCall, new AbortController().signal);
+
+const send = { type: 'publish', messages: [], producer: undefined };
+const settle = { type: 'settle', group: 1 };
+
+test('messages that come by way of another node are refused, too, while too much waits for the disk; settlements are not', async () => {
+  const slow = leader(limits.inFlightBytesMax + 1);
+  assert.is(await refusalOf(ask(slow, send)), 'too_many_requests');
+  await ask(slow, settle);
+  await ask(leader(limits.inFlightBytesMax), send);
+});
+
+test.run();

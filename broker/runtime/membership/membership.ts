@@ -1,0 +1,451 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
+import {
+  type PartitionState,
+  type StorageAdapter,
+  StorageError,
+  type StorageIdentity,
+} from '../../../storage-adapters/storage-adapter.ts';
+import { ControllerDriver } from '../../cluster/controller-driver.ts';
+import type {
+  ClusterRecord,
+  ControllerSeat,
+  Coordinator,
+  CoordinatorEvent,
+  RegisteredNodes,
+} from '../../cluster/coordinator.ts';
+import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
+import { assert } from '../../core/assert.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
+import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
+import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
+import { roomForEntries } from '../../core/replica/room-for-entries.ts';
+import type { ClusterState } from '../events/event-watch.ts';
+import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+import { ignoreFullDisk } from '../store/ignore-full-disk.ts';
+import type { Clock } from '../time/clock.ts';
+import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
+import { type After, withinTime } from '../time/within-time.ts';
+import { type ClusterOptions, enterCluster } from './enter-cluster.ts';
+import { Leaders } from './leaders.ts';
+import { moveLeader } from './move-leader.ts';
+import type { NodeDescription } from './node-description.ts';
+import { nodeReport } from './node-report.ts';
+import { PeerCalls } from './peer-calls.ts';
+import { registerNode } from './register-node.ts';
+
+export interface MembershipOptions {
+  readonly name: string;
+  readonly storage: StorageAdapter;
+  readonly coordinator: (name: string, identity: StorageIdentity, partitions: () => number) => Coordinator;
+  readonly cluster: ClusterOptions | undefined;
+  readonly clock: Clock;
+  readonly hosted: HostedPartitions;
+  /** What this node answers when others ask it. */
+  answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
+  readonly after: After;
+  /** Beside the catalog, once the catalog is known. */
+  readonly partitions: () => number;
+  readonly onFailure: (error: Error) => void;
+}
+
+const reportMs = 300;
+/** A node that is lost for so long is reported. */
+const reconnectMs = 100;
+const readAgainMs = 1_000;
+const decideMs = 100;
+/** So long a node that gives its store up tries to say so. */
+const poisonMs = 3_000;
+/** So long a node that comes waits to hear the time of another one, and of all of them; and so often it looks. */
+const firstClockMs = 5_000;
+const otherClocksMs = 1_000;
+const clocksAgainMs = 50;
+/** How long it is waited for what the coordinator says of a partition. */
+const newsMs = 500;
+
+/** Who belongs to the cluster, and what each of them says of itself. */
+export interface ClusterDescription {
+  /** The scheme of its URL. */
+  readonly coordinator: string;
+  readonly isReachable: boolean;
+  /** The node that has the seat. */
+  readonly controller: string | undefined;
+  /** Of each partition, when all is well: as many as are wanted, or as there are nodes for. */
+  readonly copies: number;
+  /** Those that are registered; one that does not answer has no description. */
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly isDraining: boolean;
+    readonly description: NodeDescription | undefined;
+  }[];
+  /** What was last heard of a partition's record. */
+  remembered(partition: number): PartitionRecord | undefined;
+}
+
+/** How a node takes part in a cluster, which may be its own: its session, what it hosts, and whom it can ask. */
+export class Membership {
+  readonly leaders: Leaders;
+  readonly calls: PeerCalls;
+  /** Whether the coordinator answers. */
+  isReachable = true;
+  /** Its date differs from that of most nodes: it is to lead nothing. */
+  isClockOff = false;
+  /** Once there is a cluster of several nodes. */
+  #controller: ControllerDriver | undefined;
+  #seat: ControllerSeat | undefined;
+  #isClosed = false;
+  readonly #options: MembershipOptions;
+  readonly #connected = new Set<string>();
+  /** Partitions whose copy is being looked at. */
+  readonly #hosting = new Map<number, Promise<void>>();
+  #coordinator: Coordinator | undefined;
+  #incarnation = '';
+  #storageId = '';
+  /** What the store holds may be damaged, or less than was acknowledged from it. */
+  #isDoubtful = false;
+  #nodes: RegisteredNodes = new Map();
+  #cluster: ClusterRecord | undefined;
+  /** Asked for here. */
+  #leaderMoves = 0;
+  readonly #clockDoubt = new ClockDoubt();
+  #reportedAt = Number.NEGATIVE_INFINITY;
+  #decidedAt = Number.NEGATIVE_INFINITY;
+  /** Called with every event: whoever waits for one looks again. */
+  readonly #waiting = new Set<() => void>();
+
+  constructor(options: MembershipOptions) {
+    this.#options = options;
+    const { name, clock, cluster, after, hosted, answer } = options;
+    this.leaders = new Leaders({ read: (...call) => this.coordinator.read(...call) }, () => clock.steady());
+    const isServing = (partition: number) => hosted.runnerOf(partition)?.isServing === true;
+    this.calls = new PeerCalls({ name, leaders: this.leaders, network: cluster?.network, after, isServing, answer });
+  }
+
+  get coordinator(): Coordinator {
+    assert(this.#coordinator !== undefined, 'the coordinator is asked before the node has registered');
+    return this.#coordinator;
+  }
+
+  get nodes(): ReadonlyMap<string, { readonly address: string; readonly isDraining: boolean }> {
+    return this.#nodes;
+  }
+
+  /** What the catalog of a new cluster has to agree with. */
+  get clusterIdentity(): { id: string; partitions: number } | undefined {
+    return this.#cluster && { id: this.#cluster.id, partitions: this.#cluster.partitions };
+  }
+
+  /** State of the cluster for the event log; undefined for a single node, and before the cluster exists. */
+  get clusterState(): ClusterState | undefined {
+    if (this.isAlone || this.#cluster === undefined) return undefined;
+    const records = this.isReachable ? this.#controller?.records : undefined;
+    return { nodes: this.#nodes, connected: this.#connected, seat: this.#seat, records };
+  }
+
+  get isAlone(): boolean {
+    return this.#options.cluster === undefined;
+  }
+
+  /** Registers the node; in a cluster, waits until there is one. */
+  async join(identity: StorageIdentity): Promise<void> {
+    const { name, coordinator: newCoordinator, partitions, cluster, storage, clock, after } = this.#options;
+    this.#storageId = identity.storageId;
+    const coordinator = newCoordinator(name, identity, partitions);
+    this.#coordinator = coordinator;
+    coordinator.open((event) => this.#hear(event));
+    if (cluster === undefined) refuseUnfinishedCopy(identity);
+    const tools = { name, address: cluster?.address ?? '', storage, coordinator, clock, after };
+    const { incarnation, storageId, isDoubtful } = await registerNode(identity, tools);
+    this.#incarnation = incarnation;
+    this.#storageId = storageId;
+    this.#isDoubtful = isDoubtful;
+    // After it: until then the coordinator knows the store by an earlier process. Without room the next start does it.
+    if (identity.boots.length > 1) await storage.forgetOlderBoots().catch(ignoreFullDisk);
+    if (cluster === undefined) return;
+    const registered = { ...identity, storageId };
+    const entry = { name, storage, identity: registered, isDoubtful, coordinator };
+    this.#cluster = await enterCluster({ ...entry, liveNodes: () => this.#nodes.size, news: this.#news }, cluster);
+    this.#control(this.#cluster);
+  }
+
+  /** Rejects with `ClockError` where no other node has a time like this one. */
+  async compareClocks(): Promise<void> {
+    if (this.isAlone) return;
+    const { after, clock, name } = this.#options;
+    const begunAt = clock.steady();
+    const patience = () => (this.#clockLeads.length > 0 ? otherClocksMs : firstClockMs);
+    const haveAllSpoken = () => this.#nodes.has(name) && this.#clockLeads.length >= this.#nodes.size - 1;
+    while (!haveAllSpoken() && clock.steady() - begunAt < patience()) {
+      await new Promise<void>((resolve) => after(clocksAgainMs, resolve));
+    }
+    const reason = reasonAgainstClock(this.#clockLeads);
+    if (reason !== undefined) throw new ClockError(reason);
+  }
+
+  async hostCatalog(): Promise<void> {
+    await this.#host(catalogPartition, await this.#read(catalogPartition));
+  }
+
+  /** Every partition of which this node is to have a replica. */
+  async hostPlaced(): Promise<void> {
+    const records = await this.#readAll();
+    for (const [partition, versioned] of records) {
+      const { record } = versioned;
+      this.leaders.heard(partition, versioned);
+      const { name } = this.#options;
+      const isMine = record.replicas.includes(name) || record.target?.includes(name);
+      if (isMine) await this.#host(partition, versioned);
+    }
+  }
+
+  /** Asks again when no answer comes: one that was lost with a connection never will. */
+  async #readAll(): Promise<ReadonlyMap<number, VersionedRecord>> {
+    for (;;) {
+      const records = await this.#within<ReadonlyMap<number, VersionedRecord>>(readAgainMs, (answer) =>
+        this.coordinator.readAll(answer),
+      );
+      if (records !== undefined || this.#isClosed) return records ?? new Map();
+    }
+  }
+
+  connected(node: string): void {
+    this.#connected.add(node);
+    this.#controller?.connected(node);
+    this.#options.hosted.tell({ type: 'connected', node });
+  }
+
+  disconnected(node: string): void {
+    this.#connected.delete(node);
+    const now = this.#options.clock.steady();
+    this.#controller?.disconnected(node, now);
+    this.#options.hosted.tell({ type: 'disconnected', node });
+    // Whoever leads next is elected when enough have said so; one that only connects anew is back before.
+    this.#reportedAt = Math.min(this.#reportedAt, now - reportMs + reconnectMs);
+  }
+
+  /** `own`: what this node says of itself. */
+  async describe(own: NodeDescription): Promise<ClusterDescription> {
+    const { name } = this.#options;
+    const others = [...this.#nodes].filter(([node]) => node !== name);
+    const nodes = others.map(async ([node, { isDraining }]) => {
+      return { name: node, isDraining, description: await this.calls.describe(node) };
+    });
+    const isDraining = this.#nodes.get(name)?.isDraining ?? false;
+    const staying = [...this.#nodes.values()].filter((node) => !node.isDraining).length;
+    return {
+      coordinator: this.isAlone ? 'standalone' : 'zookeeper',
+      isReachable: this.isReachable,
+      controller: this.#seat?.node,
+      copies: Math.min(this.#cluster?.copies ?? 1, staying),
+      nodes: [{ name, isDraining, description: own }, ...(await Promise.all(nodes))],
+      remembered: (partition) => this.leaders.record(partition)?.record,
+    };
+  }
+
+  /** The node gives up what it leads and keeps, or does so no longer. Rejects with `BrokerError`. */
+  async setDraining(node: string, isDraining: boolean): Promise<void> {
+    if (this.isAlone) throw new BrokerError('node_alone');
+    if (!this.#nodes.has(node)) throw new BrokerError('node_not_found');
+    if (isDraining && this.#nodes.size === 1) throw new BrokerError('node_alone');
+    const { coordinator } = this;
+    const outcome = await new Promise<ProposalOutcome>((answer) => coordinator.setDraining(node, isDraining, answer));
+    if (outcome === 'refused') throw new BrokerError('node_not_found');
+    if (outcome === 'unknown') throw new BrokerError('outcome_unknown');
+  }
+
+  /** Another node leads a partition from now on, which is preferred there. Rejects with `BrokerError`. */
+  async moveLeader(partition: number, node: string): Promise<void> {
+    const { coordinator } = this;
+    if (this.isAlone) throw new BrokerError('node_alone');
+    if (partition > this.#cluster!.partitions) throw new BrokerError('partition_not_found');
+    await moveLeader(node, {
+      nodes: () => this.#nodes,
+      read: () =>
+        this.#within<VersionedRecord | undefined>(newsMs, (answer) => coordinator.read(partition, true, answer)),
+      handOver: (leader) => this.calls.handOver(leader, partition),
+      propose: (proposal) => new Promise((answer) => coordinator.propose(partition, proposal, answer)),
+      nonce: () => `${this.#incarnation}:moves:${this.#leaderMoves++}`,
+    });
+  }
+
+  /** By a node, to whoever has the seat of the controller. */
+  reported(node: string, report: NodeReport): void {
+    this.#controller?.reported(node, { ...report, at: this.#options.clock.steady() });
+  }
+
+  /** What a partition that is led here can take, where this node's store has so much room. */
+  readonly roomFor = (partition: number, own: number): number => {
+    const known = this.leaders.record(partition);
+    const vitals = this.#options.cluster?.network.vitals;
+    if (known === undefined || vitals === undefined) return own;
+    const freeOf = (node: string) => vitals.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
+    const { inSync, minInSync } = known.record;
+    return roomForEntries(own, this.#options.name, { inSync: inSync.map(({ node }) => node), minInSync }, freeOf);
+  };
+
+  /** `isFull`: the disk of this node takes no more messages. */
+  tick(now: number, isFull: boolean): void {
+    if (now - this.#decidedAt >= decideMs) {
+      this.#decidedAt = now;
+      this.#controller?.tick(now);
+    }
+    if (this.isAlone || now - this.#reportedAt < reportMs) return;
+    this.#reportedAt = now;
+    this.isClockOff = this.#clockDoubt.isOff(this.#clockLeads, now);
+    const seat = this.#seat;
+    if (seat === undefined) return;
+    const report = nodeReport(this.#options.hosted, {
+      at: now,
+      unreachable: this.#unreachable,
+      isClockOff: this.isClockOff,
+      isFull,
+    });
+    // A controller that cannot be asked hears of it the next time.
+    this.calls.ask(seat.node, { type: 'report', report }).catch(() => undefined);
+  }
+
+  /** Nobody relies on this store any more; resolves when that is known, or cannot be made known in time. */
+  async poison(): Promise<void> {
+    const coordinator = this.#coordinator;
+    if (coordinator !== undefined) {
+      await this.#within<void>(poisonMs, (answer) => coordinator.poison(this.#storageId, answer));
+    }
+  }
+
+  /** At once for the others; resolves when what they were answered is on its way. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#coordinator?.close();
+    await this.#options.cluster?.network.close();
+  }
+
+  /** Last known clocks of the other nodes. */
+  get peerClocks(): readonly PeerClock[] {
+    return [...(this.#options.cluster?.network.vitals.values() ?? [])];
+  }
+
+  get #clockLeads(): readonly number[] {
+    return this.peerClocks.map(({ clockLeadMs }) => clockLeadMs);
+  }
+
+  get #unreachable(): ReadonlySet<string> {
+    const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
+    return new Set(others.filter((node) => !this.#connected.has(node)));
+  }
+
+  /** Resolves with the next event of the coordinator. */
+  readonly #news = (): Promise<void> => new Promise((resolve) => this.#waiting.add(resolve));
+
+  /** From now on this node runs for the seat of the controller, and decides while it has it. */
+  #control(cluster: ClusterRecord): void {
+    const { clock, cluster: options } = this.#options;
+    const handOver = ({ partition, handsOver }: Decision, goOn: () => void) => {
+      this.calls.handOver(handsOver!, partition).then(goOn);
+    };
+    this.#controller = new ControllerDriver({
+      ...{ coordinator: this.coordinator, cluster, handOver },
+      ...(options?.controller && { settings: options.controller }),
+    });
+    const now = clock.steady();
+    this.#controller.registered(this.#incarnation, now);
+    this.#controller.hear({ type: 'nodes', nodes: this.#nodes }, now);
+    this.#controller.hear({ type: 'controller', seat: this.#seat }, now);
+  }
+
+  /** Once, however many ask at the same time: what one has read of a doubtful copy another one would remove. */
+  #host(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
+    const { hosted } = this.#options;
+    if (hosted.runnerOf(partition) !== undefined) return Promise.resolve();
+    let hosting = this.#hosting.get(partition);
+    if (hosting === undefined) {
+      hosting = this.#hostFirst(partition, versioned).finally(() => this.#hosting.delete(partition));
+      this.#hosting.set(partition, hosting);
+    }
+    return hosting;
+  }
+
+  async #hostFirst(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
+    const { hosted, name } = this.#options;
+    const state = await this.#stateOf(partition, versioned);
+    const identity: ReplicaIdentity = {
+      node: name,
+      storageId: this.#storageId,
+      incarnation: this.#incarnation,
+      isObserver: partition === catalogPartition,
+      announcesCommits: partition === catalogPartition,
+    };
+    await hosted.host(partition, identity, state);
+    const { protocol } = hosted.runnerOf(partition)!;
+    // What was told before there was anybody to hear it is not told again.
+    protocol.tell({ type: 'registered', incarnation: this.#incarnation });
+    for (const node of this.#connected) protocol.tell({ type: 'connected', node });
+    this.coordinator.watch(partition);
+    const known = this.leaders.record(partition);
+    if (known !== undefined) protocol.tell({ type: 'record', versioned: known, isCurrent: false });
+  }
+
+  async #read(partition: number): Promise<VersionedRecord | undefined> {
+    const read = await this.#within<VersionedRecord | undefined>(newsMs, (answer) =>
+      this.coordinator.read(partition, true, answer),
+    );
+    return read ?? this.leaders.record(partition);
+  }
+
+  #within<T>(patienceMs: number, begin: (answer: (value: T) => void) => unknown): Promise<T | undefined> {
+    return withinTime(this.#options.after, patienceMs, begin);
+  }
+
+  /** A doubtful copy is fetched anew where others have it; the only one is kept, whatever it is worth. */
+  async #stateOf(partition: number, versioned: VersionedRecord | undefined): Promise<PartitionState | undefined> {
+    const { storage, name } = this.#options;
+    const isElsewhere = versioned?.record.inSync.some(({ node }) => node !== name);
+    if (this.#isDoubtful && isElsewhere) await storage.removePartition(partition);
+    return storage.readState(partition);
+  }
+
+  #hear(event: CoordinatorEvent): void {
+    const { hosted, onFailure } = this.#options;
+    this.#controller?.hear(event, this.#options.clock.steady());
+    switch (event.type) {
+      case 'record': {
+        const { partition, versioned } = event;
+        this.leaders.heard(partition, versioned);
+        hosted.runnerOf(partition)?.protocol.tell({ type: 'record', versioned, isCurrent: false });
+        break;
+      }
+      case 'session':
+        this.isReachable = event.state === 'reachable';
+        hosted.tell({ type: 'coordinator', isReachable: event.state === 'reachable' });
+        break;
+      case 'registered':
+        this.#incarnation = event.incarnation;
+        hosted.tell({ type: 'registered', incarnation: event.incarnation });
+        break;
+      case 'superseded':
+        onFailure(new StorageError('in_use', event.reason));
+        break;
+      case 'placement':
+        if (this.#cluster !== undefined) this.hostPlaced().catch(onFailure);
+        break;
+      case 'nodes':
+        this.#nodes = event.nodes;
+        this.#options.cluster?.network.know(new Map([...event.nodes].map(([node, { address }]) => [node, address])));
+        break;
+      case 'controller':
+        this.#seat = event.seat;
+        // A new controller elects when it has heard how far the logs go.
+        this.#reportedAt = Number.NEGATIVE_INFINITY;
+        break;
+    }
+    for (const wake of this.#waiting) wake();
+    this.#waiting.clear();
+  }
+}
+
+/** Who copies a store copies the catalog last. In a cluster the others have it. */
+function refuseUnfinishedCopy({ partitions }: StorageIdentity): void {
+  const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);
+  if (isThere || partitions.every(({ end }) => end === 0)) return;
+  throw new StorageError('invalid', 'The store is a copy that was not finished: run chasqui storage copy again.');
+}

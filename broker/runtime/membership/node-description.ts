@@ -1,0 +1,47 @@
+import type { EventPage } from '../events/event-log.ts';
+import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+
+/** What a node is, for people and clients. */
+export interface NodeAbout {
+  /** Where clients reach it; empty until it listens. */
+  readonly address: string;
+  readonly version: string;
+  /** ms since 1970. */
+  readonly startedAt: number;
+}
+
+/** A partition as its leader sees it. */
+export interface LedPartition {
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly string[];
+  /** Where its replicas move. */
+  readonly target: readonly string[] | undefined;
+  readonly inSync: readonly string[];
+  readonly minInSync: number;
+  readonly highWatermark: number;
+  readonly logEnd: number;
+  /** Follower → how many entries its disk lacks. One that has said nothing yet is not named. */
+  readonly behind: ReadonlyMap<string, number>;
+}
+
+/** What a node says of itself to the others. */
+export interface NodeDescription extends NodeAbout {
+  /** In its store; undefined where nobody knows, and of a node that is too old to say so. */
+  readonly freeBytes: number | undefined;
+  readonly led: readonly LedPartition[];
+  /** Where they were asked for; older nodes have none. */
+  readonly events?: EventPage;
+}
+
+export function describeNode({ all }: HostedPartitions, about: Omit<NodeDescription, 'led'>): NodeDescription {
+  const led = all.flatMap(({ partition, replica, protocol: { machine } }): LedPartition[] => {
+    if (machine?.leading === undefined) return [];
+    const { view, behind } = machine.leading;
+    const { leaderEpoch, replicas, target, inSync, minInSync } = view.record;
+    const { highWatermark, logEnd } = replica;
+    const places = { replicas, target, inSync: inSync.map(({ node }) => node), minInSync };
+    return [{ partition, leaderEpoch, ...places, highWatermark, logEnd, behind }];
+  });
+  return { ...about, led };
+}

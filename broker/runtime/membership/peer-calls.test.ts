@@ -1,0 +1,59 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { PeerCall } from '../../cluster/peer-network.ts';
+import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import { Leaders } from './leaders.ts';
+import { PeerCalls } from './peer-calls.ts';
+
+const call: PeerCall = { type: 'catalogEnd' };
+
+/** Of node `a`, which has no others: what it is asked itself it answers with 7. */
+function callsOfOneNode() {
+  const leaders = new Leaders({ read: () => {} }, () => 0);
+  const node = { isServing: false, looks: 0, giveUp: () => {} };
+  const isServing = (): boolean => {
+    node.looks += 1;
+    return node.isServing;
+  };
+  const calls = new PeerCalls({
+    ...{ name: 'a', leaders, network: undefined, isServing },
+    answer: () => Promise.resolve(7),
+    after: (_delayMs, callback) => {
+      node.giveUp = callback;
+      return () => {};
+    },
+  });
+  const elect = (leader: string) => leaders.heard(1, { version: 1, record: { leader } as PartitionRecord });
+  return { calls, leaders, node, elect, isServing };
+}
+
+test('a node that was just elected answers as soon as it serves', async () => {
+  const { calls, leaders, node, elect, isServing } = callsOfOneNode();
+  const answer = calls.askLeader(1, call);
+  elect('a');
+  node.isServing = true;
+  leaders.stirred(isServing);
+  assert.is(await answer, 7);
+});
+
+test('a change while a thousand wait for a leader costs no look for each of them', async () => {
+  const { calls, leaders, node, elect, isServing } = callsOfOneNode();
+  const answers = Array.from({ length: 1_000 }, () => calls.askLeader(1, call));
+  elect('a');
+  node.looks = 0;
+  leaders.stirred(isServing);
+  assert.is(node.looks, 1);
+  node.isServing = true;
+  leaders.stirred(isServing);
+  assert.equal(await Promise.all(answers), Array(1_000).fill(7));
+});
+
+test('a partition that nobody leads in time is not available', async () => {
+  const { calls, node, elect } = callsOfOneNode();
+  const answer = calls.askLeader(1, call).catch(({ code }) => code);
+  elect('a');
+  node.giveUp();
+  assert.is(await answer, 'partition_unavailable');
+});
+
+test.run();

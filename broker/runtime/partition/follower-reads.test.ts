@@ -1,0 +1,38 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { settled } from '../test/one-replica.ts';
+import { TestClock } from '../test/with-runtime.ts';
+import { FollowerReads } from './follower-reads.ts';
+
+test('followers are read for one at a time, who is nearly in sync first, and half of the time is left to others', async () => {
+  const clock = new TestClock();
+  const reads = new FollowerReads(clock);
+  const begun: number[] = [];
+  const open: (() => void)[] = [];
+  for (const lag of [900, 500, 20]) {
+    reads.run(lag < 100, () => {
+      begun.push(lag);
+      return new Promise<void>((resolve) => open.push(resolve));
+    });
+  }
+  assert.equal(begun, [900], 'the others wait');
+  clock.tick(40);
+  open[0]!();
+  await settled();
+  clock.tick(39);
+  assert.equal(begun, [900], 'a pause as long as the read');
+  clock.tick(1);
+  assert.equal(begun, [900, 20]);
+  open[1]!();
+  await settled();
+  assert.equal(begun, [900, 20, 500]);
+});
+
+test('a read that fails is told to who asked for it, and the next one begins', async () => {
+  const reads = new FollowerReads(new TestClock());
+  const failed = reads.run(false, () => Promise.reject(new Error('broken'))).catch(({ message }) => message);
+  assert.is(await reads.run(false, () => Promise.resolve('read')), 'read');
+  assert.is(await failed, 'broken');
+});
+
+test.run();

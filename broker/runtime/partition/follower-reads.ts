@@ -1,0 +1,61 @@
+import type { Clock } from '../time/clock.ts';
+import { afterOn } from '../time/within-time.ts';
+
+interface WaitingRead {
+  readonly isUrgent: boolean;
+  readonly begin: () => Promise<unknown>;
+}
+
+const pauseMsMax = 1_000;
+
+/**
+ * Reads from the store for followers that are behind: one at a time for all partitions of a node, and after each a pause as long
+ * as the read took. So an empty node that is filled again leaves half of the time to clients, however slow this machine is.
+ */
+export class FollowerReads {
+  readonly #clock: Clock;
+  readonly #waiting: WaitingRead[] = [];
+  #isBusy = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** `isUrgent`: for a follower that is nearly in sync. It does not wait for those that need everything. */
+  run<T>(isUrgent: boolean, read: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#waiting.push({ isUrgent, begin: () => read().then(resolve, reject) });
+      this.#next();
+    });
+  }
+
+  /** As `run`, for a read that returns chunk after chunk. */
+  async *each<T>(chunks: AsyncGenerator<T>): AsyncGenerator<T> {
+    try {
+      for (;;) {
+        const { done, value } = await this.run(false, () => chunks.next());
+        if (done) return;
+        yield value;
+      }
+    } finally {
+      await chunks.return(undefined);
+    }
+  }
+
+  #next(): void {
+    if (this.#isBusy || this.#waiting.length === 0) return;
+    this.#isBusy = true;
+    const urgent = this.#waiting.findIndex(({ isUrgent }) => isUrgent);
+    const [next] = this.#waiting.splice(Math.max(0, urgent), 1) as [WaitingRead];
+    const begunAt = this.#clock.steady();
+    next.begin().then(() => {
+      const tookMs = Math.min(this.#clock.steady() - begunAt, pauseMsMax);
+      const goOn = () => {
+        this.#isBusy = false;
+        this.#next();
+      };
+      if (tookMs === 0) goOn();
+      else afterOn(this.#clock)(tookMs, goOn);
+    });
+  }
+}

@@ -1,0 +1,44 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import { EpochHistory } from '../../core/replica/epoch-history.ts';
+import { UndecidedAnswers } from './undecided-answers.ts';
+
+const said = (count: number): ReplyValue => ({ type: 'done', count });
+const [committed, lost, unknown] = [said(1), said(2), said(3)];
+
+/** What a leader of epoch 3 is told that has appended 10 and 11, when the log goes so far and its later epochs begin there. */
+function decide(highWatermark: number, starts: Record<number, number>, now = 0): ReplyValue | undefined {
+  const answers = new UndecidedAnswers();
+  answers.add({ type: 'undecided', id: 7, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown }, 0);
+  const epochs = new EpochHistory(
+    Object.entries(starts).map(([leaderEpoch, startOffset]) => ({ leaderEpoch: Number(leaderEpoch), startOffset })),
+  );
+  let answer: ReplyValue | undefined;
+  answers.decide({ epochs, highWatermark }, now, (id, value) => {
+    assert.is(id, 7);
+    answer = value;
+  });
+  assert.is(answers.isEmpty, answer !== undefined);
+  return answer;
+}
+
+test('who led before is told of what is committed as soon as it is, and not before', () => {
+  assert.is(decide(11, { 3: 0 }), undefined);
+  assert.is(decide(12, { 3: 0, 4: 12 }), committed);
+});
+
+test('entries in whose place others are committed are lost', () => {
+  assert.is(decide(10, { 3: 0, 4: 10 }), undefined, 'a third member may lead next and have them');
+  assert.is(decide(11, { 3: 0, 4: 10 }), lost);
+  assert.is(decide(20, { 3: 0, 5: 9 }), lost);
+});
+
+test('of what is committed in part, or is not decided for long, nobody knows', () => {
+  assert.is(decide(11, { 3: 0, 4: 11 }), undefined);
+  assert.is(decide(12, { 3: 0, 4: 11 }), unknown);
+  assert.is(decide(10, { 3: 0 }, 1_999), undefined);
+  assert.is(decide(10, { 3: 0 }, 2_000), unknown);
+});
+
+test.run();

@@ -1,0 +1,75 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type { Journal } from './journal.ts';
+import { RoomWatch } from './room-watch.ts';
+
+const mebibyte = 1024 * 1024;
+
+/** A store that can take so much, and says how often it was asked. */
+function withRoom(freeBytes: number | undefined) {
+  const journal = { handedInBytes: 0 };
+  const asked = { times: 0 };
+  const stats = () => {
+    asked.times += 1;
+    return Promise.resolve({ bytes: 0, freeBytes, durability: {} });
+  };
+  const watch = new RoomWatch({ stats } as unknown as StorageAdapter, journal as Journal);
+  return { journal, asked, watch };
+}
+
+test('the store is asked at first, and then once a second while little is appended', async () => {
+  const { journal, asked, watch } = withRoom(640 * mebibyte);
+  assert.is(await watch.measure(1_000), 640 * mebibyte);
+  journal.handedInBytes = 9 * mebibyte;
+  assert.is(await watch.measure(1_050), undefined);
+  assert.is(await watch.measure(2_000), 640 * mebibyte);
+  assert.is(asked.times, 2);
+});
+
+test('it is asked sooner when a good part of what was free may be filled', async () => {
+  const { journal, watch } = withRoom(64 * mebibyte);
+  await watch.measure(1_000);
+  journal.handedInBytes = 0.9 * mebibyte;
+  assert.is(await watch.measure(1_050), undefined);
+  journal.handedInBytes = 1.1 * mebibyte;
+  assert.is(await watch.measure(1_100), 64 * mebibyte);
+});
+
+test('one that does not know has room for everything, and is asked once a second all the same', async () => {
+  const { journal, watch } = withRoom(undefined);
+  assert.is(await watch.measure(1_000), Number.POSITIVE_INFINITY);
+  journal.handedInBytes = 10_000 * mebibyte;
+  assert.is(await watch.measure(1_100), undefined);
+  assert.is(await watch.measure(2_000), Number.POSITIVE_INFINITY);
+});
+
+test('a disk is full until there is clearly room again', async () => {
+  const room = { freeBytes: 0 };
+  const stats = () => Promise.resolve({ bytes: 0, ...room, durability: {} });
+  const watch = new RoomWatch({ stats } as unknown as StorageAdapter, { handedInBytes: 0 } as Journal);
+  const isFullWith = async (mebibytes: number, now: number) => {
+    room.freeBytes = mebibytes * mebibyte;
+    await watch.measure(now);
+    return watch.isFull;
+  };
+  assert.is(await isFullWith(100, 1_000), false);
+  assert.is(await isFullWith(60, 2_000), true);
+  assert.is(await isFullWith(100, 3_000), true);
+  assert.is(await isFullWith(130, 4_000), false);
+});
+
+test('a database is away when it does not answer, a local store when it takes no writes', () => {
+  const silent = (freeBytes: boolean, writingMs: number) => {
+    const storage = { supports: { freeBytes }, stats: () => new Promise(() => {}) };
+    const journal = { handedInBytes: 0, writingMs };
+    const watch = new RoomWatch(storage as unknown as StorageAdapter, journal as Journal);
+    watch.measure(1_000);
+    return [2_000, 4_000].map((now) => watch.isAway(now));
+  };
+  assert.equal(silent(false, 0), [false, true]);
+  assert.equal(silent(true, 0), [false, false], 'it may only be busy with other reads');
+  assert.equal(silent(true, 5_000), [true, true]);
+});
+
+test.run();

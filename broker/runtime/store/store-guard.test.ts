@@ -1,0 +1,137 @@
+import { existsSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { openStorage } from '../../../storage-adapters/open-storage.ts';
+import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import { type NodeSettings, startNode } from '../../main.ts';
+import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { testNodeSettings } from '../../test/rig/with-node.ts';
+import { StoreGuard, StoreRefusal } from './store-guard.ts';
+
+interface Start {
+  /** Whose data is in the store. */
+  readonly cluster?: string;
+  readonly store?: string;
+  readonly accepted?: string | undefined;
+  readonly isAlone?: boolean;
+}
+
+const log = { info: () => {}, warn: () => {} };
+
+/** What a node does with its guard until it serves; its store is a file that nobody opens. */
+async function start(data: string, { cluster = 'mine', isAlone = true, accepted, store }: Start = {}) {
+  const file = join(data, 'chasqui.db');
+  const guard = new StoreGuard({ data, store: store ?? `sqlite:${file}`, isAlone, accepted, log });
+  await guard.admit();
+  writeFileSync(file, 'data', { flag: 'a' });
+  await guard.served(cluster);
+  return guard;
+}
+
+/** The code that accepts what the node does not begin with. */
+async function refusal(starting: Promise<unknown>, sentence: RegExp): Promise<string> {
+  const error = await starting.then(
+    () => new Error('it serves'),
+    (reason: Error) => reason,
+  );
+  assert.instance(error, StoreRefusal);
+  assert.match(error.message, sentence);
+  return /start once with --accept-storage (\w+)\.$/.exec(error.message)![1]!;
+}
+
+const emptied = /chasqui\.db is empty or gone, and this node had data in it: put back a backup/;
+const broken = new StorageError('doubtful', 'the disk is broken');
+
+test('a node alone does not begin anew where its store was cut to nothing or removed, and what is left of it stays', () =>
+  withTemporaryFolder(async (data) => {
+    const [file, log] = [join(data, 'chasqui.db'), join(data, 'chasqui.db-wal')];
+    writeFileSync(file, ''); // As a power cut at the very first start leaves it.
+    await start(data);
+    await start(data);
+    truncateSync(file);
+    writeFileSync(log, 'what is left');
+    const accepted = await refusal(start(data), emptied);
+    assert.is(await refusal(start(data, { accepted: 'another' }), emptied), accepted);
+    assert.ok(existsSync(log));
+    await start(data, { accepted, cluster: 'new' });
+    assert.ok(existsSync(`${log}.${accepted}`));
+    await start(data, { accepted, cluster: 'new' });
+    rmSync(file);
+    assert.is.not(await refusal(start(data, { accepted }), emptied), accepted);
+    for (const name of readdirSync(data)) rmSync(join(data, name));
+    await start(data);
+  }));
+
+test('a node alone does not begin with other data in the place of its own, but with any store that is named anew', () =>
+  withTemporaryFolder(async (data) => {
+    const [first, second] = ['postgres://ann:secret@db/first', 'postgres://ann:secret@db/second'];
+    await start(data, { store: first });
+    await start(data, { store: second, cluster: 'another' });
+    const accepted = await refusal(start(data, { store: second }), /emptied, or is that of another node/);
+    await start(data, { store: second.replace('secret', 'changed'), accepted });
+    await start(data, { store: second });
+  }));
+
+test('a node alone whose disk failed says when and why at each start, until that is accepted; the next failure is another one', () =>
+  withTemporaryFolder(async (data) => {
+    // Whoever calls a store that has failed hears of the first failure as the cause.
+    await (await start(data)).failed(new StorageError('failed', broken.message, broken));
+    const accepted = await refusal(
+      start(data),
+      /^The store failed at 20.* UTC \(the disk is broken\), and there is no other/,
+    );
+    assert.is(await refusal(start(data), /the disk is broken/), accepted);
+    const guard = await start(data, { accepted });
+    await start(data);
+    await guard.failed(broken);
+    assert.is.not(await refusal(start(data, { accepted }), /the disk is broken/), accepted);
+    for (const left of ['', '{}', '\0\0\0']) {
+      writeFileSync(join(data, 'store.json'), left); // As a power cut may leave it when its sync failed.
+      await refusal(start(data), /store\.json cannot be read/);
+    }
+  }));
+
+test('a disk that fails while the node begins to serve is remembered, whichever is noted first', async () => {
+  for (const order of [
+    ['served', 'failed'],
+    ['failed', 'served'],
+  ])
+    await withTemporaryFolder(async (data) => {
+      const guard = new StoreGuard({ data, store: 'postgres://db/x', isAlone: true, accepted: undefined, log });
+      await guard.admit();
+      const note = { served: () => guard.served('ours'), failed: () => guard.failed(broken) };
+      await Promise.all(order.map((each) => note[each as keyof typeof note]()));
+      await refusal(start(data, { store: 'postgres://db/x' }), /the disk is broken/);
+    });
+});
+
+test('a database server that was away is nothing to be accepted, nor is what happens in a cluster', () =>
+  withTemporaryFolder(async (data) => {
+    await (await start(data)).failed(new StorageError('failed', 'it did not come back'));
+    rmSync(join(data, 'chasqui.db'));
+    const among = { isAlone: false, cluster: 'theirs' };
+    await (await start(data, among)).failed(broken);
+    await start(data, among);
+  }));
+
+test('a node finds its store emptied, damaged or failed, and says so before it touches what is there', () =>
+  withTemporaryFolder(async (data) => {
+    const settings = testNodeSettings(data, { partitions: 1, localAdmin: false });
+    const run = async (changes: Partial<NodeSettings> = {}) => (await startNode({ ...settings, ...changes })).close();
+    const storage = openStorage(settings.store);
+    const failing = await startNode(settings, storage);
+    storage.append = () => Promise.reject(broken);
+    await failing.router.createQueue({ user: 'ann', admin: false }, 'orders', {}).catch(() => {});
+    await failing.failed;
+    await failing.close();
+    const acceptStorage = await refusal(run(), /the disk is broken/);
+    await run({ acceptStorage });
+    truncateSync(join(data, 'chasqui.db'));
+    await refusal(run({ acceptStorage }), emptied);
+    writeFileSync(join(data, 'chasqui.db'), 'no database at all');
+    assert.is((await run().catch((error) => error)).code, 'corrupt');
+    await refusal(run(), /The store failed at .*chasqui\.db is damaged/);
+  }));
+
+test.run();

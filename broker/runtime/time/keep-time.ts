@@ -1,0 +1,26 @@
+import type { EventLog } from '../events/event-log.ts';
+import type { Membership } from '../membership/membership.ts';
+import type { NodeClock } from './node-clock.ts';
+
+const lookMs = 1_000;
+
+/** Has the node's date follow the machine's clock, and reports when that was set. Returns the stop. */
+export function keepTime(
+  clock: NodeClock,
+  membership: Pick<Membership, 'peerClocks'>,
+  events: Pick<EventLog, 'note'>,
+): () => void {
+  return clock.every(lookMs, () => {
+    const news = clock.follow(membership.peerClocks);
+    if (news?.type === 'jumped') events.note('clock_set', { change: changeOf(news.byMs) });
+    else if (news?.type === 'followed') events.note('clock_followed', { change: changeOf(news.byMs) });
+    else if (news?.type === 'returned') events.note('clock_restored', {});
+  });
+}
+
+/** `60 min ahead` */
+function changeOf(byMs: number): string {
+  const seconds = Math.round(Math.abs(byMs) / 1_000);
+  const amount = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+  return `${amount} ${byMs < 0 ? 'back' : 'ahead'}`;
+}

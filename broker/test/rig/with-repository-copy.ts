@@ -16,7 +16,9 @@ export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Pro
     for (const path of listed.split('\0')) {
       if (path !== '' && existsSync(path)) cpSync(path, join(folder, path), { preserveTimestamps: true });
     }
-    cpSync('dist', join(folder, 'dist'), { recursive: true, preserveTimestamps: true });
+    for (const built of ['dist', 'proto/generated']) {
+      cpSync(built, join(folder, built), { recursive: true, preserveTimestamps: true });
+    }
     symlinkSync(realpathSync('node_modules'), join(folder, 'node_modules'));
     requireInstalled(folder);
     return await body(folder);

@@ -111,12 +111,6 @@ export const rooms: readonly Room[] = [
     node: true,
   },
   {
-    at: ['broker/push/'],
-    ours: ['type:broker/router/', 'type:broker/auth/', 'proto/', ...coreErrors],
-    packages: ['undici'],
-    node: true,
-  },
-  {
     at: ['broker/main.ts', 'broker/start/'],
     ours: ['broker/', 'storage-adapters/', 'migrations/', 'proto/'],
     packages: ['pino'],
@@ -156,7 +150,7 @@ export const rooms: readonly Room[] = [
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
   {
-    at: ['tui/commands/serve/', 'tui/commands/serve.ts', 'tui/commands/storage/', 'tui/commands/cert/'],
+    at: ['tui/commands/serve/', 'tui/commands/storage/', 'tui/commands/cert/'],
     ours: [
       'tui/commands/',
       'tui/client/',

@@ -1,0 +1,33 @@
+// Generates the protobuf code where a .proto file changed, then compiles the TypeScript into dist/.
+const { spawnSync } = require('node:child_process');
+const { createHash } = require('node:crypto');
+const { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } = require('node:fs');
+
+const pbjsOptions =
+  '-t static-module -w esm --dts --force-number --no-service --no-verify --no-convert --no-delimited --no-typeurl';
+
+function run(program, args) {
+  const { status } = spawnSync(process.execPath, [`node_modules/${program}`, ...args], { stdio: 'inherit' });
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+/** Runs pbjs unless its output is current. It takes seconds, and `npm start` builds each time. */
+function generate(name, ...options) {
+  const source = `proto/${name}.proto`;
+  const output = `proto/generated/${name}`;
+  const hash = createHash('sha256');
+  for (const input of [source, 'package-lock.json', __filename]) hash.update(readFileSync(input));
+  const wanted = hash.digest('hex');
+  const stamp = `${output}.sha256`;
+  if (existsSync(stamp) && existsSync(`${output}.js`) && readFileSync(stamp, 'utf8') === wanted) return;
+  rmSync(stamp, { force: true });
+  run('protobufjs-cli/bin/pbjs', [...pbjsOptions.split(' '), ...options, '-o', `${output}.js`, source]);
+  writeFileSync(stamp, wanted);
+}
+
+mkdirSync('proto/generated', { recursive: true });
+generate('log');
+// Both files declare the package `chasqui`, so the second needs its own protobufjs root.
+generate('peer', '-r', 'chasqui-peer');
+run('typescript/bin/tsc', ['-b']);
+cpSync('proto/generated', 'dist/proto/generated', { recursive: true, filter: (path) => !path.endsWith('.sha256') });

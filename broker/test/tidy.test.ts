@@ -49,12 +49,12 @@ test('an import that crosses a wall is found, in whatever form it is written', (
 test('an import that the table allows is not found', () => {
   assert.equal(importsOf('broker/core/group/group.ts', `import { limits } from '../../../proto/limits.ts';`), []);
   assert.equal(importsOf('broker/core/group/group.ts', `// import knex from 'knex';\n/** like import('knex') */`), []);
-  assert.equal(importsOf('tui/commands/serve.ts', `await import('../../broker/main.ts');`), []);
+  assert.equal(importsOf('tui/commands/serve/serve.ts', `await import('../../../broker/main.ts');`), []);
   assert.equal(importsOf('broker/listeners/http/app.ts', `import type { Router } from '../../router/router.ts';`), []);
 });
 
 test('the way of an import matters: dynamic or erased only where the table says so', () => {
-  assert.is(importsOf('tui/commands/serve.ts', `import { startNode } from '../../broker/main.ts';`).length, 1);
+  assert.is(importsOf('tui/commands/serve/serve.ts', `import { startNode } from '../../../broker/main.ts';`).length, 1);
   assert.is(importsOf('tui/commands/queue/send.ts', `await import('../../../broker/main.ts');`).length, 1);
   assert.is(importsOf('broker/listeners/http/app.ts', `import { Router } from '../../router/router.ts';`).length, 1);
   assert.is(importsOf('somewhere/else.ts', '').length, 1);

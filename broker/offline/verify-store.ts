@@ -3,7 +3,7 @@ import { type PartitionState, type StorageAdapter, StorageError } from '../../st
 import { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../core/group/group-fold.ts';
 import type { Fold } from '../core/log/fold.ts';
-import { Replica } from '../core/log/replica.ts';
+import { PartitionLog } from '../core/log/partition-log.ts';
 import { noteOf } from '../runtime/store/store-guard.ts';
 import { addRows, noRows, storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './with-existing-store.ts';
@@ -69,20 +69,20 @@ async function replay(storage: StorageAdapter, state: PartitionState): Promise<n
   const previous = await storage.loadCheckpoint(partition, 'previous');
   const from = previous?.offset ?? 0;
   if (newest === undefined || from < floor) return undefined;
-  const restored = emptyReplica(partition);
+  const restored = emptyLog(partition);
   restored.restoreCheckpoint(newest.offset, newest.header, newest.parts);
-  const replica = emptyReplica(partition);
-  if (previous !== undefined) replica.restoreCheckpoint(previous.offset, previous.header, previous.parts);
+  const log = emptyLog(partition);
+  if (previous !== undefined) log.restoreCheckpoint(previous.offset, previous.header, previous.parts);
   for await (const rows of storedLog(storage, partition, from, newest.offset)) {
-    for (const { offset, bytes } of rows) replica.replay(offset, bytes);
+    for (const { offset, bytes } of rows) log.replay(offset, bytes);
   }
-  if (replica.fold.hash() === restored.fold.hash()) return newest.offset - from;
+  if (log.fold.hash() === restored.fold.hash()) return newest.offset - from;
   throw new StorageError(
     'corrupt',
     `The checkpoint of partition ${partition} at ${newest.offset} is not what its log says.`,
   );
 }
 
-function emptyReplica(partition: number): Replica<Fold> {
-  return new Replica<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
+function emptyLog(partition: number): PartitionLog<Fold> {
+  return new PartitionLog<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
 }

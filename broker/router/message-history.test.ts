@@ -135,8 +135,8 @@ test('a dead letter whose first history is pruned is not told to be purged by wh
       const reject = [{ lease: (await receive(rig)).lease, reason: 'broken' }];
       await router.queues.settle(bob, 'orders', { ...nothing, reject });
       const [partition, offset] = id.split('-').map(Number);
-      const { replica } = runtime.runner(partition!)!;
-      for (let sends = 0; replica.trimmed <= offset! + 2; sends++) {
+      const { log } = runtime.runner(partition!)!;
+      for (let sends = 0; log.trimmed <= offset! + 2; sends++) {
         assert.ok(sends < 50, 'the history is pruned');
         await send(rig);
         clock.tick(1_000);

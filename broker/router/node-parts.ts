@@ -35,7 +35,7 @@ export class NodeParts implements BrokerParts {
   }
 
   get catalog(): CatalogFold {
-    return this.#runtime.catalog.replica.fold;
+    return this.#runtime.catalog.log.fold;
   }
 
   get cluster(): ClusterRecord {

@@ -3,9 +3,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { type TravellingReply, unpackReply } from '../runtime/membership/travelling-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import type { Requests } from '../runtime/partition/partition-runner.ts';
+import type { QueueRunner, Requests } from '../runtime/partition/partition-runner.ts';
 import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
-import type { QueueRunner } from '../runtime/partition/runners.ts';
 import type { AnswerOf, PartitionQuery } from '../runtime/queries/partition-query.ts';
 import type { PartitionPort } from './partition-port.ts';
 
@@ -35,7 +34,7 @@ export class NodePort implements PartitionPort {
   }
 
   isEmpty(group: number): boolean {
-    const found = this.#ledHere()?.replica.fold.groups.get(group);
+    const found = this.#ledHere()?.log.fold.groups.get(group);
     return found !== undefined && found.live === found.scheduled.count;
   }
 

@@ -88,11 +88,11 @@ test('a receiver that does not wait still gets what must first be read from the 
     async (rig) => {
       await rig.router.createQueue(ann, 'orders', {});
       await send(rig, 'orders', ...Array.from({ length: 20 }, (_, i) => `m${i}`));
-      const { replica } = rig.runtime.runner(partitionOfQueue('orders', rig.runtime.cluster.partitions))!;
+      const { log } = rig.runtime.runner(partitionOfQueue('orders', rig.runtime.cluster.partitions))!;
       const { id } = await rig.router.getQueue(ann, 'orders');
       rig.clock.tick(50);
-      for (let turn = 0; replica.fold.matches.storedUntil(id) === 0 && turn < 1_000; turn++) await Promise.resolve();
-      assert.ok(replica.fold.matches.storedUntil(id) > 0, 'the backlog is in index blocks');
+      for (let turn = 0; log.fold.matches.storedUntil(id) === 0 && turn < 1_000; turn++) await Promise.resolve();
+      assert.ok(log.fold.matches.storedUntil(id) > 0, 'the backlog is in index blocks');
       const received = receive(rig, 'orders', 1);
       rig.clock.tick(100); // its time is over before the read is
       assert.equal((await received).map(textOf), ['m0']);

@@ -219,7 +219,7 @@ test('a queue whose partition had no room for its removal is removed once there 
   return withRuntime(
     async ({ router, runtime, clock }) => {
       const { id } = await router.createQueue(owner, 'orders', {});
-      const { groups } = runtime.runner(partitionOfQueue('orders', runtime.cluster.partitions))!.replica.fold;
+      const { groups } = runtime.runner(partitionOfQueue('orders', runtime.cluster.partitions))!.log.fold;
       storage.isFull = true;
       assert.is(await refusalOf(router.deleteQueue(owner, 'orders', { ifEmpty: false })), 'outcome_unknown');
       storage.isFull = false;

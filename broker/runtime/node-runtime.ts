@@ -27,9 +27,8 @@ import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
 import { FollowerReads } from './partition/follower-reads.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
-import type { RunnerTools } from './partition/partition-runner.ts';
+import type { CatalogRunner, QueueRunner, RunnerTools } from './partition/partition-runner.ts';
 import { ReplicaTrouble } from './partition/replica-trouble.ts';
-import type { CatalogRunner, QueueRunner } from './partition/runners.ts';
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
@@ -188,7 +187,7 @@ export class NodeRuntime {
 
   /** Once it is known it stays so, also while a snapshot is on its way that takes the place of this node's catalog. */
   get cluster(): ClusterRecord {
-    this.#cluster ??= this.catalog.replica.fold.cluster;
+    this.#cluster ??= this.catalog.log.fold.cluster;
     return this.#cluster!;
   }
 
@@ -478,8 +477,8 @@ export class NodeRuntime {
 
   /** Whoever leads the catalog of a new cluster writes its first entry. */
   #bear(): void {
-    const { isServing, replica } = this.catalog;
-    if (!isServing || replica.fold.cluster !== undefined || this.#isBearing) return;
+    const { isServing, log } = this.catalog;
+    if (!isServing || log.fold.cluster !== undefined || this.#isBearing) return;
     this.#isBearing = true;
     const clusterDefined = { ...this.#options.birth(), ...this.membership.clusterIdentity };
     this.catalog.request({ type: 'append', entry: { clusterDefined } }).then(() => {

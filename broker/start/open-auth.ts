@@ -32,7 +32,7 @@ export async function openAuth(settings: AuthSettings, { runtime, clock, log }: 
   const catalog: CatalogWriter = {
     // Another one when a snapshot takes its place.
     get fold() {
-      return runtime.catalog.replica.fold;
+      return runtime.catalog.log.fold;
     },
     append: (entry) => runtime.sharedCatalog.append(entry),
     catchUp: () => runtime.sharedCatalog.catchUp(),

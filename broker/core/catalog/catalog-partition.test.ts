@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { defaultGroupOptions } from '../group/group-options.ts';
-import { Replica } from '../log/replica.ts';
+import { PartitionLog } from '../log/partition-log.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';
 import { CatalogFold } from './catalog-fold.ts';
 import { CatalogPartition } from './catalog-partition.ts';
@@ -22,9 +22,9 @@ class Leader {
   #id = 0;
 
   constructor() {
-    const replica = new Replica(this.fold);
-    replica.beginLeaderEpoch(1, 0);
-    this.#machine = new CatalogPartition(replica);
+    const log = new PartitionLog(this.fold);
+    log.beginLeaderEpoch(1, 0);
+    this.#machine = new CatalogPartition(log);
     this.commit();
   }
 
@@ -35,7 +35,7 @@ class Leader {
   }
 
   commit(): void {
-    this.#step({ type: 'committed', end: this.#machine.replica.logEnd });
+    this.#step({ type: 'committed', end: this.#machine.log.logEnd });
   }
 
   replyTo(id: number): ReplyValue | undefined {

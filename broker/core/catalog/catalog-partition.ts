@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
-import type { Replica } from '../log/replica.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
 import type { ClockSet, PartitionEffect } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';
 import { CatalogFold } from './catalog-fold.ts';
@@ -17,13 +17,13 @@ export type CatalogInput =
 
 /** The leader of the catalog: orders what writers hand in. A reply says at which offset the entry was committed and folded. */
 export class CatalogPartition {
-  readonly replica: Replica<CatalogFold>;
+  readonly log: PartitionLog<CatalogFold>;
   readonly #pending = new PendingOperations((id, value) => this.#effects.push({ type: 'reply', id, value }));
   #effects: PartitionEffect[] = [];
   #hasEnoughReplicas = true;
 
-  constructor(replica: Replica<CatalogFold>) {
-    this.replica = replica;
+  constructor(log: PartitionLog<CatalogFold>) {
+    this.log = log;
   }
 
   get nextDeadline(): number {
@@ -38,16 +38,16 @@ export class CatalogPartition {
     if (input.type === 'append') this.#append(input.id, input.entry, now);
     else if (input.type === 'committed') this.#advance(input.end);
     else if (input.type === 'notStored') {
-      this.replica.truncate(input.from);
+      this.log.truncate(input.from);
       this.#pending.abort(input.from, input.code);
     } else if (input.type === 'replicas') this.#hasEnoughReplicas = input.areEnough;
-    else if (input.type === 'trim') this.replica.append({ timestamp: now, trimmed: { below: input.below } }, 0);
+    else if (input.type === 'trim') this.log.append({ timestamp: now, trimmed: { below: input.below } }, 0);
     return this.#takeEffects();
   }
 
   /** Another one leads from now on: what was appended may still commit. */
   stepDown(): PartitionEffect[] {
-    return this.#pending.stepDown(this.replica.leaderEpoch);
+    return this.#pending.stepDown(this.log.leaderEpoch);
   }
 
   #append(id: number, entry: IEntry, now: number): void {
@@ -60,13 +60,13 @@ export class CatalogPartition {
       this.#effects.push({ type: 'reply', id, value: { type: 'refused', refused: 'catalog_unavailable', detail } });
       return;
     }
-    const more = completeEntry(this.replica, entry);
+    const more = completeEntry(this.log, entry);
     if ('refused' in more) {
       this.#effects.push({ type: 'reply', id, value: { type: 'refused', ...more } });
       return;
     }
-    const offset = this.replica.append({ ...entry, timestamp: now }, 0);
-    for (const one of more) this.replica.append({ ...one, timestamp: now }, 0);
+    const offset = this.log.append({ ...entry, timestamp: now }, 0);
+    for (const one of more) this.log.append({ ...one, timestamp: now }, 0);
     this.#pending.answer({
       ...{ id, first: offset, last: offset + more.length },
       committed: () => ({ type: 'done', count: offset }),
@@ -75,14 +75,14 @@ export class CatalogPartition {
   }
 
   #advance(end: number): void {
-    this.replica.advance(end, () => {});
-    this.#pending.commit(this.replica.highWatermark);
+    this.log.advance(end, () => {});
+    this.#pending.commit(this.log.highWatermark);
   }
 
   #takeEffects(): PartitionEffect[] {
     const effects = this.#effects;
     this.#effects = [];
-    const batch = this.replica.takeBatch();
+    const batch = this.log.takeBatch();
     if (batch !== undefined) effects.unshift({ type: 'append', batch });
     return effects;
   }

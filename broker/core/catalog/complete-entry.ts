@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
-import type { Replica } from '../log/replica.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 
 /** Why the catalog's leader does not append an entry. The fold would take it, on old nodes too. */
@@ -13,11 +13,11 @@ export interface EntryRefusal {
  * What the catalog's leader appends together with a writer's entry, or why it refuses the entry. It looks at the committed
  * catalog and at what was appended since, so that writers at other nodes cannot get in between.
  */
-export function completeEntry(replica: Replica<CatalogFold>, entry: IEntry): readonly IEntry[] | EntryRefusal {
+export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | EntryRefusal {
   const { userDefined, groupRemoved, topicRemoved } = entry;
-  if (userDefined && !userDefined.id) return refuseTakenName(replica, userDefined.name ?? '') ?? [];
-  if (groupRemoved || topicRemoved) return endedGrants(replica, entry);
-  return refuseSharedName(replica.fold, entry.groupDefined ?? entry.topicDefined) ?? [];
+  if (userDefined && !userDefined.id) return refuseTakenName(log, userDefined.name ?? '') ?? [];
+  if (groupRemoved || topicRemoved) return endedGrants(log, entry);
+  return refuseSharedName(log.fold, entry.groupDefined ?? entry.topicDefined) ?? [];
 }
 
 /**
@@ -36,19 +36,19 @@ function refuseSharedName(fold: CatalogFold, definition: IEntry['groupDefined'] 
 }
 
 /** Names that differ only by case are one name for new users. */
-function refuseTakenName(replica: Replica<CatalogFold>, name: string): EntryRefusal | undefined {
+function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): EntryRefusal | undefined {
   const isSame = ({ entry }: { entry: IEntry }) =>
     entry.userDefined?.name?.toLowerCase() === name.toLowerCase() && !entry.userDefined.id;
-  const taken = replica.fold.users.taken(name) ?? replica.suffix().find(isSame)?.entry.userDefined?.name;
+  const taken = log.fold.users.taken(name) ?? log.suffix().find(isSame)?.entry.userDefined?.name;
   return taken ? { refused: 'user_exists', detail: `There is a user named ${taken}.` } : undefined;
 }
 
 /** A grant for exactly one name ends with the thing of this name: what is created there later belongs to somebody else. */
-function endedGrants(replica: Replica<CatalogFold>, removal: IEntry): readonly IEntry[] {
-  const { fold } = replica;
+function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly IEntry[] {
+  const { fold } = log;
   const id = removal.groupRemoved?.id ?? removal.topicRemoved?.id ?? 0;
   const record = removal.groupRemoved ? fold.groupById(id) : fold.topicById(id);
-  const appended = replica.suffix().map(({ entry }) => entry);
+  const appended = log.suffix().map(({ entry }) => entry);
   if (record === undefined || isVoid(fold, appended, removal)) return [];
   const users = new Set(fold.grants.withPattern(record.name).map(({ user }) => user));
   for (const { grantDefined } of appended) {

@@ -39,7 +39,7 @@ class Rig {
   }
 
   get fold() {
-    return this.#leader.machine.replica.fold;
+    return this.#leader.machine.log.fold;
   }
 
   get newest(): CatalogFold {
@@ -135,9 +135,9 @@ class Rig {
   }
 
   #lead(catalogEnd: number, wasRestored: boolean): Leader {
-    const before = this.#leader?.machine.replica.leaderEpoch ?? 0;
+    const before = this.#leader?.machine.log.leaderEpoch ?? 0;
     const store = ({ entries }: { readonly entries: readonly Uint8Array[] }) => this.#rows.push(...entries);
-    const { partition: machine } = leadAlone(1_000, { store, replica: replayed(this.#rows, before) });
+    const { partition: machine } = leadAlone(1_000, { store, log: replayed(this.#rows, before) });
     const catalog = this.catalogAt(catalogEnd);
     if (wasRestored) catalog.restore(catalog.header(), new CheckpointParts(this.catalogAt(catalogEnd)).parts);
     return { machine, catalog, catalogEnd, compared: 0 };

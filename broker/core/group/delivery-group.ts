@@ -340,7 +340,7 @@ export class DeliveryGroup {
   }
 
   /** Another leader begins. Whether anything is left or inherited. */
-  inherit(): boolean {
+  takeOverLeases(): boolean {
     this.inherited = this.left;
     this.left = [];
     return this.inherited.length > 0;

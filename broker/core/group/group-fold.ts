@@ -85,7 +85,7 @@ export class GroupFold implements Fold {
     else if (topicRemoved) this.#removeTopic(topicRemoved);
     else if (topicTrimmed) this.#trimTopic(topicTrimmed.topic ?? 0, topicTrimmed.below ?? 0);
     else if (entry.leases) this.#leave(entry.leases);
-    else if (entry.epochStart) this.#inherit();
+    else if (entry.epochStart) this.#takeOverLeases();
     else assert(false, `entry ${offset} is of a kind this program does not know`);
   }
 
@@ -277,10 +277,10 @@ export class GroupFold implements Fold {
     this.leasing.add(group);
   }
 
-  #inherit(): void {
+  #takeOverLeases(): void {
     for (const group of this.leasing) {
       this.#dirty.add(group.id);
-      if (!group.inherit()) this.leasing.delete(group);
+      if (!group.takeOverLeases()) this.leasing.delete(group);
     }
   }
 

@@ -36,7 +36,7 @@ class HeldLeader {
   }
 
   get group() {
-    return this.partition.replica.fold.groups.get(subscription.id);
+    return this.partition.log.fold.groups.get(subscription.id);
   }
 
   step(input: PartitionInput): void {
@@ -49,7 +49,7 @@ class HeldLeader {
   }
 
   /** What was appended, or what of it lies below `end`, is on the disk. */
-  store(end = this.partition.replica.logEnd): void {
+  store(end = this.partition.log.logEnd): void {
     this.rows.push(...this.#unstored.splice(0, end - this.rows.length));
     this.step({ type: 'committed', end: this.rows.length });
   }
@@ -96,7 +96,7 @@ test('many subscriptions that are filled at once, in slices smaller than their n
     leader.read(3);
     leader.store();
   }
-  const { groups, filling } = leader.partition.replica.fold;
+  const { groups, filling } = leader.partition.log.fold;
   assert.is(filling.size, 0);
   assert.equal(
     ids.map((id) => groups.get(id)?.live),
@@ -134,7 +134,7 @@ test('what was published while a slice was read is in it, and what follows reach
 test('what a topic is being trimmed of is not given: its row may go at any time', () => {
   const leader = withTopic(2);
   leader.step({ id: 2, ...obeyOne({ type: 'define', definition: subscription }) });
-  const defined = leader.partition.replica.logEnd;
+  const defined = leader.partition.log.logEnd;
   leader.now += 2_000;
   leader.step({ type: 'tick' });
   // The definition is on the disk and the trim after it is not.
@@ -162,7 +162,7 @@ test('a topic is not trimmed while a subscription of its partition is filled', (
 });
 
 const purge = (leader: HeldLeader, id: number) => leader.step({ type: 'purgeTopic', id, topic: topic.id, by: 'o' });
-const kept = (leader: HeldLeader) => leader.partition.replica.fold.topics.get(topic.id)?.kept;
+const kept = (leader: HeldLeader) => leader.partition.log.fold.topics.get(topic.id)?.kept;
 
 test('a purge of a topic takes what is on its way to the disk, too, and leaves what comes after it', () => {
   const leader = withTopic(2);
@@ -214,7 +214,7 @@ test('a subscription that is being filled gets what it was promised before its t
   leader.store();
   leader.read();
   leader.store();
-  assert.is(leader.partition.replica.fold.groups.get(3)?.accepted, 0);
+  assert.is(leader.partition.log.fold.groups.get(3)?.accepted, 0);
 });
 
 test.run();

@@ -39,7 +39,7 @@ export class Filling {
     const group = this.#leader.liveGroup(id);
     if (group?.fillFrom === undefined || this.#busy.has(id)) return;
     this.#busy.add(id);
-    this.#leader.readLog(id, group.fillFrom, this.#leader.replica.highWatermark);
+    this.#leader.readLog(id, group.fillFrom, this.#leader.log.highWatermark);
   }
 
   logRead({ group: id, rows, next }: InputOf<'logRead'>): void {
@@ -48,8 +48,8 @@ export class Filling {
       this.#busy.delete(id);
       return;
     }
-    const { highWatermark, logEnd } = this.#leader.replica;
-    const suffix = this.#leader.replica.suffix();
+    const { highWatermark, logEnd } = this.#leader.log;
+    const suffix = this.#leader.log.suffix();
     const kept = keptFrom(this.#leader);
     const messages = rows.flatMap(({ offset, bytes }) => this.#matching(group, offset, Entry.decode(bytes), kept));
     const done = next >= highWatermark;

@@ -87,7 +87,7 @@ export class GroupOperations {
 
   #seek(input: InputOf<'seek'>, dispatcher: GroupDispatcher, dropped: number): void {
     const { returned, scheduled } = dispatcher.group;
-    const passesOverAll = input.from >= this.#leader.replica.logEnd && this.#seeking.mayBegin(dispatcher);
+    const passesOverAll = input.from >= this.#leader.log.logEnd && this.#seeking.mayBegin(dispatcher);
     const isSlice =
       passesOverAll && this.#dropSlice(input, dispatcher, Outcome.DROPPED_SEEK, dropped, [returned, scheduled]);
     if (!isSlice) this.#seeking.begin(input, dispatcher, dropped);

@@ -11,7 +11,7 @@ import {
 } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { GroupFold } from '../group/group-fold.ts';
-import type { Replica } from '../log/replica.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
 import { LastEnds } from './last-ends.ts';
 import { LimitedGroups } from './limited-groups.ts';
 import type { PartitionEffect, Reader, ReplyValue } from './partition-input.ts';
@@ -32,7 +32,7 @@ export interface PartitionSizes {
  * their leases and receivers, and the effects of the step that runs.
  */
 export class LeaderState implements DispatchHost {
-  readonly replica: Replica<GroupFold>;
+  readonly log: PartitionLog<GroupFold>;
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
   readonly slices: Slices;
@@ -60,19 +60,19 @@ export class LeaderState implements DispatchHost {
   #effects: PartitionEffect[] = [];
   #nonce = 0;
 
-  constructor(replica: Replica<GroupFold>, { deadMax, sliceMax }: PartitionSizes) {
-    this.replica = replica;
-    this.limited = new LimitedGroups(replica);
+  constructor(log: PartitionLog<GroupFold>, { deadMax, sliceMax }: PartitionSizes) {
+    this.log = log;
+    this.limited = new LimitedGroups(log);
     this.#deadMax = deadMax;
     this.slices = new Slices(this.pending, sliceMax);
   }
 
   get fold(): GroupFold {
-    return this.replica.fold;
+    return this.log.fold;
   }
 
   get leaderEpoch(): number {
-    return this.replica.leaderEpoch;
+    return this.log.leaderEpoch;
   }
 
   nextNonce(): number {
@@ -167,11 +167,11 @@ export class LeaderState implements DispatchHost {
         by,
       },
     });
-    this.hold(dispatcher, this.replica.logEnd - 1);
+    this.hold(dispatcher, this.log.logEnd - 1);
   }
 
   append(entry: IEntry, stream = 0): number {
-    const offset = this.replica.append(entry, stream);
+    const offset = this.log.append(entry, stream);
     if (!this.limited.isEmpty) this.limited.appended(offset, entry);
     return offset;
   }
@@ -281,7 +281,7 @@ export class LeaderState implements DispatchHost {
   takeEffects(): PartitionEffect[] {
     const effects = this.#effects;
     this.#effects = [];
-    const batch = this.replica.takeBatch();
+    const batch = this.log.takeBatch();
     if (batch !== undefined) effects.unshift({ type: 'append', batch });
     return effects;
   }

@@ -3,7 +3,7 @@ import { PurgeScope } from '../../../proto/log-messages.ts';
 import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';
-import type { Replica } from '../log/replica.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
 import { LimitedGroup } from './limited-group.ts';
 
 /** The groups of a partition that have a limit, kept up to date with all that is appended. Without one nothing is done. */
@@ -12,14 +12,14 @@ export class LimitedGroups {
   isEmpty = true;
   /** Where something may have to go: looked at when the step ends. */
   readonly due = new Set<LimitedGroup>();
-  readonly #replica: Replica<GroupFold>;
+  readonly #log: PartitionLog<GroupFold>;
   readonly #groups = new Map<number, LimitedGroup>();
   /** Something was appended to them that is not committed. */
   readonly #touched = new Set<LimitedGroup>();
   #subscriptions = 0;
 
-  constructor(replica: Replica<GroupFold>) {
-    this.#replica = replica;
+  constructor(log: PartitionLog<GroupFold>) {
+    this.#log = log;
   }
 
   get(id: number): LimitedGroup | undefined {
@@ -33,9 +33,9 @@ export class LimitedGroups {
     this.due.clear();
     this.#touched.clear();
     this.#subscriptions = 0;
-    for (const group of this.#replica.fold.groups.values()) this.#add(group);
+    for (const group of this.#log.fold.groups.values()) this.#add(group);
     if (this.isEmpty) return;
-    for (const { offset, entry } of this.#replica.suffix()) this.appended(offset, entry);
+    for (const { offset, entry } of this.#log.suffix()) this.appended(offset, entry);
   }
 
   /** It may have other limits now, or none. */
@@ -43,7 +43,7 @@ export class LimitedGroups {
     this.removed(group.id);
     const limited = this.#add(group);
     if (limited === undefined) return;
-    for (const { offset, entry } of this.#replica.suffix()) {
+    for (const { offset, entry } of this.#log.suffix()) {
       if (this.#concerned(entry).includes(limited)) this.#apply(limited, offset, entry);
     }
   }
@@ -66,7 +66,7 @@ export class LimitedGroups {
     for (const limited of this.#touched) {
       limited.oldest.committed();
       this.#noteIsOver(limited);
-      if (limited.oldest.end <= this.#replica.highWatermark) this.#touched.delete(limited);
+      if (limited.oldest.end <= this.#log.highWatermark) this.#touched.delete(limited);
     }
   }
 
@@ -91,7 +91,7 @@ export class LimitedGroups {
   reachedBy({ stream, address }: IMessage): readonly LimitedGroup[] {
     if (!address) return this.#named(stream);
     if (this.#subscriptions === 0) return [];
-    const reached = this.#replica.fold.subscriptionsOf(address);
+    const reached = this.#log.fold.subscriptionsOf(address);
     return reached.flatMap(({ id }) => this.#named(id)).filter(({ isFed }) => isFed);
   }
 
@@ -122,7 +122,7 @@ export class LimitedGroups {
   #add(group: DeliveryGroup): LimitedGroup | undefined {
     const { maxLength, maxBytes } = group.definition;
     if (maxLength === 0 && maxBytes === 0) return undefined;
-    const limited = new LimitedGroup(group, this.#replica);
+    const limited = new LimitedGroup(group, this.#log);
     this.#groups.set(group.id, limited);
     this.isEmpty = false;
     if (group.isSubscription) this.#subscriptions += 1;

@@ -4,7 +4,7 @@ import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { Grant, LeaseHolder, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { MatchRun } from '../group/recent-matches.ts';
-import type { AppendedEntries } from '../log/replica.ts';
+import type { AppendedEntries } from '../log/partition-log.ts';
 
 export interface Producer {
   readonly id: string;

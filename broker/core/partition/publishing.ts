@@ -32,7 +32,7 @@ export class Publishing {
 
   /** After the suffix changed otherwise than by publishing. */
   restore(): void {
-    this.#admission.restore(this.#leader.replica.suffix());
+    this.#admission.restore(this.#leader.log.suffix());
   }
 
   storageRefused(code: ErrorCode): void {
@@ -100,7 +100,7 @@ export class Publishing {
 
   #admit({ id, messages, producer }: InputOf<'publish'>): void {
     const outcomes = this.#admission.admit(
-      { now: this.#leader.now, committed: this.#leader.replica.highWatermark },
+      { now: this.#leader.now, committed: this.#leader.log.highWatermark },
       messages,
       producer,
       (item) => {
@@ -121,21 +121,21 @@ export class Publishing {
       },
       (item) => this.#refusalOf(item),
     );
-    const { replica } = this.#leader;
-    let first = replica.logEnd;
+    const { log } = this.#leader;
+    let first = log.logEnd;
     let last = -1;
     for (const outcome of outcomes) {
-      if (!('offset' in outcome) || outcome.offset < replica.highWatermark) continue;
+      if (!('offset' in outcome) || outcome.offset < log.highWatermark) continue;
       first = Math.min(first, outcome.offset);
       last = Math.max(last, outcome.offset);
     }
     const published = (those: readonly PublishOutcome[]) =>
-      ({ type: 'published', outcomes: those, copies: replica.copies }) as const;
+      ({ type: 'published', outcomes: those, copies: log.copies }) as const;
     if (last < 0) {
       this.#leader.reply(id, published(outcomes));
       return;
     }
-    const isOpen = (outcome: PublishOutcome) => 'offset' in outcome && outcome.offset >= replica.highWatermark;
+    const isOpen = (outcome: PublishOutcome) => 'offset' in outcome && outcome.offset >= log.highWatermark;
     this.#leader.pending.answer({
       ...{ id, first, last },
       committed: () => published(outcomes),
@@ -153,7 +153,7 @@ export class Publishing {
     const { message } = item;
     const ttlMs = this.#ttlOf(item);
     if (this.#lacksReplicas) return { refused: 'not_enough_replicas' };
-    if (this.#leader.replica.unconfirmedBytes > limits.unconfirmedBytesMax) return overfull;
+    if (this.#leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return overfull;
     if (this.#lacksRoom) return { refused: 'storage_full' };
     const storage = this.#storageRefusal;
     if (storage !== undefined && this.#leader.now < storage.until) return { refused: storage.code };

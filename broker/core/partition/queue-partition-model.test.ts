@@ -11,7 +11,7 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { GroupFold } from '../group/group-fold.ts';
 import { defaultGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { unpackOffsets } from '../group/offset-pack.ts';
-import { type AppendedEntries, Replica } from '../log/replica.ts';
+import { type AppendedEntries, PartitionLog } from '../log/partition-log.ts';
 import type {
   PartitionEffect,
   PartitionInput,
@@ -163,7 +163,7 @@ class Rig {
   #texts = 0;
 
   constructor() {
-    this.#partition = this.#lead(new Replica(new GroupFold()));
+    this.#partition = this.#lead(new PartitionLog(new GroupFold()));
     for (let index = 0; index < QUEUES; index++) this.#create(index);
     this.#storeAll();
   }
@@ -209,7 +209,7 @@ class Rig {
   }
 
   check(): void {
-    const { groups } = this.#partition.replica.fold;
+    const { groups } = this.#partition.log.fold;
     for (const queue of this.model.queues.values()) {
       if (queue.isRemoved) {
         assert.not(groups.has(queue.id));
@@ -476,10 +476,10 @@ class Rig {
   }
 
   #takeCheckpoint(): void {
-    const { replica } = this.#partition;
-    const { fold } = replica;
+    const { log } = this.#partition;
+    const { fold } = log;
     const { parts, blocks, checkpoint } = { ...this.#disk, checkpoint: this.#disk.checkpoint };
-    if (replica.highWatermark <= (checkpoint?.offset ?? 0)) return;
+    if (log.highWatermark <= (checkpoint?.offset ?? 0)) return;
     const flushed = fold.beginFlush();
     for (const { group, from, offsets } of flushed) {
       blocks.set(group, [...(blocks.get(group) ?? []), { from, offsets: unpackOffsets(offsets) }]);
@@ -490,8 +490,8 @@ class Rig {
       else parts.set(group, state);
     }
     this.#disk.checkpoint = {
-      offset: replica.highWatermark,
-      header: replica.checkpointHeader(),
+      offset: log.highWatermark,
+      header: log.checkpointHeader(),
       parts: new Map(parts),
     };
     fold.endFlush(flushed);
@@ -506,31 +506,31 @@ class Rig {
     this.#waiting.length = 0;
     this.#lastFresh.clear();
     const before = this.#replayed(0);
-    const replica = this.#replayed(this.#disk.checkpoint?.offset ?? 0);
-    assert.is(replica.fold.hash(), before.fold.hash(), 'checkpoint + suffix = full replay');
-    replica.leaderEpoch = this.#partition.replica.leaderEpoch;
-    this.#lead(replica);
+    const log = this.#replayed(this.#disk.checkpoint?.offset ?? 0);
+    assert.is(log.fold.hash(), before.fold.hash(), 'checkpoint + suffix = full replay');
+    log.leaderEpoch = this.#partition.log.leaderEpoch;
+    this.#lead(log);
     this.#storeAll();
     this.#handOver();
   }
 
-  #lead(replica: Replica<GroupFold>): QueuePartition {
+  #lead(log: PartitionLog<GroupFold>): QueuePartition {
     const store = (batch: AppendedEntries) => this.#write(batch);
-    const { partition, effects } = leadAlone(this.#now, { store, deadMax: DEAD_MAX, sliceMax: SLICE_MAX, replica });
+    const { partition, effects } = leadAlone(this.#now, { store, deadMax: DEAD_MAX, sliceMax: SLICE_MAX, log });
     this.#partition = partition;
     this.#perform(effects);
     return partition;
   }
 
-  #replayed(from: number): Replica<GroupFold> {
-    const replica = new Replica(new GroupFold());
+  #replayed(from: number): PartitionLog<GroupFold> {
+    const log = new PartitionLog(new GroupFold());
     const { checkpoint, rows } = this.#disk;
     if (from > 0 && checkpoint) {
       const parts = [...checkpoint.parts].map(([group, state]) => ({ group, state }));
-      replica.restoreCheckpoint(checkpoint.offset, checkpoint.header, parts);
+      log.restoreCheckpoint(checkpoint.offset, checkpoint.header, parts);
     }
-    for (let offset = from; offset < rows.length; offset++) replica.replay(offset, rows[offset]!.bytes);
-    return replica;
+    for (let offset = from; offset < rows.length; offset++) log.replay(offset, rows[offset]!.bytes);
+    return log;
   }
 
   #storeAll(): void {
@@ -584,7 +584,7 @@ class Rig {
     const named = queue.messages.filter(isNamed);
     for (const { offset } of named) {
       const holder = this.#claims.find(({ claim, until, isOver }) => {
-        const isCurrent = claim.leaderEpoch === this.#partition.replica.leaderEpoch;
+        const isCurrent = claim.leaderEpoch === this.#partition.log.leaderEpoch;
         return claim.offset === offset && isCurrent && !isOver && until > this.#now;
       });
       assert.is(holder, undefined, `${offset} is leased and is dropped`);

@@ -11,7 +11,7 @@ import {
 import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { GroupFold } from '../group/group-fold.ts';
-import type { Replica } from '../log/replica.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
 import { GroupOperations } from './group-operations.ts';
@@ -61,9 +61,9 @@ export class QueuePartition {
   readonly #watching: Watching;
   readonly #rates = new Map<number, GroupRates>();
 
-  /** `replica` must already contain everything that earlier leaders committed. */
-  constructor(replica: Replica<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
-    this.#leader = new LeaderState(replica, { deadMax: limits.deadMax, sliceMax: limits.sliceMax, ...sizes });
+  /** `log` must already contain everything that earlier leaders committed. */
+  constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
+    this.#leader = new LeaderState(log, { deadMax: limits.deadMax, sliceMax: limits.sliceMax, ...sizes });
     this.#overflow = new Overflow(this.#leader);
     this.#publishing = new Publishing(this.#leader, this.#overflow);
     this.#receiving = new Receiving(this.#leader);
@@ -80,8 +80,8 @@ export class QueuePartition {
     this.#watching = new Watching(this.#leader);
   }
 
-  get replica(): Replica<GroupFold> {
-    return this.#leader.replica;
+  get log(): PartitionLog<GroupFold> {
+    return this.#leader.log;
   }
 
   /** Messages that somebody holds. */
@@ -259,9 +259,9 @@ export class QueuePartition {
 
   #advance(end: number): void {
     this.#publishing.storageWorks();
-    this.#leader.replica.advance(end, (offset, entry) => this.#committed(offset, entry));
+    this.#leader.log.advance(end, (offset, entry) => this.#committed(offset, entry));
     if (!this.#leader.limited.isEmpty) this.#leader.limited.committed();
-    this.#leader.pending.commit(this.#leader.replica.highWatermark);
+    this.#leader.pending.commit(this.#leader.log.highWatermark);
     this.#continue();
     this.#moveSlice();
   }
@@ -365,7 +365,7 @@ export class QueuePartition {
   }
 
   #notStored(from: number, code: ErrorCode): void {
-    this.#leader.replica.truncate(from);
+    this.#leader.log.truncate(from);
     this.#leader.limited.restore();
     this.#leader.pending.abort(from, code);
     this.#publishing.storageRefused(code);

@@ -38,9 +38,9 @@ export class Sealing {
 
   /** Counts what is appended and not committed, too: its sender may hear that it was accepted. */
   #holdsAnything(id: number): boolean {
-    const { fold, replica } = this.#leader;
+    const { fold, log } = this.#leader;
     const { live, dead } = fold.groups.get(id)!;
-    return live + dead.count > 0 || replica.suffix().some(({ entry }) => entry.message?.stream === id);
+    return live + dead.count > 0 || log.suffix().some(({ entry }) => entry.message?.stream === id);
   }
 
   #append(group: number, definedAt: number): number {

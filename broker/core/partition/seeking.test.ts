@@ -6,7 +6,7 @@ import type { Grant } from '../dispatch/group-dispatcher.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import { defaultGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { decodeGroupState, encodeGroupState } from '../group/group-state.ts';
-import type { AppendedEntries, Replica } from '../log/replica.ts';
+import type { AppendedEntries, PartitionLog } from '../log/partition-log.ts';
 import type { PartitionEffect, PartitionInput, ReplyValue, SettleAction } from './partition-input.ts';
 import type { QueuePartition } from './queue-partition.ts';
 import { leadAlone, replayed } from './test/lead-alone.ts';
@@ -46,11 +46,11 @@ class SeekingLeader {
   }
 
   get group() {
-    return this.#partition.replica.fold.groups.get(group)!;
+    return this.#partition.log.fold.groups.get(group)!;
   }
 
   get groupOfCheckpoint() {
-    const { garbage } = this.#partition.replica.fold;
+    const { garbage } = this.#partition.log.fold;
     return decodeGroupState(encodeGroupState(this.group, 0), () => garbage.shared).group;
   }
 
@@ -65,12 +65,12 @@ class SeekingLeader {
   }
 
   publish(dueAt = 0, ttlMs = 0): void {
-    const offset = this.#partition.replica.logEnd;
+    const offset = this.#partition.log.logEnd;
     const messages = ['t/x', 't/y'].map((address) => {
       return { message: { stream: topic.id, address, payload: new Uint8Array(3), dueAt }, sequence: 0, ttlMs };
     });
     this.ask({ type: 'publish', messages, producer: undefined });
-    if (this.#partition.replica.logEnd > offset) this.published.push({ offset, at: this.now });
+    if (this.#partition.log.logEnd > offset) this.published.push({ offset, at: this.now });
   }
 
   receive(max: number): readonly Grant[] {
@@ -126,16 +126,16 @@ class SeekingLeader {
 
   /** What was being written is lost. */
   restart(): void {
-    const { leaderEpoch } = this.#partition.replica;
+    const { leaderEpoch } = this.#partition.log;
     this.#unstored = [];
     this.#reads = [];
     while (this.published.length > 0 && this.published.at(-1)!.offset >= this.#rows.length) this.published.pop();
     this.#partition = this.#lead(replayed(this.#rows, leaderEpoch));
   }
 
-  #lead(replica?: Replica<GroupFold>): QueuePartition {
+  #lead(log?: PartitionLog<GroupFold>): QueuePartition {
     const store = ({ entries }: AppendedEntries) => this.#rows.push(...entries);
-    const { partition, effects } = leadAlone(this.now, { store, ...(replica && { replica }) });
+    const { partition, effects } = leadAlone(this.now, { store, ...(log && { log }) });
     this.#partition = partition;
     this.#perform(effects);
     return partition;

@@ -76,7 +76,7 @@ export class Seeking {
     }
     // A purge may have ended the one before while its log was read: from now on nobody would know who waits for that.
     this.#answer(groupId, false);
-    const at = this.#leader.replica.logEnd;
+    const at = this.#leader.log.logEnd;
     const seekBegun = { group: groupId, from: Math.min(from, at), time, by };
     const offset = this.#leader.append({ timestamp: this.#leader.now, seekBegun });
     this.#leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);

@@ -31,7 +31,7 @@ export class Settling {
     const acked: Lease[] = [];
     const failed: FailedLease[] = [];
     const outcomes = new Array<SettleOutcome>(items.length);
-    let first = this.#leader.replica.logEnd;
+    let first = this.#leader.log.logEnd;
     let last = -1;
     items.forEach((item, index) => {
       const found = this.#findLease(item, dispatcher, by);
@@ -57,7 +57,7 @@ export class Settling {
     last = Math.max(last, this.#endLeases(group, acked, failed, by));
     dispatcher.pump(this.#leader);
     this.#leader.dropIfIdle(dispatcher);
-    if (last < this.#leader.replica.highWatermark) {
+    if (last < this.#leader.log.highWatermark) {
       this.#leader.reply(id, { type: 'settled', outcomes });
       return;
     }
@@ -103,7 +103,7 @@ export class Settling {
     }
     this.#leader.leaseDeadlines.remove(lease, lease.deadline);
     // Marked now, so that a second mention of the lease in the same call finds it; the entry follows.
-    lease.settling = { action: action.kind, entryOffset: this.#leader.replica.logEnd };
+    lease.settling = { action: action.kind, entryOffset: this.#leader.log.logEnd };
     if (action.kind === 'nack' && action.temporary) return this.#postpone(lease, action, failed);
     this.#leader.lastEnds.forget(lease);
     if (action.kind === 'ack') {
@@ -217,7 +217,7 @@ export class Settling {
       const failed: FailedLease[] = [];
       for (const lease of leases) {
         if (lease.settling !== undefined || dispatcher.leases.get(lease.offset) !== lease) continue;
-        lease.settling = { action: 'expire', entryOffset: this.#leader.replica.logEnd };
+        lease.settling = { action: 'expire', entryOffset: this.#leader.log.logEnd };
         this.#leader.lastEnds.add(lease, 'lost');
         failed.push({ lease, dueAt: 0, reason: 'lease_expired', error: '' });
       }

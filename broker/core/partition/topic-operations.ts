@@ -62,7 +62,7 @@ export class TopicOperations {
   }
 
   #purge(topic: TopicStream, { id, by }: InputOf<'purgeTopic'>): void {
-    const coming = this.#leader.replica.suffix().filter(({ entry }) => entry.message?.stream === topic.id);
+    const coming = this.#leader.log.suffix().filter(({ entry }) => entry.message?.stream === topic.id);
     const last = coming.at(-1)?.offset;
     const below = last === undefined ? topic.nextMatchFrom : last + 1;
     if (below <= topic.trimmed) {

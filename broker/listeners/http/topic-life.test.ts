@@ -511,7 +511,7 @@ test('how a message ended in a subscription is not told any more than the histor
         { kind: 'subscription', name: 's', state: 'dropped', reason: 'purged', attempts: 0 },
       ]);
       await fillHistory(alice);
-      const { fold } = edge.runtime.runner(partition)!.replica;
+      const { fold } = edge.runtime.runner(partition)!.log;
       await pass(edge, 'the history ends behind it', async () => fold.trimmed > offset);
       assert.equal(await groups(), []);
     },
@@ -525,9 +525,9 @@ test('rows that topics and subscriptions shared go when nobody is left who needs
       const { body } = await publish(alice, { payload: 'kept' });
       const { partition } = body.results[0];
       await fillHistory(alice);
-      const { replica } = edge.runtime.runner(partition)!;
+      const { log } = edge.runtime.runner(partition)!;
       const rows = () => edge.storage.readRetained(partition, 0, { rows: 1_000, bytes: 1_000_000 });
-      await pass(edge, 'the floor rises', async () => replica.floor > 0);
+      await pass(edge, 'the floor rises', async () => log.floor > 0);
       assert.ok((await rows()).length > 0);
       await alice('DELETE', '/v1/topics/orders');
       await alice('DELETE', '/v1/subscriptions/wild');

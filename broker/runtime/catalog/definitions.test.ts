@@ -6,7 +6,7 @@ import { defaultGroupOptions } from '../../core/group/group-options.ts';
 import type { InputOf, ReplyValue } from '../../core/partition/partition-input.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import type { QueueRunner } from '../partition/runners.ts';
+import type { QueueRunner } from '../partition/partition-runner.ts';
 import { TestClock } from '../test/with-runtime.ts';
 import { Definitions } from './definitions.ts';
 
@@ -16,7 +16,7 @@ class Rig {
   readonly definitions: Definitions;
   readonly asked: Omit<InputOf<'obey'>, 'id'>[] = [];
   readonly #catalog = { fold: new CatalogFold(), highWatermark: 0 };
-  readonly #runner = { partition: 1, machine: {} as object | undefined, replica: { fold: new GroupFold() } };
+  readonly #runner = { partition: 1, machine: {} as object | undefined, log: { fold: new GroupFold() } };
   readonly #answers: ((value: ReplyValue) => void)[] = [];
   #offset = 0;
 
@@ -26,7 +26,7 @@ class Rig {
       return new Promise<ReplyValue>((resolve) => this.#answers.push(resolve));
     };
     Object.assign(this.#runner, { request, isServing: true });
-    const hosted = { catalog: { replica: this.#catalog }, data: [this.runner] };
+    const hosted = { catalog: { log: this.#catalog }, data: [this.runner] };
     this.definitions = new Definitions(hosted as unknown as HostedPartitions, () => 1, this.clock);
     this.create();
   }
@@ -37,7 +37,7 @@ class Rig {
 
   /** How far an earlier leader has followed the catalog. */
   set catalogApplied(upTo: number) {
-    this.#runner.replica.fold.catalogApplied = upTo;
+    this.#runner.log.fold.catalogApplied = upTo;
   }
 
   /** The next entry of the catalog. */
@@ -53,7 +53,7 @@ class Rig {
   /** Answers the oldest call, and folds what it wrote. */
   async answer(refused?: 'storage_full'): Promise<void> {
     const input = this.asked.shift()!;
-    const { fold } = this.#runner.replica;
+    const { fold } = this.#runner.log;
     for (const [index, change] of refused ? [] : input.changes.entries()) {
       const catalogApplied = index === input.changes.length - 1 ? input.upTo : 0;
       assert.is(change.type, 'define');

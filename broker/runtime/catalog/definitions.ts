@@ -2,7 +2,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import { countOf } from '../count-of.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import type { QueueRunner } from '../partition/runners.ts';
+import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { Clock } from '../time/clock.ts';
 
 /** How often partitions that have not followed the catalog do so by themselves, ms. */
@@ -46,14 +46,14 @@ export class Definitions {
   async obey(runner: QueueRunner, upTo: number): Promise<void> {
     const until = this.#clock.steady() + catalogWaitMs;
     while (this.#appliedBy(runner) < upTo) {
-      if (this.#hosted.catalog.replica.highWatermark <= upTo) await this.#catalogMoves(until);
+      if (this.#hosted.catalog.log.highWatermark <= upTo) await this.#catalogMoves(until);
       else await this.#follow(runner);
     }
   }
 
   /** All that are led here follow the catalog as far as it goes; what is refused is tried again later. */
   async catchUp(): Promise<void> {
-    const last = this.#hosted.catalog.replica.highWatermark - 1;
+    const last = this.#hosted.catalog.log.highWatermark - 1;
     const led = this.#hosted.data.filter(({ isServing }) => isServing);
     await Promise.allSettled(led.map((runner) => this.obey(runner, last)));
   }
@@ -82,7 +82,7 @@ export class Definitions {
   #appliedBy(runner: QueueRunner): number {
     if (runner.machine === undefined) throw new BrokerError('partition_unavailable');
     const { compared } = this.#followingOf(runner);
-    return Math.max(compared, runner.replica.fold.catalogApplied);
+    return Math.max(compared, runner.log.fold.catalogApplied);
   }
 
   /** Hands the partition the next changes, unless that is under way. */
@@ -95,8 +95,8 @@ export class Definitions {
   }
 
   async #handOver(runner: QueueRunner, following: Following): Promise<void> {
-    const target = { partition: runner.partition, partitions: this.#partitions(), fold: runner.replica.fold };
-    const next = definitionChanges(this.#hosted.catalog.replica, { ...target, since: this.#appliedBy(runner) });
+    const target = { partition: runner.partition, partitions: this.#partitions(), fold: runner.log.fold };
+    const next = definitionChanges(this.#hosted.catalog.log, { ...target, since: this.#appliedBy(runner) });
     if (next.changes.length > 0) countOf(await runner.request({ type: 'obey', ...next }));
     following.compared = next.upTo;
   }

@@ -2,7 +2,7 @@ import { maySettle } from '../../core/catalog/allowed.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { LeaseHolder } from '../../core/dispatch/group-dispatcher.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
-import type { QueueRunner } from '../partition/runners.ts';
+import type { QueueRunner } from '../partition/partition-runner.ts';
 
 type Surroundings = Pick<NodeRuntime, 'catalog' | 'sharedCatalog'>;
 
@@ -33,7 +33,7 @@ export class LostRights {
   }
 
   get #catalog(): CatalogFold {
-    return this.#node.catalog.replica.fold;
+    return this.#node.catalog.log.fold;
   }
 
   /** Another node may have let the holder in by a right that this node has not heard of yet, so it catches up first. */

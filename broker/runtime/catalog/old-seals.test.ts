@@ -15,13 +15,13 @@ const options = { ...defaultGroupOptions, leaseMs: 7_000 };
 class Rig {
   readonly appended: IEntry[] = [];
   readonly catalog = new CatalogFold();
-  readonly runner = { isServing: true, replica: { fold: new GroupFold() } };
+  readonly runner = { isServing: true, log: { fold: new GroupFold() } };
   readonly #answers: PromiseWithResolvers<number>[] = [];
   readonly #seals: OldSeals;
   #offset = 0;
 
   constructor() {
-    const hosted = { catalog: { replica: { fold: this.catalog } }, data: [this.runner] };
+    const hosted = { catalog: { log: { fold: this.catalog } }, data: [this.runner] };
     this.#seals = new OldSeals(hosted as unknown as HostedPartitions, (entry) => {
       this.appended.push(entry);
       const answer = Promise.withResolvers<number>();
@@ -30,7 +30,7 @@ class Rig {
     });
     this.inCatalog({ epochStart: {} });
     this.inCatalog({ groupDefined: { name: 'orders', owner: 'ann', options, createdAt: 5 } });
-    const { fold } = this.runner.replica;
+    const { fold } = this.runner.log;
     fold.apply(0, { groupDefined: { id: queue, name: 'orders', options, catalogOffset: 1 } });
     fold.apply(1, { timestamp: sealedAt, groupSealed: { group: queue, definedAt: 1 } });
   }

@@ -28,14 +28,14 @@ export class OldSeals {
   tick(steadyNow: number, now: number): void {
     if (steadyNow < this.#lookAt) return;
     this.#lookAt = steadyNow + lookMs;
-    for (const { isServing, replica } of this.#hosted.data) {
-      if (isServing) for (const group of replica.fold.sealed) this.#look(group, now);
+    for (const { isServing, log } of this.#hosted.data) {
+      if (isServing) for (const group of log.fold.sealed) this.#look(group, now);
     }
   }
 
   #look({ id, seal }: DeliveryGroup, now: number): void {
     if (seal === undefined || now - seal.at < sealMs || this.#ending.has(id)) return;
-    const record = this.#hosted.catalog.replica.fold.groupById(id);
+    const record = this.#hosted.catalog.log.fold.groupById(id);
     // One that is gone or altered is so in the partition soon; and where this node lags, it learns of that.
     if (record?.catalogOffset !== seal.definedAt) return;
     this.#ending.add(id);

@@ -39,9 +39,9 @@ export class SharedCatalog {
 
   /** How far it is committed, for certain not less than when it was asked. Rejects where it is not led here. */
   async confirmedEnd(): Promise<number> {
-    const { isServing, protocol, replica } = this.#runtime.catalog;
-    const end = replica.highWatermark;
-    const isLeader = isServing && (await new Promise<boolean>((resolve) => protocol.confirm(resolve)));
+    const { catalog } = this.#runtime;
+    const end = catalog.log.highWatermark;
+    const isLeader = catalog.isServing && (await new Promise<boolean>((resolve) => catalog.confirm(resolve)));
     if (!isLeader) throw new BrokerError('partition_unavailable');
     return end;
   }
@@ -60,7 +60,7 @@ export class SharedCatalog {
   async #copyReaches(end: number, otherwise: 'outcome_unknown' | 'catalog_unavailable'): Promise<void> {
     const runtime = this.#runtime;
     const deadline = runtime.steadyNow + copyWaitMs;
-    while (runtime.catalog.replica.highWatermark < end) {
+    while (runtime.catalog.log.highWatermark < end) {
       if (runtime.steadyNow >= deadline || runtime.notServing !== undefined) throw new BrokerError(otherwise);
       await new Promise<void>((resolve) => {
         const stopTimer = runtime.after(copyWaitMs, resolve);

@@ -33,11 +33,11 @@ export function partitionFigures(
   const led = hosted.all.filter(({ isServing }) => isServing);
   const fold = { ...noFold };
   const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
-  for (const { machine, replica } of hosted.data) {
-    addFoldSize(fold, replica.fold);
+  for (const { machine, log } of hosted.data) {
+    addFoldSize(fold, log.fold);
     if (machine === undefined) continue;
     messages.leased += machine.leased;
-    for (const { live, scheduled, dead } of replica.fold.groups.values()) {
+    for (const { live, scheduled, dead } of log.fold.groups.values()) {
       messages.ready += live - scheduled.count;
       messages.scheduled += scheduled.count;
       messages.dead += dead.count;
@@ -47,8 +47,8 @@ export function partitionFigures(
   return {
     led: led.length,
     followed: hosted.all.length - led.length,
-    lackingCopies: led.filter(({ protocol }) => {
-      const { replicas, inSync } = protocol.machine!.leading!.view.record;
+    lackingCopies: led.filter(({ leading }) => {
+      const { replicas, inSync } = leading!.view.record;
       return inSync.length < replicas.length;
     }).length,
     messages,

@@ -1,5 +1,5 @@
 import type { NodeRuntime } from '../node-runtime.ts';
-import type { QueueRunner } from '../partition/runners.ts';
+import type { QueueRunner } from '../partition/partition-runner.ts';
 import { chooseGroups, type HiddenSum, type QueueMetricsQuery } from '../queries/choose-groups.ts';
 import type { GroupPart, OldestMessage } from '../queries/partition-query.ts';
 import { type After, withinTime } from '../time/within-time.ts';
@@ -36,7 +36,7 @@ export async function queueFigures(
   if (max === 0) return [];
   const led = runtime.queueRunners.filter(({ isServing }) => isServing);
   const options = { ...query, max, now: runtime.now };
-  const { records, hidden } = await chooseGroups(led, runtime.catalog.replica.fold, options);
+  const { records, hidden } = await chooseGroups(led, runtime.catalog.log.fold, options);
   const ids = records.map(({ id }) => id);
   const oldest = await askAll(led, (runner) =>
     withinTime(after, patienceMs, (answer: (found: readonly OldestMessage[]) => void) =>

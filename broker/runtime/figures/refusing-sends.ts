@@ -17,7 +17,7 @@ export function refusingSends(
   { clusterState, roomFor }: Pick<Membership, 'clusterState' | 'roomFor'>,
   freeBytes = Number.POSITIVE_INFINITY,
 ): RefusingSends {
-  const led = data.filter(({ protocol }) => protocol.machine?.leading !== undefined);
+  const led = data.filter(({ leading }) => leading !== undefined);
   const { records = new Map(), nodes } = clusterState ?? {};
   return {
     // A leader that was just elected serves once enough copies have its first entry.

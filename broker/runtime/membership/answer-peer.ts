@@ -2,8 +2,8 @@ import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { countOf } from '../count-of.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
+import type { QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
-import type { QueueRunner } from '../partition/runners.ts';
 import { requireRoomInJournal } from '../store/require-room-in-journal.ts';
 import { packReply, type TravellingReply } from './travelling-reply.ts';
 

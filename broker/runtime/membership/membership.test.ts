@@ -127,7 +127,7 @@ test('a copy is looked at once, however many want it hosted at the same time', a
     forgetOlderBoots: async () => {},
   };
   let hosted = 0;
-  const runner = { protocol: { tell: () => {} } };
+  const runner = { tellReplica: () => {} };
   const coordinator = {
     open: () => {},
     register: (_store: object, _address: string, answer: (outcome: RegistrationOutcome) => void) =>

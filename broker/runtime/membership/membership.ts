@@ -376,13 +376,13 @@ export class Membership {
       announcesCommits: partition === catalogPartition,
     };
     await hosted.host(partition, identity, state);
-    const { protocol } = hosted.runnerOf(partition)!;
+    const runner = hosted.runnerOf(partition)!;
     // What was told before there was anybody to hear it is not told again.
-    protocol.tell({ type: 'registered', incarnation: this.#incarnation });
-    for (const node of this.#connected) protocol.tell({ type: 'connected', node });
+    runner.tellReplica({ type: 'registered', incarnation: this.#incarnation });
+    for (const node of this.#connected) runner.tellReplica({ type: 'connected', node });
     this.coordinator.watch(partition);
     const known = this.leaders.record(partition);
-    if (known !== undefined) protocol.tell({ type: 'record', versioned: known, isCurrent: false });
+    if (known !== undefined) runner.tellReplica({ type: 'record', versioned: known, isCurrent: false });
   }
 
   async #read(partition: number): Promise<VersionedRecord | undefined> {
@@ -411,7 +411,7 @@ export class Membership {
       case 'record': {
         const { partition, versioned } = event;
         this.leaders.heard(partition, versioned);
-        hosted.runnerOf(partition)?.protocol.tell({ type: 'record', versioned, isCurrent: false });
+        hosted.runnerOf(partition)?.tellReplica({ type: 'record', versioned, isCurrent: false });
         break;
       }
       case 'session':

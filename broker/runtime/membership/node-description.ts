@@ -35,11 +35,11 @@ export interface NodeDescription extends NodeAbout {
 }
 
 export function describeNode({ all }: HostedPartitions, about: Omit<NodeDescription, 'led'>): NodeDescription {
-  const led = all.flatMap(({ partition, replica, protocol: { machine } }): LedPartition[] => {
-    if (machine?.leading === undefined) return [];
-    const { view, behind } = machine.leading;
+  const led = all.flatMap(({ partition, log, leading }): LedPartition[] => {
+    if (leading === undefined) return [];
+    const { view, behind } = leading;
     const { leaderEpoch, replicas, target, inSync, minInSync } = view.record;
-    const { highWatermark, logEnd } = replica;
+    const { highWatermark, logEnd } = log;
     const places = { replicas, target, inSync: inSync.map(({ node }) => node), minInSync };
     return [{ partition, leaderEpoch, ...places, highWatermark, logEnd, behind }];
   });

@@ -6,11 +6,7 @@ export function nodeReport(
   { all }: HostedPartitions,
   seen: Pick<NodeReport, 'at' | 'unreachable' | 'isClockOff' | 'isFull'>,
 ): NodeReport {
-  const logs = all.flatMap(({ partition, protocol: { log } }) => {
-    if (log === undefined) return [];
-    const { end, epochs } = log;
-    return [[partition, { lastEpoch: end === 0 ? 0 : epochs.at(end - 1), end }] as const];
-  });
-  const stuck = all.filter(({ protocol }) => protocol.machine?.leading?.isStuck).map(({ partition }) => partition);
+  const logs = all.filter(({ isRecovered }) => isRecovered).map(({ partition, tail }) => [partition, tail] as const);
+  const stuck = all.filter(({ leading }) => leading?.isStuck).map(({ partition }) => partition);
   return { ...seen, logs: new Map(logs), cannotCommit: new Set(stuck) };
 }

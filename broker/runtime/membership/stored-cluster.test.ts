@@ -12,7 +12,7 @@ test('a store tells which cluster it belongs to, with a checkpoint and without o
   const young = new MemoryStorageAdapter();
   await withRuntime(
     async (rig) => {
-      const end = rig.runtime.catalog.replica.logEnd;
+      const end = rig.runtime.catalog.log.logEnd;
       const state = { partition: 0, floor: 0, end, currentEpoch: 1, epochs: [] };
       const identity = { storageId: 's', bootSequence: 1, boots: ['b'], partitions: [state] };
       const found = await storedCluster(young, identity);

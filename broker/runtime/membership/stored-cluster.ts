@@ -3,7 +3,7 @@ import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { StorageAdapter, StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.ts';
 import { CatalogFold, type ClusterRecord } from '../../core/catalog/catalog-fold.ts';
-import { Replica } from '../../core/log/replica.ts';
+import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 
 const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };
@@ -17,7 +17,7 @@ export async function storedCluster(
   if (state === undefined) return undefined;
   const checkpoint = await storage.loadCheckpoint(catalogPartition, 'newest');
   if (checkpoint !== undefined) {
-    const copy = new Replica(new CatalogFold());
+    const copy = new PartitionLog(new CatalogFold());
     copy.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
     if (copy.fold.cluster !== undefined) return copy.fold.cluster;
   }

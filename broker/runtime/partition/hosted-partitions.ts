@@ -4,13 +4,13 @@ import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { CatalogPartition } from '../../core/catalog/catalog-partition.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
-import { Replica } from '../../core/log/replica.ts';
+import { PartitionLog } from '../../core/log/partition-log.ts';
 import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { Maintenance } from '../store/maintenance.ts';
+import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
 import { PartitionRunner, type RunnerTools } from './partition-runner.ts';
-import type { CatalogRunner, QueueRunner } from './runners.ts';
 
 /** The partitions of which this node has a replica. The catalog is always among them: every node folds it. */
 export class HostedPartitions {
@@ -28,7 +28,7 @@ export class HostedPartitions {
     this.#maintenance = maintenance;
     const parts = {
       newCopy: (floor: number) => this.#newCopy(new CatalogFold(), floor),
-      newMachine: (copy: Replica<CatalogFold>) => new CatalogPartition(copy),
+      newMachine: (copy: PartitionLog<CatalogFold>) => new CatalogPartition(copy),
     };
     this.catalog = new PartitionRunner(catalogPartition, parts, tools);
   }
@@ -67,7 +67,7 @@ export class HostedPartitions {
   #dataRunner(partition: number): QueueRunner {
     const parts = {
       newCopy: (floor: number) => this.#newCopy(new GroupFold(), floor),
-      newMachine: (copy: Replica<GroupFold>) => {
+      newMachine: (copy: PartitionLog<GroupFold>) => {
         const machine = new QueuePartition(copy);
         this.totals.push(machine.totals);
         return machine;
@@ -77,8 +77,8 @@ export class HostedPartitions {
     return new PartitionRunner(partition, parts, this.#tools);
   }
 
-  #newCopy<F extends Fold>(fold: F, floor: number): Replica<F> {
-    const copy = new Replica(fold);
+  #newCopy<F extends Fold>(fold: F, floor: number): PartitionLog<F> {
+    const copy = new PartitionLog(fold);
     this.#maintenance.prepare(copy, floor);
     return copy;
   }

@@ -8,7 +8,7 @@ import {
 } from '../../../storage-adapters/storage-adapter.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import type { Fold } from '../../core/log/fold.ts';
-import type { AppendedEntries, Replica } from '../../core/log/replica.ts';
+import type { AppendedEntries, PartitionLog } from '../../core/log/partition-log.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, InstalledLog, ReplicaEffect, ReplicaInput, Write } from '../../core/replica/replica-input.ts';
 import type { ReplicaLog } from '../../core/replica/replica-log.ts';
@@ -65,8 +65,8 @@ const recentBytesMax = 256 * 1024;
 /** Drives one replica of one partition: its protocol, its copy of the log and its writes. Decides nothing. */
 export class PartitionReplica<F extends Fold> implements JournalOwner {
   readonly partition: number;
-  copy: Replica<F>;
-  readonly #newCopy: (floor: number) => Replica<F>;
+  copy: PartitionLog<F>;
+  readonly #newCopy: (floor: number) => PartitionLog<F>;
   readonly #tools: ReplicaTools;
   readonly #owner: ReplicaOwner;
   readonly #recent = new RecentBatches();
@@ -90,7 +90,12 @@ export class PartitionReplica<F extends Fold> implements JournalOwner {
   #heldWrites: Write[] | undefined;
 
   /** `newCopy`: an empty one of a log whose floor is there. */
-  constructor(partition: number, newCopy: (floor: number) => Replica<F>, owner: ReplicaOwner, tools: ReplicaTools) {
+  constructor(
+    partition: number,
+    newCopy: (floor: number) => PartitionLog<F>,
+    owner: ReplicaOwner,
+    tools: ReplicaTools,
+  ) {
     this.partition = partition;
     this.#newCopy = newCopy;
     this.copy = newCopy(0);

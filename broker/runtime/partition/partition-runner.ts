@@ -1,15 +1,22 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogInput, CatalogPartition } from '../../core/catalog/catalog-partition.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
+import type { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
-import type { Replica } from '../../core/log/replica.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type {
   ClockSet,
   EffectOf,
   PartitionEffect,
+  PartitionInput,
   ReplyValue,
   SettleOutcome,
 } from '../../core/partition/partition-input.ts';
+import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { Leading } from '../../core/replica/leading.ts';
+import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
@@ -47,8 +54,8 @@ export interface RunnerTools extends ReplicaTools {
 }
 
 export interface PartitionParts<F extends Fold, I, M> {
-  readonly newCopy: (floor: number) => Replica<F>;
-  readonly newMachine: (copy: Replica<F>) => M;
+  readonly newCopy: (floor: number) => PartitionLog<F>;
+  readonly newMachine: (copy: PartitionLog<F>) => M;
   /** What a machine that begins to lead must hear. */
   readonly firstInputs?: () => readonly I[];
 }
@@ -100,12 +107,33 @@ export class PartitionRunner<I, F extends Fold, M extends PartitionMachine<I | C
     this.#tools = tools;
   }
 
-  get replica(): Replica<F> {
+  get log(): PartitionLog<F> {
     return this.protocol.copy;
   }
 
   get isServing(): boolean {
     return this.machine !== undefined;
+  }
+
+  get leading(): Leading | undefined {
+    return this.protocol.machine?.leading;
+  }
+
+  get isRecovered(): boolean {
+    return this.protocol.log !== undefined;
+  }
+
+  get tail(): { lastEpoch: number; end: number } {
+    const { end, epochs } = this.protocol.log!;
+    return { lastEpoch: epochs.at(end - 1), end };
+  }
+
+  tellReplica(input: ReplicaInput): void {
+    this.protocol.tell(input);
+  }
+
+  confirm(callback: (isLeader: boolean) => void): void {
+    this.protocol.confirm(callback);
   }
 
   pruned(floor: number): void {
@@ -180,7 +208,7 @@ export class PartitionRunner<I, F extends Fold, M extends PartitionMachine<I | C
   serve(): void {
     this.#hasEnoughReplicas = true;
     this.#decide();
-    this.machine = this.#parts.newMachine(this.replica);
+    this.machine = this.#parts.newMachine(this.log);
     this.#clockSetBy = this.#tools.clock.setBy;
     this.#perform(this.machine.becomeLeader(this.#tools.clock.now()));
     for (const input of this.#parts.firstInputs?.() ?? []) this.tell(input);
@@ -399,3 +427,6 @@ function withoutHandOut(value: ReplyValue): ReplyValue {
 function isExtended(outcome: SettleOutcome): boolean {
   return 'outcome' in outcome && outcome.outcome === 'extended';
 }
+
+export type CatalogRunner = PartitionRunner<CatalogInput, CatalogFold, CatalogPartition>;
+export type QueueRunner = PartitionRunner<PartitionInput, GroupFold, QueuePartition>;

@@ -1,6 +1,5 @@
 import type { InputOf, PublishMessage, PublishOutcome, ReplyValue } from '../../core/partition/partition-input.ts';
-import type { Requests } from './partition-runner.ts';
-import type { QueueRunner } from './runners.ts';
+import type { QueueRunner, Requests } from './partition-runner.ts';
 
 /** Most bytes in one write of a large publish, unless a single message has more. */
 const partBytesMax = 1024 * 1024;

@@ -6,7 +6,7 @@ import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
-import type { QueueRunner } from '../partition/runners.ts';
+import type { QueueRunner } from '../partition/partition-runner.ts';
 import { consumerNames } from './consumers-of.ts';
 import type { RankedQueue } from './partition-query.ts';
 import { isBefore, Nearest } from './rank-queues.ts';
@@ -58,7 +58,7 @@ export async function chooseGroups(
   const choice = new Choice(catalog, options);
   let looked = 0;
   for (const runner of runners) {
-    for (const group of runner.replica.fold.groups.values()) {
+    for (const group of runner.log.fold.groups.values()) {
       looked += 1;
       if (looked % sliceSize === 0) await nextTurn();
       // Another node leads the partition by now.

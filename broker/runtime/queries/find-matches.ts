@@ -7,12 +7,12 @@ const scanLimit = 1_000;
 
 /** At most `limit` matches of a group or a topic from `from` on, wherever they are known; undefined when there are none. */
 export async function matchesFrom(
-  { partition, replica, storage }: QuerySource,
+  { partition, log, storage }: QuerySource,
   id: number,
   from: number,
   limit: number,
 ): Promise<MatchRun | undefined> {
-  const { fold } = replica;
+  const { fold } = log;
   let position = from;
   for (;;) {
     const found = fold.matches.after(id, position, limit);

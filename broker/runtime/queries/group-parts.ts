@@ -5,7 +5,7 @@ import type { QuerySource } from './query-source.ts';
 
 /** From the fold and the leases; never from the store. */
 export function groupParts(source: QuerySource, { ids }: QueryOf<'groups'>): GroupPart[] {
-  const { groups } = source.replica.fold;
+  const { groups } = source.log.fold;
   const { now } = source;
   return ids.flatMap((id) => {
     const group = groups.get(id);

@@ -11,7 +11,7 @@ export async function isMatch(
   offset: number,
   message: IMessage,
 ): Promise<boolean> {
-  const { fold } = source.replica;
+  const { fold } = source.log;
   if (!message.address) return group.id === message.stream;
   if (!fold.subscriptionsOf(message.address).includes(group)) return false;
   if (group.returned.has(offset) || group.scheduled.has(offset) || group.dead.has(offset)) return true;

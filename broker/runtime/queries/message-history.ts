@@ -27,22 +27,22 @@ export interface HistorySearch {
   isShort: boolean;
 }
 
-export function beginHistory({ replica }: QuerySource, group: DeliveryGroup, offset: number): HistorySearch {
+export function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number): HistorySearch {
   // What waits in the order of the log was never given back.
   const isOver = group.live > 0 && group.isWaitingInOrder(offset);
   return {
     group: group.id,
-    until: replica.highWatermark,
+    until: log.highWatermark,
     burial: group.dead.get(offset)?.at,
     isSubscription: group.isSubscription,
     events: [],
     isOver,
-    isShort: !isOver && firstKept(replica) > offset + 1,
+    isShort: !isOver && firstKept(log) > offset + 1,
   };
 }
 
 /** All entries from here on are in the store: of one that was copied or came as a snapshot, later ones than of its history. */
-const firstKept = ({ floor, fold }: QuerySource['replica']): number => Math.max(floor, fold.trimmed);
+const firstKept = ({ floor, fold }: QuerySource['log']): number => Math.max(floor, fold.trimmed);
 
 /**
  * What the log says of a message, group by group. No index leads there: the entries after it are looked through, for most is said
@@ -54,7 +54,7 @@ export async function messageHistory(
   offset: number,
 ): Promise<readonly Pick<StatusInGroup, 'events' | 'eventsMissing'>[]> {
   const until = searches[0]?.until ?? 0;
-  const begin = Math.max(offset + 1, firstKept(source.replica));
+  const begin = Math.max(offset + 1, firstKept(source.log));
   let from = begin;
   for (let looks = 0; from < until && looks < looksMax; looks += looksAtOnce) {
     if (searches.every(({ isOver }) => isOver)) break;
@@ -65,7 +65,7 @@ export async function messageHistory(
   }
   for (const search of searches.filter(({ isOver }) => !isOver)) {
     // Entries may have been pruned while others were read.
-    search.isShort ||= from < until || firstKept(source.replica) > begin;
+    search.isShort ||= from < until || firstKept(source.log) > begin;
     // The fold knows which entry buried a dead letter, however far away it is.
     if (search.burial !== undefined) await lookThrough(source, [search], offset, [search.burial]);
   }

@@ -14,7 +14,7 @@ export async function messageStatus(
   { offset, history }: QueryOf<'status'>,
 ): Promise<AnswerOf<QueryOf<'status'>>> {
   const { bytes, message, publishedAt } = await readMessage(source, offset);
-  const { fold } = source.replica;
+  const { fold } = source.log;
   const { stream, address } = { stream: message.stream ?? 0, address: message.address ?? '' };
   // How it ended is forgotten with the history, even while its row is still there.
   if (offset < fold.trimmed && !fold.isRetained(offset, stream, address)) throw new BrokerError('message_gone');
@@ -33,7 +33,7 @@ export async function messageStatus(
 
 /** The groups that a message belongs to, among those that are there now. */
 async function groupsOf(source: QuerySource, offset: number, message: IMessage): Promise<DeliveryGroup[]> {
-  const { fold } = source.replica;
+  const { fold } = source.log;
   const { stream, address } = message;
   if (!address) {
     const queue = fold.groups.get(stream ?? 0);

@@ -17,7 +17,7 @@ export async function oldestMessages(
   source: QuerySource,
   { ids }: QueryOf<'oldest'>,
 ): Promise<AnswerOf<QueryOf<'oldest'>>> {
-  const groups = ids.flatMap((id) => source.replica.fold.groups.get(id) ?? []).filter(({ live }) => live > 0);
+  const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []).filter(({ live }) => live > 0);
   const sought = groups.filter((group) => knownOf.get(group)?.place !== placeOf(group));
   const found = await Promise.all(
     sought.map(async (group) => ({ group, place: placeOf(group), offset: await oldestOffset(source, group) })),

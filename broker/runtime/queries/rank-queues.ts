@@ -16,7 +16,7 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   const after = new Nearest(query.after, (a, b) => isBefore(a, b, order));
   const preceding: RankedQueue[] = [];
   let total = 0;
-  for (const group of source.replica.fold.groups.values()) {
+  for (const group of source.log.fold.groups.values()) {
     if (group.isSubscription || !isWanted(group.definition)) continue;
     const { id, name } = group.definition;
     const queue = { id, name, value: measure(group) };
@@ -30,7 +30,7 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
 }
 
 export function measureQueue(source: QuerySource, { group, by }: QueryOf<'measure'>): AnswerOf<QueryOf<'measure'>> {
-  const measured = source.replica.fold.groups.get(group);
+  const measured = source.log.fold.groups.get(group);
   return measured && measureOf(source, by)(measured);
 }
 

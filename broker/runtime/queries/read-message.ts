@@ -10,8 +10,8 @@ export interface FoundMessage {
 }
 
 /** The row of one message. @throws BrokerError `message_gone`: older than the history; `message_not_found`: never was one */
-export async function readMessage({ partition, replica, storage }: QuerySource, offset: number): Promise<FoundMessage> {
-  if (offset >= replica.highWatermark) throw new BrokerError('message_not_found');
+export async function readMessage({ partition, log, storage }: QuerySource, offset: number): Promise<FoundMessage> {
+  if (offset >= log.highWatermark) throw new BrokerError('message_not_found');
   const [row] = await storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 });
   if (row === undefined) throw new BrokerError('message_gone');
   const { message, timestamp } = Entry.decode(row.bytes);

@@ -1,6 +1,6 @@
 import type { CheckpointPart, IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { Fold, FoldPart } from '../../core/log/fold.ts';
-import type { Replica } from '../../core/log/replica.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
 
 /** What a checkpoint writes, taken at one instant: the fold at `offset`. */
 export interface CheckpointPlan {
@@ -15,10 +15,10 @@ const sliceParts = 500;
 const sliceBytes = 512 * 1024;
 
 /** `blocks`: where the matches since the last checkpoint are. */
-export function planCheckpoint(replica: Replica<Fold>, blocks: readonly IndexBlock[]): CheckpointPlan {
+export function planCheckpoint(log: PartitionLog<Fold>, blocks: readonly IndexBlock[]): CheckpointPlan {
   const stored = new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1]));
-  const parts = replica.fold.takeDirtyParts(stored);
-  return { offset: replica.highWatermark, header: replica.checkpointHeader(), parts, blocks };
+  const parts = log.fold.takeDirtyParts(stored);
+  return { offset: log.highWatermark, header: log.checkpointHeader(), parts, blocks };
 }
 
 export async function writeCheckpoint(storage: StorageAdapter, partition: number, plan: CheckpointPlan): Promise<void> {

@@ -106,7 +106,7 @@ test('history that is over is trimmed once, and a node at rest writes nothing mo
   await withRuntime(
     async ({ router, runtime, clock }) => {
       const { partition } = await router.createQueue(ann, 'orders', {});
-      const { replica } = runtime.runner(partition)!;
+      const { log } = runtime.runner(partition)!;
       const pass = async (seconds: number) => {
         for (let second = 0; second < seconds; second++) {
           clock.tick(1_000);
@@ -118,10 +118,10 @@ test('history that is over is trimmed once, and a node at rest writes nothing mo
         await pass(2);
       }
       await pass(10);
-      const { trimmed, logEnd } = replica;
+      const { trimmed, logEnd } = log;
       assert.is.not(trimmed, 0);
       await pass(60);
-      assert.equal([replica.trimmed, replica.logEnd], [trimmed, logEnd]);
+      assert.equal([log.trimmed, log.logEnd], [trimmed, logEnd]);
     },
     { storage: new MemoryStorageAdapter(), maintenance },
   );
@@ -189,7 +189,7 @@ test('where room is short, what is over goes at once, though little has come', a
           clock.tick(1_000);
           await settled();
         }
-        floor = runtime.runner(partition)!.replica.floor;
+        floor = runtime.runner(partition)!.log.floor;
       },
       { storage, maintenance },
     );

@@ -2,7 +2,7 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
-import type { Replica } from '../../core/log/replica.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { Clock } from '../time/clock.ts';
 import { type CheckpointPlan, planCheckpoint, writeCheckpoint } from './checkpoint.ts';
 import {
@@ -46,7 +46,7 @@ const finishMs = 1_000;
 
 export interface MaintainedPartition {
   readonly partition: number;
-  readonly replica: Replica<Fold>;
+  readonly log: PartitionLog<Fold>;
   /** This node decides what the partition's log says. */
   readonly isServing: boolean;
   /** Entries below were deleted, all but those that are still needed. */
@@ -106,14 +106,14 @@ export class Maintenance {
   }
 
   /** Before the partition's log is replayed: what ended since its checkpoint is noted as garbage again. */
-  prepare({ span, fold }: Replica<Fold>, floor: number): void {
+  prepare({ span, fold }: PartitionLog<Fold>, floor: number): void {
     span.sampleBytes = Math.ceil(this.#settings.history.bytes / 256);
     if (fold instanceof GroupFold) fold.garbage.floor = floor;
   }
 
   add(partition: MaintainedPartition, checkpointOffset: number): void {
     const checkpointAt = this.#clock.steady();
-    const checkpointBytes = partition.replica.span.totalBytes;
+    const checkpointBytes = partition.log.span.totalBytes;
     const checkpoint = { checkpointOffset, checkpointBytes, checkpointAt };
     this.#progress.set(partition, { ...checkpoint, trimAsked: 0, unpruned: [], sweepAt: 0 });
   }
@@ -170,28 +170,27 @@ export class Maintenance {
   async #round(everything: boolean): Promise<void> {
     for (const [partition, progress] of this.#progress) {
       if (!everything) this.#maybeTrim(partition, progress);
-      if (everything ? partition.replica.highWatermark > progress.checkpointOffset : this.#isDue(partition, progress)) {
+      if (everything ? partition.log.highWatermark > progress.checkpointOffset : this.#isDue(partition, progress)) {
         await this.#checkpoint(partition, progress).catch(ignoreLeftToNextRun);
       } else if (this.#isSweepDue(partition, progress)) {
-        await this.#sweep(partition, progress, partition.replica.fold as GroupFold).catch(ignoreLeftToNextRun);
+        await this.#sweep(partition, progress, partition.log.fold as GroupFold).catch(ignoreLeftToNextRun);
       }
     }
   }
 
-  #isDue({ replica }: MaintainedPartition, progress: Progress): boolean {
-    const entries = replica.highWatermark - progress.checkpointOffset;
+  #isDue({ log }: MaintainedPartition, progress: Progress): boolean {
+    const entries = log.highWatermark - progress.checkpointOffset;
     if (entries === 0) return false;
     const { checkpointMs } = this.#settings;
     const checkpointEntries = this.isShortOfRoom ? 1 : this.#settings.checkpointEntries;
     if (entries >= checkpointEntries * 8) return true;
     const age = this.#clock.steady() - progress.checkpointAt;
-    const isLong =
-      entries >= checkpointEntries || replica.span.totalBytes - progress.checkpointBytes >= checkpointBytesMax;
-    return (isLong && age >= checkpointMs) || (age >= garbageMs && hasGarbage(replica, progress));
+    const isLong = entries >= checkpointEntries || log.span.totalBytes - progress.checkpointBytes >= checkpointBytesMax;
+    return (isLong && age >= checkpointMs) || (age >= garbageMs && hasGarbage(log, progress));
   }
 
   /** Few rows ended, and they may be large. What was before a start is not known: the first look comes after a checkpoint. */
-  #isSweepDue({ replica: { fold } }: MaintainedPartition, { sweepAt }: Progress): boolean {
+  #isSweepDue({ log: { fold } }: MaintainedPartition, { sweepAt }: Progress): boolean {
     if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) return false;
     const { sharedEnded } = fold.garbage;
     return sharedEnded > 0 && Number.isFinite(sharedEnded) && this.#clock.steady() >= sweepAt;
@@ -202,41 +201,41 @@ export class Maintenance {
     if (!partition.isServing) return;
     const { bytes, ms } = this.#settings.history;
     const history = { bytes: this.isShortOfRoom ? bytes / shortHistory : bytes, ms };
-    const below = partition.replica.span.trimBelow(history, this.#clock.now());
+    const below = partition.log.span.trimBelow(history, this.#clock.now());
     if (below === undefined || below <= progress.trimAsked) return;
     progress.trimAsked = below;
     partition.tell({ type: 'trim', below });
   }
 
   async #checkpoint(partition: MaintainedPartition, progress: Progress): Promise<void> {
-    const { replica } = partition;
+    const { log } = partition;
     const { checkpointOffset, checkpointBytes } = progress;
     this.#mustHaveTime();
-    progress.checkpointOffset = replica.highWatermark;
-    progress.checkpointBytes = replica.span.totalBytes;
+    progress.checkpointOffset = log.highWatermark;
+    progress.checkpointBytes = log.span.totalBytes;
     progress.checkpointAt = this.#clock.steady();
-    const blocks = replica.fold instanceof GroupFold ? replica.fold.beginFlush() : [];
+    const blocks = log.fold instanceof GroupFold ? log.fold.beginFlush() : [];
     // At the same instant: what is removed later, while blocks of it are written, goes with the next checkpoint.
-    if (replica.fold instanceof GroupFold) progress.unpruned.push(takeGarbage(replica.fold.garbage));
-    const plan = planCheckpoint(replica, blocks);
+    if (log.fold instanceof GroupFold) progress.unpruned.push(takeGarbage(log.fold.garbage));
+    const plan = planCheckpoint(log, blocks);
     // So are the cursors: for what is passed later the garbage that goes before its index is not taken yet.
-    const cursors = replica.fold instanceof GroupFold ? cursorsOf(plan, replica.fold) : new Map();
+    const cursors = log.fold instanceof GroupFold ? cursorsOf(plan, log.fold) : new Map();
     try {
-      if (replica.fold instanceof GroupFold) {
+      if (log.fold instanceof GroupFold) {
         // A floor that the store had no room for; what it leaves behind may be in this round's garbage.
-        await this.#raiseFloor(partition, replica, replica.fold.garbage.floor);
-        await this.#checkpointGroups(partition.partition, replica.fold, plan, cursors, progress.unpruned);
+        await this.#raiseFloor(partition, log, log.fold.garbage.floor);
+        await this.#checkpointGroups(partition.partition, log.fold, plan, cursors, progress.unpruned);
       } else await writeCheckpoint(this.#storage, partition.partition, plan);
     } catch (error) {
       // A full disk: nothing of it counts, the next one writes it.
       progress.checkpointOffset = checkpointOffset;
       progress.checkpointBytes = checkpointBytes;
-      replica.fold.markDirty(plan.parts.map(({ group }) => group));
+      log.fold.markDirty(plan.parts.map(({ group }) => group));
       throw error;
     }
     // The checkpoint stands, whether or not the store has room to delete.
-    await this.#raiseFloor(partition, replica, Math.min(replica.trimmed, plan.offset));
-    if (replica.fold instanceof GroupFold) await this.#maybeSweep(partition, progress, replica.fold);
+    await this.#raiseFloor(partition, log, Math.min(log.trimmed, plan.offset));
+    if (log.fold instanceof GroupFold) await this.#maybeSweep(partition, progress, log.fold);
   }
 
   /** Deletes first: where the node ends before the checkpoint counts, the next one begins before it and deletes again. */
@@ -261,13 +260,13 @@ export class Maintenance {
   }
 
   /** Deletes rows that topics and subscriptions shared and that none of them needs any more. */
-  async #sweep({ partition, replica }: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
+  async #sweep({ partition, log }: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
     const { garbage } = fold;
     const since = this.#clock.steady();
     const ended = garbage.sharedEnded;
     garbage.sharedEnded = 0;
     try {
-      garbage.sharedRows = await sweepSharedRows(this.#pruned, partition, fold, replica.floor);
+      garbage.sharedRows = await sweepSharedRows(this.#pruned, partition, fold, log.floor);
     } catch (error) {
       garbage.sharedEnded += ended;
       throw error;
@@ -276,14 +275,14 @@ export class Maintenance {
     progress.sweepAt = now + Math.max(sweepMs, (now - since) * sweepShare);
   }
 
-  async #raiseFloor(maintained: MaintainedPartition, replica: Replica<Fold>, target: number): Promise<void> {
-    const groups = replica.fold instanceof GroupFold ? replica.fold : undefined;
-    await raiseFloor(this.#pruned, maintained.partition, target, replica.floor, groups, {
+  async #raiseFloor(maintained: MaintainedPartition, log: PartitionLog<Fold>, target: number): Promise<void> {
+    const groups = log.fold instanceof GroupFold ? log.fold : undefined;
+    await raiseFloor(this.#pruned, maintained.partition, target, log.floor, groups, {
       decided: (floor) => {
         if (groups) groups.garbage.floor = floor;
       },
       stored: (floor) => {
-        replica.floor = floor;
+        log.floor = floor;
         maintained.pruned(floor);
       },
     });
@@ -291,7 +290,7 @@ export class Maintenance {
 }
 
 /** Something can be deleted with the next checkpoint. */
-function hasGarbage({ fold, floor, trimmed }: Replica<Fold>, { unpruned }: Progress): boolean {
+function hasGarbage({ fold, floor, trimmed }: PartitionLog<Fold>, { unpruned }: Progress): boolean {
   return trimmed > floor || unpruned.length > 0 || (fold instanceof GroupFold && !fold.garbage.isEmpty);
 }
 

@@ -17,7 +17,7 @@ test('a store filled from snapshots holds what the first one held: every retaine
         await rig.runtime.withSnapshot(partition, (chunks) => installSnapshot(copy, partition, chunks));
       }
       assert.ok(
-        rig.runtime.queueRunners.some(({ replica }) => replica.floor > 50),
+        rig.runtime.queueRunners.some(({ log }) => log.floor > 50),
         'history was pruned',
       );
       return contents(rig);
@@ -35,7 +35,7 @@ test('a snapshot that lacks one retained row is refused, and the partition stays
       await makeHistory(rig);
       const copy = new MemoryStorageAdapter();
       await copy.open();
-      const partition = rig.runtime.queueRunners.find(({ replica }) => replica.fold.liveTotal > 5)!.partition;
+      const partition = rig.runtime.queueRunners.find(({ log }) => log.fold.liveTotal > 5)!.partition;
       async function* withoutOneRow(chunks: AsyncGenerator<SnapshotChunk>): AsyncGenerator<SnapshotChunk> {
         for await (const chunk of chunks) yield chunk.type === 'rows' ? { ...chunk, rows: chunk.rows.slice(1) } : chunk;
       }
@@ -65,7 +65,7 @@ test('of a snapshot that breaks off, wherever it does, nothing stays, nor of wha
       await makeHistory(rig);
       const copy = new MemoryStorageAdapter();
       await copy.open();
-      const partition = rig.runtime.queueRunners.find(({ replica }) => replica.fold.liveTotal > 5)!.partition;
+      const partition = rig.runtime.queueRunners.find(({ log }) => log.fold.liveTotal > 5)!.partition;
       const take = (count: number) =>
         rig.runtime.withSnapshot(partition, (chunks) => takeSnapshot(copy, partition, brokenOff(chunks, count)));
       const whole = await take(Number.POSITIVE_INFINITY);

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/encode-entries.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
-import { type AppendedEntries, Replica } from '../../core/log/replica.ts';
+import { type AppendedEntries, PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
@@ -35,9 +35,9 @@ class ScriptedMachine implements PartitionMachine<Asked> {
   effects: PartitionEffect[] = [];
   /** For the step-down. */
   last: PartitionEffect[] = [];
-  readonly #copy: Replica<GroupFold>;
+  readonly #copy: PartitionLog<GroupFold>;
 
-  constructor(copy: Replica<GroupFold>) {
+  constructor(copy: PartitionLog<GroupFold>) {
     this.#copy = copy;
   }
 
@@ -71,8 +71,8 @@ export class OneReplica {
   private constructor(storage: CapriciousStorage, storageId: string) {
     this.storage = storage;
     this.#storageId = storageId;
-    const newCopy = () => new Replica(new GroupFold());
-    const newMachine = (copy: Replica<GroupFold>) => new ScriptedMachine(copy);
+    const newCopy = () => new PartitionLog(new GroupFold());
+    const newMachine = (copy: PartitionLog<GroupFold>) => new ScriptedMachine(copy);
     this.runner = new PartitionRunner(partition, { newCopy, newMachine }, this.#tools());
   }
 
@@ -87,8 +87,8 @@ export class OneReplica {
     return one;
   }
 
-  get copy(): Replica<GroupFold> {
-    return this.runner.replica;
+  get copy(): PartitionLog<GroupFold> {
+    return this.runner.log;
   }
 
   get machine(): ScriptedMachine {

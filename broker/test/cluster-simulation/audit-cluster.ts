@@ -40,7 +40,7 @@ function unsettled(simulation: ClusterSimulation): string[] {
   return [...nodes.values()].flatMap(({ name, runtime }) => {
     if (runtime === undefined || runtime.notServing !== undefined) return [`${name} does not serve`];
     const replicas = runtime.queueRunners.filter(({ partition }) => simulation.isReplica(name, partition));
-    return [runtime.catalog, ...replicas].flatMap(({ partition, replica: { fold, logEnd, highWatermark } }) => {
+    return [runtime.catalog, ...replicas].flatMap(({ partition, log: { fold, logEnd, highWatermark } }) => {
       const who = `${name} has partition ${partition} up to ${highWatermark} of ${logEnd}`;
       const { length } = history.log(partition);
       if (logEnd !== highWatermark || length !== logEnd) return [`${who}, committed are ${length}`];
@@ -54,7 +54,7 @@ function unsettled(simulation: ClusterSimulation): string[] {
 async function auditFolds({ nodes, history, ledger }: ClusterSimulation): Promise<void> {
   for (const { name, runtime, disk } of nodes.values()) {
     for (const runner of runtime === undefined ? [] : [runtime.catalog, ...runtime.queueRunners]) {
-      const committed = history.log(runner.partition).slice(0, runner.replica.highWatermark);
+      const committed = history.log(runner.partition).slice(0, runner.log.highWatermark);
       try {
         await auditFold(ledger, name, runner, committed, disk.store);
       } catch (error) {
@@ -85,7 +85,7 @@ function asked(simulation: ClusterSimulation, random: Random, nodeToAsk: () => C
     movedAt: simulation.movedAt,
     time: world.time,
     world: { ...world, isEnding: true, call },
-    foldOf: (partition) => simulation.leaderOf(partition)?.replica.fold,
+    foldOf: (partition) => simulation.leaderOf(partition)?.log.fold,
     pass: (...given) => simulation.pass(...given),
     wait: (...given) => simulation.wait(...given),
   };

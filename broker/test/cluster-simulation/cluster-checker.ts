@@ -1,5 +1,5 @@
 import type { Fold } from '../../core/log/fold.ts';
-import type { Replica } from '../../core/log/replica.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { AnomalyClass } from '../simulation/anomaly.ts';
@@ -14,7 +14,7 @@ export interface CheckedNode {
 
 interface Copy {
   readonly partition: number;
-  readonly replica: Pick<Replica<Fold>, 'fold' | 'highWatermark'>;
+  readonly log: Pick<PartitionLog<Fold>, 'fold' | 'highWatermark'>;
 }
 
 /** Whoever comes to rest at one of so many offsets is compared with the others there. */
@@ -52,16 +52,16 @@ export class ClusterChecker {
     }
   }
 
-  #lookAt(name: string, disk: SimulatedDisk, { partition, replica }: Copy): void {
-    const { highWatermark } = replica;
-    const seen = this.#seen.get(replica) ?? 0;
+  #lookAt(name: string, disk: SimulatedDisk, { partition, log }: Copy): void {
+    const { highWatermark } = log;
+    const seen = this.#seen.get(log) ?? 0;
     if (highWatermark === seen) return;
     if (highWatermark < seen) {
       this.#report('fell back', `${name}: partition ${partition} was committed up to ${seen}, now ${highWatermark}`);
     }
-    this.#seen.set(replica, highWatermark);
+    this.#seen.set(log, highWatermark);
     this.#history.reached(name, partition, seen, highWatermark, disk);
-    if (highWatermark % comparedEntries === 0) this.#compareFold(name, { partition, replica });
+    if (highWatermark % comparedEntries === 0) this.#compareFold(name, { partition, log });
   }
 
   /** Equal logs make equal folds (I12). */
@@ -72,9 +72,9 @@ export class ClusterChecker {
     }
   }
 
-  #compareFold(name: string, { partition, replica }: Copy): void {
-    const place = `${partition} at ${replica.highWatermark}`;
-    const hash = replica.fold.hash();
+  #compareFold(name: string, { partition, log }: Copy): void {
+    const place = `${partition} at ${log.highWatermark}`;
+    const hash = log.fold.hash();
     const known = this.#hashes.get(place);
     this.checks += 1;
     if (known === undefined) this.#hashes.set(place, { hash, node: name });

@@ -330,7 +330,7 @@ export class ClusterScenario implements ScenarioWorld {
   }
 
   #floorOf({ runtime }: ClusterNode): number {
-    return runtime?.runner(partition)?.protocol.log?.floor ?? 0;
+    return runtime?.runner(partition)?.log.floor ?? 0;
   }
 
   #expect(is: string, expected: string): void {

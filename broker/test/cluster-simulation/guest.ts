@@ -89,7 +89,7 @@ export class Guest implements Inhabitant {
     try {
       shown = await node.call((router) => {
         const runtime = node.runtime!;
-        known = runtime.catalog.replica.highWatermark;
+        known = runtime.catalog.log.highWatermark;
         return work(router, guestAt(runtime, this.name));
       });
     } catch (error) {
@@ -111,7 +111,7 @@ export class Guest implements Inhabitant {
 function guestAt(runtime: NodeRuntime, name: string): Actor {
   const catalog = {
     get fold() {
-      return runtime.catalog.replica.fold;
+      return runtime.catalog.log.fold;
     },
   };
   return new KnownUser(catalog, undefined, { user: name, sessionId: '', expiresAt: 0 });

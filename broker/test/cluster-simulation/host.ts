@@ -52,7 +52,7 @@ export class Host implements Inhabitant {
       const runtime = node.runtime!;
       const grants = grantsAt(runtime);
       if (rights === undefined) return grants.remove(actor, name, pattern);
-      if (runtime.catalog.replica.fold.user(name) === undefined) await runtime.sharedCatalog.append(newUser(name));
+      if (runtime.catalog.log.fold.user(name) === undefined) await runtime.sharedCatalog.append(newUser(name));
       await grants.put(actor, name, pattern, rights);
     };
     const there: World = { ...this.#world, call: (_what, work) => node.call(work) };
@@ -67,7 +67,7 @@ const newUser = (name: string) => ({ userDefined: { name, passwordHash: 'none' }
 function grantsAt(runtime: NodeRuntime): Grants {
   const catalog = {
     get fold() {
-      return runtime.catalog.replica.fold;
+      return runtime.catalog.log.fold;
     },
     append: (entry: IEntry) => runtime.sharedCatalog.append(entry),
     catchUp: () => runtime.sharedCatalog.catchUp(),

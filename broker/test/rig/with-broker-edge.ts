@@ -52,7 +52,7 @@ export function withBrokerEdge(
     const log = recordingLog(logged, audited);
     const auth = createAuth({
       catalog: {
-        fold: runtime.catalog.replica.fold,
+        fold: runtime.catalog.log.fold,
         append: (entry) => runtime.sharedCatalog.append(entry),
         catchUp: () => runtime.sharedCatalog.catchUp(),
       },

@@ -22,7 +22,7 @@ async function auditBlocks(
   partition: number,
   { id, name }: { readonly id: number; readonly name: string },
 ): Promise<void> {
-  const first = node.runtime?.runner(partition)?.replica.fold.firstNeeded(id) ?? Number.POSITIVE_INFINITY;
+  const first = node.runtime?.runner(partition)?.log.fold.firstNeeded(id) ?? Number.POSITIVE_INFINITY;
   const blocks = await disk.store.readBlocks(partition, id, 0, 0, 1_000_000);
   const needless = blocks.filter(({ lastOffset }) => lastOffset < first);
   ledger.checks += 1;
@@ -31,13 +31,13 @@ async function auditBlocks(
 
 /** Below the floor, but for rows of topics. */
 async function auditRows({ node, disk, ledger }: Simulation): Promise<void> {
-  for (const { partition, replica } of node.runtime?.queueRunners ?? []) {
+  for (const { partition, log } of node.runtime?.queueRunners ?? []) {
     const rows = await disk.store.readRetained(partition, 0, { rows: 1_000_000, bytes: Number.MAX_SAFE_INTEGER });
-    const needless = rows.filter((row) => !isShared(row) && !isRowRetained(replica.fold, row));
+    const needless = rows.filter((row) => !isShared(row) && !isRowRetained(log.fold, row));
     ledger.checks += 1;
     if (needless.length > 0) {
       const offsets = needless.map(({ offset }) => offset).join(' ');
-      ledger.report('leaked', `partition ${partition} keeps ${offsets} below its floor ${replica.floor}`);
+      ledger.report('leaked', `partition ${partition} keeps ${offsets} below its floor ${log.floor}`);
     }
   }
 }
@@ -48,10 +48,10 @@ function isShared({ stream, bytes }: LogRow): boolean {
 
 /** Which partitions a clean stop makes a checkpoint of, and what of shared rows is counted there. */
 export function sharedRowCounts({ node }: Simulation) {
-  return (node.runtime?.queueRunners ?? []).map(({ partition, replica }) => ({
+  return (node.runtime?.queueRunners ?? []).map(({ partition, log }) => ({
     partition,
-    garbage: replica.fold.garbage,
-    replica,
+    garbage: log.fold.garbage,
+    log,
   }));
 }
 
@@ -63,9 +63,9 @@ export async function auditSharedRows(
   { disk, ledger, models, profile }: Simulation,
   counted: ReturnType<typeof sharedRowCounts>,
 ): Promise<void> {
-  for (const { partition, garbage, replica } of counted) {
+  for (const { partition, garbage, log } of counted) {
     const rows = await disk.store.readRetained(partition, 0, { rows: 1_000_000, bytes: Number.MAX_SAFE_INTEGER });
-    const below = rows.filter((row) => row.offset < replica.floor && isShared(row));
+    const below = rows.filter((row) => row.offset < log.floor && isShared(row));
     const needless = below.filter(({ offset }) => !isNeeded(models.get(partition)!, offset));
     ledger.checks += 1;
     const { sharedEnded, sharedRows } = garbage;

@@ -30,8 +30,8 @@ export async function auditContents(simulation: Audited): Promise<void> {
 /** Everything handed in is durable and folded. */
 function isAtRest({ node, disk }: Simulation): boolean {
   if (node.runtime === undefined) return false;
-  return [node.runtime.catalog, ...node.runtime.queueRunners].every(({ partition, replica }) => {
-    const { fold, logEnd, highWatermark } = replica;
+  return [node.runtime.catalog, ...node.runtime.queueRunners].every(({ partition, log }) => {
+    const { fold, logEnd, highWatermark } = log;
     return (
       (!(fold instanceof GroupFold) || isSettled(fold)) &&
       logEnd === highWatermark &&

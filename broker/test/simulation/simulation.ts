@@ -4,7 +4,7 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { placesOf } from '../../core/routing/place.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { QueueRunner } from '../../runtime/partition/runners.ts';
+import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { Anomaly } from './anomaly.ts';
 import { audit } from './audit.ts';
 import { auditSharedRows, auditStore, sharedRowCounts } from './audit-store.ts';
@@ -111,7 +111,7 @@ export class Simulation {
     return this.#report();
   }
 
-  readonly foldOf = (partition: number) => this.node.runtime?.runner(partition)?.replica.fold;
+  readonly foldOf = (partition: number) => this.node.runtime?.runner(partition)?.log.fold;
 
   /** Lets time pass until `isDone`; reports `stuck` when it never is. */
   async pass(what: string, isDone: () => boolean, atMostMs = patienceMs): Promise<void> {
@@ -302,7 +302,7 @@ export class Simulation {
   #readyNow(name: string): ReadonlySet<string> {
     const ready = new Set<string>();
     const { runtime, isUp } = this.node;
-    const { queues, subscriptions } = runtime?.catalog.replica.fold ?? {};
+    const { queues, subscriptions } = runtime?.catalog.log.fold ?? {};
     const record = queues?.get(name) ?? subscriptions?.get(name);
     if (runtime === undefined || record === undefined || !isUp || Object.keys(this.profile.caps).length > 0)
       return ready;
@@ -312,8 +312,8 @@ export class Simulation {
     return ready;
   }
 
-  #readyIn({ partition, machine, replica }: QueueRunner, id: number): number[] {
-    const group = replica.fold.groups.get(id);
+  #readyIn({ partition, machine, log }: QueueRunner, id: number): number[] {
+    const group = log.fold.groups.get(id);
     const dispatcher = machine?.dispatcher(id);
     if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) return [];
     const messages = this.models.get(partition)?.queues.get(id)?.messages ?? [];
@@ -393,7 +393,7 @@ function turn(): Promise<void> {
 }
 
 function runnersOf(runtime: NodeRuntime, record: GroupRecord): QueueRunner[] {
-  const { topics } = runtime.catalog.replica.fold;
+  const { topics } = runtime.catalog.log.fold;
   const places = placesOf(record, (name) => topics.get(name), runtime.cluster.partitions);
   return places.map((partition) => runtime.runner(partition)!);
 }

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { CatalogFold } from '../../../broker/core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../../broker/core/group/group-fold.ts';
 import type { Fold } from '../../../broker/core/log/fold.ts';
-import { Replica } from '../../../broker/core/log/replica.ts';
+import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/with-existing-store.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
@@ -30,11 +30,11 @@ function foldsOf(store: string, until?: ReadonlyMap<number, Folded>): Promise<Re
     for (const state of partitions) {
       const { partition } = state;
       const end = until?.get(partition)?.end ?? state.end;
-      const replica = new Replica<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
+      const log = new PartitionLog<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
       for await (const rows of storedLog(storage, partition, 0, end)) {
-        for (const { offset, bytes } of rows) replica.replay(offset, bytes);
+        for (const { offset, bytes } of rows) log.replay(offset, bytes);
       }
-      folds.set(partition, { end, hash: String(replica.fold.hash()) });
+      folds.set(partition, { end, hash: String(log.fold.hash()) });
     }
     return folds;
   });

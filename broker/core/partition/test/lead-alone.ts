@@ -1,5 +1,5 @@
 import { GroupFold } from '../../group/group-fold.ts';
-import { type AppendedEntries, Replica } from '../../log/replica.ts';
+import { type AppendedEntries, PartitionLog } from '../../log/partition-log.ts';
 import type { PartitionEffect } from '../partition-input.ts';
 import { QueuePartition } from '../queue-partition.ts';
 
@@ -8,26 +8,26 @@ export interface LeadAlone {
   readonly store: (batch: AppendedEntries) => void;
   readonly deadMax?: number;
   readonly sliceMax?: number;
-  readonly replica?: Replica<GroupFold>;
+  readonly log?: PartitionLog<GroupFold>;
 }
 
 /** A leader of the next leader epoch, the only replica: its first entry is stored and committed at once. */
 export function leadAlone(
   now: number,
-  { store, replica = new Replica(new GroupFold()), ...options }: LeadAlone,
+  { store, log = new PartitionLog(new GroupFold()), ...options }: LeadAlone,
 ): { partition: QueuePartition; effects: PartitionEffect[] } {
-  replica.beginLeaderEpoch(replica.leaderEpoch + 1, now);
-  store(replica.takeBatch()!);
-  replica.advance(replica.logEnd, () => {});
-  const partition = new QueuePartition(replica, options);
+  log.beginLeaderEpoch(log.leaderEpoch + 1, now);
+  store(log.takeBatch()!);
+  log.advance(log.logEnd, () => {});
+  const partition = new QueuePartition(log, options);
   return { partition, effects: partition.becomeLeader(now) };
 }
 
 /** A copy of a log of which every entry is committed. */
-export function replayed(entries: Iterable<Uint8Array>, leaderEpoch: number): Replica<GroupFold> {
-  const replica = new Replica(new GroupFold());
+export function replayed(entries: Iterable<Uint8Array>, leaderEpoch: number): PartitionLog<GroupFold> {
+  const log = new PartitionLog(new GroupFold());
   let offset = 0;
-  for (const bytes of entries) replica.replay(offset++, bytes);
-  replica.leaderEpoch = leaderEpoch;
-  return replica;
+  for (const bytes of entries) log.replay(offset++, bytes);
+  log.leaderEpoch = leaderEpoch;
+  return log;
 }

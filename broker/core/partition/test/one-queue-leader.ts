@@ -3,7 +3,7 @@ import { assert } from '../../assert.ts';
 import type { Grant } from '../../dispatch/group-dispatcher.ts';
 import type { GroupFold } from '../../group/group-fold.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../group/group-options.ts';
-import type { AppendedEntries, Replica } from '../../log/replica.ts';
+import type { AppendedEntries, PartitionLog } from '../../log/partition-log.ts';
 import type {
   EffectOf,
   PartitionEffect,
@@ -42,11 +42,11 @@ export class OneQueueLeader {
   }
 
   get fold() {
-    return this.#partition.replica.fold;
+    return this.#partition.log.fold;
   }
 
   get group() {
-    return this.#partition.replica.fold.groups.get(group)!;
+    return this.#partition.log.fold.groups.get(group)!;
   }
 
   get deadOffsets(): number[] {
@@ -182,12 +182,12 @@ export class OneQueueLeader {
 
   /** A new leader that knows what the log says. */
   restart(): void {
-    this.#partition = this.#lead(replayed(this.#rows, this.#partition.replica.leaderEpoch));
+    this.#partition = this.#lead(replayed(this.#rows, this.#partition.log.leaderEpoch));
   }
 
-  #lead(replica?: Replica<GroupFold>): QueuePartition {
+  #lead(log?: PartitionLog<GroupFold>): QueuePartition {
     const store = ({ entries }: AppendedEntries) => this.#rows.push(...entries);
-    const { partition, effects } = leadAlone(this.now, { store, ...this.#sizes, ...(replica && { replica }) });
+    const { partition, effects } = leadAlone(this.now, { store, ...this.#sizes, ...(log && { log }) });
     this.#partition = partition;
     this.#perform(effects);
     return partition;

@@ -29,7 +29,7 @@ interface OpenBatch {
  * those that a process found in its store when it started are read again when they are committed (below `storedEnd`).
  * Which entries are durable, committed or to be truncated is not decided here (core/replica).
  */
-export class Replica<F extends Fold = Fold> {
+export class PartitionLog<F extends Fold = Fold> {
   readonly fold: F;
   readonly span = new HistorySpan();
   /** Of the leader that appends here. */

@@ -38,7 +38,7 @@ function partsWith(queues: readonly Placed[]): BrokerParts {
   const all = Array.from({ length: 4 }, (_, port) => {
     const own = queues.filter((queue) => queue.port === port);
     const groups = new Map(own.map(({ id, name, live }) => [id, { id, live, definition: { id, name } }]));
-    const source = { replica: { fold: { groups } } } as unknown as QuerySource;
+    const source = { log: { fold: { groups } } } as unknown as QuerySource;
     return { query: async (query: QueryOf<'ranking'>) => rankQueues(source, query) };
   });
   const byName = new Map(queues.map((queue) => [queue.name, queue]));

@@ -43,7 +43,7 @@ async function withHolder(
     if (missed instanceof BrokerError) throw missed;
     if (missed !== undefined) apply(missed);
   };
-  const rights = new LostRights({ catalog: { replica: { fold } }, sharedCatalog: { catchUp } } as never);
+  const rights = new LostRights({ catalog: { log: { fold } }, sharedCatalog: { catchUp } } as never);
   let changes = 0;
   rights.onChange = () => changes++;
   const look = async (later?: IEntry | BrokerError) => {

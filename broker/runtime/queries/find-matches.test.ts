@@ -46,7 +46,7 @@ class SlowIndex {
       await this.#reading;
       return found;
     };
-    const source = { partition: 1, replica: { fold: this.#fold }, storage: { readBlocks } };
+    const source = { partition: 1, log: { fold: this.#fold }, storage: { readBlocks } };
     return matchesFrom(source as unknown as QuerySource, topic, from, 10);
   }
 

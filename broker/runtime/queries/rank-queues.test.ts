@@ -34,7 +34,7 @@ test('the queues next to a place in an order are those of all that the actor is 
         const definition = { id, name: `${kind}${(id * 7) % 61}`, owner, private: isPrivate };
         return { id, live, dead: { count: dead }, definition, isSubscription };
       });
-      const source = { replica: { fold: { groups: new Map(groups.map((one) => [one.id, one])) } }, now: 0 };
+      const source = { log: { fold: { groups: new Map(groups.map((one) => [one.id, one])) } }, now: 0 };
       const sign = wish.order === 'asc' ? 1 : -1;
       const compare = (a: Exclude<RankPlace, string>, b: Exclude<RankPlace, string>): number =>
         (a.value - b.value) * sign || (a.name < b.name ? -1 : Number(a.name > b.name));

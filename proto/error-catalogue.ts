@@ -79,6 +79,7 @@ export const errorCatalogue = {
   topic_in_use: kind(409, 6, 'Subscriptions still read this topic; cancel them first.'),
   node_alone: kind(409, 6, 'The node is alone: there is no other that could take what it has.'),
   not_in_sync: kind(409, 6, 'The node cannot lead the partition: it drains, or has no copy of it in sync.'),
+  upgrade_needed: kind(409, 6, 'This needs a higher feature level than the cluster has; upgrade all its nodes first.'),
   queue_not_empty: kind(409, 6, 'The queue still holds messages.'),
   user_exists: kind(409, 6, 'A user of this name exists already.'),
   stale_lease: kind(409, 6, 'The lease has ended: the message was settled, or given to someone else.'),

@@ -300,6 +300,7 @@ const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
     .map((s) => refreshed(s.id, s.user, s.from, s.to)),
   sessions.map(ended),
   fc.record({ id: fc.constantFrom('k1', 'k2'), createdAt: small }).map((signingKeyDefined) => ({ signingKeyDefined })),
+  fc.constant<IEntry>({ featureLevelRaised: { level: 2 } }),
   fc.constant<IEntry>({ clusterDefined: { id: 'c', partitions: 4 } }),
   fc.constant<IEntry>({ epochStart: {} }),
 );
@@ -308,6 +309,7 @@ const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
 function everythingOf(fold: CatalogFold) {
   return {
     cluster: fold.cluster,
+    featureLevel: fold.featureLevel,
     queues: [...fold.queues.values()],
     sorted: [...fold.queues.sorted()],
     users: [...fold.users.values()],
@@ -387,6 +389,21 @@ test('at most one queue has a name, and every view tells of the same queues', ()
       for (const session of fold.sessions.values()) assert.ok(fold.sessions.of(session.user).includes(session));
     }),
   );
+});
+
+const raised = (level: number): IEntry => ({ featureLevelRaised: { level } });
+
+test('the feature level begins at 1 and never falls', () => {
+  assert.is(foldOf().featureLevel, 1);
+  assert.is(foldOf(raised(2), raised(1)).featureLevel, 2);
+});
+
+test('a feature level of a later release stops the fold, in the log and in a checkpoint', () => {
+  const advice = /feature level 99.*Upgrade this node/;
+  const part = { group: 3, state: Entry.encode(raised(99)).finish() };
+  assert.throws(() => foldOf(raised(99)), advice);
+  assert.throws(() => new CatalogFold().restore(new Uint8Array(), [part]), advice);
+  assert.not(CatalogFold.takes(raised(99)));
 });
 
 test.run();

@@ -1,3 +1,4 @@
+import { firstFeatureLevel, levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
@@ -7,6 +8,7 @@ import {
   type CatalogRecord,
   decodeRecord,
   encodeRecord,
+  type FeatureLevelRecord,
   type GrantRecord,
   type GroupRecord,
   grantOf,
@@ -66,6 +68,7 @@ export class CatalogFold implements Fold {
   /** Another object after each entry that may take a right away. No part of the state. */
   rightsMark: object = {};
   #cluster: ClusterRecord | undefined;
+  #featureLevel: FeatureLevelRecord | undefined;
 
   /** `recentMax`: changes of definitions that are remembered; a test has fewer. */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
@@ -75,6 +78,10 @@ export class CatalogFold implements Fold {
   /** `undefined` before the cluster is born. */
   get cluster(): ClusterRecord | undefined {
     return this.#cluster;
+  }
+
+  get featureLevel(): number {
+    return this.#featureLevel?.level ?? firstFeatureLevel;
   }
 
   /** A queue or a subscription. */
@@ -127,6 +134,7 @@ export class CatalogFold implements Fold {
 
   /** Whether `apply` takes it; another node may be of a newer version, and of what it sends nothing is left that is known here. */
   static takes(entry: IEntry): boolean {
+    if (entry.featureLevelRaised) return (entry.featureLevelRaised.level ?? 0) <= supportedFeatureLevel;
     return kinds.some((kind) => entry[kind] != null);
   }
 
@@ -143,6 +151,7 @@ export class CatalogFold implements Fold {
     else if (entry.grantDefined) this.#applyGrant(offset, entry.grantDefined);
     else if (entry.signingKeyDefined) this.#applySigningKey(offset, entry.signingKeyDefined);
     else if (entry.clusterDefined) this.#applyCluster(entry.clusterDefined);
+    else if (entry.featureLevelRaised) this.#raiseFeatureLevel(offset, entry.featureLevelRaised);
     else assert(entry.epochStart != null || entry.trimmed != null, `entry ${offset} has no place in the catalog`);
   }
 
@@ -261,6 +270,11 @@ export class CatalogFold implements Fold {
     };
   }
 
+  #raiseFeatureLevel(offset: number, { level }: NonNullable<IEntry['featureLevelRaised']>): void {
+    if (level && level > this.featureLevel)
+      this.#put({ kind: 'feature-level', id: this.#featureLevel?.id ?? offset, level });
+  }
+
   #define(record: GroupRecord | TopicRecord): void {
     this.#put(record);
     this.#recent.add({ offset: record.catalogOffset, id: record.id, removedBy: undefined });
@@ -291,6 +305,10 @@ export class CatalogFold implements Fold {
         break;
       case 'grant':
         this.grants.set(record);
+        break;
+      case 'feature-level':
+        assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
+        this.#featureLevel = record;
         break;
       case 'signing-key':
         this.#signingKeys.set(record.id, record);
@@ -334,6 +352,7 @@ export class CatalogFold implements Fold {
     this.#recent.forget();
     this.rightsMark = {};
     this.#cluster = undefined;
+    this.#featureLevel = undefined;
   }
 }
 

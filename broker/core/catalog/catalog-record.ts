@@ -99,7 +99,24 @@ export interface SigningKeyRecord {
   readonly createdAt: number;
 }
 
-export type CatalogRecord = GroupRecord | TopicRecord | UserRecord | SessionRecord | GrantRecord | SigningKeyRecord;
+/**
+ * The cluster's feature level. It has a checkpoint part of its own because the first release stops at an unknown part.
+ * That release would ignore a new field of the header.
+ */
+export interface FeatureLevelRecord {
+  readonly kind: 'feature-level';
+  readonly id: number;
+  readonly level: number;
+}
+
+export type CatalogRecord =
+  | FeatureLevelRecord
+  | GroupRecord
+  | TopicRecord
+  | UserRecord
+  | SessionRecord
+  | GrantRecord
+  | SigningKeyRecord;
 
 /** A decoded field is a view of the whole log row: a copy keeps the row from staying in memory. */
 const copyOf = (bytes: Uint8Array | null | undefined) => new Uint8Array(bytes ?? []);
@@ -227,6 +244,8 @@ function entryOf(record: CatalogRecord): IEntry {
       return { sessionDefined: sessionEntry(record) };
     case 'grant':
       return { grantDefined: { ...record, grant: { pattern: record.pattern, rights: [...record.rights] } } };
+    case 'feature-level':
+      return { featureLevelRaised: record };
     case 'signing-key':
       return { signingKeyDefined: record };
   }
@@ -250,6 +269,7 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
   if (userDefined) return userOf(userDefined, part);
   if (sessionDefined) return sessionOf(sessionDefined, part);
   if (grantDefined) return grantOf(grantDefined, part);
+  if (entry.featureLevelRaised) return { kind: 'feature-level', id: part, level: entry.featureLevelRaised.level ?? 0 };
   assert(signingKeyDefined != null, `part ${part} of the catalog's checkpoint holds no definition`);
   return signingKeyOf(signingKeyDefined, part);
 }

@@ -1,0 +1,21 @@
+import type { IEntry } from './log-messages.ts';
+
+/**
+ * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of
+ * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
+ * Raise this number when a release adds a kind or a field, and describe the level in `docs/upgrading.md`.
+ */
+export const supportedFeatureLevel = 2;
+
+/** The level of the first release. Its nodes and stores state no level. */
+export const firstFeatureLevel = 1;
+
+/** The feature level that the cluster needs before this entry may be appended to the catalog. */
+export function levelNeededBy(_entry: IEntry): number {
+  return firstFeatureLevel;
+}
+
+/** The reason for which a node stops when it meets a higher level than it understands. */
+export function levelTooNewText(level: number): string {
+  return `The data is at feature level ${level}, and this release understands level ${supportedFeatureLevel}. Upgrade this node.`;
+}

@@ -77,7 +77,7 @@ test('a failed file shows its whole output and turns the run red', () =>
 test('what failed is named once more at the end, after all that passed since', () =>
   withRepository(({ add, run }) => {
     add('a.test.ts', failing);
-    add('b.long.test.ts', passing);
+    add('b.serial.test.ts', passing);
     const { lines } = run();
     const passed = lines.findIndex((line) => line.startsWith('ok '));
     assert.ok(lines.slice(0, passed).some((line) => line.includes('broken on purpose')));

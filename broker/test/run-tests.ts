@@ -1,42 +1,39 @@
+import { availableParallelism } from 'node:os';
 import { installMissingPackages } from './install-system-packages.ts';
+import { withTemporaryFolder } from './rig/temporary-folder.ts';
 import { listTestFiles, type TestFile, type TestKind } from './runner/list-test-files.ts';
 import { parseArguments, selectFiles, usage } from './runner/parse-arguments.ts';
+import { runPool } from './runner/run-pool.ts';
 import { runTestFile } from './runner/run-test-file.ts';
 import {
+  describeDuration,
   describeFailures,
   describeResult,
   describeSkips,
-  describeStage,
   describeTotals,
   type NamedResult,
   sumUp,
 } from './runner/test-report.ts';
 
-interface Stage {
-  readonly name: string;
-  readonly files: readonly TestFile[];
-  readonly atOnce: number;
-  /** A file that runs for longer hangs. Far above its usual time, for busy machines. */
-  readonly limitMs: number;
-  readonly budgetSeconds: number;
-}
+/** A file that runs for longer counts as hung. The limit is far above the usual time, for busy machines. */
+const limitMs = 1_200_000;
+const budgetSeconds = 720;
 
-async function runStage(stage: Stage, signal: AbortSignal): Promise<NamedResult[]> {
+async function runFiles(files: readonly TestFile[], compileCache: string, signal: AbortSignal): Promise<NamedResult[]> {
   const startedAt = performance.now();
   const results: NamedResult[] = [];
-  const waiting = stage.files.values();
-  const worker = async () => {
-    for (const file of waiting) {
-      if (signal.aborted) return;
-      const ended = await runTestFile(file.program, { limitMs: stage.limitMs, signal });
-      const result = { source: file.source, ...ended };
-      results.push(result);
-      if (!signal.aborted) console.log(describeResult(result));
-    }
+  const run = async ({ source, program }: TestFile) => {
+    if (signal.aborted) return;
+    const result = { source, ...(await runTestFile(program, { limitMs, compileCache, signal })) };
+    results.push(result);
+    if (!signal.aborted) console.log(describeResult(result));
   };
-  await Promise.all(Array.from({ length: stage.atOnce }, worker));
-  const seconds = (performance.now() - startedAt) / 1000;
-  if (stage.files.length > 0) console.log(describeStage(stage.name, seconds, stage.budgetSeconds));
+  const jobs = (kind: TestKind) => files.filter((file) => file.kind === kind).map((file) => () => run(file));
+  // Long files start first, so that the short ones keep the cores busy until the end.
+  const cores = Math.min(availableParallelism(), 4);
+  await runPool([...jobs('long'), ...jobs('ordinary')], { min: cores, max: cores + 4 });
+  for (const job of jobs('serial')) await job();
+  console.log(describeDuration((performance.now() - startedAt) / 1000, budgetSeconds));
   return results;
 }
 
@@ -71,15 +68,7 @@ async function main(): Promise<void> {
   }
   installMissingPackages(files.map((file) => file.source));
   const signal = abortOnSignals();
-  const of = (kind: TestKind) => files.filter((file) => file.kind === kind);
-  const stages: Stage[] = [
-    { name: 'ordinary tests', files: of('ordinary'), atOnce: 2, limitMs: 600_000, budgetSeconds: 240 },
-    // These mostly wait for servers, disks and time limits.
-    { name: 'long tests', files: of('long'), atOnce: 3, limitMs: 1_200_000, budgetSeconds: 360 },
-    { name: 'serial tests', files: of('serial'), atOnce: 1, limitMs: 1_200_000, budgetSeconds: 360 },
-  ];
-  const results: NamedResult[] = [];
-  for (const stage of stages) results.push(...(await runStage(stage, signal)));
+  const results = await withTemporaryFolder((compileCache) => runFiles(files, compileCache, signal));
   if (signal.aborted) return;
   const totals = sumUp(results, { skipIsFailure: process.env.CI === 'true' });
   for (const line of [...describeFailures(results), ...describeSkips(results)]) console.log(line);

@@ -27,9 +27,13 @@ const parse = (contentType: string | undefined, text: string): unknown => {
   return contentType?.endsWith('json') ? JSON.parse(text) : text;
 };
 
+/** All apps have the same document. Building and compiling it takes longer than most tests. */
+let sharedCheck: ReturnType<typeof openapiChecker> | undefined;
+
 /** Calls an app without a socket, `token` being the caller's unless a call says otherwise. Every answer is held against the OpenAPI document. */
 export function callerOf(app: ReturnType<typeof buildApp>, token: string | null): Call {
-  const check = openapiChecker(app.swagger());
+  sharedCheck ??= openapiChecker(app.swagger());
+  const check = sharedCheck;
   return async (method, path, { json, raw, headers, token: own = token } = {}) => {
     const payload = raw ?? (json === undefined ? undefined : JSON.stringify(json));
     const response = await app.inject({

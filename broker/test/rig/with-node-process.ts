@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { NodeSettings } from '../../main.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { adminToken, registerUser } from './test-users.ts';
-import { waitUntil } from './wait-until.ts';
+import { patienceMs, waitUntil } from './wait-until.ts';
 import { testNodeSettings } from './with-node.ts';
 
 type Exit = { readonly code: number | null; readonly signal: NodeJS.Signals | null };
@@ -127,9 +127,9 @@ export async function withNodeProcess<T>(changes: ProcessChanges, body: (node: N
 
 async function endCleanly(node: NodeProcess): Promise<void> {
   if (!node.runs) return;
-  const late = AbortSignal.timeout(10_000);
+  const late = AbortSignal.timeout(patienceMs);
   const aborted = once(late, 'abort').then(() => undefined);
   const exit = await Promise.race([node.kill('SIGTERM'), aborted]);
-  if (exit === undefined) throw new Error('the node did not end within 10 s of SIGTERM');
+  if (exit === undefined) throw new Error('the node did not end after SIGTERM');
   if (exit.code !== 0) throw new Error(`the node ended with ${JSON.stringify(exit)} after SIGTERM`);
 }

@@ -22,6 +22,8 @@ export interface RunOptions {
   readonly limitMs: number;
   /** How long processes that the file started may take to end after it. */
   readonly graceMs?: number;
+  /** Folder in which all Node processes of a run share their compiled code. */
+  readonly compileCache?: string;
   readonly signal?: AbortSignal;
 }
 
@@ -57,7 +59,7 @@ async function runToItsEnd(program: string, folder: string, options: RunOptions)
   const child = spawn(process.execPath, ['--enable-source-maps', program], {
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: testEnvironment(folder, mark),
+    env: { ...testEnvironment(folder, mark), NODE_COMPILE_CACHE: options.compileCache },
   });
   const output = collectOutput(child);
   const closed = once(child, 'close');

@@ -52,9 +52,9 @@ export function describeSkips(results: readonly FileResult[]): string[] {
   return [...counts].map(([reason, count]) => `skipped ${count}: ${reason}`);
 }
 
-export function describeStage(name: string, seconds: number, budgetSeconds: number): string {
+export function describeDuration(seconds: number, budgetSeconds: number): string {
   const over = seconds > budgetSeconds ? ', OVER BUDGET' : '';
-  return `--    ${name}: ${seconds.toFixed(1)} s of ${budgetSeconds} s${over}`;
+  return `--    took ${seconds.toFixed(1)} s of ${budgetSeconds} s${over}`;
 }
 
 /** The last line of a run. */

@@ -2,9 +2,9 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
+import { groupOptions, newTopicOptions, withDefaults } from '../proto/options.ts';
 import { type ChasquiError, connect } from './client/client.ts';
 import type { TmuxTerminal } from './pictures/tmux-terminal.ts';
-import { queueDefaults, topicDefaults } from './state/option-tables.ts';
 import { assertGivenBack, narrow, quit, wide, withUp } from './test/with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
@@ -20,13 +20,17 @@ test('a queue gets options from the keyboard, and without any those that the for
     await terminal.until(/Private +┃ ○ no +● yes/);
     await terminal.press('Enter');
     await terminal.until(/✔ Created queue news/);
-    assert.equal((await chasqui.queues.info('plain')).options, queueDefaults);
+    assert.equal((await chasqui.queues.info('plain')).options, withDefaults(groupOptions));
     const wanted = { expiredTo: 'dead', maxLength: 100, maxBytes: 10 * 1024 ** 2, overflow: 'drop-oldest' } as const;
-    assert.equal((await chasqui.queues.info('news')).options, { ...queueDefaults, ...wanted, private: true });
+    assert.equal((await chasqui.queues.info('news')).options, {
+      ...withDefaults(groupOptions),
+      ...wanted,
+      private: true,
+    });
     await terminal.type('O\t\t\t\t\t\t0\r');
     await terminal.until(/✔ Changed the options of the queue news/);
     assert.is((await chasqui.queues.info('news')).options.maxBytes, 0);
-    const { partitions, ...options } = topicDefaults;
+    const { partitions, ...options } = withDefaults(newTopicOptions);
     const topic = await chasqui.topics.create({ name: 'bills' });
     assert.equal([topic.options, topic.partitions.length], [options, partitions]);
     await quit(terminal);

@@ -1,4 +1,5 @@
 import { limits } from '../../proto/limits.ts';
+import { newTopicOptions, withDefaults } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed, isShownTo, mayCreate } from '../core/catalog/allowed.ts';
 import type { TopicRecord } from '../core/catalog/catalog-record.ts';
@@ -31,13 +32,11 @@ export class RoutedTopics implements contract.TopicCalls {
     if (this.#topics.size >= limits.topicsMax) {
       throw new BrokerError('limit_reached', { detail: `The cluster has ${limits.topicsMax} topics (topicsMax).` });
     }
-    const { partitions = 1 } = wish;
+    const { partitions, ...options } = withDefaults(newTopicOptions, wish);
     if (partitions > this.#parts.cluster.partitions) {
       const detail = `The cluster has ${this.#parts.cluster.partitions} partitions.`;
       throw new BrokerError('invalid_request', { detail });
     }
-    const { retentionMs = limits.retentionMsDefault, retentionBytes = limits.retentionBytesDefault, ttlMs = 0 } = wish;
-    const options = { retentionMs, retentionBytes, ttlMs, private: wish.private ?? false };
     const createdAt = this.#parts.now;
     const id = await this.#parts.appendToCatalog({
       topicDefined: { name, owner: actor.user, createdAt, partitions, options },

@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
+import type { GroupOptions, TopicOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { NodeEvent } from '../runtime/events/event-log.ts';
 import type {
@@ -11,24 +12,7 @@ import type {
 
 export type { Actor } from '../core/catalog/may.ts';
 export type { BrowseState, GroupCounts, MessageState } from '../runtime/queries/partition-query.ts';
-
-export interface GroupOptions {
-  readonly leaseMs: number;
-  readonly maxAttempts: number;
-  /** How long a message waits at most, ms; 0 = for ever. */
-  readonly ttlMs: number;
-  /** What becomes of a message that expires. */
-  readonly expiredTo: 'drop' | 'dead';
-  /** So long a second message with the same dedup id is not taken, ms; 0 = ids are not looked at. */
-  readonly dedupWindowMs: number;
-  /** Messages that have not ended, in one partition, and their bytes; 0 = any number. */
-  readonly maxLength: number;
-  readonly maxBytes: number;
-  /** At the limit. */
-  readonly overflow: 'reject' | 'drop-oldest';
-  /** Only its owner, admins and whom it is granted to may use it, or see it. */
-  readonly private: boolean;
-}
+export type { GroupOptions, TopicOptions };
 
 export interface GroupView {
   readonly name: string;
@@ -69,15 +53,6 @@ export interface SubscriptionView extends GroupView {
   readonly seeking: boolean;
   /** Where messages it matches can be. */
   readonly partitions: readonly number[];
-}
-
-export interface TopicOptions {
-  readonly retentionMs: number;
-  readonly retentionBytes: number;
-  /** How long a message waits at most in a subscription, unless it says less, ms; 0 = for ever. */
-  readonly ttlMs: number;
-  /** The same. Fixed: filters that begin with a wildcard never match its messages. */
-  readonly private: boolean;
 }
 
 export interface TopicView {

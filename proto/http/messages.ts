@@ -1,11 +1,13 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
+import { messageOptions } from '../options.ts';
 import {
   Counter,
   exact,
   Instant,
   Looked,
   MessageFields,
+  optionInputs,
   PageQuery,
   PayloadText,
   QueueName,
@@ -15,40 +17,8 @@ import {
 const outgoing = {
   payload: Type.Optional(Type.Unknown({ description: 'Any JSON value; or payloadBase64 for bytes' })),
   payloadBase64: Type.Optional(Type.String({ description: 'Bytes; exactly one of payload and payloadBase64' })),
-  contentType: Type.Optional(
-    Type.String({
-      maxLength: limits.contentTypeLengthMax,
-      description: 'Default: application/json or application/octet-stream',
-    }),
-  ),
-  headers: Type.Optional(
-    Type.Record(Type.String({ maxLength: 256 }), Type.String(), { maxProperties: limits.headersMax }),
-  ),
-  key: Type.Optional(
-    Type.String({
-      maxLength: limits.keyBytesMax,
-      description:
-        'What the message is about. A topic keeps messages of one key in order. Several consumers may still handle them at the same time',
-    }),
-  ),
-  delayMs: Type.Optional(Type.Integer({ minimum: 0, maximum: limits.delayMsMax })),
+  ...optionInputs(messageOptions),
   deliverAt: Type.Optional(Instant),
-  ttlMs: Type.Optional(
-    Type.Integer({
-      minimum: 1,
-      maximum: limits.ttlMsMax,
-      description:
-        'It expires when it has waited so long; the smallest of this and the times to live of its queue, or of its topic and each subscription',
-    }),
-  ),
-  dedupId: Type.Optional(
-    Type.String({
-      minLength: 1,
-      maxLength: limits.dedupIdLengthMax,
-      description:
-        "A second message with the same one is not taken within the queue's dedupWindowMs: its receipt is the first one's, with duplicate: true",
-    }),
-  ),
   sequence: Type.Optional(
     Type.Integer({
       minimum: 0,

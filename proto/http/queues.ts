@@ -1,64 +1,11 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { Counter, exact, Instant, ListPlace, ListQuery, QueueName } from './shared.ts';
+import { groupOptions } from '../options.ts';
+import { Counter, exact, Instant, ListPlace, ListQuery, optionInputs, optionOutputs, QueueName } from './shared.ts';
 
-/** Of queues and subscriptions. */
-export const groupOptions = {
-  leaseMs: Type.Integer({ minimum: limits.leaseMsMin, maximum: limits.leaseMsMax, description: 'Default lease' }),
-  maxAttempts: Type.Integer({
-    minimum: 1,
-    maximum: limits.maxAttemptsMax,
-    description: 'Deliveries before a message is dead',
-  }),
-  ttlMs: Type.Integer({
-    minimum: 0,
-    maximum: limits.ttlMsMax,
-    description: 'How long a message waits at most, from when it was sent; 0 (default): for ever',
-  }),
-  expiredTo: Type.Union([Type.Literal('drop'), Type.Literal('dead')], {
-    description: 'What becomes of a message that expires: nothing (drop, default), or a dead letter',
-  }),
-  dedupWindowMs: Type.Integer({
-    minimum: 0,
-    maximum: limits.dedupWindowMsMax,
-    description: 'How long a dedupId is remembered; 0: not at all. Five minutes unless told',
-  }),
-  maxLength: Type.Integer({
-    minimum: 0,
-    maximum: limits.maxLengthMax,
-    description:
-      'How many messages it holds at most, in each of its partitions: ready, leased and scheduled, not dead letters. 0 (default): any number',
-  }),
-  maxBytes: Type.Integer({
-    minimum: 0,
-    maximum: limits.maxBytesMax,
-    description: 'The same in bytes of payloads, keys and headers. 0 (default): any',
-  }),
-  overflow: Type.Union([Type.Literal('reject'), Type.Literal('drop-oldest')], {
-    description:
-      'At the limit: what comes is refused (reject, default of queues), or the oldest goes as `dropped` (drop-oldest, always so in subscriptions): ready ones first, then scheduled ones, never a leased one, nor the newest',
-  }),
-  private: Type.Boolean({
-    description:
-      'Only its owner, admins and whom it is granted to see it and use it. Default false: any signed-in user',
-  }),
-};
-
-export const groupOptionsPatch = {
-  leaseMs: Type.Optional(groupOptions.leaseMs),
-  maxAttempts: Type.Optional(groupOptions.maxAttempts),
-  ttlMs: Type.Optional(groupOptions.ttlMs),
-  expiredTo: Type.Optional(groupOptions.expiredTo),
-  dedupWindowMs: Type.Optional(groupOptions.dedupWindowMs),
-  maxLength: Type.Optional(groupOptions.maxLength),
-  maxBytes: Type.Optional(groupOptions.maxBytes),
-  overflow: Type.Optional(groupOptions.overflow),
-  private: Type.Optional(groupOptions.private),
-};
-
-export const QueueOptionsPatch = exact(groupOptionsPatch, { $id: 'QueueOptionsPatch' });
+export const QueueOptionsPatch = exact(optionInputs(groupOptions), { $id: 'QueueOptionsPatch' });
 export type QueueOptionsPatch = Static<typeof QueueOptionsPatch>;
-export const CreateQueue = exact({ name: QueueName, ...groupOptionsPatch }, { $id: 'CreateQueue' });
+export const CreateQueue = exact({ name: QueueName, ...optionInputs(groupOptions) }, { $id: 'CreateQueue' });
 export type CreateQueue = Static<typeof CreateQueue>;
 
 export const Counts = exact(
@@ -94,7 +41,10 @@ export const groupView = {
   }),
 };
 
-export const Queue = exact({ ...groupView, partition: Counter, options: exact(groupOptions) }, { $id: 'Queue' });
+export const Queue = exact(
+  { ...groupView, partition: Counter, options: exact(optionOutputs(groupOptions)) },
+  { $id: 'Queue' },
+);
 export type Queue = Static<typeof Queue>;
 
 /** Of a list of queues or subscriptions. */

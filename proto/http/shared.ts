@@ -1,9 +1,59 @@
-import { type Static, type TProperties, Type } from 'typebox';
+import { type Static, type TOptional, type TProperties, type TSchema, type TUnsafe, Type } from 'typebox';
 import { limits } from '../limits.ts';
+import {
+  type AlwaysSet,
+  mapOptions,
+  type OptionSpec,
+  type OptionTable,
+  type OptionValue,
+  optionHelp,
+} from '../options.ts';
 
 /** An object that refuses fields it does not name: true of every body, query and answer. */
 export const exact = <P extends TProperties>(properties: P, options: { $id?: string; description?: string } = {}) =>
   Type.Object(properties, { additionalProperties: false, ...options });
+
+type SchemaOf<S extends OptionSpec> = TUnsafe<OptionValue<S>>;
+
+/** The request fields for a table of options. All are optional. */
+export const optionInputs = <T extends OptionTable>(table: T) =>
+  mapOptions(table, (spec) => Type.Optional(optionSchema(spec))) as {
+    -readonly [K in keyof T]: TOptional<SchemaOf<T[K]>>;
+  };
+
+/** The response fields for a table of options. Options with a default are always present. */
+export const optionOutputs = <T extends OptionTable>(table: T) =>
+  mapOptions(table, (spec) =>
+    spec.default === undefined ? Type.Optional(optionSchema(spec)) : optionSchema(spec),
+  ) as {
+    -readonly [K in keyof T]: K extends AlwaysSet<T> ? SchemaOf<T[K]> : TOptional<SchemaOf<T[K]>>;
+  };
+
+/** Mentions the default in the text only: a validator would fill the `default` keyword into a PATCH. */
+function optionSchema(spec: OptionSpec): TSchema {
+  const description = optionHelp(spec, String);
+  switch (spec.type) {
+    case 'text':
+      return Type.String({ ...(spec.min && { minLength: spec.min }), maxLength: spec.max, description });
+    case 'choice':
+      return oneOf(spec.choices, description);
+    case 'boolean':
+      return Type.Boolean({ description });
+    case 'headers':
+      return Type.Record(Type.String({ maxLength: 256 }), Type.String(), {
+        maxProperties: limits.headersMax,
+        description,
+      });
+    default:
+      return Type.Integer({ minimum: spec.min, maximum: spec.max, description });
+  }
+}
+
+/** A string that is one of `words`. */
+export function oneOf<const Word extends string>(words: readonly Word[], description?: string): TUnsafe<Word> {
+  const literals = words.map((word) => Type.Literal(word));
+  return Type.Union(literals, description === undefined ? {} : { description }) as TSchema as TUnsafe<Word>;
+}
 
 export const QueueName = Type.String({
   pattern: limits.namePattern,

@@ -1,7 +1,8 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { groupOptions, groupOptionsPatch, groupView, listGroupsQuery } from './queues.ts';
-import { Counter, exact, Instant, ListPlace } from './shared.ts';
+import { groupOptions } from '../options.ts';
+import { groupView, listGroupsQuery } from './queues.ts';
+import { Counter, exact, Instant, ListPlace, optionInputs, optionOutputs } from './shared.ts';
 import { listNamesQuery } from './topics.ts';
 
 export const SubscriptionStart = Type.Union(
@@ -26,18 +27,18 @@ export const PutSubscription = exact(
       description: 'Levels between slashes; `*` or `+`: exactly one level, `#`: any number of them. Never changes',
     }),
     start: Type.Optional(SubscriptionStart),
-    ...groupOptionsPatch,
+    ...optionInputs(groupOptions),
   },
   { $id: 'PutSubscription' },
 );
 export type PutSubscription = Static<typeof PutSubscription>;
-export const SubscriptionOptionsPatch = exact(groupOptionsPatch, { $id: 'SubscriptionOptionsPatch' });
+export const SubscriptionOptionsPatch = exact(optionInputs(groupOptions), { $id: 'SubscriptionOptionsPatch' });
 export type SubscriptionOptionsPatch = Static<typeof SubscriptionOptionsPatch>;
 
 export const Subscription = exact(
   {
     ...groupView,
-    options: exact(groupOptions),
+    options: exact(optionOutputs(groupOptions)),
     filter: Type.String(),
     start: SubscriptionStart,
     filling: Type.Boolean(),

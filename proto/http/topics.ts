@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
+import { changeableTopicOptions, newTopicOptions, topicOptions } from '../options.ts';
 import {
   Counter,
   exact,
@@ -8,57 +9,17 @@ import {
   ListQuery,
   Looked,
   MessageFields,
+  optionInputs,
+  optionOutputs,
   PageQuery,
   PayloadText,
   QueueName,
   SearchQuery,
 } from './shared.ts';
 
-const options = {
-  retentionMs: Type.Integer({
-    minimum: limits.retentionMsMin,
-    maximum: limits.retentionMsMax,
-    description: 'How long messages can be read, whoever has received them',
-  }),
-  retentionBytes: Type.Integer({
-    minimum: limits.retentionBytesMin,
-    maximum: limits.retentionBytesMax,
-    description: 'How many bytes of messages can be read, in each partition',
-  }),
-  ttlMs: Type.Integer({
-    minimum: 0,
-    maximum: limits.ttlMsMax,
-    description:
-      'How long a message waits at most in each subscription, where neither it nor the subscription says less; 0 (default): for ever. A change is for messages published from then on',
-  }),
-};
-const isPrivate = Type.Boolean({
-  description:
-    'Only its owner, admins and whom it is granted to see it, publish and read; fixed. A filter that begins with a wildcard never matches its messages',
-});
-const patch = {
-  retentionMs: Type.Optional(options.retentionMs),
-  retentionBytes: Type.Optional(options.retentionBytes),
-  ttlMs: Type.Optional(options.ttlMs),
-};
-
-export const TopicOptionsPatch = exact(patch, { $id: 'TopicOptionsPatch' });
+export const TopicOptionsPatch = exact(optionInputs(changeableTopicOptions), { $id: 'TopicOptionsPatch' });
 export type TopicOptionsPatch = Static<typeof TopicOptionsPatch>;
-export const CreateTopic = exact(
-  {
-    name: QueueName,
-    partitions: Type.Optional(
-      Type.Integer({
-        minimum: 1,
-        maximum: limits.topicPartitionsMax,
-        description: 'Over how many its messages are spread, by key; fixed. Default 1: one order for all',
-      }),
-    ),
-    ...patch,
-    private: Type.Optional(isPrivate),
-  },
-  { $id: 'CreateTopic' },
-);
+export const CreateTopic = exact({ name: QueueName, ...optionInputs(newTopicOptions) }, { $id: 'CreateTopic' });
 export type CreateTopic = Static<typeof CreateTopic>;
 
 export const Topic = exact(
@@ -68,7 +29,7 @@ export const Topic = exact(
     owner: Type.String(),
     createdAt: Instant,
     partitions: Type.Array(Counter),
-    options: exact({ ...options, private: isPrivate }),
+    options: exact(optionOutputs(topicOptions)),
     accepted: { ...Counter, description: 'Messages that were ever published' },
     kept: { ...Counter, description: 'Messages that it keeps' },
     bytes: { ...Counter, description: 'Of the messages that it keeps' },

@@ -1,32 +1,19 @@
 import { isAnyArrayBuffer } from 'node:util/types';
 import { limits } from '../../proto/limits.ts';
+import { type MessageOptions, mapOptions, messageOptions, type OptionSpec } from '../../proto/options.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
 
-/** What a program sends. */
-export interface OutgoingMessage {
+/** A message to send. docs/options.md explains its options. */
+export interface OutgoingMessage extends MessageOptions {
   /**
    * Any JSON value; or bytes, as an ArrayBuffer, a view of one or a Blob; or, with a `contentType` that is not JSON, text. To send JSON text
    * exactly as it is, give its bytes and the content type `application/json`. A Blob is read before it is sent, and messages sent meanwhile
    * go first.
    */
   readonly payload: unknown;
-  /** Default: `application/json`, for bytes `application/octet-stream`. */
-  readonly contentType?: string | undefined;
-  readonly headers?: Readonly<Record<string, string>> | undefined;
-  /**
-   * What the message is about. A topic keeps messages of one key in order; there it is the path by default. Several consumers
-   * may still handle messages of one key at the same time.
-   */
-  readonly key?: string | undefined;
-  /** Handed out after this, in ms. */
-  readonly delayMs?: number | undefined;
-  /** Or: not handed out before this instant. */
+  /** Deliver the message at this time or later. Use either this or `delayMs`. */
   readonly deliverAt?: Date | string | undefined;
-  /** It expires when it has waited so long, in ms. */
-  readonly ttlMs?: number | undefined;
-  /** A second message with the same one is not taken within the window of its queue (of a topic: five minutes): its receipt is the first one's. */
-  readonly dedupId?: string | undefined;
 }
 
 /**
@@ -40,7 +27,7 @@ export function encodeMessage(start: string, message: OutgoingMessage): string {
   for (const name in message) {
     const value = (message as unknown as Record<string, unknown>)[name];
     if (name === 'payload' || value === undefined) continue;
-    const encode = Object.hasOwn(encoders, name) ? encoders[name as keyof typeof encoders] : unknownField;
+    const encode = Object.hasOwn(encoders, name) ? encoders[name]! : unknownField;
     text += `,"${name}":${encode(value, name)}`;
   }
   return text;
@@ -51,15 +38,18 @@ export function encodePath(path: string): string {
   return path === '' ? '' : `,"path":${text(path, 'path', limits.addressBytesMax)}`;
 }
 
-const encoders = {
-  contentType: (value: unknown) => text(value, 'contentType', limits.contentTypeLengthMax),
-  key: (value: unknown) => text(value, 'key', limits.keyBytesMax),
-  headers: encodeHeaders,
-  delayMs: (value: unknown) => integer(value, 'delayMs', 0, limits.delayMsMax),
-  dedupId: (value: unknown) => text(value, 'dedupId', limits.dedupIdLengthMax),
-  ttlMs: (value: unknown) => integer(value, 'ttlMs', 1, limits.ttlMsMax),
+type Encoder = (value: unknown, name: string) => string;
+
+const encoders: Readonly<Record<string, Encoder>> = {
+  ...mapOptions(messageOptions, encoderOf),
   deliverAt: encodeInstant,
 };
+
+function encoderOf(spec: OptionSpec): Encoder {
+  if (spec.type === 'headers') return encodeHeaders;
+  if (spec.type === 'text') return (value, name) => text(value, name, spec.max);
+  return 'max' in spec ? (value, name) => integer(value, name, spec.min, spec.max) : (value) => JSON.stringify(value);
+}
 
 const jsonType = /^application\/(?:json|[^;\s]+\+json)\s*(?:;|$)/i;
 

@@ -4,6 +4,7 @@ import { errorsPage } from './errors-page.ts';
 import { eventsPage } from './events-page.ts';
 import { keysPage } from './keys-page.ts';
 import { metricsPage } from './metrics-page.ts';
+import { optionsPage } from './options-page.ts';
 import { settingsPage } from './settings-page.ts';
 
 /** Where they are, from the root of the repository. */
@@ -17,5 +18,6 @@ export const referencePages: Readonly<Record<string, () => string | Promise<stri
   'events.md': eventsPage,
   'keys.md': keysPage,
   'metrics.md': metricsPage,
+  'options.md': optionsPage,
   'settings.md': settingsPage,
 };

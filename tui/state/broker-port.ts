@@ -5,6 +5,7 @@ import type { Consumer, CreateQueue, Queue, QueueOptionsPatch, Stats } from '../
 import type { PutSubscription, SeekResult, Subscription, SubscriptionStart } from '../../proto/http/subscriptions.ts';
 import type { CreateTopic, Topic, TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { UserPatch } from '../../proto/http/users.ts';
+import type { MessageOptions } from '../../proto/options.ts';
 import type { NodesHere } from '../commands/up/cluster/nodes-here.ts';
 import type { FeedOf } from './feed-state.ts';
 import type { ListWish } from './list-state.ts';
@@ -69,15 +70,9 @@ export interface LeasedMessage extends ListedMessage {
 }
 
 /** The payload goes as the bytes that were typed: numbers keep their digits, objects their order and spaces. */
-export interface OutgoingMessage {
+export interface OutgoingMessage extends MessageOptions {
   readonly bytes: Uint8Array;
   readonly contentType: string;
-  readonly key: string | undefined;
-  readonly delayMs: number | undefined;
-  readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** It expires when it has waited so long. */
-  readonly ttlMs?: number | undefined;
-  readonly dedupId?: string | undefined;
 }
 
 /** What came of sending a message. */

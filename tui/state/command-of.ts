@@ -1,10 +1,10 @@
 import type { UserPatch } from '../../proto/http/users.ts';
+import { groupOptions, messageOptions, newTopicOptions, topicOptions } from '../../proto/options.ts';
+import { flagWords } from '../commands/option-flags.ts';
 import { shellLine } from '../commands/print/shell-line.ts';
 import { durationText } from '../commands/print/units.ts';
 import type { OutgoingMessage } from './broker-port.ts';
 import { type ContextOperation, isAboutContexts, type Operation, type Rights } from './operation.ts';
-import { optionWords } from './option-fields.ts';
-import { newTopicTable, queueTable, subscriptionTable, topicTable } from './option-tables.ts';
 import { recognisePayload } from './recognise-payload.ts';
 import type { GroupName } from './subject.ts';
 
@@ -63,19 +63,19 @@ function wordsOf(
 ): readonly string[] {
   switch (operation.kind) {
     case 'create-queue':
-      return ['queue', 'create', operation.name, ...optionWords(queueTable, operation)];
+      return ['queue', 'create', operation.name, ...flagWords(groupOptions, operation)];
     case 'create-topic':
-      return ['topic', 'create', operation.name, ...optionWords(newTopicTable, operation)];
+      return ['topic', 'create', operation.name, ...flagWords(newTopicOptions, operation)];
     case 'subscribe': {
       const { filter, name, start } = operation;
-      return ['sub', 'create', name, filter, '--start', start, ...optionWords(subscriptionTable, operation)];
+      return ['sub', 'create', name, filter, '--start', start, ...flagWords(groupOptions, operation)];
     }
     case 'alter-group': {
       const { change, of } = operation;
-      return [of.kind === 'queue' ? 'queue' : 'sub', 'update', of.name, ...optionWords(queueTable, change)];
+      return [of.kind === 'queue' ? 'queue' : 'sub', 'update', of.name, ...flagWords(groupOptions, change)];
     }
     case 'alter-topic':
-      return ['topic', 'update', operation.name, ...optionWords(topicTable, operation.change)];
+      return ['topic', 'update', operation.name, ...flagWords(topicOptions, operation.change)];
     case 'seek':
       return ['sub', 'seek', operation.name, '--to', operation.typed];
     case 'delete-topic':
@@ -169,16 +169,10 @@ function settlementWords({ settlement }: Extract<Operation, { kind: 'settle' }>)
 }
 
 function messageWords(message: OutgoingMessage): readonly string[] {
-  const { bytes, contentType, dedupId, delayMs, headers = {}, key, ttlMs } = message;
+  const { bytes, contentType } = message;
   const payload = Buffer.from(bytes).toString();
-  const options = [
-    ...option('--key', key),
-    ...duration('--delay', delayMs),
-    ...duration('--ttl', ttlMs),
-    ...Object.entries(headers).flatMap(([name, value]) => ['--header', `${name}=${value}`]),
-    ...option('--content-type', contentType === recognisePayload(payload).contentType ? undefined : contentType),
-    ...option('--dedup-id', dedupId),
-  ];
+  const isObvious = contentType === recognisePayload(payload).contentType;
+  const options = flagWords(messageOptions, { ...message, contentType: isObvious ? undefined : contentType });
   // A dash alone would be stdin.
   if (payload === '-' || payload.length > payloadLengthMax) return [...options, '--file', 'FILE'];
   return [...options, ...(payload.startsWith('-') ? ['--'] : []), payload];

@@ -1,8 +1,8 @@
 import { limits } from '../../proto/limits.ts';
+import { groupOptions, newTopicOptions } from '../../proto/options.ts';
 import { FieldProblem, type FieldSpec, type FormSpec } from './form-spec.ts';
 import { readText } from './message-fields.ts';
-import { optionFields, readChanged } from './option-fields.ts';
-import { newTopicTable, queueDefaults, queueTable, subscriptionTable, topicDefaults } from './option-tables.ts';
+import { optionFields, readChanged, subscriptionOptions } from './option-fields.ts';
 import { readName, unquoted } from './read-field.ts';
 
 const nameField: FieldSpec = { label: 'Name', hint: 'letters, digits and . _ -' };
@@ -20,21 +20,21 @@ export const creationForms: Readonly<Record<'create-queue' | 'create-topic' | 's
   'create-queue': {
     title: () => 'Create a queue',
     verb: 'create',
-    fields: [nameField, ...optionFields(queueTable, () => queueDefaults)],
+    fields: [nameField, ...optionFields(groupOptions)],
     read: (values) => ({
       kind: 'create-queue',
       name: readName(values, 0),
-      ...readChanged(queueTable, values, 1, queueDefaults),
+      ...readChanged(groupOptions, values, 1),
     }),
   },
   'create-topic': {
     title: () => 'Create a topic',
     verb: 'create',
-    fields: [nameField, ...optionFields(newTopicTable, () => topicDefaults)],
+    fields: [nameField, ...optionFields(newTopicOptions)],
     read: (values) => ({
       kind: 'create-topic',
       name: readName(values, 0),
-      ...readChanged(newTopicTable, values, 1, topicDefaults),
+      ...readChanged(newTopicOptions, values, 1),
     }),
   },
   subscribe: {
@@ -48,14 +48,14 @@ export const creationForms: Readonly<Record<'create-queue' | 'create-topic' | 's
         initial: ({ of }) => (of === undefined ? '' : `${of.name}/#`),
       },
       { label: 'Start', hint: 'latest: from now on; earliest: all that is kept, too', choices: starts },
-      ...optionFields(subscriptionTable, () => queueDefaults),
+      ...optionFields(subscriptionOptions),
     ],
     read: (values) => ({
       kind: 'subscribe',
       name: readName(values, 0),
       filter: readFilter(values, 1),
       start: starts.find((start) => start === values[2]) ?? 'latest',
-      ...readChanged(subscriptionTable, values, 3, queueDefaults),
+      ...readChanged(subscriptionOptions, values, 3),
     }),
   },
 };

@@ -1,30 +1,17 @@
 import { limits } from '../../proto/limits.ts';
-import { sendOptions } from '../commands/message/send-options.ts';
-import type { Option } from '../commands/option.ts';
+import { messageOptions, type OptionSpec } from '../../proto/options.ts';
+import { flagOf } from '../commands/option-flags.ts';
 import { parseHeaders } from '../commands/parse/headers.ts';
 import { jsonType } from '../commands/parse/payload.ts';
 import type { OutgoingMessage } from './broker-port.ts';
 import { FieldProblem, type FieldSpec, type FormSubject } from './form-spec.ts';
-import { optionField, readOption } from './option-fields.ts';
+import { fieldOf, readOption } from './option-fields.ts';
 import { isJson, recognisePayload } from './recognise-payload.ts';
 
-const { contentType, dedupId, delay, ttl } = sendOptions;
-
-function optional(field: FieldSpec): FieldSpec {
-  return { ...field, hint: `optional: ${field.hint}` };
-}
-
-/** Of a message that is sent again they are what it had. */
-export const messageFields: readonly FieldSpec[] = [
-  { label: 'Payload', hint: 'JSON or any text; Alt-Enter begins a new line', multiline: true },
-  {
-    label: 'Key',
-    hint: 'optional: what it is about, such as order-42',
-    initial: ({ message }) => message?.key ?? '',
-  },
-  optional(optionField('delay', delay)),
-  optional(optionField('ttl', ttl)),
-  {
+/** Additions to the derived fields. A message that is sent again keeps its key, headers and content type. */
+const fieldExtras: Readonly<Record<string, Partial<FieldSpec>>> = {
+  key: { initial: ({ message }) => message?.key ?? '' },
+  headers: {
     label: 'Headers',
     hint: 'optional: name=value; Alt-Enter begins the next one',
     multiline: true,
@@ -34,8 +21,12 @@ export const messageFields: readonly FieldSpec[] = [
         .map(headerLine)
         .join('\n'),
   },
-  { ...optional(optionField('contentType', contentType)), initial: typeOf },
-  { ...optionField('dedupId', dedupId), hint: 'optional: no second one with the same id is taken for a while' },
+  contentType: { initial: typeOf },
+};
+
+export const messageFields: readonly FieldSpec[] = [
+  { label: 'Payload', hint: 'JSON or any text; Alt-Enter begins a new line', multiline: true },
+  ...Object.entries(messageOptions).map(([name, spec]) => ({ ...fieldOf(name, spec), ...fieldExtras[name] })),
 ];
 
 /** What the payload shows by itself is not said. */
@@ -46,14 +37,13 @@ function typeOf({ message }: FormSubject): string {
 
 /** The message that is written in `messageFields`, of which the first is `first`. @throws FieldProblem */
 export function readMessage(values: readonly string[], first: number): OutgoingMessage {
-  return {
-    ...readPayload(values, first, first + 5),
-    key: readText(values, first + 1, limits.keyBytesMax),
-    delayMs: readOptional(delay, values, first + 2),
-    ttlMs: readOptional(ttl, values, first + 3),
-    headers: readHeaders(values, first + 4),
-    dedupId: readText(values, first + 6, limits.dedupIdLengthMax),
-  };
+  const indexOf = (name: string) => first + 1 + Object.keys(messageOptions).indexOf(name);
+  const payload = readPayload(values, first, indexOf('contentType'));
+  const options = Object.entries(messageOptions).map(([name, spec]) => [
+    name,
+    readOptional(spec, values, indexOf(name)),
+  ]);
+  return { ...Object.fromEntries(options), ...payload };
 }
 
 /** Undefined when nothing was written. */
@@ -63,8 +53,10 @@ export function readText(values: readonly string[], field: number, bytesMax: num
   return text === '' ? undefined : text;
 }
 
-function readOptional<V>(option: Option<V>, values: readonly string[], field: number): V | undefined {
-  return (values[field] ?? '').trim() === '' ? undefined : readOption(option, values, field);
+function readOptional(spec: OptionSpec, values: readonly string[], field: number): unknown {
+  if (spec.type === 'headers') return readHeaders(values, field);
+  if (spec.type === 'text') return readText(values, field, spec.max);
+  return (values[field] ?? '').trim() === '' ? undefined : readOption(flagOf(spec), values, field);
 }
 
 function readPayload(values: readonly string[], field: number, typeField: number) {

@@ -1,43 +1,60 @@
-import { type Option, type OptionSet, optionName } from '../commands/option.ts';
-import { durationText, sizeText } from '../commands/print/units.ts';
+import {
+  groupOptions,
+  mapOptions,
+  type OptionSpec,
+  type OptionTable,
+  optionHint,
+  withDefaults,
+} from '../../proto/options.ts';
+import type { Option } from '../commands/option.ts';
+import { flagOf, optionLabel, typedText } from '../commands/option-flags.ts';
 import { FieldProblem, type FieldSpec, type FormSubject } from './form-spec.ts';
 
-/** What is set, by the names of the REST interface. */
-type Settings = Readonly<Record<string, unknown>>;
+/** Option values under their REST names. */
+export type Settings = Readonly<Record<string, unknown>>;
 
-/** Options of commands, which are the fields of forms, too. */
-export interface OptionTable {
-  readonly options: OptionSet;
-  /** What was typed for options, as the REST interface takes it. */
-  readonly toSettings: (typed: never) => Settings;
-}
+const { overflow: _, ...withoutOverflow } = groupOptions;
+/** The options in a subscription's forms. It has no choice of overflow, because one subscription cannot refuse a publish. */
+export const subscriptionOptions: OptionTable = withoutOverflow;
 
-/** A field for each option, with what is set now. */
-export function optionFields(table: OptionTable, setOf: (subject: FormSubject) => Settings | undefined): FieldSpec[] {
-  return Object.entries(table.options).map(([key, option]) => ({
-    ...optionField(key, option),
-    initial: (subject) => textOf(option, setOf(subject)?.[settingOf(table, key)]),
+/** One field for each option. It starts with the current value, or with the default. */
+export function optionFields(
+  table: OptionTable,
+  currentOf?: (subject: FormSubject) => Settings | undefined,
+): FieldSpec[] {
+  return Object.entries(table).map(([name, spec]) => ({
+    ...fieldOf(name, spec),
+    initial: (subject) => typedText(spec, currentOf?.(subject)?.[name] ?? spec.default),
   }));
 }
 
-export function optionField(key: string, option: Option<unknown>): FieldSpec {
-  const { choices, describe } = option;
+export function fieldOf(name: string, spec: OptionSpec): FieldSpec {
+  const describe = optionHint(spec, (value) => typedText(spec, value));
+  const field = optionField(optionLabel(name, spec), { ...flagOf(spec), describe });
+  return spec.default === undefined ? { ...field, hint: `optional: ${field.hint}` } : field;
+}
+
+/** The field for a flag of a command. */
+export function optionField(label: string, { choices, describe }: Option<unknown>): FieldSpec {
   return {
-    label: labelOf(key),
+    label: label[0]!.toUpperCase() + label.slice(1),
     hint: describe[0]!.toLowerCase() + describe.slice(1),
     ...(choices === undefined ? {} : { choices }),
   };
 }
 
-/** What is written in the fields from `first` on, where it differs from what is set. @throws FieldProblem */
-export function readChanged(table: OptionTable, values: readonly string[], first: number, set: Settings): Settings {
-  const changed = Object.entries(table.options).flatMap(([key, option], index) => {
-    const field = first + index;
-    return values[field]?.trim() === textOf(option, set[settingOf(table, key)])
-      ? []
-      : [[key, readOption(option, values, field)] as const];
+/** Reads the fields from index `first` on, and returns the values that differ from `current`. @throws FieldProblem */
+export function readChanged(
+  table: OptionTable,
+  values: readonly string[],
+  first: number,
+  current: Settings = withDefaults(table),
+): Settings {
+  return mapOptions(table, (spec, name) => {
+    const field = first + Object.keys(table).indexOf(name);
+    const isUnchanged = (values[field] ?? '').trim() === typedText(spec, current[name]).trim();
+    return isUnchanged ? undefined : readOption(flagOf(spec), values, field);
   });
-  return table.toSettings(Object.fromEntries(changed) as never);
 }
 
 /** @throws FieldProblem */
@@ -47,32 +64,4 @@ export function readOption<V>(option: Option<V>, values: readonly string[], fiel
   } catch (error) {
     throw new FieldProblem(field, (error as Error).message);
   }
-}
-
-/** The options that set this, as they are written in a shell. */
-export function optionWords(table: OptionTable, settings: Settings): readonly string[] {
-  return Object.entries(table.options).flatMap(([key, option]) => {
-    const value = settings[settingOf(table, key)];
-    return value === undefined ? [] : [`--${optionName(key)}`, textOf(option, value)];
-  });
-}
-
-/** What the REST interface calls an option: the table is asked, so that there is no second list of names. */
-function settingOf({ toSettings }: OptionTable, key: string): string {
-  return Object.keys(toSettings({ [key]: 'yes' } as never))[0] ?? key;
-}
-
-function labelOf(key: string): string {
-  if (key === 'ttl') return 'Time to live';
-  const words = optionName(key).replaceAll('-', ' ');
-  return words[0]!.toUpperCase() + words.slice(1);
-}
-
-/** As it is typed. */
-function textOf({ placeholder }: Option<unknown>, value: unknown): string {
-  if (value === undefined) return '';
-  if (typeof value === 'boolean') return value ? 'yes' : 'no';
-  if (typeof value === 'number' && placeholder === 'time') return value === 0 ? '0' : durationText(value);
-  if (typeof value === 'number' && placeholder === 'size') return sizeText(value);
-  return String(value);
 }

@@ -1,12 +1,10 @@
 import type { QueueOptionsPatch } from '../../proto/http/queues.ts';
+import { changeableTopicOptions, groupOptions, type OptionTable } from '../../proto/options.ts';
 import { FieldProblem, type FormSpec, type FormSubject } from './form-spec.ts';
-import { type OptionTable, optionFields, readChanged } from './option-fields.ts';
-import { queueTable, subscriptionTable, topicTable } from './option-tables.ts';
+import { optionFields, readChanged, type Settings, subscriptionOptions } from './option-fields.ts';
 
-type Settings = Readonly<Record<string, unknown>>;
-
-const groupOptions = ({ group }: FormSubject): Settings | undefined => group?.options;
-const topicOptions = ({ topic }: FormSubject): Settings | undefined => topic?.options;
+const currentOfGroup = ({ group }: FormSubject): Settings | undefined => group?.options;
+const currentOfTopic = ({ topic }: FormSubject): Settings | undefined => topic?.options;
 
 /** @throws FieldProblem also when nothing is different */
 function readChange(table: OptionTable, values: readonly string[], set: Settings | undefined): Settings {
@@ -19,10 +17,10 @@ function groupForm(table: OptionTable): FormSpec {
   return {
     title: ({ of }) => `Options of ${of?.name}`,
     verb: 'set them',
-    fields: optionFields(table, groupOptions),
+    fields: optionFields(table, currentOfGroup),
     isConfirmation: true,
     read: (values, subject) => {
-      const change: QueueOptionsPatch = readChange(table, values, groupOptions(subject));
+      const change: QueueOptionsPatch = readChange(table, values, currentOfGroup(subject));
       const { kind, name } = subject.group!;
       return { kind: 'alter-group', of: { kind, name }, change };
     },
@@ -31,15 +29,15 @@ function groupForm(table: OptionTable): FormSpec {
 
 /** They begin with what is set, and only what was changed is sent: what somebody else set meanwhile stays. */
 export const optionForms: Readonly<Record<'alter-queue' | 'alter-subscription' | 'alter-topic', FormSpec>> = {
-  'alter-queue': groupForm(queueTable),
-  'alter-subscription': groupForm(subscriptionTable),
+  'alter-queue': groupForm(groupOptions),
+  'alter-subscription': groupForm(subscriptionOptions),
   'alter-topic': {
     title: ({ of }) => `Options of ${of?.name}`,
     verb: 'set them',
-    fields: optionFields(topicTable, topicOptions),
+    fields: optionFields(changeableTopicOptions, currentOfTopic),
     isConfirmation: true,
     read: (values, subject) => {
-      const change = readChange(topicTable, values, topicOptions(subject));
+      const change = readChange(changeableTopicOptions, values, currentOfTopic(subject));
       return { kind: 'alter-topic', name: subject.topic!.name, change };
     },
   },

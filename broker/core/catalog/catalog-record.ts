@@ -1,4 +1,5 @@
 import { Entry, type IEntry, type IGrant } from '../../../proto/log-messages.ts';
+import { decodeOptions, type TopicOptions, topicOptions } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { decodeGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { type Grant, isRight } from './may.ts';
@@ -30,13 +31,6 @@ export interface SubscriptionStart {
 
 export type QueueRecord = GroupRecord & { readonly kind: 'queue' };
 export type SubscriptionRecord = GroupRecord & { readonly kind: 'subscription' };
-
-export interface TopicOptions {
-  readonly retentionMs: number;
-  readonly retentionBytes: number;
-  readonly ttlMs: number;
-  readonly private: boolean;
-}
 
 export interface TopicRecord {
   readonly kind: 'topic';
@@ -149,18 +143,12 @@ export function definedAnew({ id, name, owner, createdAt, filter, options, catal
 }
 
 export function topicOf(definition: Definition<'topicDefined'>, id: number, catalogOffset: number): TopicRecord {
-  const { retentionMs, retentionBytes, ttlMs, private: isPrivate } = definition.options ?? {};
   return {
     kind: 'topic',
     id,
     name: definition.name ?? '',
     owner: definition.owner ?? '',
-    options: {
-      retentionMs: retentionMs ?? 0,
-      retentionBytes: retentionBytes ?? 0,
-      ttlMs: ttlMs ?? 0,
-      private: isPrivate ?? false,
-    },
+    options: decodeOptions(topicOptions, definition.options),
     partitions: definition.partitions ?? 1,
     createdAt: definition.createdAt ?? 0,
     catalogOffset,

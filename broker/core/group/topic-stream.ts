@@ -1,16 +1,12 @@
 import { type ITopicDefined, TopicState } from '../../../proto/log-messages.ts';
+import { changeableTopicOptions, decodeOptions, type OptionValues } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { HistorySpan } from '../log/history-span.ts';
 
-export interface TopicDefinition {
+export interface TopicDefinition extends OptionValues<typeof changeableTopicOptions> {
   readonly id: number;
   readonly name: string;
   readonly owner: string;
-  /** How long, and how many bytes of, messages stay readable, whoever has received them. */
-  readonly retentionMs: number;
-  readonly retentionBytes: number;
-  /** How long its messages wait at most in subscriptions, unless they say less; 0 = for ever. */
-  readonly ttlMs: number;
   /** How many partitions its messages are spread over. */
   readonly partitions: number;
   readonly createdAt: number;
@@ -22,9 +18,7 @@ export function decodeTopicDefinition(defined: ITopicDefined): TopicDefinition {
     id: defined.id ?? 0,
     name: defined.name ?? '',
     owner: defined.owner ?? '',
-    retentionMs: defined.options?.retentionMs ?? 0,
-    retentionBytes: defined.options?.retentionBytes ?? 0,
-    ttlMs: defined.options?.ttlMs ?? 0,
+    ...decodeOptions(changeableTopicOptions, defined.options),
     partitions: defined.partitions ?? 1,
     createdAt: defined.createdAt ?? 0,
     catalogOffset: defined.catalogOffset ?? 0,
@@ -32,8 +26,16 @@ export function decodeTopicDefinition(defined: ITopicDefined): TopicDefinition {
 }
 
 export function encodeTopicDefinition(definition: TopicDefinition): ITopicDefined {
-  const { retentionMs, retentionBytes, ttlMs, ...rest } = definition;
-  return { ...rest, options: { retentionMs, retentionBytes, ttlMs } };
+  const { id, name, owner, createdAt, catalogOffset, partitions } = definition;
+  return {
+    id,
+    name,
+    owner,
+    createdAt,
+    catalogOffset,
+    partitions,
+    options: decodeOptions(changeableTopicOptions, definition),
+  };
 }
 
 /** Samples of the span: so exactly it is trimmed, never too much. */

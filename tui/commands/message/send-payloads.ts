@@ -1,17 +1,17 @@
 import { randomUUID } from 'node:crypto';
+import { messageOptions } from '../../../proto/options.ts';
 import type { Receipt, Refused } from '../../client/client.ts';
 import type { CommandContext } from '../command.ts';
 import type { ValuesOf } from '../option.ts';
+import { readFlags } from '../option-flags.ts';
 import { decodeText } from '../parse/decode-text.ts';
-import { defined } from '../parse/defined.ts';
-import { parseHeaders } from '../parse/headers.ts';
 import { isDoubtful, jsonType, type OutgoingPayload, outgoingPayload } from '../parse/payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
 import type { sendOptions } from './send-options.ts';
 
-type SendValues = ValuesOf<typeof sendOptions> & { readonly key: string | undefined };
+type SendValues = ValuesOf<typeof sendOptions>;
 
 /** Where the messages go. */
 type Target = { readonly queue: string } | { readonly topic: string; readonly path?: string };
@@ -60,14 +60,7 @@ function filePayload({ note }: CommandContext, bytes: Buffer, options: SendValue
 }
 
 function sharedFields(target: Target, options: SendValues): SharedFields {
-  return {
-    ...target,
-    ...defined({
-      key: options.key,
-      headers: parseHeaders(options.header),
-      delayMs: options.delay,
-      ttlMs: options.ttl,
-      dedupId: options.dedupId,
-    }),
-  };
+  // The content type is chosen for each payload.
+  const { contentType: _, ...shared } = readFlags(messageOptions, options);
+  return { ...target, ...shared };
 }

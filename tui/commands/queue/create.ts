@@ -1,16 +1,17 @@
+import { groupOptions } from '../../../proto/options.ts';
 import type { Queue } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { hasCode } from '../connection/has-code.ts';
 import { flag, one } from '../option.ts';
+import { flagsOf, readFlags } from '../option-flags.ts';
 import { text } from '../print/view.ts';
-import { queueOptions, toOptions } from './queue-options.ts';
 
 export const create = defineCommand({
   name: 'queue create',
   summary: 'Create a queue',
   arguments: { queue: one('Name of the queue') },
   options: {
-    ...queueOptions,
+    ...flagsOf(groupOptions),
     ifNotExists: flag('Succeed when it exists already, whatever its options'),
   },
   examples: [
@@ -28,7 +29,7 @@ export const create = defineCommand({
   async run({ args, options, context }) {
     const { queues } = await context.client();
     try {
-      const wanted = { name: args.queue, ...toOptions(options) };
+      const wanted = { name: args.queue, ...readFlags(groupOptions, options) };
       return { ...(await queues.create(wanted, context.call)), created: true };
     } catch (error) {
       if (!options.ifNotExists || !hasCode(error, 'queue_exists')) throw error;

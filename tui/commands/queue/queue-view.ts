@@ -1,5 +1,7 @@
+import { groupOptions } from '../../../proto/options.ts';
 import type { Queue } from '../../client/client.ts';
-import { bytesText, durationText, rateText } from '../print/units.ts';
+import { optionDetails } from '../option-flags.ts';
+import { bytesText, rateText } from '../print/units.ts';
 import { details, type TableView, table } from '../print/view.ts';
 
 export const queueTable: TableView<Queue> = table('There are no queues.', [
@@ -22,7 +24,7 @@ export function queueDetails(queue: Queue): string {
     ['owner', queue.owner],
     ['created', queue.createdAt],
     ['partition', queue.partition],
-    ...optionFields(options),
+    ...optionDetails(groupOptions, options),
     ...countFields(counts),
     ['size', bytesText(queue.bytes)],
     ['oldest', queue.oldestAt],
@@ -44,21 +46,4 @@ export function countFields(counts: Queue['counts']): [string, number][] {
     ['dropped', counts.dropped],
     ['accepted', counts.accepted],
   ];
-}
-
-/** Those that say what is so anyway are left out. */
-export function optionFields(options: Queue['options']): [string, string | number][] {
-  const { leaseMs, maxAttempts, ttlMs, expiredTo, dedupWindowMs, maxLength, maxBytes, overflow } = options;
-  const fields: [string, string | number][] = [
-    ['lease', durationText(leaseMs)],
-    ['max attempts', maxAttempts],
-  ];
-  if (ttlMs > 0) fields.push(['time to live', durationText(ttlMs)]);
-  if (expiredTo === 'dead') fields.push(['expired to', 'dead letters']);
-  fields.push(['dedup window', durationText(dedupWindowMs)]);
-  if (maxLength > 0) fields.push(['max length', maxLength]);
-  if (maxBytes > 0) fields.push(['max bytes', bytesText(maxBytes)]);
-  if (maxLength > 0 || maxBytes > 0) fields.push(['overflow', overflow]);
-  if (options.private) fields.push(['private', 'yes']);
-  return fields;
 }

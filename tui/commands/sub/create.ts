@@ -1,10 +1,11 @@
+import { groupOptions } from '../../../proto/options.ts';
 import type { Subscription } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { hasCode } from '../connection/has-code.ts';
 import { flag, one } from '../option.ts';
+import { flagsOf, readFlags } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { text } from '../print/view.ts';
-import { queueOptions, toOptions } from '../queue/queue-options.ts';
 import { startOption } from './start.ts';
 
 export const create = defineCommand({
@@ -18,7 +19,7 @@ export const create = defineCommand({
   arguments: { name: one('Name of the subscription'), filter: one('Addresses to match') },
   options: {
     start: startOption,
-    ...queueOptions,
+    ...flagsOf(groupOptions),
     ifNotExists: flag('Succeed when it exists already, whatever its filter'),
   },
   examples: [
@@ -31,12 +32,12 @@ export const create = defineCommand({
   async run({ args: { name, filter }, options, context }) {
     const { subscriptions } = await context.client();
     try {
-      const wish = { filter, ...defined({ start: options.start }), ...toOptions(options) };
+      const wish = { filter, ...defined({ start: options.start }), ...readFlags(groupOptions, options) };
       const made = await subscriptions.put(name, wish, context.call);
       if (!/[/*+#]/.test(filter))
         context.note(`This leaves out what has a path; '${filter}/#' matches all of ${filter}.`);
       if (/^[*+#]/.test(filter)) context.note('Private topics are left out: subscribe to each of them by its name.');
-      if (options.private === 'no' && made.options.private)
+      if (options.private === false && made.options.private)
         context.note(`${name} is private, because it reads a private topic.`);
       return made;
     } catch (error) {

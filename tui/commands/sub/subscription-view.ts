@@ -1,7 +1,9 @@
+import { groupOptions } from '../../../proto/options.ts';
 import type { Subscription, SubscriptionStart } from '../../client/client.ts';
+import { optionDetails } from '../option-flags.ts';
 import { bytesText, rateText } from '../print/units.ts';
 import { details, type TableView, table } from '../print/view.ts';
-import { countFields, optionFields } from '../queue/queue-view.ts';
+import { countFields } from '../queue/queue-view.ts';
 
 export const subscriptionTable: TableView<Subscription> = table('There are no subscriptions.', [
   { title: 'NAME', cell: ({ name }) => name },
@@ -27,7 +29,7 @@ export function subscriptionDetails(subscription: Subscription): string {
     ['owner', subscription.owner],
     ['created', subscription.createdAt],
     ['partitions', subscription.partitions.join(' ')],
-    ...optionFields(subscription.options),
+    ...optionDetails(groupOptions, subscription.options),
     ['paused', subscription.paused ? 'yes' : undefined],
     ...countFields(subscription.counts),
     ['size', bytesText(subscription.bytes)],

@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { sendOptions } from '../message/send-options.ts';
 import { receiptView, sendPayloads } from '../message/send-payloads.ts';
-import { one, optional, text } from '../option.ts';
+import { one, optional } from '../option.ts';
 import { parseAddress } from './address.ts';
 
 export const publish = defineCommand({
@@ -13,13 +13,7 @@ export const publish = defineCommand({
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: optional('The payload; - reads it from stdin'),
   },
-  options: {
-    ...sendOptions,
-    key: text(
-      'key',
-      'Messages of one key stay in order in the topic; default the path. Several consumers of a subscription may still handle them at the same time',
-    ),
-  },
+  options: sendOptions,
   examples: [
     `chasqui topic publish orders/eu/created --key order-42 '{"n":1}'`,
     'chasqui topic publish readings/hall --lines - < readings.ndjson',

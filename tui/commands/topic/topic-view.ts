@@ -1,5 +1,7 @@
+import { topicOptions } from '../../../proto/options.ts';
 import type { Topic } from '../../client/client.ts';
-import { bytesText, durationText, rateText } from '../print/units.ts';
+import { optionDetails } from '../option-flags.ts';
+import { bytesText, rateText } from '../print/units.ts';
 import { details, type TableView, table } from '../print/view.ts';
 
 export const topicTable: TableView<Topic> = table('There are no topics.', [
@@ -18,20 +20,10 @@ export function topicDetails(topic: Topic): string {
     ['owner', topic.owner],
     ['created', topic.createdAt],
     ['partitions', topic.partitions.join(' ')],
-    ...optionFields(topic.options),
+    ...optionDetails(topicOptions, topic.options),
     ['accepted', topic.accepted],
     ['kept', bytesText(topic.bytes)],
     ['in', `${rateText(topic.inPerSecond)}/s`],
     ['pending', topic.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
   ]);
-}
-
-export function optionFields(options: Topic['options']): [string, string][] {
-  const { retentionMs, retentionBytes, ttlMs } = options;
-  return [
-    ['retention', durationText(retentionMs)],
-    ['retention bytes', bytesText(retentionBytes)],
-    ...(ttlMs > 0 ? [['time to live', durationText(ttlMs)] as [string, string]] : []),
-    ...(options.private ? [['private', 'yes'] as [string, string]] : []),
-  ];
 }

@@ -1,8 +1,8 @@
 import type { CreateServiceToken, Grant, ServiceToken } from '../../../proto/http/access.ts';
+import { newTopicOptions, withDefaults } from '../../../proto/options.ts';
 import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { MessagePlace, Payload } from '../broker-port.ts';
 import type { Clock } from '../clock.ts';
-import { topicDefaults } from '../option-tables.ts';
 import type { GroupName } from '../subject.ts';
 import type { UserAccount } from '../user-account.ts';
 import type { FakeFollower } from './fake-follower.ts';
@@ -36,7 +36,7 @@ export class FakeStore {
   }
 
   addTopic(name: string, options: Partial<FakeTopic> = {}): FakeTopic {
-    const empty = { ...topicDefaults, name, inPerSecond: 0, messages: [] };
+    const empty = { ...withDefaults(newTopicOptions), name, inPerSecond: 0, messages: [] };
     return this.add(this.topicsByName, { ...empty, ...options });
   }
 

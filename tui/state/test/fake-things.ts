@@ -1,8 +1,8 @@
 import type { Queue } from '../../../proto/http/queues.ts';
 import type { Subscription } from '../../../proto/http/subscriptions.ts';
 import type { Topic } from '../../../proto/http/topics.ts';
+import { groupOptions, withDefaults } from '../../../proto/options.ts';
 import type { ListedMessage, Listing, ListRequest, OutgoingMessage, Payload } from '../broker-port.ts';
-import { queueDefaults } from '../option-tables.ts';
 import { namePattern } from '../text-pattern.ts';
 
 type Mutable<Options> = { -readonly [Name in keyof Options]: Options[Name] };
@@ -34,7 +34,7 @@ export interface FakeMessage extends ListedMessage {
 export function emptyGroup(name: string): FakeGroup {
   return {
     name,
-    ...queueDefaults,
+    ...withDefaults(groupOptions),
     inPerSecond: 0,
     outPerSecond: 0,
     acked: 0,
@@ -149,6 +149,5 @@ export function toQueue(queue: FakeGroup): Queue {
 }
 
 function optionsOf(group: FakeGroup): Queue['options'] {
-  const names = Object.keys(queueDefaults) as (keyof Queue['options'])[];
-  return Object.fromEntries(names.map((name) => [name, group[name]])) as unknown as Queue['options'];
+  return withDefaults(groupOptions, group);
 }

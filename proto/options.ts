@@ -1,0 +1,236 @@
+// The options of queues, subscriptions, topics and messages. Types, REST schemas, log decoding, command-line flags, form
+// fields and docs/options.md are derived from these tables. A stored option also needs a field of its name in log.proto.
+// The tables are plain data because the SDK and the command line load them.
+import { limits } from './limits.ts';
+
+interface OptionText {
+  /** One short line. It must fit beside the label in a form. */
+  readonly summary: string;
+  /** Further sentences for `--help` and the reference. */
+  readonly details?: string;
+  /** The name in forms and in `info`, if it differs from the flag. */
+  readonly label?: string;
+  /** The value's name in `--help`, if it differs from the usual one for the type. */
+  readonly placeholder?: string;
+  /** The meaning of the value 0. */
+  readonly zero?: string;
+  /** The option has no effect unless one of these is set. */
+  readonly needs?: readonly string[];
+}
+
+/** One option. Durations are milliseconds, sizes are bytes. An option without a default is absent until it is set. */
+export type OptionSpec = OptionText &
+  (
+    | {
+        readonly type: 'duration' | 'size' | 'integer';
+        readonly min: number;
+        readonly max: number;
+        readonly default?: number;
+      }
+    | { readonly type: 'text'; readonly min?: number; readonly max: number; readonly default?: never }
+    | { readonly type: 'choice'; readonly choices: readonly string[]; readonly default: string }
+    | { readonly type: 'boolean'; readonly default: boolean }
+    | { readonly type: 'headers'; readonly default?: never }
+  );
+
+/** Options by their name in REST and the SDK. The flag is that name without `Ms`: `dedupWindowMs` is `--dedup-window`. */
+export type OptionTable = Readonly<Record<string, OptionSpec>>;
+
+const timeToLive = { type: 'duration', label: 'time to live', max: limits.ttlMsMax } as const;
+const privateOption = { type: 'boolean', default: false, summary: 'Only you, admins and people you allow' } as const;
+
+/** Options of queues and subscriptions. */
+export const groupOptions = {
+  leaseMs: {
+    type: 'duration',
+    min: limits.leaseMsMin,
+    max: limits.leaseMsMax,
+    default: limits.leaseMsDefault,
+    summary: 'How long a consumer holds a message',
+  },
+  maxAttempts: {
+    type: 'integer',
+    min: 1,
+    max: limits.maxAttemptsMax,
+    default: limits.maxAttemptsDefault,
+    summary: 'Deliveries before a message is dead',
+  },
+  ttlMs: { ...timeToLive, min: 0, default: 0, zero: 'never', summary: 'Messages expire at this age' },
+  expiredTo: {
+    type: 'choice',
+    choices: ['drop', 'dead'],
+    default: 'drop',
+    summary: 'Drop expired messages, or keep them as dead',
+  },
+  dedupWindowMs: {
+    type: 'duration',
+    min: 0,
+    max: limits.dedupWindowMsMax,
+    default: limits.dedupWindowMsDefault,
+    zero: 'off',
+    summary: 'How long a dedup id is remembered',
+  },
+  maxLength: {
+    type: 'integer',
+    min: 0,
+    max: limits.maxLengthMax,
+    default: 0,
+    zero: 'no limit',
+    summary: 'Maximum number of messages',
+    details: 'Per partition. Dead letters do not count',
+  },
+  maxBytes: {
+    type: 'size',
+    min: 0,
+    max: limits.maxBytesMax,
+    default: 0,
+    zero: 'no limit',
+    summary: 'Maximum size of all messages',
+    details: 'Per partition. Payloads, keys and headers count',
+  },
+  overflow: {
+    type: 'choice',
+    choices: ['reject', 'drop-oldest'],
+    default: 'reject',
+    needs: ['maxLength', 'maxBytes'],
+    summary: 'When full: refuse sends or drop messages',
+    details:
+      'Subscriptions always use drop-oldest. It drops ready messages before scheduled ones, and never a leased or the newest one',
+  },
+  private: privateOption,
+} as const satisfies OptionTable;
+
+/** Options of topics that can be changed later. */
+export const changeableTopicOptions = {
+  retentionMs: {
+    type: 'duration',
+    min: limits.retentionMsMin,
+    max: limits.retentionMsMax,
+    default: limits.retentionMsDefault,
+    summary: 'How long messages can be read',
+  },
+  retentionBytes: {
+    type: 'size',
+    min: limits.retentionBytesMin,
+    max: limits.retentionBytesMax,
+    default: limits.retentionBytesDefault,
+    summary: 'Bytes of messages kept in each partition',
+  },
+  ttlMs: {
+    ...timeToLive,
+    min: 0,
+    default: 0,
+    zero: 'never',
+    summary: 'Messages expire at this age',
+    details: 'Applies in subscriptions. A change affects new messages only',
+  },
+} as const satisfies OptionTable;
+
+export const topicOptions = {
+  ...changeableTopicOptions,
+  private: {
+    ...privateOption,
+    details: 'Cannot be changed. A filter that begins with a wildcard never matches a private topic',
+  },
+} as const satisfies OptionTable;
+
+/** Everything that can be chosen when a topic is created. */
+export const newTopicOptions = {
+  partitions: {
+    type: 'integer',
+    min: 1,
+    max: limits.topicPartitionsMax,
+    default: 1,
+    summary: 'Messages are spread over partitions by key',
+    details: 'Cannot be changed. With one partition, all messages are in order',
+  },
+  ...topicOptions,
+} as const satisfies OptionTable;
+
+export const messageOptions = {
+  key: {
+    type: 'text',
+    max: limits.keyBytesMax,
+    placeholder: 'key',
+    summary: 'The subject of the message, such as order-42',
+    details:
+      'A topic keeps messages of one key in order, and uses the path if there is none. Several consumers may handle messages of one key at the same time',
+  },
+  delayMs: { type: 'duration', min: 0, max: limits.delayMsMax, summary: 'Deliver the message only after this time' },
+  ttlMs: {
+    ...timeToLive,
+    min: 1,
+    summary: 'The message expires at this age',
+    details: 'A shorter time to live of its queue, topic or subscription wins',
+  },
+  headers: { type: 'headers', summary: 'Names and values that travel with the message' },
+  contentType: {
+    type: 'text',
+    max: limits.contentTypeLengthMax,
+    placeholder: 'type',
+    summary: 'Media type of the payload, such as text/csv',
+    details: 'If absent, it follows the payload: application/json for JSON, application/octet-stream for bytes',
+  },
+  dedupId: {
+    type: 'text',
+    min: 1,
+    max: limits.dedupIdLengthMax,
+    placeholder: 'id',
+    summary: 'A second message with this id is not stored',
+    details:
+      "It gets the first one's receipt, marked as a duplicate. Ids are remembered for the queue's dedup window, in a topic for five minutes",
+  },
+} as const satisfies OptionTable;
+
+export type OptionValue<S extends OptionSpec> = S extends { readonly choices: readonly (infer Choice)[] }
+  ? Choice
+  : S['type'] extends keyof OtherValues
+    ? OtherValues[S['type']]
+    : number;
+type OtherValues = { text: string; boolean: boolean; headers: Record<string, string> };
+
+/** The names of the options that have a default. */
+export type AlwaysSet<T> = { [K in keyof T]: T[K] extends { readonly default: unknown } ? K : never }[keyof T];
+export type OptionPatch<T extends OptionTable> = { readonly [K in keyof T]?: OptionValue<T[K]> };
+export type OptionValues<T extends OptionTable> = OptionPatch<T> & { readonly [K in AlwaysSet<T>]: OptionValue<T[K]> };
+
+export type GroupOptions = OptionValues<typeof groupOptions>;
+export type TopicOptions = OptionValues<typeof topicOptions>;
+export type MessageOptions = {
+  readonly [K in keyof typeof messageOptions]?: OptionValue<(typeof messageOptions)[K]> | undefined;
+};
+
+/** Builds an object with one property for each option. Options that map to `undefined` are left out. */
+export function mapOptions<V>(
+  table: OptionTable,
+  map: (spec: OptionSpec, name: string) => V | undefined,
+): Record<string, V> {
+  const entries = Object.entries(table).map(([name, spec]) => [name, map(spec, name)]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+/** The options in `given`, completed with the defaults. */
+export function withDefaults<T extends OptionTable>(table: T, given: OptionPatch<T> = {}): OptionValues<T> {
+  return mapOptions(table, (spec, name) => given[name] ?? spec.default) as OptionValues<T>;
+}
+
+/** Reads options from a log entry. Protobuf omits 0 and false, so a missing field means that value and not the default. */
+export function decodeOptions<T extends OptionTable>(
+  table: T,
+  stored: { readonly [K in keyof T]?: unknown } | null | undefined,
+): OptionValues<T> {
+  const zeroOf = (spec: OptionSpec) => (spec.default === undefined ? undefined : spec.type === 'boolean' ? false : 0);
+  return mapOptions(table, (spec, name) => stored?.[name] || zeroOf(spec)) as OptionValues<T>;
+}
+
+/** The summary and the default in one line. `format` writes a value as the reader would type it. */
+export function optionHint({ summary, zero, default: value }: OptionSpec, format: (value: unknown) => string): string {
+  if (value === undefined) return summary;
+  const zeroNote = zero === undefined ? '' : `, ${value === 0 ? '' : '0: '}${zero}`;
+  return `${summary}; default ${format(value)}${zeroNote}`;
+}
+
+/** The hint, followed by the details. */
+export function optionHelp(spec: OptionSpec, format: (value: unknown) => string): string {
+  return optionHint(spec, format) + (spec.details === undefined ? '' : `. ${spec.details}`);
+}

@@ -1,0 +1,107 @@
+// Turns the tables of proto/options.ts into command-line flags, and their values back into text.
+import {
+  mapOptions,
+  type OptionPatch,
+  type OptionSpec,
+  type OptionTable,
+  type OptionValue,
+  optionHelp,
+} from '../../proto/options.ts';
+import { usageError } from './command-error.ts';
+import { choice, duration, integer, type Option, optionName, repeated, size, text } from './option.ts';
+import { parseHeaders } from './parse/headers.ts';
+import { safeText } from './print/safe-text.ts';
+import { bytesText, durationText, sizeText } from './print/units.ts';
+
+type Values = Readonly<Record<string, unknown>>;
+type FlagKey<Name> = Name extends `${infer Key}Ms` ? Key : Name extends 'headers' ? 'header' : Name;
+type Flags<T extends OptionTable> = {
+  readonly [K in keyof T as FlagKey<K>]: Option<
+    K extends 'headers' ? readonly string[] : OptionValue<T[K]> | undefined
+  >;
+};
+
+const flagKey = (name: string): string => (name === 'headers' ? 'header' : name.replace(/Ms$/, ''));
+export const flagName = (name: string): string => `--${optionName(flagKey(name))}`;
+export const optionLabel = (name: string, { label }: OptionSpec): string =>
+  label ?? optionName(flagKey(name)).replaceAll('-', ' ');
+
+export function flagsOf<T extends OptionTable>(table: T): Flags<T> {
+  return Object.fromEntries(Object.entries(table).map(([name, spec]) => [flagKey(name), flagOf(spec)])) as Flags<T>;
+}
+
+export function flagOf(spec: OptionSpec): Option<unknown> {
+  const help = optionHelp(spec, (value) => typedText(spec, value));
+  switch (spec.type) {
+    case 'duration':
+      return duration(help, spec);
+    case 'size':
+      return size(help, spec);
+    case 'integer':
+      return integer(help, spec.min, spec.max);
+    case 'choice':
+      return choice('what', spec.choices, help);
+    case 'boolean': {
+      const answer = choice('answer', ['no', 'yes'], help);
+      return { ...answer, parse: (typed) => answer.parse(typed) === 'yes' };
+    }
+    case 'text':
+      return { ...text(spec.placeholder ?? 'text', help), parse: (typed) => checkLength(typed, spec.max) };
+    case 'headers':
+      return repeated('name=value', `${help}; repeatable`);
+  }
+}
+
+function checkLength(typed: string, max: number): string {
+  const { length } = [...typed];
+  if (length > max) throw usageError(`At most ${max} characters, not ${length}.`);
+  return typed;
+}
+
+/** The options that were given as flags, under their REST names. */
+export function readFlags<T extends OptionTable>(table: T, flags: Values): OptionPatch<T> {
+  return mapOptions(table, ({ type }, name) => {
+    const value = flags[flagKey(name)];
+    return type === 'headers' ? parseHeaders(value as readonly string[]) : value;
+  }) as OptionPatch<T>;
+}
+
+/** The command-line words that set these values. */
+export function flagWords(table: OptionTable, values: Values): string[] {
+  return Object.entries(table).flatMap(([name, spec]) => {
+    const value = values[name];
+    if (value === undefined) return [];
+    const texts =
+      spec.type === 'headers'
+        ? Object.entries(value as Values).map((pair) => pair.join('='))
+        : [typedText(spec, value)];
+    return texts.flatMap((typed) => [flagName(name), typed]);
+  });
+}
+
+/** A value as one would type it. */
+export function typedText({ type }: OptionSpec, value: unknown): string {
+  if (value === undefined) return '';
+  if (type === 'boolean') return value ? 'yes' : 'no';
+  if (type === 'duration' && value !== 0) return durationText(value as number);
+  return type === 'size' ? sizeText(value as number) : String(value);
+}
+
+/** Label and value of each option, for `info`. Leaves out options that are off by default and still off. */
+export function optionDetails(table: OptionTable, values: Values): [label: string, text: string][] {
+  return Object.entries(table).flatMap(([name, spec]) => {
+    const value = values[name];
+    const isSet = value !== spec.default || (typeof value === 'number' && value > 0);
+    if (value === undefined || !(spec.needs?.some((other) => values[other]) ?? isSet)) return [];
+    return [
+      [optionLabel(name, spec), spec.type === 'size' ? bytesText(value as number) : safeText(typedText(spec, value))],
+    ];
+  });
+}
+
+/** `optionDetails` on one line. */
+export function optionSummary(table: OptionTable, values: Values): string {
+  return optionDetails(table, values)
+    .map((detail) => detail.join(' '))
+    .join(', ');
+}

@@ -1,0 +1,42 @@
+import { limits } from '../../proto/limits.ts';
+import {
+  groupOptions,
+  messageOptions,
+  newTopicOptions,
+  type OptionSpec,
+  type OptionTable,
+} from '../../proto/options.ts';
+import { flagName, flagOf, typedText } from '../commands/option-flags.ts';
+import { code, page, prose, table } from './markdown.ts';
+
+export function optionsPage(): string {
+  return page(
+    '# Options',
+    'REST and the SDK take times in milliseconds, sizes in bytes, and `true` or `false`. The command line and the screen take `90s`, `100MiB`, and `yes` or `no`.',
+    '## Queues and subscriptions',
+    optionRows(groupOptions),
+    '## Topics',
+    optionRows(newTopicOptions),
+    '## Messages',
+    optionRows(messageOptions),
+    'REST and the SDK also take `deliverAt`, a date and time, instead of `delayMs`.',
+  );
+}
+
+function optionRows(options: OptionTable): string {
+  const rows = Object.entries(options).map(([name, spec]) => [
+    code(flagName(name)),
+    code(name),
+    valuesOf(spec),
+    prose(flagOf(spec).describe),
+  ]);
+  return table(['flag', 'REST and SDK', 'values', 'meaning'], rows);
+}
+
+function valuesOf(spec: OptionSpec): string {
+  if (spec.type === 'text') return `text, length up to ${spec.max}`;
+  if (spec.type === 'headers') return `up to ${limits.headersMax}`;
+  return 'max' in spec
+    ? `${typedText(spec, spec.min)} to ${typedText(spec, spec.max)}`
+    : flagOf(spec).choices!.join(', ');
+}

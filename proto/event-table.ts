@@ -16,6 +16,10 @@ export const eventTable = {
   },
   coordinator_back: { level: 'info', text: 'ZooKeeper answers again, after {seconds} s.' },
   controller_changed: { level: 'info', text: 'Node {peer} is the controller now: it decides who leads what.' },
+  feature_level_raised: {
+    level: 'info',
+    text: 'The feature level is now {featureLevel}. Releases that do not understand it can no longer run on this data.',
+  },
   node_joined: { level: 'info', text: 'Node {peer} has joined the cluster.' },
   node_left: { level: 'info', text: 'Node {peer} has stopped.' },
   node_down: { level: 'warn', text: 'Node {peer} is down: it does not answer.' },

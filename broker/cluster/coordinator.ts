@@ -86,6 +86,11 @@ export interface Coordinator {
   poison(storageId: string, answer: () => void): void;
   /** Of any node; it stays so until it is said otherwise, also over a restart. */
   setDraining(node: string, isDraining: boolean, answer: (outcome: ProposalOutcome) => void): void;
+  /**
+   * From now on, a node that does not understand this feature level cannot register, and stops if it runs. The level never
+   * falls. Absent where all nodes are of one release.
+   */
+  fenceOlderNodes?(level: number, answer: (outcome: ProposalOutcome) => void): void;
 
   /** Tries until it is answered. */
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;

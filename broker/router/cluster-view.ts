@@ -1,3 +1,4 @@
+import { firstFeatureLevel } from '../../proto/feature-level.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import { lacksRoom } from '../core/partition/admission.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
@@ -22,13 +23,14 @@ export function clusterView(described: ClusterDescription, partitionCount: numbe
     const found = led.get(partition);
     return found === undefined ? leaderless(described, partition) : partitionView(found.leader, found.led);
   });
-  const { coordinator, isReachable, controller, copies } = described;
+  const { coordinator, isReachable, controller, copies, featureLevel } = described;
   const nodes = nodesOf(described, partitions);
   return {
     coordinator,
     coordinatorReachable: isReachable,
     controller,
     copies,
+    ...(featureLevel !== undefined && { featureLevel }),
     nodes,
     partitions: partitions.map((one) => ({ ...one, refusesSends: refusesSends(one, nodes) })),
   };
@@ -83,6 +85,7 @@ function nodesOf(described: ClusterDescription, partitions: readonly PartitionPl
       address,
       version,
       startedAt,
+      ...(description && { featureLevel: description.featureLevel ?? firstFeatureLevel }),
       live: description !== undefined,
       draining: isDraining,
       ...countOf(name),

@@ -11,6 +11,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterRecord } from '../core/catalog/catalog-fold.ts';
 import type { InstalledLog } from '../core/replica/replica-input.ts';
 import { Definitions } from './catalog/definitions.ts';
+import { FeatureLevel } from './catalog/feature-level.ts';
 import { LostRights } from './catalog/lost-rights.ts';
 import { OldSeals } from './catalog/old-seals.ts';
 import { SharedCatalog } from './catalog/shared-catalog.ts';
@@ -55,6 +56,8 @@ export interface RuntimeOptions {
   /** What others are told of this node. */
   readonly about: () => NodeAbout;
   readonly maintenance: MaintenanceSettings;
+  /** The cluster's feature level does not rise above this. */
+  readonly maxFeatureLevel?: number | undefined;
   /** Memory for the newest entries, so that consumers who keep up never read from disk. */
   readonly rowCacheBytes?: number;
   /** What the catalog of a new cluster begins with; an existing one keeps what it has. */
@@ -78,6 +81,7 @@ const answerMs = 1_000;
 /** What a node hosts over one store: recovery, the passing of time, shutdown. */
 export class NodeRuntime {
   readonly definitions: Definitions;
+  readonly featureLevel: FeatureLevel;
   readonly sharedCatalog: SharedCatalog = new SharedCatalog(this);
   readonly lostRights = new LostRights(this);
   /** Those who look at what comes in. */
@@ -115,6 +119,7 @@ export class NodeRuntime {
     this.#options = options;
     const { storage, clock, name } = options;
     this.after = afterOn(clock);
+    this.featureLevel = new FeatureLevel(this, options.maxFeatureLevel);
     this.events = options.events ?? new EventLog(name, clock);
     this.#eventWatch = new EventWatch(name, this.events);
     this.feeds = new FeedHub(clock, (input) => {
@@ -166,7 +171,8 @@ export class NodeRuntime {
   }
 
   get description(): NodeDescription {
-    return describeNode(this.#hosted, { ...this.#options.about(), freeBytes: this.freeBytes });
+    const featureLevel = this.featureLevel.offered;
+    return describeNode(this.#hosted, { ...this.#options.about(), freeBytes: this.freeBytes, featureLevel });
   }
 
   get figures(): NodeFigures {
@@ -323,6 +329,7 @@ export class NodeRuntime {
     await this.membership.hostPlaced();
     if (isAlone) {
       await this.#until(() => this.#hosted.data.every(({ isServing }) => isServing));
+      await this.featureLevel.tick(this.steadyNow);
       await this.definitions.catchUp();
     }
   }
@@ -471,6 +478,7 @@ export class NodeRuntime {
       if (this.#state === 'serving') this.#fail(error);
     });
     this.definitions.tick(steadyNow);
+    this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
     this.#oldSeals.tick(steadyNow, this.now);
     this.feeds.tick();
   }

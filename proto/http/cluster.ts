@@ -9,6 +9,9 @@ export const Cluster = exact(
       description: 'Without it everything goes on as it is, but nothing is repaired when something fails',
     }),
     controller: Type.Optional(Type.String({ description: 'The node that decides who leads what' })),
+    featureLevel: Type.Optional(
+      Type.Integer({ minimum: 1, description: 'Rises when all nodes offer a higher level. Absent from older nodes' }),
+    ),
     /** Data partitions: the SDK computes where a queue lives. */
     partitionCount: Counter,
     underReplicated: Type.Integer({ minimum: 0, description: 'Partitions that lack a copy in sync, or a leader' }),
@@ -24,6 +27,12 @@ export const Cluster = exact(
         name: Type.String(),
         address: Type.String({ description: 'Where clients reach it; empty when it does not answer' }),
         version: Type.String(),
+        featureLevel: Type.Optional(
+          Type.Integer({
+            minimum: 1,
+            description: 'The highest feature level that the node offers; absent while it is down',
+          }),
+        ),
         startedAt: Type.Optional(Instant),
         live: Type.Boolean(),
         draining: Type.Boolean({ description: 'It gives up what it leads and keeps' }),

@@ -12,8 +12,11 @@ function placementChange(paths: ZnodePaths): ZnodeChange {
   return { type: 'set', path: paths.placement, data: nothing };
 }
 
-function creation(path: string, data: Buffer): ZnodeChange {
-  return { type: 'create', path, data, isEphemeral: false };
+/** Replaces this version of a znode. Without a version, creates the znode. */
+export function writeChange(path: string, data: Buffer, version?: number): ZnodeChange {
+  return version === undefined
+    ? { type: 'create', path, data, isEphemeral: false }
+    : { type: 'set', path, data, version };
 }
 
 /** `before`: the record that is to be changed, where it is known. */
@@ -33,7 +36,7 @@ export function proposalChanges(
   }
   const path = paths.partition(partition);
   const data = encode(record);
-  changes.push(version === 0 ? creation(path, data) : { type: 'set', path, data, version: version - 1 });
+  changes.push(writeChange(path, data, version === 0 ? undefined : version - 1));
   if (before === undefined || isPlacedElsewhere(before, record)) changes.push(placementChange(paths));
   return changes;
 }
@@ -53,8 +56,8 @@ export function clusterChanges(
   records: ReadonlyMap<number, PartitionRecord>,
 ): readonly ZnodeChange[] {
   return [
-    creation(paths.cluster, encode(cluster)),
-    ...[...records].map(([partition, record]) => creation(paths.partition(partition), encode(record))),
+    writeChange(paths.cluster, encode(cluster)),
+    ...[...records].map(([partition, record]) => writeChange(paths.partition(partition), encode(record))),
     placementChange(paths),
   ];
 }

@@ -1,8 +1,9 @@
+import { levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { ControllerSeat, RegisteredNode, RegisteredNodes } from '../coordinator.ts';
-import type { Znode } from './znode.ts';
+import { type Znode, ZooKeeperRefusal } from './znode.ts';
 import { decodeLive, decodeNode, decodeRecord, decodeSeat, type NodeContents } from './znode-contents.ts';
-import { isSegment, type ZnodePaths } from './znode-paths.ts';
+import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 /** A node as it was read: not all at one moment. */
@@ -63,12 +64,19 @@ export async function readNode(
   return { version: znode?.version, contents, live };
 }
 
+/** Rejects with `ZooKeeperRefusal` if the cluster's feature level is too high for this release. */
 export async function readNodes(
   session: ZooKeeperSession,
   paths: ZnodePaths,
   changed?: () => void,
 ): Promise<ReadonlyMap<string, NodeReading>> {
-  const names = ((await session.children(paths.nodes, changed)) ?? []).filter(isSegment).sort();
+  const [children = [], fence] = await Promise.all([
+    session.children(paths.nodes, changed),
+    session.read(paths.node(levelFence), changed),
+  ]);
+  const level = Number(fence?.data.toString());
+  if (level > supportedFeatureLevel) throw new ZooKeeperRefusal(levelTooNewText(level));
+  const names = children.filter((name) => isSegment(name) && name !== levelFence).sort();
   const readings = await Promise.all(names.map((name) => readNode(session, paths, name, changed)));
   return new Map(names.map((name, index) => [name, readings[index]!]));
 }

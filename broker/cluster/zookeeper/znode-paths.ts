@@ -17,6 +17,13 @@ export function reasonAgainstPath(path: string): string | undefined {
   return undefined;
 }
 
+/**
+ * Name of the znode that holds the feature level, as a bare number. It stands among the nodes, because the first release
+ * reads all of them before it registers. That release stops at a znode without a JSON object and prints its name.
+ * The name is too long for a node.
+ */
+export const levelFence = 'upgrade-this-node.the-cluster-has-a-feature-level-that-it-does-not-understand';
+
 /** The znodes of a cluster. */
 export class ZnodePaths {
   readonly base: string;

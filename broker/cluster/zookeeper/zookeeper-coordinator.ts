@@ -4,14 +4,14 @@ import type { PartitionRecord, VersionedRecord } from '../../core/replica/partit
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, Coordinator, CoordinatorEvent, RegistrationOutcome } from '../coordinator.ts';
-import { clusterChanges, proposalChanges, recordOfVersion } from './cluster-changes.ts';
+import { clusterChanges, proposalChanges, recordOfVersion, writeChange } from './cluster-changes.ts';
 import { readRecords, versionedRecord } from './cluster-reads.ts';
 import { inOrder } from './in-order.ts';
 import { MemberSession } from './member-session.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { ZooKeeperUnreachable } from './znode.ts';
 import { decodeCluster } from './znode-contents.ts';
-import { isSegment, ZnodePaths } from './znode-paths.ts';
+import { isSegment, levelFence, ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface ZooKeeperOptions {
@@ -84,6 +84,20 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#attempt(async (session) => {
       await registration.setDraining(session, node, isDraining);
       return 'done';
+    }, answer);
+  }
+
+  fenceOlderNodes(level: number, answer: (outcome: ProposalOutcome) => void): void {
+    const path = this.#paths.node(levelFence);
+    const data = Buffer.from(String(level));
+    this.#attempt(async (session) => {
+      // A change is refused when another node has written the fence meanwhile.
+      for (let tries = 0; tries < 2; tries++) {
+        const fence = await this.#readCurrent(session, path);
+        if (Number(fence?.data.toString()) >= level) return 'done';
+        if ((await session.change([writeChange(path, data, fence?.version)])) === 'done') return 'done';
+      }
+      return 'refused';
     }, answer);
   }
 

@@ -300,7 +300,6 @@ const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
     .map((s) => refreshed(s.id, s.user, s.from, s.to)),
   sessions.map(ended),
   fc.record({ id: fc.constantFrom('k1', 'k2'), createdAt: small }).map((signingKeyDefined) => ({ signingKeyDefined })),
-  fc.constant<IEntry>({ featureLevelRaised: { level: 2 } }),
   fc.constant<IEntry>({ clusterDefined: { id: 'c', partitions: 4 } }),
   fc.constant<IEntry>({ epochStart: {} }),
 );
@@ -345,8 +344,9 @@ class StoredCheckpoint {
 }
 
 test('a checkpoint of changed parts and the rest of the log give the fold of the whole log', () => {
+  const logged = fc.oneof({ arbitrary: anyEntry, weight: 10 }, fc.constant(raised(2)));
   fc.assert(
-    fc.property(fc.array(anyEntry, { maxLength: 60 }), fc.array(fc.nat(60)), (entries, checkpointsAt) => {
+    fc.property(fc.array(logged, { maxLength: 60 }), fc.array(fc.nat(60)), (entries, checkpointsAt) => {
       const whole = new CatalogFold();
       let resumed = new CatalogFold();
       const stored = new StoredCheckpoint();

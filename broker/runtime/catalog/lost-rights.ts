@@ -1,10 +1,13 @@
 import { maySettle } from '../../core/catalog/allowed.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { LeaseHolder } from '../../core/dispatch/group-dispatcher.ts';
-import type { NodeRuntime } from '../node-runtime.ts';
-import type { QueueRunner } from '../partition/partition-runner.ts';
+import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
+import type { SharedCatalog } from './shared-catalog.ts';
 
-type Surroundings = Pick<NodeRuntime, 'catalog' | 'sharedCatalog'>;
+interface Surroundings {
+  readonly catalog: CatalogRunner;
+  readonly sharedCatalog: SharedCatalog;
+}
 
 /** Acts when the catalog says that somebody lost a right: ends the leases that their holders may no longer settle. */
 export class LostRights {

@@ -1,31 +1,42 @@
+import { levelNeededBy } from '../../../proto/feature-level.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { Coalesced } from '../coalesced.ts';
 import { countOf } from '../count-of.ts';
+import type { Membership } from '../membership/membership.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
-import type { NodeRuntime } from '../node-runtime.ts';
+import type { CatalogRunner } from '../partition/partition-runner.ts';
+import type { After } from '../time/within-time.ts';
+import type { FeatureLevel } from './feature-level.ts';
 
 /** For this node's copy to get to what it has written, ms. */
 const copyWaitMs = 5_000;
 
-type CatalogSurroundings = Pick<
-  NodeRuntime,
-  'catalog' | 'membership' | 'steadyNow' | 'notServing' | 'after' | 'onChange'
->;
+interface CatalogNode {
+  readonly catalog: CatalogRunner;
+  readonly membership: Membership;
+  readonly featureLevel: FeatureLevel;
+  readonly steadyNow: number;
+  readonly notServing: string | undefined;
+  readonly after: After;
+  onChange(callback: () => void): () => void;
+}
 
 /** The catalog as all nodes have it: written to, and caught up with, wherever it is led. */
 export class SharedCatalog {
-  readonly #runtime: CatalogSurroundings;
+  readonly #runtime: CatalogNode;
   readonly #catchUp = new Coalesced(() => this.#learn());
 
-  constructor(runtime: CatalogSurroundings) {
+  constructor(runtime: CatalogNode) {
     this.#runtime = runtime;
   }
 
   /** Rejects with `BrokerError`; the offset otherwise, once it is committed and this node's copy knows it. */
   async append(entry: IEntry): Promise<number> {
-    const { catalog, membership } = this.#runtime;
+    const { catalog, membership, featureLevel } = this.#runtime;
+    const level = levelNeededBy(entry);
+    if (level > featureLevel.current) await featureLevel.require(level);
     if (catalog.isServing || membership.isAlone) return countOf(await catalog.request({ type: 'append', entry }));
     const offset = await this.#askLeader({ type: 'appendToCatalog', entry });
     await this.#copyReaches(offset + 1, 'outcome_unknown');

@@ -1,3 +1,4 @@
+import { firstFeatureLevel } from '../../../proto/feature-level.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import {
   type PartitionState,
@@ -73,6 +74,7 @@ export interface ClusterDescription {
   readonly controller: string | undefined;
   /** Of each partition, when all is well: as many as are wanted, or as there are nodes for. */
   readonly copies: number;
+  readonly featureLevel?: number;
   /** Those that are registered; one that does not answer has no description. */
   readonly nodes: readonly {
     readonly name: string;
@@ -237,10 +239,37 @@ export class Membership {
       coordinator: this.isAlone ? 'standalone' : 'zookeeper',
       isReachable: this.isReachable,
       controller: this.#seat?.node,
+      featureLevel: this.#options.hosted.catalog.log.fold.featureLevel,
       copies: Math.min(this.#cluster?.copies ?? 1, staying),
       nodes: [{ name, isDraining, description: own }, ...(await Promise.all(nodes))],
       remembered: (partition) => this.leaders.record(partition)?.record,
     };
+  }
+
+  /**
+   * Asks every node for the feature level that it offers; undefined for a node that does not answer. A node that is down
+   * counts as long as a partition lists it as a replica: it must be able to come back with its data.
+   */
+  async featureLevels(): Promise<ReadonlyMap<string, number | undefined>> {
+    const records = await this.#within<ReadonlyMap<number, VersionedRecord>>(readAgainMs, (answer) =>
+      this.coordinator.readAll(answer),
+    );
+    if (records === undefined) throw coordinatorAway();
+    const replicas = [...records.values()].flatMap(({ record }) => record.replicas);
+    const nodes = [...new Set([this.#options.name, ...this.#nodes.keys(), ...replicas])].sort();
+    const offers = nodes.map(async (node) => {
+      const description = await this.calls.describe(node);
+      return [node, description && (description.featureLevel ?? firstFeatureLevel)] as const;
+    });
+    return new Map(await Promise.all(offers));
+  }
+
+  /** Keeps nodes that do not understand this feature level out of the cluster, for good. */
+  async fenceOlderNodes(level: number): Promise<void> {
+    const { coordinator } = this;
+    if (coordinator.fenceOlderNodes === undefined) return;
+    const outcome = await new Promise((answer) => coordinator.fenceOlderNodes!(level, answer));
+    if (outcome !== 'done') throw coordinatorAway();
   }
 
   /** The node gives up what it leads and keeps, or does so no longer. Rejects with `BrokerError`. */
@@ -448,4 +477,8 @@ function refuseUnfinishedCopy({ partitions }: StorageIdentity): void {
   const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);
   if (isThere || partitions.every(({ end }) => end === 0)) return;
   throw new StorageError('invalid', 'The store is a copy that was not finished: run chasqui storage copy again.');
+}
+
+function coordinatorAway(): BrokerError {
+  return new BrokerError('catalog_unavailable', { detail: 'The feature level cannot rise until ZooKeeper answers.' });
 }

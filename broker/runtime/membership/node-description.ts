@@ -29,6 +29,8 @@ export interface LedPartition {
 export interface NodeDescription extends NodeAbout {
   /** In its store; undefined where nobody knows, and of a node that is too old to say so. */
   readonly freeBytes: number | undefined;
+  /** The highest feature level that the node offers. Nodes of the first release leave it out. */
+  readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
   /** Where they were asked for; older nodes have none. */
   readonly events?: EventPage;

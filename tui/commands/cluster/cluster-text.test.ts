@@ -58,4 +58,12 @@ test('every partition is listed when that is asked for, and a coordinator that i
   assert.match(shown, /^coordinator {2}zookeeper, not reachable: /m);
 });
 
+test('during an upgrade the status names the nodes that the next feature level waits for', () => {
+  const [n1, n2, down] = cluster.nodes;
+  const nodes = [{ ...n1!, featureLevel: 2 }, { ...n2!, featureLevel: 1 }, down!];
+  const textAt = (featureLevel: number) => clusterText({ ...cluster, nodes, featureLevel }, isWorthALine);
+  assert.match(textAt(1), /^features +level 1; level 2 waits for n2, n3$/m);
+  assert.match(textAt(2), /^features +level 2$/m);
+});
+
 test.run();

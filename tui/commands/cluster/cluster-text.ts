@@ -15,6 +15,7 @@ export function clusterText(cluster: Cluster, listed: (partition: Partition) => 
     ['cluster', id],
     ['coordinator', `${coordinator}${reach}`],
     ['controller', controller],
+    ['features', featureLevelText(cluster)],
     ...nodes.map((node) => [`node ${node.name}`, nodeText(node)] as const),
     ['partitions', partitionsText(cluster)],
     ...partitions.filter(listed).map((one) => [`partition ${one.partition}`, partitionText(one)] as const),
@@ -25,6 +26,15 @@ export function clusterText(cluster: Cluster, listed: (partition: Partition) => 
 
 export function isWorthALine({ leader, replicas, target }: Partition): boolean {
   return leader === '' || target !== undefined || replicas.some(({ inSync }) => !inSync);
+}
+
+/** The feature level, and during an upgrade the nodes that keep it from rising. */
+function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined {
+  if (featureLevel === undefined) return undefined;
+  const highest = Math.max(...nodes.map((node) => node.featureLevel ?? 0));
+  const behind = nodes.filter((node) => node.featureLevel !== highest).map(({ name }) => name);
+  const isWaiting = highest > featureLevel && behind.length > 0;
+  return `level ${featureLevel}${isWaiting ? `; level ${highest} waits for ${behind.join(', ')}` : ''}`;
 }
 
 function nodeText({ address, version, startedAt, live, draining, leads, replicas, freeBytes }: Node): string {

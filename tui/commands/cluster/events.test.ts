@@ -66,7 +66,7 @@ test('only admins see events', () =>
   withCommands(async ({ run }) => {
     const { exitCode, err } = await run('cluster events');
     assert.is(exitCode, 5);
-    assert.match(err, /Events are for admins/);
+    assert.match(err, /Only an admin may/);
   }));
 
 test.run();

@@ -1,0 +1,78 @@
+import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import type { IEntry } from '../../../proto/log-messages.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { Coalesced } from '../coalesced.ts';
+import type { EventLog } from '../events/event-log.ts';
+import type { Membership } from '../membership/membership.ts';
+
+/** Pause between two attempts of the catalog's leader to raise the level. */
+const retryMs = 1_000;
+
+export interface LevelNode {
+  readonly catalog: { readonly isServing: boolean; readonly log: { readonly fold: CatalogFold } };
+  readonly sharedCatalog: { append(entry: IEntry): Promise<number>; catchUp(): Promise<void> };
+  readonly membership: Pick<Membership, 'featureLevels' | 'fenceOlderNodes'>;
+  readonly events: Pick<EventLog, 'note'>;
+}
+
+/** Raises the cluster's feature level once all nodes offer a higher one, and refuses newer features until then. */
+export class FeatureLevel {
+  /** The highest level that this node lets the cluster rise to. */
+  readonly offered: number;
+  readonly #node: LevelNode;
+  readonly #raising = new Coalesced(() => this.#raise());
+  /** The level that this process last wrote to the coordinator. */
+  #fenced = firstFeatureLevel;
+  #retryAt = 0;
+
+  constructor(node: LevelNode, max = supportedFeatureLevel) {
+    this.#node = node;
+    this.offered = Math.min(max, supportedFeatureLevel);
+  }
+
+  /** The cluster's level in this node's catalog. It may be too low for a moment, but never too high. */
+  get current(): number {
+    return this.#node.catalog.log.fold.featureLevel;
+  }
+
+  /** Resolves if the cluster is at `level` or can rise to it now. Otherwise rejects with `upgrade_needed`. */
+  async require(level: number): Promise<void> {
+    if (this.current < level) await this.#node.sharedCatalog.catchUp();
+    if (this.current >= level) return;
+    const offers = await this.#raising.run();
+    if (this.current >= level) return;
+    const obstacles = [...offers]
+      .filter(([, offer = 0]) => offer < level)
+      .map(([node, offer]) => (offer === undefined ? `${node} is down` : `${node} offers level ${offer}`));
+    const detail = `This needs feature level ${level}, and the cluster is at level ${this.current}: ${obstacles.join(', ')}. Run the new release on every node, without --max-feature-level.`;
+    throw new BrokerError('upgrade_needed', { detail });
+  }
+
+  /** Tries to raise the level if this node leads the catalog. An attempt that is refused is repeated at a later tick. */
+  async tick(now: number): Promise<void> {
+    const isDone = this.current >= this.offered && this.#fenced >= this.current;
+    if (isDone || now < this.#retryAt || !this.#node.catalog.isServing) return;
+    this.#retryAt = now + retryMs;
+    await this.#raising.run().catch((error) => {
+      if (!(error instanceof BrokerError)) throw error;
+    });
+  }
+
+  /** Raises the level to the lowest offer. Resolves with the offer of each node. */
+  async #raise(): Promise<ReadonlyMap<string, number | undefined>> {
+    const { membership, sharedCatalog, catalog, events } = this.#node;
+    const offers = await membership.featureLevels();
+    const level = Math.max(this.current, Math.min(...[...offers.values()].map((offer = 0) => offer)));
+    // The fence comes first: an older node that starts later could fold data partitions before its catalog shows the level.
+    // A single node that becomes a cluster has the level already, and still needs the fence.
+    if (level > this.#fenced) await membership.fenceOlderNodes(level);
+    this.#fenced = level;
+    if (level <= this.current) return offers;
+    // A cluster creates its signing key when it first serves. Its first level is no news.
+    const isNewCluster = catalog.log.fold.signingKeys().length === 0;
+    await sharedCatalog.append({ featureLevelRaised: { level } });
+    if (!isNewCluster) events.note('feature_level_raised', { featureLevel: level }, String(level));
+    return offers;
+  }
+}

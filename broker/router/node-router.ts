@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { QueueOptionsPatch } from '../../proto/http/queues.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed, mayCreate } from '../core/catalog/allowed.ts';
@@ -14,6 +15,7 @@ import { gatherEvents } from './gather-events.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
 import { toGroupOptions } from './group-options.ts';
 import { queueView, queueViewOf, queueViews } from './group-view.ts';
+import { checkFields, checkName, checkSend } from './input-checks.ts';
 import { knownNow, shownNow } from './known-here.ts';
 import { listQueues } from './list-queues.ts';
 import { messageStatus } from './message-status.ts';
@@ -55,6 +57,7 @@ export class NodeRouter implements contract.Router {
     options: Partial<contract.GroupOptions>,
   ): Promise<contract.QueueView> {
     this.#mustServe();
+    checkName(name);
     mayCreate(actor, name);
     if (this.#parts.catalog.queues.get(name)) await this.#parts.catchUp();
     const { queues } = this.#parts.catalog;
@@ -66,7 +69,7 @@ export class NodeRouter implements contract.Router {
       name,
       owner: actor.user,
       createdAt: this.#parts.now,
-      options: toGroupOptions('queue', options),
+      options: toGroupOptions('queue', checkFields(QueueOptionsPatch, options)),
     };
     const id = await this.#parts.appendToCatalog({ groupDefined });
     const record = this.#parts.catalog.queues.get(name);
@@ -94,7 +97,7 @@ export class NodeRouter implements contract.Router {
     options: Partial<contract.GroupOptions>,
   ): Promise<contract.QueueView> {
     const before = await knownNow(this.#parts, this.#look(actor, name, 'alter'));
-    const altered = toGroupOptions('queue', options, before.options);
+    const altered = toGroupOptions('queue', checkFields(QueueOptionsPatch, options), before.options);
     return queueView(this.#parts.ports, await alterGroup(this.#parts, actor, before, altered));
   }
 
@@ -110,10 +113,10 @@ export class NodeRouter implements contract.Router {
   async send(
     actor: contract.Actor,
     messages: readonly contract.OutgoingMessage[],
-    identity: contract.SendIdentity,
+    identity: contract.SendIdentity = {},
   ): Promise<readonly contract.SendResult[]> {
     this.#mustServe();
-    return sendMessages(this.#parts, actor, messages, identity);
+    return sendMessages(this.#parts, actor, checkSend(messages, identity, this.#parts.now), identity);
   }
 
   async messageStatus(

@@ -1,3 +1,5 @@
+import { RedriveRequest } from '../../proto/http/messages.ts';
+import { PurgeRequest } from '../../proto/http/queues.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
@@ -11,6 +13,7 @@ import { alterGroup } from './alter-group.ts';
 import type { BrokerParts } from './broker-parts.ts';
 import { browseMessages } from './browse-messages.ts';
 import { consumerViews } from './group-view.ts';
+import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
 import { knownNow } from './known-here.ts';
 import { type Granted, receiveMessages } from './receive-messages.ts';
 import type * as contract from './router.ts';
@@ -40,13 +43,13 @@ export class RoutedGroups implements contract.GroupCalls {
     signal: AbortSignal,
   ): Promise<readonly contract.Delivery[]> {
     this.#turn = (this.#turn + 1) % Number.MAX_SAFE_INTEGER;
-    const receiver = { ...request, user: actor.user, token: actor.token?.id };
+    const receiver = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
     const giveBack = (granted: readonly Granted[]) => this.#giveBack(actor, name, granted);
     const after: After = (delayMs, callback) => this.#parts.after(delayMs, callback);
     const receiving = { signal, turn: this.#turn, after, giveBack };
     const granted = await this.on(actor, name, 'receive', (target) => receiveMessages(target, receiver, receiving));
     const refusal = granted.length === 0 ? undefined : this.#refusalOf(actor, name);
-    giveBack(granted.splice(signal.aborted || refusal !== undefined ? 0 : request.max));
+    giveBack(granted.splice(signal.aborted || refusal !== undefined ? 0 : receiver.max));
     if (refusal !== undefined) throw refusal;
     return granted.map((one) => this.#delivery(one));
   }
@@ -69,12 +72,13 @@ export class RoutedGroups implements contract.GroupCalls {
     onTarget(this.#parts, () => this.#find(name), work).catch(() => undefined);
   }
 
-  settle(
+  async settle(
     actor: contract.Actor,
     name: string,
     request: contract.SettleRequest,
   ): Promise<readonly contract.SettleResult[]> {
-    return this.on(actor, name, 'settle', (target) => settleLeases(target, actor, request, this.#leaseKey));
+    const checked = checkSettle(request);
+    return this.on(actor, name, 'settle', (target) => settleLeases(target, actor, checked, this.#leaseKey));
   }
 
   browse(
@@ -103,6 +107,7 @@ export class RoutedGroups implements contract.GroupCalls {
     name: string,
     ids: readonly string[] | undefined,
   ): Promise<{ redriven: number }> {
+    if (ids?.length !== 0) checkFields(RedriveRequest, { ids });
     const redriven = await this.on(actor, name, 'redrive', async (target) => {
       const chosen = ids && Map.groupBy(ids.map(parseMessageId), ({ partition }) => partition);
       for (const partition of chosen?.keys() ?? []) {
@@ -120,7 +125,12 @@ export class RoutedGroups implements contract.GroupCalls {
     return { redriven };
   }
 
-  async purge(actor: contract.Actor, name: string, scope: contract.PurgeScope): Promise<{ dropped: number }> {
+  async purge(
+    actor: contract.Actor,
+    name: string,
+    scope: contract.PurgeScope = 'waiting',
+  ): Promise<{ dropped: number }> {
+    checkFields(PurgeRequest, { scope });
     const dropped = await this.on(actor, name, 'purge', (target) =>
       sumOver(target, (port) => port.request({ type: 'purge', group: target.record.id, scope, by: actor.user })),
     );
@@ -136,7 +146,7 @@ export class RoutedGroups implements contract.GroupCalls {
 
   async pause(actor: contract.Actor, name: string, paused: boolean): Promise<void> {
     const before = await knownNow(this.#parts, () => this.#allowed(actor, 'pause', name));
-    await alterGroup(this.#parts, actor, before, { ...before.options, paused });
+    await alterGroup(this.#parts, actor, before, { ...before.options, paused: Boolean(paused) });
   }
 
   protected on<T>(

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
+import { SubscriptionOptionsPatch } from '../../proto/http/subscriptions.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import {
@@ -18,6 +19,7 @@ import { alterGroup } from './alter-group.ts';
 import type { BrokerParts } from './broker-parts.ts';
 import { toGroupOptions } from './group-options.ts';
 import { subscriptionView, subscriptionViews } from './group-view.ts';
+import { checkFields, checkName } from './input-checks.ts';
 import { knownHere, knownNow, shownNow } from './known-here.ts';
 import { obeyRemoval } from './obey-decision.ts';
 import { pageOfNames } from './page-of-names.ts';
@@ -45,7 +47,8 @@ export class RoutedSubscriptions extends RoutedGroups implements contract.Subscr
     options: Partial<contract.GroupOptions>,
   ): Promise<{ isNew: boolean; view: contract.SubscriptionView }> {
     this.#mustServe();
-    const levels = parseFilter(filter);
+    checkName(name);
+    const levels = typeof filter === 'string' ? parseFilter(filter) : undefined;
     if (levels === undefined) throw new BrokerError('invalid_filter');
     const reading = { filter: formatLevels(levels), start: start && this.#parseStart(start) };
     if (this.#subscriptions.get(name)) await this.#parts.catchUp();
@@ -164,7 +167,8 @@ export class RoutedSubscriptions extends RoutedGroups implements contract.Subscr
   /** A subscription to a private topic is private, whatever was asked for. */
   #optionsFor(filter: string, options: Partial<contract.GroupOptions>): Partial<contract.GroupOptions> {
     const isPrivate = privateTopicOf(this.#parts.catalog, filter) !== undefined;
-    return isPrivate ? { ...options, private: true } : options;
+    const checked = checkFields(SubscriptionOptionsPatch, options);
+    return isPrivate ? { ...checked, private: true } : checked;
   }
 
   #look(actor: contract.Actor, name: string, action: 'see' | 'alter' | 'delete'): () => SubscriptionRecord {

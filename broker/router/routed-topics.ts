@@ -1,3 +1,4 @@
+import { CreateTopic, TopicOptionsPatch } from '../../proto/http/topics.ts';
 import { limits } from '../../proto/limits.ts';
 import { newTopicOptions, withDefaults } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -6,6 +7,7 @@ import type { TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { TopicPart } from '../runtime/queries/partition-query.ts';
 import type { BrokerParts } from './broker-parts.ts';
 import { rounded } from './group-view.ts';
+import { checkFields, checkName } from './input-checks.ts';
 import { knownNow, shownNow } from './known-here.ts';
 import { obeyRemoval, shownCreated } from './obey-decision.ts';
 import { pageOfNames } from './page-of-names.ts';
@@ -24,8 +26,10 @@ export class RoutedTopics implements contract.TopicCalls {
     this.#mustServe = mustServe;
   }
 
-  async create(actor: contract.Actor, name: string, wish: contract.CreateTopic): Promise<contract.TopicView> {
+  async create(actor: contract.Actor, name: string, wish: contract.CreateTopic = {}): Promise<contract.TopicView> {
     this.#mustServe();
+    checkName(name);
+    checkFields(CreateTopic, { ...wish, name });
     mayCreate(actor, name);
     if (this.#topics.get(name)) await this.#parts.catchUp();
     if (this.#topics.get(name)) throw new BrokerError('topic_exists');
@@ -63,7 +67,14 @@ export class RoutedTopics implements contract.TopicCalls {
   ): Promise<contract.TopicView> {
     const before = await knownNow(this.#parts, this.#look(actor, name, 'alter'));
     const { id, owner, createdAt, partitions } = before;
-    const topicDefined = { id, name, owner, createdAt, partitions, options: { ...before.options, ...options } };
+    const topicDefined = {
+      id,
+      name,
+      owner,
+      createdAt,
+      partitions,
+      options: { ...before.options, ...checkFields(TopicOptionsPatch, options) },
+    };
     await this.#parts.appendToCatalog({ topicDefined });
     const record = this.#topics.get(name);
     if (record?.id !== id) throw new BrokerError('topic_not_found');

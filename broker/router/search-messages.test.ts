@@ -9,8 +9,9 @@ const more = { contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequen
 
 async function sendMany({ router }: RuntimeRig, count: number, text: (index: number) => string): Promise<void> {
   await router.createQueue(ann, 'orders', { maxAttempts: 1 });
-  for (let sent = 0; sent < count; sent += 500) {
-    const batch = Array.from({ length: Math.min(500, count - sent) }, (_, index) => text(sent + index));
+  const batchSize = text(0).length > 10_000 ? 8 : 500;
+  for (let sent = 0; sent < count; sent += batchSize) {
+    const batch = Array.from({ length: Math.min(batchSize, count - sent) }, (_, index) => text(sent + index));
     const results = await router.send(
       ann,
       batch.map((each) => ({ ...more, queue: 'orders', payload: Buffer.from(each) })),

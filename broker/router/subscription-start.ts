@@ -6,6 +6,7 @@ import type { SubscriptionStart } from './router.ts';
 export function parseStart(start: SubscriptionStart, now: number, partitions: number): LoggedStart | undefined {
   if (start === 'latest') return undefined;
   if (start === 'earliest') return { earliest: true, time: 0, offsets: [] };
+  if (!isPosition(start)) throw new BrokerError('invalid_start');
   if ('time' in start) {
     if (start.time > now) throw new BrokerError('invalid_start', { detail: 'The time lies in the future.' });
     return { earliest: start.time <= 0, time: Math.max(0, start.time), offsets: [] };
@@ -16,6 +17,12 @@ export function parseStart(start: SubscriptionStart, now: number, partitions: nu
   );
   if (unknown) throw new BrokerError('invalid_start', { detail: `There is no partition ${unknown[0]}.` });
   return { earliest: false, time: 0, offsets: offsets.sort((a, b) => a[0] - b[0]).flat() };
+}
+
+function isPosition(start: Exclude<SubscriptionStart, string>): boolean {
+  if (typeof start !== 'object' || start === null) return false;
+  if ('time' in start) return Number.isInteger(start.time);
+  return Boolean(start.offsets) && Object.values(start.offsets).every((at) => Number.isInteger(at) && at >= 0);
 }
 
 export function formatStart(start: LoggedStart | undefined): SubscriptionStart {

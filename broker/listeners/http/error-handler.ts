@@ -1,9 +1,10 @@
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { InvalidFields, type Issue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
 import { thoroughValidator } from './exact-validator.ts';
-import { type Failure, InvalidFields, retryAfterSeconds, toProblem } from './problem.ts';
+import { type Failure, retryAfterSeconds, toProblem } from './problem.ts';
 import { toValidationFailure } from './validation-issues.ts';
 
 /** Up to this size a body that fails its check is checked again to the end, to tell every fault at once. */
@@ -36,9 +37,15 @@ function validationFailure(error: FastifyError, request: FastifyRequest): Failur
   return toValidationFailure(context, error.validation ?? []);
 }
 
+/** The router names fields relative to its arguments. REST names them by their place in the request. */
+function locateInRequest({ path, message }: Issue): Issue {
+  if (path === 'idempotencyKey') return { path: '/headers/idempotency-key', message };
+  return { path: path.startsWith('/') ? path : `/body/${path}`, message };
+}
+
 /** `undefined`: nobody expected this error, and nothing of it leaves the node. */
 function expectedFailure(error: FastifyError | BrokerError, request: FastifyRequest): Failure | undefined {
-  if (error instanceof InvalidFields) return { code: error.code, issues: error.issues };
+  if (error instanceof InvalidFields) return { code: error.code, issues: error.issues.map(locateInRequest) };
   if (error instanceof BrokerError) {
     return { code: error.code, detail: error.detail, retryAfterMs: error.retryAfterMs };
   }

@@ -3,8 +3,8 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { findValues, isNestedDeeper, type Span } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { invalidField } from '../../router/input-checks.ts';
 import { parseInParts } from './parse-in-parts.ts';
-import { InvalidFields } from './problem.ts';
 
 /** Makes a value of the text of a body, or a promise of one. */
 type ReadJson = (json: Buffer) => unknown;
@@ -84,8 +84,7 @@ export function parseJsonBodies(app: FastifyInstance): void {
   app.addHook('preValidation', (request, _reply, done) => {
     const takesBody = request.routeOptions.schema?.body !== undefined;
     if (takesBody) request.body ??= request.body === undefined ? {} : null;
-    else if (request.body !== undefined)
-      throw new InvalidFields([{ path: '/body', message: 'is not taken by this call' }]);
+    else if (request.body !== undefined) throw invalidField('/body', 'is not taken by this call');
     done();
   });
 }

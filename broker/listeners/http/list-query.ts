@@ -4,8 +4,8 @@ import type { ListNamesQuery } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import { nameMatcher } from '../../../proto/name-matcher.ts';
 import type { Identity } from '../../auth/auth.ts';
+import { invalidField } from '../../router/input-checks.ts';
 import type { ListGroups, ListNames, ListPage } from '../../router/router.ts';
-import { InvalidFields } from './problem.ts';
 
 /** What a list is asked for. @throws InvalidFields */
 export function toListNames(query: ListNamesQuery, { user }: Identity): ListNames {
@@ -24,7 +24,7 @@ export function toListNames(query: ListNamesQuery, { user }: Identity): ListName
 /** @throws InvalidFields when `nameMatcher` cannot read it */
 export function checkMatch(match: string | undefined): void {
   if (match !== undefined && nameMatcher(match) === undefined)
-    throw new InvalidFields([{ path: '/query/match', message: 'has more than texts, ., .*, ^, $ and |' }]);
+    throw invalidField('/query/match', 'has more than texts, ., .*, ^, $ and |');
 }
 
 /** The same of queues or subscriptions. @throws InvalidFields */
@@ -34,10 +34,7 @@ export function toListGroups({ oldest = false, ...query }: ListSubscriptionsQuer
 
 function partOf({ around, cursor, part }: ListNamesQuery): Pick<ListNames, 'part'> {
   const given = [around, cursor, part].filter((each) => each !== undefined);
-  if (given.length > 1)
-    throw new InvalidFields([
-      { path: '/query/part', message: 'goes with neither a cursor nor around, nor these together' },
-    ]);
+  if (given.length > 1) throw invalidField('/query/part', 'goes with neither a cursor nor around, nor these together');
   if (around !== undefined) return { part: { around } };
   return part === undefined ? {} : { part };
 }

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { isJsonContent } from '../../router/input-checks.ts';
 import type {
   BrowsedMessage,
   Delivery,
@@ -10,7 +11,6 @@ import type {
   TopicMessage,
 } from '../../router/router.ts';
 import { instantFormatter, toInstant } from './instant.ts';
-import { isJsonContent } from './json-content.ts';
 
 /*
  * Answers that carry messages are written by hand. Stored payloads of JSON content are valid JSON text, so their bytes go into

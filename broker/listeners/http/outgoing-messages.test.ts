@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
+import { InvalidFields } from '../../router/input-checks.ts';
 import { type IncomingMessage, toOutgoing } from './outgoing-messages.ts';
-import { InvalidFields } from './problem.ts';
 
 const now = Date.UTC(2030, 0, 1);
 /** As a request has it, with the payload as a value. */
@@ -18,7 +18,7 @@ function faults(...messages: Sent[]): string[] {
     read(...messages);
     return [];
   } catch (error) {
-    if (error instanceof InvalidFields) return error.issues.map(({ path, message }) => `${path} ${message}`);
+    if (error instanceof InvalidFields) return error.issues.map(({ path, message }) => `/body/${path} ${message}`);
     throw error;
   }
 }

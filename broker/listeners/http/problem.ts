@@ -1,9 +1,7 @@
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import type { ItemError, Problem } from '../../../proto/http/shared.ts';
-import { BrokerError } from '../../core/broker-error.ts';
+import type { Issue } from '../../router/input-checks.ts';
 import type { Refusal } from '../../router/router.ts';
-
-export type Issue = NonNullable<Problem['issues']>[number];
 
 /** What is special about one failed call; everything else of a problem comes from the catalogue. */
 export interface Failure {
@@ -12,16 +10,6 @@ export interface Failure {
   readonly retryAfterMs?: number | undefined;
   readonly issues?: readonly Issue[] | undefined;
   readonly results?: readonly unknown[] | undefined;
-}
-
-/** The request has the right shape but its fields do not go together, or hold what no schema can express. */
-export class InvalidFields extends BrokerError {
-  readonly issues: readonly Issue[];
-
-  constructor(issues: readonly Issue[]) {
-    super('invalid_request');
-    this.issues = issues;
-  }
 }
 
 export function toProblem(failure: Failure, requestId: string): Problem {

@@ -1,9 +1,9 @@
 import type { FastifySchemaValidationError } from 'fastify/types/schema.js';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { Failure, Issue } from './problem.ts';
+import { type Issue, issuesMax } from '../../router/input-checks.ts';
+import type { Failure } from './problem.ts';
 
-export const issuesMax = 20;
 const pathLengthMax = 300;
 
 const places: Readonly<Record<string, string>> = {

@@ -1,3 +1,4 @@
+import { CreateTopic, TopicOptionsPatch } from '../../../proto/http/topics.ts';
 import type { GroupOptions, ReadTopic, SubscriptionStart, TopicMessage } from '../../router/router.ts';
 import { levels } from './aims.ts';
 import { GroupChores } from './group-chores.ts';
@@ -5,6 +6,11 @@ import { subscriptionKind } from './group-kind.ts';
 import type { Random } from './random.ts';
 import type { TopicPlan } from './topic-profile.ts';
 import { attempt, type Habits, type Inhabitant, pause, type World } from './world.ts';
+
+// A simulation is too short to reach the smallest retention that the router accepts, so it lowers those limits.
+for (const { properties } of [CreateTopic, TopicOptionsPatch]) {
+  for (const option of [properties.retentionMs, properties.retentionBytes]) Object.assign(option, { minimum: 1 });
+}
 
 type TopicChore = 'createTopic' | 'removeTopic' | 'updateTopic' | 'read';
 type SubscriptionChore =

@@ -44,7 +44,7 @@ export const rooms: readonly Room[] = [
       'broker/metrics/',
       `type:${storageContract}`,
     ],
-    packages: ['type:pino'],
+    packages: ['typebox', 'type:pino'],
     node: true,
   },
   {
@@ -91,6 +91,7 @@ export const rooms: readonly Room[] = [
     at: ['broker/listeners/http/'],
     ours: [
       'broker/listeners/listener.ts',
+      'broker/router/input-checks.ts',
       'type:broker/router/',
       'type:broker/auth/',
       'type:broker/core/',

@@ -1,11 +1,11 @@
 import { FeedPage, FeedQuery } from '../../../../proto/http/feeds.ts';
 import { feedPaths } from '../../../../proto/http/paths.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { invalidField } from '../../../router/input-checks.ts';
 import { identityOf } from '../authenticate.ts';
 import { brokerErrors, describeRoute, shared } from '../describe-route.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
 import { feedPageJson } from '../message-json.ts';
-import { InvalidFields } from '../problem.ts';
 
 const keptSeconds = limits.feedKeepMs / 1000;
 
@@ -32,7 +32,7 @@ export function feedRoutes(app: HttpApp, { router, waiting }: HttpEdge): void {
     const identity = identityOf(request);
     const { cursor, waitMs: wish = 0, payloadText, ...of } = request.query;
     if (Object.keys(of).length !== 1) {
-      throw new InvalidFields([{ path: '/query', message: 'needs one of queue, subscription, topic and filter' }]);
+      throw invalidField('/query', 'needs one of queue, subscription, topic and filter');
     }
     // Browsers hold a GET back while another tab waits for the same address: it would miss what comes meanwhile.
     const waitMs = cursor === undefined ? 0 : wish;

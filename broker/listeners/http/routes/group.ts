@@ -11,6 +11,7 @@ import {
 } from '../../../../proto/http/messages.ts';
 import { type Consumer, ConsumerList, PurgeRequest, PurgeResult } from '../../../../proto/http/queues.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { checkSettle } from '../../../router/input-checks.ts';
 import type { ConsumerView, GroupCalls, Router } from '../../../router/router.ts';
 import { identityOf } from '../authenticate.ts';
 import { countRefusals } from '../count-refusals.ts';
@@ -20,7 +21,7 @@ import { toInstant } from '../instant.ts';
 import { browsePageJson } from '../message-json.ts';
 import { receive } from '../receive.ts';
 import { GroupMessageParams, GroupParams } from '../route-params.ts';
-import { toSettle, toSettleResults } from '../settle.ts';
+import { toSettleResults } from '../settle.ts';
 import { eventRoutes } from './events.ts';
 
 /** What delivers messages, as its routes speak of it. */
@@ -165,7 +166,7 @@ function receiveRoutes(app: HttpApp, edge: HttpEdge, kind: GroupKind): void {
   );
 
   app.post('/:name/settle', { schema: schemas.settle }, async (request) => {
-    const settle = toSettle(request.body);
+    const settle = checkSettle(request.body);
     const results = await calls.settle(identityOf(request), request.params.name, settle);
     edge.streams.settled(settle, results);
     countRefusals(edge.metrics, results);

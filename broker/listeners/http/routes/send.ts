@@ -8,7 +8,7 @@ import {
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
-import type { SendIdentity } from '../../../router/router.ts';
+import { checkSendIdentity } from '../../../router/input-checks.ts';
 import { identityOf } from '../authenticate.ts';
 import { countRefusals } from '../count-refusals.ts';
 import { describeRoute, shared, writeErrors } from '../describe-route.ts';
@@ -16,10 +16,8 @@ import { sendFailure } from '../error-handler.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
 import { keepPayloadText } from '../json-body.ts';
 import { type BatchTarget, type IncomingMessage, toOutgoing } from '../outgoing-messages.ts';
-import { InvalidFields, type Issue } from '../problem.ts';
 import { GroupParams } from '../route-params.ts';
 import { sendAnswer } from '../send-answer.ts';
-import { issuesMax } from '../validation-issues.ts';
 
 const SendHeaders = Type.Object({
   'idempotency-key': Type.Optional(
@@ -74,28 +72,6 @@ const facts = {
   ],
 } as const;
 
-const idempotencyKeyPath = '/headers/idempotency-key';
-
-/** How a retry of this request is recognised; the fields for it go together or exclude each other. */
-function sendIdentity({ producerId, messages }: SendBody, idempotencyKey: string | undefined): SendIdentity {
-  const issues: Issue[] = [];
-  if (producerId !== undefined && idempotencyKey !== undefined) {
-    issues.push({ path: idempotencyKeyPath, message: 'does not go with producerId' });
-  }
-  const needed = producerId !== undefined;
-  for (const [place, { sequence }] of messages.entries()) {
-    if ((sequence !== undefined) === needed) continue;
-    const message = needed ? 'is needed with producerId' : 'needs producerId';
-    issues.push({ path: `/body/messages/${place}/sequence`, message });
-    if (issues.length === issuesMax) break;
-  }
-  if (issues.length > 0) throw new InvalidFields(issues);
-  return {
-    ...(producerId === undefined ? {} : { producerId }),
-    ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
-  };
-}
-
 const sendMessagesSchema = describeRoute({
   ...facts,
   operationId: 'sendMessages',
@@ -128,7 +104,10 @@ export function sendRoutes(app: HttpApp, { router, clock, metrics }: HttpEdge): 
     body: SendBody,
     { target, headers }: { target: BatchTarget; headers: Static<typeof SendHeaders> },
   ): Promise<FastifyReply> => {
-    const identity = sendIdentity(body, headers['idempotency-key']);
+    const { producerId } = body;
+    const idempotencyKey = headers['idempotency-key'];
+    const identity = { ...(producerId && { producerId }), ...(idempotencyKey && { idempotencyKey }) };
+    checkSendIdentity(identity, body.messages);
     const incoming = body.messages as readonly IncomingMessage[];
     const messages = toOutgoing(incoming, { target, now: clock.now(), traceparent: headers.traceparent });
     const results = await router.send(identityOf(reply.request), messages, identity);

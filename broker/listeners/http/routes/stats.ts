@@ -1,18 +1,18 @@
 import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { invalidField } from '../../../router/input-checks.ts';
 import type { StatsQuery as RouterStatsQuery } from '../../../router/router.ts';
 import { identityOf } from '../authenticate.ts';
 import { brokerErrors, describeRoute, shared } from '../describe-route.ts';
 import { toGroupJson } from '../group-json.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
 import { toInstant } from '../instant.ts';
-import { InvalidFields } from '../problem.ts';
 
 function toStatsQuery(query: StatsQuery): RouterStatsQuery {
   const { names = [], cursor, limit = limits.pageLimitDefault, waitMs = 0 } = query;
   const scope = query.scope ?? (names.length === 0 ? 'top' : 'names');
   if (scope === 'top' && names.length > 0) {
-    throw new InvalidFields([{ path: '/query/names', message: 'does not go with scope=top' }]);
+    throw invalidField('/query/names', 'does not go with scope=top');
   }
   return { scope, names, limit, cursor, waitMs };
 }

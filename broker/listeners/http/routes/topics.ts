@@ -10,6 +10,7 @@ import {
   TopicPage,
 } from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { invalidField } from '../../../router/input-checks.ts';
 import type { ReadTopic, TopicView } from '../../../router/router.ts';
 import { identityOf } from '../authenticate.ts';
 import { brokerErrors, describeRoute, shared, writeErrors } from '../describe-route.ts';
@@ -17,7 +18,6 @@ import type { HttpApp, HttpEdge } from '../http-edge.ts';
 import { toInstant } from '../instant.ts';
 import { toListNames, toListPlace } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
-import { InvalidFields } from '../problem.ts';
 import { GroupParams } from '../route-params.ts';
 
 const anyone = 'any signed-in user';
@@ -100,7 +100,7 @@ const schemas = {
 function toReadTopic(query: Static<typeof ReadTopicQuery>): ReadTopic {
   const { from, order = 'oldest', filter, search, limit, cursor } = query;
   if (order === 'newest' && (from ?? search ?? cursor) !== undefined)
-    throw new InvalidFields([{ path: '/query/order', message: 'newest goes with none of from, search and cursor' }]);
+    throw invalidField('/query/order', 'newest goes with none of from, search and cursor');
   return {
     order,
     from: from === undefined ? { offset: 0 } : toStart(from),
@@ -114,7 +114,7 @@ function toReadTopic(query: Static<typeof ReadTopicQuery>): ReadTopic {
 function toStart(from: string): ReadTopic['from'] {
   if (/^\d{1,15}$/.test(from)) return { offset: Number(from) };
   const time = /^\d{4}-\d\d-\d\dT/.test(from) ? Date.parse(from) : Number.NaN;
-  if (Number.isNaN(time)) throw new InvalidFields([{ path: '/query/from', message: 'is no offset and no instant' }]);
+  if (Number.isNaN(time)) throw invalidField('/query/from', 'is no offset and no instant');
   return { time };
 }
 

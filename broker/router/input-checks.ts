@@ -1,0 +1,290 @@
+// The router checks all input that it stores or passes to a partition, so every protocol has the same rules.
+// Types are checked too: a plugin may be plain JavaScript, and a value that cannot be encoded would stop the node.
+import { isUtf8 } from 'node:buffer';
+import { Check, Errors, type XSchema } from 'typebox/schema';
+import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
+import { QueueName } from '../../proto/http/shared.ts';
+import { isNestedDeeper } from '../../proto/json-text.ts';
+import { limits } from '../../proto/limits.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type * as contract from './router.ts';
+
+/** One invalid field, for example `messages/0/key` and "has more than 256 bytes". */
+export interface Issue {
+  readonly path: string;
+  readonly message: string;
+}
+
+/** An error lists about this many issues at most. */
+export const issuesMax = 20;
+
+/** An `invalid_request` error that lists the invalid fields. Its detail names the first one. */
+export class InvalidFields extends BrokerError {
+  readonly issues: readonly Issue[];
+
+  constructor(issues: readonly Issue[]) {
+    super('invalid_request', { detail: `${issues[0]?.path} ${issues[0]?.message}.` });
+    this.issues = issues;
+  }
+}
+
+export const invalidField = (path: string, message: string): InvalidFields => new InvalidFields([{ path, message }]);
+
+/** Checks the name for a new queue, topic or subscription. */
+export function checkName(name: string): void {
+  if (!Check(QueueName, name)) throw new BrokerError('invalid_name');
+}
+
+/** Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which would hide defaults. */
+export function checkFields<T extends object>(schema: XSchema, fields: T): T {
+  const given = Object.fromEntries(Object.entries(fields ?? {}).filter(([, value]) => value !== undefined));
+  if (Check(schema, given)) return given as T;
+  const { instancePath, keyword, message } = Errors(schema, given)[1][0]!;
+  throw invalidField(instancePath.slice(1), schemaFaults[keyword] ?? message);
+}
+
+const schemaFaults: Readonly<Record<string, string>> = {
+  boolean: 'is not a known field',
+  const: 'is not one of the values that /openapi.json lists',
+};
+
+/** Checks a receive request and fills in its defaults. A protocol may wait longer than a REST call, or ask for more messages. */
+export function checkReceive(request: contract.ReceiveRequest, user: string): contract.ReceiveRequest {
+  const { max = 1, waitMs = 0, leaseMs, consumer } = request ?? {};
+  if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalidField('waitMs', 'is not a number of 0 or more');
+  const checked = { max: Math.min(max, limits.receiveMax), leaseMs, consumer: consumer || user };
+  checkFields(ReceiveRequest, checked);
+  return { ...checked, waitMs };
+}
+
+/** Checks a settle request and fills in its defaults. */
+export function checkSettle(request: SettleRequest | Partial<contract.SettleRequest>): contract.SettleRequest {
+  const { ack = [], nack = [], reject = [], extend = [], release = [] } = request ?? {};
+  // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with `stale_lease`.
+  for (const [path, leases] of Object.entries({ ack, release })) {
+    if (!Array.isArray(leases) || !leases.every(isString)) throw invalidField(path, 'is not a list of leases');
+  }
+  checkFields(SettleRequest, { nack, reject, extend });
+  const issues: Issue[] = [];
+  const checkReason = (path: string, text = '') => {
+    const message = textFault(text, limits.reasonBytesMax);
+    if (message !== undefined) issues.push({ path, message });
+    return text;
+  };
+  const nacks = nack.map(({ lease, delayMs = 0, error, temporary }, index) => {
+    return { lease, delayMs, error: checkReason(`nack/${index}/error`, error), ...(temporary && { temporary }) };
+  });
+  const rejects = reject.map(({ lease, reason }, index) => {
+    return { lease, reason: checkReason(`reject/${index}/reason`, reason) };
+  });
+  if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
+  return { ack, nack: nacks, reject: rejects, extend, release };
+}
+
+/** Checks the fields by which a retry of a send is recognised. */
+export function checkSendIdentity(
+  { producerId, idempotencyKey }: contract.SendIdentity,
+  messages: readonly { readonly sequence?: number | undefined }[],
+): void {
+  const issues: Issue[] = [];
+  const isNumbered = producerId !== undefined;
+  const fault = idFault(producerId, limits.producerIdLengthMax);
+  if (fault !== undefined) issues.push({ path: 'producerId', message: fault });
+  if (idempotencyKey !== undefined && (isNumbered || !isIdempotencyKey(idempotencyKey))) {
+    const message = isNumbered ? 'does not go with producerId' : 'is not 1 to 128 printable ASCII characters';
+    issues.push({ path: 'idempotencyKey', message });
+  }
+  const message = isNumbered ? 'is needed with producerId' : 'needs producerId';
+  for (const [index, { sequence }] of messages.entries()) {
+    if ((sequence !== undefined) !== isNumbered) issues.push({ path: `messages/${index}/sequence`, message });
+  }
+  if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
+}
+
+type Message = contract.OutgoingMessage;
+
+const checkedBatches = new WeakSet<readonly Message[]>();
+
+/**
+ * Collects the messages of one send and checks each. The HTTP listener fills a batch itself, so that one answer lists all
+ * faults and no payload is parsed twice. The router does not check such a batch again.
+ */
+export class MessageBatch {
+  readonly issues: Issue[] = [];
+  readonly #messages: Message[] = [];
+  readonly #now: number;
+  readonly #fieldNames: Readonly<Record<string, string>>;
+  #bytes = 0;
+
+  /** `fieldNames` renames fields in issues, for a protocol that calls them differently. */
+  constructor(now: number, fieldNames: Readonly<Record<string, string>> = {}) {
+    this.#now = now;
+    this.#fieldNames = fieldNames;
+  }
+
+  /** `isParsed`: the caller has already parsed the payload as JSON. */
+  add(index: number, message: Message, isParsed = false): void {
+    const { contentType, payload } = message;
+    const before = this.issues.length;
+    this.#report(index, 'contentType', contentTypeFault(contentType));
+    this.#report(index, 'key', textFault(message.key, limits.keyBytesMax));
+    this.#report(index, 'dedupId', idFault(message.dedupId, limits.dedupIdLengthMax));
+    this.#report(index, 'headers', headersFault(message.headers));
+    this.#report(index, 'dueAt', dueFault(message.dueAt, this.#now));
+    this.#report(index, 'ttlMs', integerFault(message.ttlMs, 1, limits.ttlMsMax));
+    this.#report(index, 'sequence', integerFault(message.sequence, 0, Number.MAX_SAFE_INTEGER));
+    this.#report(index, 'partition', integerFault(message.partition, 1, limits.partitionsMax));
+    this.#report(index, 'queue', destinationFault(message));
+    if (this.issues.length === before && !isParsed) this.#report(index, 'payload', payloadFault(payload, contentType));
+    if (this.issues.length > before) return;
+    // The partition refuses an oversized message on its own, because that message must use up its sequence number.
+    if (payload.length <= limits.payloadBytesMax) this.#bytes += payload.length;
+    if (this.#bytes > limits.batchBytesMax) throw new BrokerError('batch_too_large');
+    this.#messages.push(message);
+  }
+
+  /** Returns the messages. One invalid message refuses the whole batch: leaving it out would be a gap in the sequence numbers. */
+  finish(): readonly Message[] {
+    if (this.issues.length > 0) throw new InvalidFields(this.issues);
+    checkedBatches.add(this.#messages);
+    return this.#messages;
+  }
+
+  #report(index: number, field: string, message: Fault): void {
+    if (message === undefined) return;
+    this.issues.push({ path: `messages/${index}/${this.#fieldNames[field] ?? field}`, message });
+  }
+}
+
+/** Checks the arguments of `Router.send`. Returns the messages to store. */
+export function checkSend(
+  messages: readonly Message[],
+  identity: contract.SendIdentity,
+  now: number,
+): readonly Message[] {
+  if (checkedBatches.has(messages)) return messages;
+  if (!Array.isArray(messages)) throw invalidField('messages', 'is not a list');
+  if (messages.length > limits.batchMessagesMax) throw new BrokerError('batch_too_large');
+  const copies = Array.from(messages, (message) => copyWithDefaults(message ?? {}));
+  checkSendIdentity(identity, copies);
+  const batch = new MessageBatch(now);
+  for (const [index, message] of copies.entries()) if (batch.issues.length < issuesMax) batch.add(index, message);
+  return batch.finish();
+}
+
+/** Copies a message, because a plugin may reuse its buffers after the check. */
+function copyWithDefaults({
+  queue = '',
+  key = '',
+  dueAt = 0,
+  headers = [],
+  payload,
+  topic,
+  ...rest
+}: Message): Message {
+  return {
+    ...rest,
+    queue,
+    key,
+    dueAt,
+    topic: topic && { name: topic.name, path: topic.path ?? '' },
+    ttlMs: rest.ttlMs === 0 ? undefined : rest.ttlMs,
+    dedupId: rest.dedupId === '' ? undefined : rest.dedupId,
+    contentType: rest.contentType || 'application/octet-stream',
+    headers: Array.isArray(headers) ? Array.from(headers, (header) => ({ ...header })) : headers,
+    payload: payload instanceof Uint8Array ? Buffer.from(payload) : payload,
+  };
+}
+
+/** The reason why a value is invalid, or undefined if it is valid. */
+type Fault = string | undefined;
+
+const isString = (value: unknown): value is string => typeof value === 'string';
+
+function textFault(text: string, bytesMax = Number.POSITIVE_INFINITY): Fault {
+  if (!isString(text)) return 'is not text';
+  // A UTF-16 unit takes at most three bytes, so short texts need no counting.
+  if (text.length * 3 > bytesMax && Buffer.byteLength(text) > bytesMax) return `has more than ${bytesMax} bytes`;
+  // Encoding would silently replace a lone surrogate.
+  return text.isWellFormed() ? undefined : 'has half of a surrogate pair, which has no UTF-8';
+}
+
+/** Checks an optional id. Its length counts code points, as JSON Schema does. */
+function idFault(id: string | undefined, lengthMax: number): Fault {
+  if (id === undefined) return undefined;
+  const fits = isString(id) && id !== '' && (id.length <= lengthMax || [...id].length <= lengthMax);
+  return fits ? textFault(id) : `is not text of 1 to ${lengthMax} characters`;
+}
+
+const isIdempotencyKey = (key: string): boolean =>
+  idFault(key, limits.idempotencyKeyLengthMax) === undefined && /^[\x20-\x7e]*$/.test(key);
+
+function integerFault(value: number | undefined, min: number, max: number): Fault {
+  const fits = value === undefined || (Number.isInteger(value) && value >= min && value <= max);
+  return fits ? undefined : `is not an integer from ${min} to ${max}`;
+}
+
+function dueFault(dueAt: number, now: number): Fault {
+  return integerFault(dueAt, 0, now + limits.delayMsMax) && 'is no instant within the next 366 days';
+}
+
+function destinationFault({ queue, topic }: Message): Fault {
+  const fits = topic === undefined ? isString(queue) : isString(topic?.name) && isString(topic.path);
+  return fits ? undefined : 'must be a name, or topic must be { name, path }';
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: finding control characters is its purpose
+const controlCharacter = /[\0-\x1f\x7f]/;
+const headerNameLengthMax = 256;
+
+function headerFault(name: string, value: string): Fault {
+  if (!isString(name) || name === '' || name.length > headerNameLengthMax)
+    return `has a name that is not 1 to ${headerNameLengthMax} characters long`;
+  if (controlCharacter.test(name)) return 'has a control character in a name';
+  if (!isString(value)) return `has a value that is not text (${name})`;
+  return textFault(name) ?? textFault(value);
+}
+
+function headersFault(headers: Message['headers']): Fault {
+  if (!Array.isArray(headers)) return 'is not a list of { name, value }';
+  if (headers.length > limits.headersMax) return `has more than ${limits.headersMax} entries`;
+  let bytes = 0;
+  for (const header of headers) {
+    const fault = headerFault(header.name, header.value);
+    if (fault !== undefined) return fault;
+    if (headers.find(({ name }) => name === header.name) !== header) return `has the name ${header.name} twice`;
+    bytes += Buffer.byteLength(header.name) + Buffer.byteLength(header.value);
+  }
+  return bytes > limits.headerBytesMax ? `have more than ${limits.headerBytesMax} bytes together` : undefined;
+}
+
+const mediaType = /^[\w!#$&^.+-]+\/[\w!#$&^.+-]+(?:\s*;[\x20-\x7e]*)?$/;
+const jsonType = /^application\/(?:json|[^;\s]+\+json)\s*(?:;|$)/i;
+
+export function contentTypeFault(type: string): Fault {
+  if (type === 'application/json') return undefined;
+  const fits = isString(type) && type.length <= limits.contentTypeLengthMax && mediaType.test(type);
+  return fits ? undefined : 'is not a media type such as text/plain';
+}
+
+/**
+ * Whether the content type is `application/json` or `application/…+json`. Only valid JSON in UTF-8 is stored under these
+ * types, so a listener can copy such a payload into a JSON answer.
+ */
+export const isJsonContent = (type: string): boolean => type === 'application/json' || jsonType.test(type);
+
+function payloadFault(payload: Uint8Array, contentType: string): Fault {
+  if (!Buffer.isBuffer(payload)) return 'is not a Uint8Array or a Buffer';
+  if (!isJsonContent(contentType)) return undefined;
+  if (isNestedDeeper(payload, limits.jsonDepthMax)) return 'is nested too deeply';
+  return isJsonText(payload) ? undefined : `is not JSON, which ${contentType} says`;
+}
+
+function isJsonText(bytes: Buffer): boolean {
+  try {
+    JSON.parse(bytes.toString());
+    return isUtf8(bytes);
+  } catch {
+    return false;
+  }
+}

@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts';
 
 const membership = 'broker/runtime/membership/membership.ts';
 const runtime = 'broker/runtime/node-runtime.ts';
-const stories = { test: 'broker/test/cluster-simulation/cluster-scenarios.test.ts' };
+const stories = { test: 'broker/test/simulation/scenarios/cluster-scenarios.test.ts' };
 
 /** What shows only where several nodes live with each other, and with disks that fail. */
 export const clusterMutants: readonly Mutant[] = [

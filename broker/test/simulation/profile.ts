@@ -1,24 +1,61 @@
+import type { ControllerSettings } from '../../core/controller/controller-view.ts';
+import type { CoordinatorFaults } from '../replication/model-coordinator.ts';
+import type { NetworkFaults } from '../replication/model-network.ts';
+import { calmProfile } from '../replication/replica-profile.ts';
 import type { AdministratorHabits } from './administrator.ts';
 import type { ConsumerHabits } from './consumer.ts';
+import type { CallFaults } from './model-peer-network.ts';
 import type { ProducerStyle } from './producer.ts';
 import type { Random } from './random.ts';
 import type { StorageFaults } from './simulated-storage.ts';
 import { drawTopicProfile, type TopicProfile } from './topic-profile.ts';
 import type { Habits } from './world.ts';
 
-export interface Fate {
-  /** Mean time between misfortunes; 0 = none. */
-  readonly everyMs: number;
-  readonly weights: Readonly<Record<'crash' | 'stop' | 'disk full', number>>;
-}
+export type Fault =
+  | 'crash'
+  | 'stop'
+  | 'pause'
+  | 'cut one way'
+  | 'isolate'
+  | 'mend'
+  | 'session lost'
+  | 'session cut'
+  | 'disk full'
+  | StoreLoss
+  | 'drain';
 
-/** What one seed is about. Every seed leaves some faults out and overdoes others. */
+/** Faults that lose durable data. They never hit more replicas of a partition at once than the protocol tolerates. */
+export type StoreLoss = 'wipe' | 'old copy' | 'bit flip' | 'failed write';
+
+/** The parameters of one seed: nodes, clients and faults. Each seed omits some faults and exaggerates others. */
 export interface Profile {
+  /** One node with the built-in coordinator. Its clients have no network delay, which allows stricter checks. */
+  readonly isStandalone: boolean;
+  readonly nodes: number;
+  /** Number of nodes that join after the cluster was created. */
+  readonly latecomers: number;
+  readonly copies: number;
+  readonly minInSync: number;
+  /** Default: the product's settings. */
+  readonly controller?: ControllerSettings;
+  readonly network: NetworkFaults;
+  readonly calls: CallFaults;
+  readonly coordinator: CoordinatorFaults;
+  /** Largest difference between a node's clock and the true time. */
+  readonly skewMs: number;
+  /** Longest one-way delay between a client and a node. */
+  readonly clientMs: number;
+  /** Ordinary users who try to read everything while an admin changes their rights. */
+  readonly guests: readonly string[];
   readonly durationMs: number;
   readonly partitions: number;
   readonly queues: readonly string[];
   readonly storage: StorageFaults;
-  readonly fate: Fate;
+  /** Mean time between faults; 0 disables them. */
+  readonly faultEveryMs: number;
+  /** Longest duration of a fault that ends by itself. */
+  readonly faultLastsMs: number;
+  readonly faultWeights: Readonly<Partial<Record<Fault, number>>>;
   /** Probability that the answer to a call is lost although the node lives. */
   readonly lostAnswers: number;
   readonly checkpointEntries: number;
@@ -36,15 +73,31 @@ export interface Profile {
   readonly topics: TopicProfile | undefined;
 }
 
-/** `ofTopics`: draws what a seed does with topics, so that it does with queues what it would without. */
-export function drawProfile(random: Random, ofTopics: Random): Profile {
+const clusterOfOne = {
+  isStandalone: true,
+  nodes: 1,
+  latecomers: 0,
+  copies: 1,
+  minInSync: 1,
+  network: calmProfile.network,
+  calls: { unreachableMs: 10, brokenSnapshot: 0 },
+  coordinator: calmProfile.coordinator,
+  skewMs: 0,
+  clientMs: 0,
+  guests: [],
+};
+
+/** Draws the profile of a standalone node. Topics have their own generator, so they do not change the queue workload of a seed. */
+export function drawProfile(source: Random): Profile {
+  const random = source.fork();
   const sometimes = (probability: number, value: () => number) => (random.chance(probability) ? value() : 0);
   const queueCount = random.between(2, 7);
   const pauseMs = random.pick([20, 100, 400]);
   const durationMs = random.between(4_000, 12_000);
   const partitions = random.between(3, 4);
-  const topics = drawTopicProfile(ofTopics, partitions, drawConsumer);
+  const topics = drawTopicProfile(source.fork(), partitions, drawConsumer);
   return {
+    ...clusterOfOne,
     durationMs,
     partitions,
     topics,
@@ -56,13 +109,12 @@ export function drawProfile(random: Random, ofTopics: Random): Profile {
       failedAppend: sometimes(0.3, () => 0.003),
       readRows: topics?.readRows ?? Number.POSITIVE_INFINITY,
     },
-    fate: {
-      everyMs: sometimes(0.85, () => random.between(800, 5_000)),
-      weights: {
-        crash: sometimes(0.8, () => 3),
-        stop: sometimes(0.5, () => 1),
-        'disk full': sometimes(0.4, () => 2),
-      },
+    faultEveryMs: sometimes(0.85, () => random.between(800, 5_000)),
+    faultLastsMs: 3_000,
+    faultWeights: {
+      crash: sometimes(0.8, () => 3),
+      stop: sometimes(0.5, () => 1),
+      'disk full': sometimes(0.4, () => 2),
     },
     lostAnswers: sometimes(0.5, () => 0.08),
     checkpointEntries: random.between(4, 40),

@@ -1,4 +1,3 @@
-import { ClusterSimulation } from '../cluster-simulation/cluster-simulation.ts';
 import { type SeedOptions, seedCommand } from './seed-options.ts';
 import { Simulation, type SimulationReport } from './simulation.ts';
 
@@ -55,7 +54,7 @@ printTotals();
 if (anomalies.size > 0 || mismatches > 0) process.exitCode = 1;
 
 function run(seed: number, options: { traceLines?: number } = {}): Promise<SimulationReport> {
-  return values.cluster ? new ClusterSimulation(seed, options).run() : new Simulation(seed, options).run();
+  return new Simulation(seed, { ...options, cluster: values.cluster }).run();
 }
 
 function add(report: SimulationReport): void {

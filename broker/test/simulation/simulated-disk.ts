@@ -47,7 +47,7 @@ export class SimulatedDisk {
   #logs = new Map<number, CommittedRow[]>();
   readonly #onCommit: (partition: number, rows: readonly CommittedRow[]) => void;
   readonly #onTruncate: (partition: number, end: number) => void;
-  readonly #onInstall: (partition: number, end: number) => void;
+  readonly #onInstall: (partition: number) => void;
   readonly #onRenew: () => void;
 
   constructor(
@@ -55,15 +55,15 @@ export class SimulatedDisk {
     watch: {
       readonly onCommit: (partition: number, rows: readonly CommittedRow[]) => void;
       readonly onTruncate: (partition: number, end: number) => void;
-      readonly onInstall?: (partition: number, end: number) => void;
-      readonly onRenew?: () => void;
+      readonly onInstall: (partition: number) => void;
+      readonly onRenew: () => void;
     },
   ) {
     this.store = store;
     this.#onCommit = watch.onCommit;
     this.#onTruncate = watch.onTruncate;
-    this.#onInstall = watch.onInstall ?? (() => {});
-    this.#onRenew = watch.onRenew ?? (() => {});
+    this.#onInstall = watch.onInstall;
+    this.#onRenew = watch.onRenew;
   }
 
   get partitions(): readonly number[] {
@@ -168,7 +168,7 @@ export class SimulatedDisk {
     if (store !== this.store) return;
     this.#logs.get(partition)!.length = end;
     this.installedAt.set(partition, end);
-    this.#onInstall(partition, end);
+    this.#onInstall(partition);
   }
 
   #record(logs: Map<number, CommittedRow[]>, batch: AppendBatch): void {

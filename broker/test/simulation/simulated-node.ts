@@ -1,59 +1,87 @@
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import type { Coordinator } from '../../cluster/coordinator.ts';
 import { coordinateAlone } from '../../cluster/standalone/coordinate-alone.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { NodeParts } from '../../router/node-parts.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import type { Router } from '../../router/router.ts';
-import { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { Clock } from '../../runtime/time/clock.ts';
+import { NodeRuntime, type RuntimeOptions } from '../../runtime/node-runtime.ts';
+import { keepTime } from '../../runtime/time/keep-time.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
+import type { ModelCoordinator } from '../replication/model-coordinator.ts';
+import type { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
 import { machineClockOf } from './machine-clocks.ts';
+import type { ModelPeerNetwork } from './model-peer-network.ts';
+import { ProcessTime } from './process-time.ts';
 import type { Profile } from './profile.ts';
 import type { Random } from './random.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
+import { type CommittedRow, type DiskCopy, emptyDisk, SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedStorage, type StorageFaults } from './simulated-storage.ts';
 import type { VirtualTime } from './virtual-time.ts';
 import { AnswerLost } from './world.ts';
 
-export interface NodeWatch {
-  /** The node gave up: `true` when an injected fault explains it. */
-  failed(error: Error, isExplained: boolean): void;
+export interface NodeSurroundings {
+  readonly time: VirtualTime;
+  readonly profile: Profile;
+  readonly coordinator: ModelCoordinator;
+  readonly network: ModelPeerNetwork;
+  /** The node gave up. */
+  failed(node: SimulatedNode, error: Error): void;
+  /** A process is about to be gone: whoever watches it looks now. */
+  ends(): void;
+  started(node: SimulatedNode): void;
+  stored(node: SimulatedNode, partition: number, rows: readonly CommittedRow[]): void;
+  truncated(): void;
   count(fault: string): void;
+  trace(line: string): void;
 }
 
-/** One life of the process, from start to crash or stop. */
+/** What a node has beside its store. */
+type Surroundings = Pick<RuntimeOptions, 'coordinator' | 'cluster'>;
+
+/** One life of the process. */
 interface Boot {
+  readonly process: ProcessTime;
   readonly storage: SimulatedStorage;
-  isDead: boolean;
+  readonly session: ModelCoordinatorClient;
+  readonly clock: NodeClock;
   isStopping: boolean;
-  runtime: NodeRuntime | undefined;
+  readonly runtime: NodeRuntime;
   router: Router | undefined;
   /** Calls under way: they hear nothing when the process dies. */
   readonly lost: Set<(reason: AnswerLost) => void>;
 }
 
-const followMs = 1_000;
-
-/** A node whose clock, store and death are the simulation's; everything between is the real thing. */
+/** A node of a cluster: everything but clock, store, network and death is the real thing. */
 export class SimulatedNode {
+  readonly name: string;
+  readonly disk: SimulatedDisk;
   boots = 0;
-  /** How far the clock of its machine was set ahead since the process began: a node alone must believe the one that it finds. */
+  /** How far the clock of its machine was set ahead since the process began. */
   setAheadMs = 0;
-  readonly #disk: SimulatedDisk;
-  readonly #time: VirtualTime;
-  readonly #random: Random;
-  readonly #profile: Profile;
-  readonly #watch: NodeWatch;
-  #boot: Boot | undefined;
   faults: StorageFaults;
+  readonly #random: Random;
+  readonly #around: NodeSurroundings;
+  /** What its clock is ahead of the others', ms. */
+  readonly #skewMs: number;
+  /** The disk as it was before this process began. */
+  #backup: DiskCopy | undefined;
+  #boot: Boot | undefined;
 
-  constructor(disk: SimulatedDisk, time: VirtualTime, random: Random, profile: Profile, watch: NodeWatch) {
-    this.#disk = disk;
-    this.#time = time;
+  constructor(name: string, skewMs: number, random: Random, around: NodeSurroundings) {
+    this.name = name;
+    this.#skewMs = skewMs;
     this.#random = random;
-    this.#profile = profile;
-    this.#watch = watch;
-    this.faults = profile.storage;
+    this.#around = around;
+    this.faults = around.profile.storage;
+    const store = new MemoryStorageAdapter();
+    this.disk = new SimulatedDisk(store, {
+      onCommit: (partition, rows) => around.stored(this, partition, rows),
+      onTruncate: () => around.truncated(),
+      onInstall: (partition) => around.trace(`${name} has partition ${partition} by snapshot`),
+      onRenew: () => around.trace(`${name} takes a new storage id`),
+    });
   }
 
   get runtime(): NodeRuntime | undefined {
@@ -62,7 +90,7 @@ export class SimulatedNode {
 
   /** And is to stay so. */
   get isUp(): boolean {
-    return this.#boot?.runtime !== undefined && !this.#boot.isStopping;
+    return this.#boot?.router !== undefined && !this.#boot.isStopping;
   }
 
   /** There is no process. */
@@ -70,26 +98,23 @@ export class SimulatedNode {
     return this.#boot === undefined;
   }
 
-  /** Resolves when the node serves, or with `false` when it did not come up. */
-  async start(): Promise<boolean> {
+  get isPaused(): boolean {
+    return this.#boot?.process.isPaused ?? false;
+  }
+
+  /** Resolves with whether it came up. `isAlone`: it is a cluster by itself, and knows no other node. */
+  async start(isAlone = this.#around.profile.isStandalone): Promise<boolean> {
     this.boots += 1;
+    this.#around.started(this);
     this.setAheadMs = 0;
-    const count = (fault: string) => this.#watch.count(fault);
-    const storage = new SimulatedStorage(this.#disk, this.#time, this.#random.fork(), () => this.faults, count);
-    const boot: Boot = {
-      storage,
-      isDead: false,
-      isStopping: false,
-      runtime: undefined,
-      router: undefined,
-      lost: new Set(),
-    };
+    if (this.#around.profile.faultWeights['old copy']) this.#backup = this.disk.copy();
+    const boot = this.#newBoot(isAlone);
     this.#boot = boot;
     const died = new Promise<never>((_, reject) => boot.lost.add(reject));
     try {
-      const runtime = await Promise.race([this.#open(boot), died]);
-      boot.runtime = runtime;
-      boot.router = new NodeRouter(new NodeParts(runtime), 'simulated');
+      await Promise.race([boot.runtime.start(), died]);
+      boot.router = new NodeRouter(new NodeParts(boot.runtime), 'simulated');
+      this.#around.trace(`${this.name} is up`);
       return true;
     } catch (error) {
       this.#failedToStart(boot, error);
@@ -98,19 +123,31 @@ export class SimulatedNode {
   }
 
   /** The process is gone at once. */
-  crash(): void {
+  crash(isHeard = this.#random.chance(0.8)): void {
     const boot = this.#boot;
-    if (boot === undefined || boot.isDead) return;
-    boot.isDead = true;
+    if (boot === undefined) return;
+    this.#around.ends();
     this.#boot = undefined;
+    boot.process.die();
     boot.storage.crash();
+    boot.session.die();
+    this.#around.network.leave(this.name, isHeard);
     for (const lose of boot.lost) lose(new AnswerLost());
+  }
+
+  /** The process ends, and when it begins again its disk is another one, or an old one. Whether there was one. */
+  loseDisk(kind: 'wipe' | 'old copy'): boolean {
+    const disk = kind === 'wipe' ? emptyDisk() : this.#backup;
+    if (disk === undefined) return false;
+    this.crash(false);
+    this.disk.replace(disk);
+    return true;
   }
 
   /** Shut down as on SIGTERM. */
   async stop(): Promise<void> {
     const boot = this.#boot;
-    if (boot?.runtime === undefined || boot.isStopping) return;
+    if (boot?.router === undefined || boot.isStopping || boot.process.isPaused) return;
     boot.isStopping = true;
     const died = new Promise<never>((_, reject) => boot.lost.add(reject));
     try {
@@ -118,69 +155,162 @@ export class SimulatedNode {
     } catch (error) {
       if (!(error instanceof AnswerLost)) this.#failed(boot, error);
     }
-    this.crash();
+    if (this.#boot === boot) this.crash(true);
   }
 
+  pause(): void {
+    this.#boot?.process.pause();
+    this.#boot?.session.cut();
+  }
+
+  resume(): void {
+    const boot = this.#boot;
+    if (boot === undefined || !boot.process.isPaused) return;
+    boot.process.resume();
+    boot.session.mend();
+  }
+
+  cutSession(): void {
+    this.#boot?.session.cut();
+  }
+
+  mendSession(): void {
+    if (!this.isPaused) this.#boot?.session.mend();
+  }
+
+  loseSession(): void {
+    this.#boot?.session.expire();
+    this.mendSession();
+  }
+
+  /** Rejects with `AnswerLost` when the process dies meanwhile, or is not there. */
   call<T>(work: (router: Router) => Promise<T>): Promise<T> {
     const boot = this.#boot;
-    const router = boot?.router;
-    if (boot === undefined || router === undefined) return Promise.reject(new AnswerLost({ wasHeard: false }));
+    if (boot?.router === undefined) return Promise.reject(new AnswerLost({ wasHeard: false }));
+    const { router } = boot;
     return new Promise<T>((resolve, reject) => {
       boot.lost.add(reject);
-      work(router)
-        .then(resolve, reject)
-        .finally(() => boot.lost.delete(reject));
+      boot.process.when(() => {
+        work(router)
+          .then(resolve, reject)
+          .finally(() => boot.lost.delete(reject));
+      });
     });
   }
 
-  #open(boot: Boot): Promise<NodeRuntime> {
-    const { checkpointEntries, checkpointMs, historyBytes, historyMs, partitions, rowCacheBytes } = this.#profile;
-    return NodeRuntime.open({
-      name: 'n1',
-      coordinator: coordinateAlone,
+  #newBoot(isAlone: boolean): Boot {
+    const { time, coordinator, count } = this.#around;
+    const process = new ProcessTime(time);
+    const storage = new SimulatedStorage(this.disk, process, this.#random.fork(), () => this.faults, count);
+    const session = coordinator.connect(this.name);
+    const boot = {
+      process,
+      storage,
+      session,
+      clock: this.#clock(process),
+      isStopping: false,
+      router: undefined,
+      lost: new Set<(r: AnswerLost) => void>(),
+    };
+    const surroundings = isAlone ? { coordinator: coordinateAlone } : this.#clusterOf(boot);
+    const whole: Boot = {
+      ...boot,
+      runtime: this.#makeRuntime(boot, surroundings, (error) => this.#failed(whole, error)),
+    };
+    keepTime(boot.clock, whole.runtime.membership, {
+      note: (code) => this.#around.trace(`${this.name} reports ${code}`),
+    });
+    return whole;
+  }
+
+  #clusterOf({ session, process, clock }: Pick<Boot, 'session' | 'process' | 'clock'>): Surroundings {
+    const { profile, network } = this.#around;
+    const { copies, minInSync, partitions, controller } = profile;
+    return {
+      coordinator: () => heldCoordinator(session, process),
+      cluster: {
+        network: network.connect(this.name, process, () => ({
+          clock: clock.now(),
+          machineClock: clock.machineNow(),
+          freeBytes: this.#boot?.runtime.freeBytes,
+        })),
+        address: this.name,
+        expectNodes: profile.nodes - profile.latecomers,
+        controller,
+        birth: () => ({ id: 'simulated', partitions, copies, minInSync }),
+      },
+    };
+  }
+
+  #makeRuntime(
+    boot: Pick<Boot, 'storage' | 'clock'>,
+    surroundings: Surroundings,
+    onFailure: (error: Error) => void,
+  ): NodeRuntime {
+    const { profile } = this.#around;
+    const { checkpointEntries, checkpointMs, historyBytes, historyMs, partitions, rowCacheBytes } = profile;
+    return new NodeRuntime({
+      name: this.name,
+      ...surroundings,
       storage: boot.storage,
-      clock: this.#clock(boot),
-      about: () => ({ address: '', version: '0', startedAt: 0 }),
+      clock: boot.clock,
+      about: () => ({ address: this.name, version: '0', startedAt: 0 }),
       maintenance: {
         checkpointEntries,
         checkpointMs,
         history: { bytes: historyBytes, ms: historyMs },
-        sweepOffsets: this.#profile.topics?.sweepOffsets ?? 50,
+        sweepOffsets: profile.topics?.sweepOffsets ?? 50,
       },
       rowCacheBytes,
       birth: () => ({ id: 'simulated', partitions, leaseSecret: new Uint8Array(16).fill(7) }),
-      onFailure: (error) => this.#failed(boot, error),
+      onFailure,
     });
   }
 
-  #clock(boot: Boot): Clock {
-    const clock = new NodeClock(
-      machineClockOf(
-        this.#time,
-        () => this.setAheadMs,
-        () => boot.isDead,
-      ),
-    );
-    clock.every(followMs, () => clock.follow([]));
-    return clock;
+  #clock(process: ProcessTime): NodeClock {
+    const aheadMs = () => this.#skewMs + this.setAheadMs;
+    return new NodeClock(machineClockOf(process, aheadMs, () => process.isDead));
   }
 
   #failedToStart(boot: Boot, error: unknown): void {
     if (error instanceof AnswerLost) return;
     const isFull = (error instanceof StorageError || error instanceof BrokerError) && /full/.test(error.code);
-    if (isFull) this.#watch.count('start refused by a full disk');
+    if (isFull) this.#around.count('start refused by a full disk');
     else this.#failed(boot, error);
-    if (this.#boot === boot) this.crash();
+    if (this.#boot === boot) this.crash(true);
   }
 
   #failed(boot: Boot, reason: unknown): void {
-    if (boot.isDead) return;
-    const error = reason instanceof Error ? reason : new Error(String(reason));
-    const isExplained = error instanceof StorageError && error.code === 'failed';
-    this.#watch.failed(error, isExplained);
+    if (boot.process.isDead) return;
+    this.#around.failed(this, reason instanceof Error ? reason : new Error(String(reason)));
     // As main does: a node that failed ends.
-    this.#time.plan(0, () => {
-      if (this.#boot === boot) this.crash();
+    this.#around.time.plan(0, () => {
+      if (this.#boot === boot) this.crash(true);
     });
   }
+}
+
+/** The coordinator as a process has it that may be stopped: what it is told waits until it runs again. */
+function heldCoordinator(coordinator: Coordinator, process: ProcessTime): Coordinator {
+  const held =
+    <Given extends unknown[]>(answer: (...given: Given) => void) =>
+    (...given: Given): void =>
+      process.when(() => answer(...given));
+  return {
+    open: (hear) => coordinator.open(held(hear)),
+    close: () => coordinator.close(),
+    register: (store, address, answer) => coordinator.register(store, address, held(answer)),
+    poison: (storageId, answer) => coordinator.poison(storageId, held(answer)),
+    setDraining: (node, isDraining, answer) => coordinator.setDraining(node, isDraining, held(answer)),
+    readCluster: (answer) => coordinator.readCluster(held(answer)),
+    createCluster: (cluster, records, answer) => coordinator.createCluster(cluster, records, held(answer)),
+    replaceController: (controllerEpoch) => coordinator.replaceController(controllerEpoch),
+    watch: (partition) => coordinator.watch(partition),
+    unwatch: (partition) => coordinator.unwatch(partition),
+    read: (partition, isCurrent, answer) => coordinator.read(partition, isCurrent, held(answer)),
+    readAll: (answer) => coordinator.readAll(held(answer)),
+    propose: (partition, proposal, answer, controllerEpoch) =>
+      coordinator.propose(partition, proposal, held(answer), controllerEpoch),
+    checkVersion: (partition, version, answer) => coordinator.checkVersion(partition, version, held(answer)),
+  };
 }

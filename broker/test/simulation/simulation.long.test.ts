@@ -1,28 +1,36 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { assertSound } from './assert-sound.ts';
 import { Simulation } from './simulation.ts';
 
-const seeds = 100;
-const seedsInATest = 25;
+const seedsPerTest = 20;
 
-for (let from = 1; from <= seeds; from += seedsInATest) {
-  const to = from + seedsInATest - 1;
-  test(`seeds ${from} to ${to} of the simulated node show no anomaly`, async () => {
-    for (let seed = from; seed <= to; seed++) assertSound(await new Simulation(seed).run());
+for (const { name, cluster, seeds } of [
+  { name: 'standalone node', cluster: false, seeds: 100 },
+  { name: 'cluster', cluster: true, seeds: 60 },
+]) {
+  const traceHashes = new Map<number, string>();
+
+  for (let from = 1; from <= seeds; from += seedsPerTest) {
+    const to = from + seedsPerTest - 1;
+    test(`seeds ${from} to ${to} of a simulated ${name} show no anomaly`, async () => {
+      for (let seed = from; seed <= to; seed++) traceHashes.set(seed, await runSeed(seed, cluster));
+    });
+  }
+
+  test(`the same seed repeats the run of a ${name}, and another seed does not`, async () => {
+    for (const seed of [1, seeds]) assert.is(await runSeed(seed, cluster), traceHashes.get(seed), `seed ${seed}`);
+    assert.is.not(traceHashes.get(1), traceHashes.get(2));
   });
 }
 
-test('the same seed is the same run', async () => {
-  for (const seed of [50, 100]) {
-    const first = await new Simulation(seed).run();
-    const second = await new Simulation(seed).run();
-    assert.is(second.traceHash, first.traceHash, `seed ${seed}`);
-  }
-});
-
-test('other seeds are other runs', async () => {
-  assert.is.not((await new Simulation(1).run()).traceHash, (await new Simulation(2).run()).traceHash);
-});
+/** Fails on any anomaly. Returns the hash of the trace. */
+async function runSeed(seed: number, cluster: boolean): Promise<string> {
+  const { anomalies, checks, traceHash } = await new Simulation(seed, { cluster }).run();
+  const repeat = `npm run simulate -- ${cluster ? '--cluster ' : ''}--from ${seed} --seeds 1 --trace`;
+  const found = anomalies.map(({ kind, detail }) => `${kind}: ${detail}`).join('\n');
+  assert.is(found, '', `seed ${seed}; repeat with: ${repeat}\n${found}`);
+  assert.ok(checks > 0, `seed ${seed} checked nothing`);
+  return traceHash;
+}
 
 test.run();

@@ -1,30 +1,35 @@
 import { limits } from '../../../proto/limits.ts';
-import { catalogPartition } from '../../../proto/partition-hash.ts';
-import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { placesOf } from '../../core/routing/place.ts';
-import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
+import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import { ReplicaTrouble } from '../../runtime/partition/replica-trouble.ts';
+import { ModelCoordinator } from '../replication/model-coordinator.ts';
+import { ModelNetwork } from '../replication/model-network.ts';
 import type { Anomaly } from './anomaly.ts';
-import { audit } from './audit.ts';
-import { auditSharedRows, auditStore, sharedRowCounts } from './audit-store.ts';
-import { describeAnswer } from './describe-answer.ts';
-import { drain } from './drain.ts';
+import { auditCluster } from './checks/audit-cluster.ts';
+import { auditStandalone, readyNow } from './checks/audit-standalone.ts';
+import { ClusterChecker } from './checks/cluster-checker.ts';
+import { CommittedHistory } from './checks/committed-history.ts';
+import { ClientCalls } from './client-calls.ts';
+import { Guest } from './clients/guest.ts';
+import { Host } from './clients/host.ts';
+import { drawClusterProfile } from './cluster-profile.ts';
+import { FaultInjector } from './fault-injector.ts';
 import { Ledger } from './ledger.ts';
 import { setClocks } from './machine-clocks.ts';
-import { moveToNewStore } from './move-to-new-store.ts';
+import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { NaiveCatalog } from './naive-catalog.ts';
 import { NaivePartition } from './naive-partition.ts';
+import { NaiveRights } from './naive-rights.ts';
 import { NaiveViolation } from './naive-violation.ts';
 import { drawProfile, type Profile } from './profile.ts';
 import { Random } from './random.ts';
 import { settleInhabitants } from './settle-inhabitants.ts';
-import { type CommittedRow, SimulatedDisk } from './simulated-disk.ts';
-import { SimulatedNode } from './simulated-node.ts';
+import type { CommittedRow, SimulatedDisk } from './simulated-disk.ts';
+import { type NodeSurroundings, SimulatedNode } from './simulated-node.ts';
 import { TopicLedger } from './topic-ledger.ts';
 import { Trace } from './trace.ts';
 import { VirtualTime } from './virtual-time.ts';
-import { AnswerLost, codeOf, type Inhabitant, NameRegister, type World } from './world.ts';
+import { type Inhabitant, NameRegister, type World } from './world.ts';
 
 export interface SimulationReport {
   readonly seed: number;
@@ -40,59 +45,83 @@ export interface SimulationReport {
   readonly trace: readonly string[];
 }
 
+interface SimulationOptions {
+  /** Simulates three to five nodes instead of a standalone node. */
+  readonly cluster?: boolean;
+  readonly change?: (drawn: Profile) => Profile;
+  /** Number of trace lines that the report keeps. */
+  readonly traceLines?: number;
+  /** Receives each line of the trace. */
+  readonly hear?: (line: string) => void;
+}
+
 const startOfTime = 1_700_000_000_000;
 /** After the last misfortune everything must come to rest within this. */
-const patienceMs = 300_000;
+const patienceMs = 120_000;
 
-/** One node, its store and its clients, all out of one seed. Stops at the first anomaly. */
+/** Runs real nodes and their clients in virtual time, determined by one seed. Stops at the first anomaly. */
 export class Simulation {
   readonly profile: Profile;
   readonly time: VirtualTime;
-  readonly disk: SimulatedDisk;
-  readonly node: SimulatedNode;
+  readonly nodes = new Map<string, SimulatedNode>();
   readonly ledger: Ledger;
   readonly models = new Map<number, NaivePartition>();
   readonly catalog = new NaiveCatalog();
-  /** Partition → where the history begins that a snapshot brought along. */
-  readonly movedAt = new Map<number, number>();
+  readonly rights = new NaiveRights(this.catalog);
+  readonly history: CommittedHistory;
   readonly world: World;
+  readonly clientCalls: ClientCalls;
   readonly #seed: number;
   readonly #random: Random;
-  readonly #ofTopics: Random;
   readonly #trace: Trace;
+  readonly #hear: (line: string) => void;
   readonly #faults = new Map<string, number>();
   readonly #inhabitants: Inhabitant[] = [];
+  readonly coordinator: ModelCoordinator;
+  readonly streams: ModelNetwork<StreamMessage>;
+  readonly #peers: ModelPeerNetwork;
+  readonly #checker: ClusterChecker;
+  readonly #injector: FaultInjector;
+  /** More disks were put back than the protocol promises to bear. */
+  mayQuarantine = false;
+  #restartsNodes = true;
   #isEnding = false;
-  #endsAt = Number.POSITIVE_INFINITY;
   #steps = 0;
-  #calls = 0;
 
-  constructor(seed: number, { change = (profile: Profile) => profile, traceLines = 400 } = {}) {
+  constructor(seed: number, options: SimulationOptions = {}) {
+    const { cluster = false, change = (drawn) => drawn, traceLines = 400, hear = () => {} } = options;
     this.#seed = seed;
+    this.#hear = hear;
     this.#trace = new Trace(traceLines);
     this.#random = new Random(seed);
-    // A generator apart: a seed's course with queues alone is what it was before there were topics.
-    this.#ofTopics = new Random(~seed);
-    this.profile = change(drawProfile(this.#random.fork(), this.#ofTopics.fork()));
+    this.profile = change((cluster ? drawClusterProfile : drawProfile)(this.#random.fork()));
     this.time = new VirtualTime(startOfTime, this.#random.fork());
     for (let partition = 1; partition <= this.profile.partitions; partition++) {
-      this.models.set(partition, new NaivePartition());
+      this.models.set(partition, new NaivePartition(2 * this.profile.skewMs));
     }
-    this.ledger = new Ledger(this.models);
-    this.disk = new SimulatedDisk(new MemoryStorageAdapter(), {
-      onCommit: (partition, rows) => this.#committed(partition, rows),
-      onTruncate: () => this.ledger.report('unfaithful log', 'a node with one replica truncated its log'),
-    });
-    const watch = {
-      count: (fault: string) => this.#count(fault),
-      failed: (error: Error, isExplained: boolean) => {
-        if (!isExplained) this.ledger.report('broken invariant', error.stack ?? error.message);
-        this.#trace.add(`${this.time.now} the node gives up: ${error.message}`);
-      },
+    const report: Ledger['report'] = (kind, detail) => this.ledger.report(kind, detail);
+    const clusterRules = {
+      skewMs: 2 * this.profile.skewMs,
+      leaderEpoch: (partition: number) => this.coordinator.now.records.get(partition)?.record.leaderEpoch ?? 0,
     };
-    this.node = new SimulatedNode(this.disk, this.time, this.#random.fork(), this.profile, watch);
+    this.ledger = new Ledger(this.models, this.profile.isStandalone ? undefined : clusterRules);
+    this.history = new CommittedHistory({ report, committed: (partition, rows) => this.#committed(partition, rows) });
+    this.coordinator = new ModelCoordinator(
+      this.time,
+      this.#random.fork(),
+      this.profile.coordinator,
+      {},
+      { changed: (...change) => this.#recordChanged(...change) },
+    );
+    this.streams = new ModelNetwork(this.time, this.#random.fork(), this.profile.network);
+    const count = (fault: string) => this.count(fault);
+    this.#peers = new ModelPeerNetwork(this.streams, this.#random.fork(), this.profile.calls, count);
+    this.#checker = new ClusterChecker(this.nodes, this.history, report);
+    this.#makeNodes(count);
+    this.clientCalls = new ClientCalls(this.time, this.profile, { count, trace: (line) => this.#note(line) });
+    this.#injector = new FaultInjector(this, this.#random.fork());
     this.world = this.#makeWorld();
-    this.#settle();
+    this.#addClients();
   }
 
   async run(): Promise<SimulationReport> {
@@ -111,20 +140,57 @@ export class Simulation {
     return this.#report();
   }
 
-  readonly foldOf = (partition: number) => this.node.runtime?.runner(partition)?.log.fold;
+  /** Whether the coordinator has a record for every partition. */
+  isBorn(): boolean {
+    return this.coordinator.now.records.size > this.profile.partitions;
+  }
+
+  /** Returns the fold of a data partition on the node that the coordinator names as its leader. */
+  readonly foldOf = (partition: number) => {
+    const leader = this.profile.isStandalone ? 'n1' : this.coordinator.now.records.get(partition)?.record.leader;
+    return leader === undefined ? undefined : this.nodes.get(leader)!.runtime?.runner(partition)?.log.fold;
+  };
+
+  /** Also one that is to become one. */
+  isReplica(node: string, partition: number): boolean {
+    const { replicas = [], target = [] } = this.coordinator.now.records.get(partition)?.record ?? {};
+    return this.profile.isStandalone || replicas.includes(node) || target.includes(node);
+  }
+
+  /** What came before may be forgotten in a partition of which some node has got a snapshot. */
+  get movedAt(): ReadonlyMap<number, number> {
+    const moved = new Map<number, number>();
+    for (const { disk } of this.nodes.values()) {
+      for (const [partition, offset] of disk.installedAt) {
+        moved.set(partition, Math.max(offset, moved.get(partition) ?? 0));
+      }
+    }
+    return moved;
+  }
 
   /** Lets time pass until `isDone`; reports `stuck` when it never is. */
-  async pass(what: string, isDone: () => boolean, atMostMs = patienceMs): Promise<void> {
+  async pass(what: string | (() => string), isDone: () => boolean, atMostMs = patienceMs): Promise<void> {
     const deadline = this.time.now + atMostMs;
     while (!isDone() && !this.#isOver) {
       if (this.time.isEmpty || this.time.now > deadline) {
-        this.ledger.report('stuck', what);
+        const nodes = [...this.nodes.values()].filter(({ isUp }) => !isUp).map(({ name }) => `${name} is not up`);
+        const waited = typeof what === 'string' ? what : what();
+        this.ledger.report('stuck', [waited, ...nodes, ...this.#unserved()].join('; '));
         return;
       }
-      this.time.step();
-      this.#steps += 1;
-      await turn();
+      await this.#step();
     }
+  }
+
+  async #step(): Promise<void> {
+    try {
+      this.time.step();
+    } catch (error) {
+      this.ledger.report('broken invariant', error instanceof Error ? (error.stack ?? error.message) : String(error));
+    }
+    this.#steps += 1;
+    await turn();
+    this.#checker.look();
   }
 
   /** Lets time pass until `promise` is settled; its value, or undefined when that never happened. */
@@ -151,35 +217,75 @@ export class Simulation {
   }
 
   async #live(): Promise<void> {
-    let alive = 0;
+    const { durationMs, isStandalone } = this.profile;
+    const founders = [...this.nodes.values()].slice(0, this.profile.nodes - this.profile.latecomers);
+    for (const node of founders) node.start();
+    // Faults also hit the first start of a standalone node.
+    if (!isStandalone) await this.pass('the cluster is created', () => this.isServing(founders));
+    const alive = new Set<Inhabitant>();
     for (const inhabitant of this.#inhabitants) {
-      alive += 1;
+      alive.add(inhabitant);
       inhabitant.live().then(
-        () => {
-          alive -= 1;
-        },
+        () => alive.delete(inhabitant),
         (error) => this.ledger.report('unexpected error', `${inhabitant.name}: ${error?.stack ?? error}`),
       );
     }
-    const end = this.time.now + this.profile.durationMs;
-    await this.pass('time itself', () => this.time.now >= end, this.profile.durationMs + 60_000);
+    for (const node of this.nodes.values()) this.#keepRunning(node);
+    const end = this.time.now + durationMs;
+    await this.pass('time itself', () => this.time.now >= end, durationMs + 60_000);
     this.#isEnding = true;
-    this.#endsAt = this.time.now;
-    this.disk.freeBytes = Number.POSITIVE_INFINITY;
-    this.node.faults = { ...this.profile.storage, writeMs: 1, readMs: 1, slowRead: 0, failedAppend: 0 };
-    await this.pass('clients that finish', () => alive === 0);
+    this.#heal();
+    await this.pass(
+      () => `clients that finish: ${[...alive].map(({ name }) => name)}`,
+      () => alive.size === 0,
+    );
+    await this.audit();
+  }
+
+  /** When nobody does anything any more: everything that can be asked is what the log says, and all that is there is taken. */
+  async audit(): Promise<void> {
+    await this.pass('partitions that are led', () => this.isServing());
     await this.#rest();
-    await audit(this);
-    await this.#restart(this.#random.chance(0.5));
-    await audit(this);
-    if (this.#random.chance(0.5)) await this.#move();
-    await drain(this);
-    await this.#restart(true);
-    await audit(this);
-    if (this.#isOver) return;
-    await this.#cleanUp();
-    await auditStore(this);
-    this.ledger.checkLog();
+    // The standalone audit stops and starts the node itself.
+    this.#restartsNodes = !this.profile.isStandalone;
+    await (this.profile.isStandalone ? auditStandalone : auditCluster)(this, this.#random.fork());
+    this.#checker.compareFolds();
+  }
+
+  #heal(): void {
+    this.#note('everything heals');
+    this.streams.isHealed = true;
+    this.clientCalls.isHealed = true;
+    this.#peers.isHealed = true;
+    this.coordinator.isHealed = true;
+    this.streams.mendAll();
+    for (const node of this.nodes.values()) {
+      node.disk.freeBytes = Number.POSITIVE_INFINITY;
+      node.faults = { ...this.profile.storage, writeMs: 1, readMs: 1, slowRead: 0, failedAppend: 0 };
+      node.disk.failsNext = false;
+      node.resume();
+      node.mendSession();
+      this.coordinator.drain(node.name, false);
+    }
+  }
+
+  /** Partitions that are not led by a node that serves them, with all copies in sync: what is wrong with them. */
+  #unserved(): string[] {
+    return [...this.coordinator.now.records].flatMap(([partition, { record }]) => {
+      const { leader, leaderEpoch, inSync, replicas, target } = record;
+      const who = `partition ${partition} of ${replicas}, led by ${leader} in ${leaderEpoch}`;
+      if (target !== undefined) return [`${who}, moves to ${target}`];
+      if (inSync.length < replicas.length) return [`${who}, has ${inSync.map(({ node }) => node)} in sync`];
+      const { runtime } = leader === undefined ? { runtime: undefined } : this.nodes.get(leader)!;
+      const runner = partition === 0 ? runtime?.catalog : runtime?.runner(partition);
+      return runner?.isServing ? [] : [`${who}, is not served`];
+    });
+  }
+
+  /** Every node is up, every partition is led by a node that serves it, and its copies are all in sync. */
+  isServing(nodes: readonly SimulatedNode[] = [...this.nodes.values()]): boolean {
+    if (!this.profile.isStandalone && !this.isBorn()) return false;
+    return nodes.every(({ isUp }) => isUp) && this.#unserved().length === 0;
   }
 
   /** Leases run out, what is scheduled comes due. */
@@ -188,174 +294,125 @@ export class Simulation {
     await this.pass('rest', () => this.time.now >= until);
   }
 
-  async #restart(isClean: boolean): Promise<void> {
-    if (this.#isOver) return;
-    if (isClean) await this.#stop();
-    else this.node.crash();
-    await this.wait('a start', this.#start());
-    if (!this.node.isUp) this.ledger.report('stuck', 'the node does not come up');
-  }
-
-  /** Deletes all that nobody needs. A node that stops would leave it to the next run. */
-  async #cleanUp(): Promise<void> {
-    const { runtime } = this.node;
-    if (runtime)
-      await this.wait(
-        'a clean-up',
-        runtime.withSnapshot(catalogPartition, async () => {}),
-      );
-  }
-
-  async #stop(): Promise<void> {
-    await this.#cleanUp();
-    const counted = sharedRowCounts(this);
-    await this.wait('a stop', this.node.stop());
-    await this.disk.store.open();
-    await auditSharedRows(this, counted);
-    await this.disk.store.close();
-  }
-
-  /** The old store is lost; the node comes up from snapshots in a new one. */
-  async #move(): Promise<void> {
-    if (this.#isOver) return;
-    this.#count('move');
-    const identity = await this.wait('a snapshot of everything', moveToNewStore(this.node, this.disk));
-    if (identity === undefined) return;
-    for (const { partition, floor } of identity.partitions) this.movedAt.set(partition, floor);
-    await this.wait('a start', this.#start());
-    await audit(this);
-  }
-
-  async #start(): Promise<void> {
-    this.ledger.nodeStarted(this.node.boots + 1);
-    const isUp = await this.node.start();
-    this.#trace.add(`${this.time.now} the node ${isUp ? 'is up' : 'did not come up'}`);
-  }
-
-  /** Whoever switches the node on again. What was written last before the end may have failed, of which the node hears later. */
-  async #keep(): Promise<void> {
+  /** Whoever switches nodes on again; also at the end, where one may find that its disk is damaged. */
+  async #keepRunning(node: SimulatedNode): Promise<void> {
     const random = this.#random.fork();
-    const { writeMs } = this.profile.storage;
-    while (!this.node.isUp || this.time.now <= this.#endsAt + writeMs) {
-      if (this.node.isDown) await this.#start();
-      await this.time.wait(random.between(20, 300));
+    while (!this.#isOver) {
+      await this.time.wait(random.between(20, this.#isEnding || this.profile.isStandalone ? 300 : 3_000));
+      if (node.isDown && this.#restartsNodes) await node.start();
     }
   }
 
-  /** Crashes, stops and full disks. */
-  async #strike(): Promise<void> {
+  async #injectFaults(): Promise<void> {
     const random = this.#random.fork();
-    const { everyMs, weights } = this.profile.fate;
-    if (everyMs === 0 || Object.values(weights).every((weight) => weight === 0)) return;
+    const { faultEveryMs, faultWeights } = this.profile;
+    if (faultEveryMs === 0 || !Object.values(faultWeights).some(Boolean)) return;
     while (!this.#isEnding) {
-      await this.time.wait(random.between(1, 2 * everyMs));
-      if (!this.#isEnding) await this.#misfortune(random.weighted(weights), random);
+      await this.time.wait(random.between(1, 2 * faultEveryMs));
+      if (this.#isEnding) return;
+      const kind = random.weighted(faultWeights);
+      const node = random.pick([...this.nodes.values()]);
+      if (!(await this.#injector.inject(kind, node))) continue;
+      this.count(kind);
+      this.#note(`${kind} ${node.name}`);
     }
   }
 
-  async #misfortune(kind: keyof Profile['fate']['weights'], random: Random): Promise<void> {
-    this.#count(kind);
-    this.#trace.add(`${this.time.now} ${kind}`);
-    if (kind === 'disk full') {
-      this.disk.freeBytes = random.between(0, 2_000);
-      this.time.plan(random.between(100, 3_000), () => {
-        this.disk.freeBytes = Number.POSITIVE_INFINITY;
-      });
-      return;
+  #makeNodes(count: (fault: string) => void): void {
+    const { isStandalone, skewMs } = this.profile;
+    const around: NodeSurroundings = {
+      time: this.time,
+      profile: this.profile,
+      coordinator: this.coordinator,
+      network: this.#peers,
+      failed: (node, error) => this.#failed(node, error),
+      ends: () => this.#checker.look(),
+      started: ({ boots }) => {
+        if (isStandalone) this.ledger.nodeStarted(boots);
+      },
+      // With a single replica, an entry is committed as soon as it is stored.
+      stored: ({ name, disk }, partition, rows) => {
+        if (isStandalone) this.history.reached(name, partition, rows[0]!.offset, rows.at(-1)!.offset + 1, disk);
+      },
+      truncated: () => {
+        if (isStandalone) this.ledger.report('unfaithful log', 'a standalone node truncated its log');
+      },
+      count,
+      trace: (line) => this.#note(line),
+    };
+    for (let index = 1; index <= this.profile.nodes; index++) {
+      const name = `n${index}`;
+      this.nodes.set(name, new SimulatedNode(name, this.#random.between(-skewMs, skewMs), this.#random.fork(), around));
     }
-    if (kind === 'crash') this.node.crash();
-    else await this.node.stop();
   }
 
-  #settle(): void {
+  #failed({ name, disk }: SimulatedNode, error: Error): void {
+    this.#note(`${name} gives up: ${causeOf(error)}`);
+    const isExpected = this.mayQuarantine && error instanceof ReplicaTrouble && error.kind === 'quarantine';
+    if (!isExpected && !isExplained(error, disk)) {
+      this.ledger.report('broken invariant', `${name}: ${error.stack ?? error.message}`);
+    }
+  }
+
+  #addClients(): void {
     const add = (inhabitant: Inhabitant) => this.#inhabitants.push(inhabitant);
-    settleInhabitants(this.world, this.profile, { ofQueues: this.#random, ofTopics: this.#ofTopics }, add);
-    add({ name: 'keeper', live: () => this.#keep() });
-    add({ name: 'fate', live: () => this.#strike() });
-    // A generator apart, as for topics.
-    const count = (fault: string) => this.#count(fault);
-    add({ name: 'clocks', live: () => setClocks(this.world, new Random(this.#seed + 2), [this.node], count) });
+    const generators = { ofQueues: this.#random.fork(), ofTopics: this.#random.fork() };
+    settleInhabitants(this.world, this.profile, generators, add);
+    add({ name: 'faults', live: () => this.#injectFaults() });
+    // Generators apart: a seed is what it would be without clocks that are set, and without guests.
+    const machines = [...this.nodes.values()];
+    const count = (fault: string) => this.count(fault);
+    add({ name: 'clocks', live: () => setClocks(this.world, new Random(this.#seed + 2), machines, count) });
+    if (this.profile.guests.length === 0) return;
+    const random = new Random(this.#seed + 1);
+    const guests = this.profile.guests.map((name) => new Guest(name, this.world, this, random.fork()));
+    for (const one of [...guests, new Host(this.world, this, random.fork(), guests)]) add(one);
   }
 
   #makeWorld(): World {
     const random = this.#random.fork();
     const isEnding = () => this.#isEnding;
+    const { profile } = this;
     return {
-      time: this.time,
+      time: wholeMilliseconds(this.time),
       ledger: this.ledger,
       actor: { user: 'simulated', admin: true },
-      partitions: this.profile.partitions,
-      skewMs: 0,
+      partitions: profile.partitions,
+      skewMs: this.profile.skewMs,
       topicLedger: new TopicLedger(this.ledger, this.models, this.catalog),
-      queues: new NameRegister(this.profile.queues, this.time),
-      topics: new NameRegister(this.profile.topics?.topics.map(({ name }) => name) ?? [], this.time),
-      subscriptions: new NameRegister(this.profile.topics?.subscriptions ?? [], this.time),
-      readyNow: (queue) => this.#readyNow(queue),
+      queues: new NameRegister(profile.queues, this.time),
+      topics: new NameRegister(profile.topics?.topics.map(({ name }) => name) ?? [], this.time),
+      subscriptions: new NameRegister(profile.topics?.subscriptions ?? [], this.time),
+      readyNow: (group) => (profile.isStandalone ? readyNow(this, group) : new Set()),
       get isEnding() {
         return isEnding();
       },
-      call: (what, work) => this.#call(what, work, random),
+      call: (what, work) => this.clientCalls.call(what, work, random, random.pick([...this.nodes.values()])),
     };
   }
 
-  /** Where a cap, a pause, a move or an operation on the whole group keeps messages back, none is. */
-  #readyNow(name: string): ReadonlySet<string> {
-    const ready = new Set<string>();
-    const { runtime, isUp } = this.node;
-    const { queues, subscriptions } = runtime?.catalog.log.fold ?? {};
-    const record = queues?.get(name) ?? subscriptions?.get(name);
-    if (runtime === undefined || record === undefined || !isUp || Object.keys(this.profile.caps).length > 0)
-      return ready;
-    for (const runner of runnersOf(runtime, record)) {
-      for (const offset of this.#readyIn(runner, record.id)) ready.add(`${runner.partition}-${offset}`);
+  #recordChanged(partition: number, before: VersionedRecord | undefined, after: VersionedRecord): void {
+    const { leader, leaderEpoch, inSync, replicas, target } = after.record;
+    const members = inSync.map(({ node }) => node);
+    const moving = target === undefined ? '' : ` to ${target}`;
+    this.#note(
+      `record ${partition}: ${leader ?? 'nobody'} leads in ${leaderEpoch}, ${members} of ${replicas}${moving}`,
+    );
+    if (before?.record.leaderEpoch !== leaderEpoch) {
+      this.count('leader change');
+      this.ledger.leaderChanged();
     }
-    return ready;
-  }
-
-  #readyIn({ partition, machine, log }: QueueRunner, id: number): number[] {
-    const group = log.fold.groups.get(id);
-    const dispatcher = machine?.dispatcher(id);
-    if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) return [];
-    const messages = this.models.get(partition)?.queues.get(id)?.messages ?? [];
-    const isFree = (offset: number) => group.stateOf(offset) === 'waiting' && !dispatcher?.isTaken(offset);
-    // On a full disk what is over cannot end: it stays, and nobody may be given it.
-    return messages
-      .filter(({ offset, publishedAt }) => isFree(offset) && group.deadlineOf(offset, publishedAt) > this.time.now)
-      .map(({ offset }) => offset);
-  }
-
-  async #call<T>(what: string, work: Parameters<SimulatedNode['call']>[0], random: Random): Promise<T> {
-    this.#calls += 1;
-    this.#trace.add(`${this.time.now} ${what}`);
-    try {
-      const answer = this.node.call(work) as Promise<T>;
-      const isLost = !this.#isEnding && random.chance(this.profile.lostAnswers);
-      const value = await (isLost ? this.#lose(answer, random.between(0, 200)) : answer);
-      this.#trace.add(`${this.time.now} ${what}: ${describeAnswer(value)}`);
-      return value;
-    } catch (error) {
-      const why = error instanceof AnswerLost ? 'no answer' : (codeOf(error) ?? String(error));
-      this.#trace.add(`${this.time.now} ${what}: ${why}`);
-      throw error;
-    }
-  }
-
-  /** The connection breaks while the node works on the call. */
-  #lose<T>(answer: Promise<T>, afterMs: number): Promise<T> {
-    this.#count('answer lost');
-    answer.catch(() => undefined);
-    return this.time.wait(afterMs).then(() => {
-      throw new AnswerLost();
-    });
+    this.#checker.recordChanged(partition, before, after);
   }
 
   #committed(partition: number, rows: readonly CommittedRow[]): void {
     const model = this.models.get(partition);
-    this.#trace.add(`${this.time.now} partition ${partition} has ${rows[0]!.offset} … ${rows.at(-1)!.offset}`);
+    this.#note(`partition ${partition} has ${rows[0]!.offset} … ${rows.at(-1)!.offset}`);
     if (this.#isOver) return;
     for (const { offset, bytes } of rows) {
       try {
         (model ?? this.catalog).applyBytes(offset, bytes);
+        if (partition === 0) this.rights.applied(bytes);
       } catch (error) {
         const kind = error instanceof NaiveViolation ? error.kind : 'unfaithful log';
         this.ledger.report(kind, `partition ${partition}, entry ${offset}: ${error}`);
@@ -364,7 +421,12 @@ export class Simulation {
     }
   }
 
-  #count(fault: string): void {
+  #note(line: string): void {
+    this.#hear(line);
+    this.#trace.add(`${(this.time.now - startOfTime).toFixed(1)} ${line}`);
+  }
+
+  count(fault: string): void {
     this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + 1);
   }
 
@@ -372,9 +434,9 @@ export class Simulation {
     return {
       seed: this.#seed,
       steps: this.#steps,
-      calls: this.#calls,
-      checks: this.ledger.checks,
-      entries: this.disk.partitions.reduce((sum, partition) => sum + this.disk.log(partition).length, 0),
+      calls: this.clientCalls.count,
+      checks: this.ledger.checks + this.history.checks + this.#checker.checks,
+      entries: this.history.partitions.reduce((sum, partition) => sum + this.history.log(partition).length, 0),
       virtualMs: this.time.now - startOfTime,
       faults: this.#faults,
       anomalies: this.ledger.anomalies,
@@ -385,15 +447,32 @@ export class Simulation {
   }
 }
 
+function causeOf(error: Error): string {
+  if (error instanceof ReplicaTrouble) return error.kind;
+  return error instanceof StorageError ? error.code : error.message;
+}
+
+/** By what was done to the disk. */
+function isExplained(error: Error, disk: SimulatedDisk): boolean {
+  if (error instanceof ReplicaTrouble) return error.kind === 'rotateStorage' && disk.hasLost;
+  if (!(error instanceof StorageError)) return false;
+  return error.code === 'failed' || (error.code === 'corrupt' && disk.isDamaged);
+}
+
+/** Clocks show no fractions. */
+function wholeMilliseconds(time: VirtualTime): World['time'] {
+  return {
+    get now() {
+      return Math.floor(time.now);
+    },
+    plan: (...planned) => time.plan(...planned),
+    wait: (delayMs) => time.wait(delayMs),
+  };
+}
+
 /** Everything that follows from the last event without time passing has happened. */
 function turn(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });
-}
-
-function runnersOf(runtime: NodeRuntime, record: GroupRecord): QueueRunner[] {
-  const { topics } = runtime.catalog.log.fold;
-  const places = placesOf(record, (name) => topics.get(name), runtime.cluster.partitions);
-  return places.map((partition) => runtime.runner(partition)!);
 }

@@ -1,0 +1,53 @@
+import type { StorageAdapter } from '../../../../storage-adapters/storage-adapter.ts';
+import { CatalogFold } from '../../../core/catalog/catalog-fold.ts';
+import { GroupFold } from '../../../core/group/group-fold.ts';
+import type { Fold } from '../../../core/log/fold.ts';
+import { PartitionLog } from '../../../core/log/partition-log.ts';
+import type { Ledger } from '../ledger.ts';
+import type { CommittedRow } from '../simulated-disk.ts';
+
+interface Running {
+  readonly partition: number;
+  readonly log: PartitionLog<Fold>;
+}
+
+/** The running copy, a full replay, and each kept checkpoint with what follows it have the same fold. */
+export async function auditFold(
+  ledger: Ledger,
+  who: string,
+  { partition, log }: Running,
+  rows: readonly CommittedRow[],
+  store: Pick<StorageAdapter, 'loadCheckpoint'>,
+): Promise<void> {
+  const expected = foldedHash(emptyLog(partition), rows);
+  ledger.checks += 1;
+  if (log.fold.hash() !== expected) {
+    ledger.report('fold differs', `partition ${partition}: ${who} and a full replay of ${rows.length} entries`);
+  }
+  for (const which of ['newest', 'previous'] as const) {
+    const checkpoint = await store.loadCheckpoint(partition, which);
+    if (checkpoint === undefined) continue;
+    const restored = emptyLog(partition);
+    restored.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+    const found = foldedHash(restored, rows.slice(checkpoint.offset));
+    ledger.checks += 1;
+    if (found !== expected) {
+      const what = `partition ${partition}: the ${which} checkpoint of ${who} at ${checkpoint.offset} + suffix`;
+      ledger.report('fold differs', typeof found === 'string' ? `${what}: ${found}` : what);
+    }
+  }
+}
+
+function emptyLog(partition: number): PartitionLog<Fold> {
+  return new PartitionLog<Fold>(partition === 0 ? new CatalogFold() : new GroupFold());
+}
+
+/** A number; or why the entries cannot be applied, which is as different as can be. */
+function foldedHash(log: PartitionLog<Fold>, rows: readonly CommittedRow[]): number | string {
+  try {
+    for (const { offset, bytes } of rows) log.replay(offset, bytes);
+    return log.fold.hash();
+  } catch (error) {
+    return String(error);
+  }
+}

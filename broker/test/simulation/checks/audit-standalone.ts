@@ -1,0 +1,108 @@
+import { crc32 } from 'node:zlib';
+import { catalogPartition } from '../../../../proto/partition-hash.ts';
+import { MemoryStorageAdapter } from '../../../../storage-adapters/memory-storage-adapter.ts';
+import { placesOf } from '../../../core/routing/place.ts';
+import type { QueueRunner } from '../../../runtime/partition/partition-runner.ts';
+import { installSnapshot } from '../../../runtime/store/snapshot.ts';
+import type { Random } from '../random.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { auditReplicas } from './audit-cluster.ts';
+import { auditContents } from './audit-contents.ts';
+import { auditSharedRows, auditStore, sharedRowCounts } from './audit-store.ts';
+import type { Audited, AuditedCluster } from './audited.ts';
+import { drain } from './drain.ts';
+
+/**
+ * Audits an idle standalone node, and again after restarts and after a move to a new store. Then checks that the store keeps no
+ * garbage. Unlike the audit of a cluster, it retries no call.
+ */
+export async function auditStandalone(simulation: AuditedCluster, random: Random): Promise<void> {
+  const { ledger } = simulation;
+  const node = simulation.nodes.get('n1')!;
+  const audit = [() => auditReplicas(simulation), () => auditContents(simulation)];
+  const start = async () => {
+    if (!(await simulation.wait('a start', node.start()))) ledger.report('stuck', 'the node does not start');
+  };
+  // A snapshot prunes all garbage first. A stop would leave it to the next run.
+  const prune = () =>
+    simulation.wait(
+      'pruning',
+      node.runtime!.withSnapshot(catalogPartition, async () => {}),
+    );
+  const stop = [prune, () => stopAndAuditRows(simulation, node)];
+  const move = () => {
+    simulation.count('move');
+    return simulation.wait('a move to a new store', moveToNewStore(node));
+  };
+  const steps = [
+    audit,
+    [...(random.chance(0.5) ? stop : [() => node.crash()]), start, ...audit],
+    random.chance(0.5) ? [move, start, ...audit] : [],
+    [() => drain(simulation), ...stop, start, ...audit],
+    [prune, () => auditStore(simulation, node), () => ledger.checkLog()],
+  ];
+  for (const step of steps.flat()) if (ledger.anomalies.length === 0) await step();
+}
+
+async function stopAndAuditRows(simulation: AuditedCluster, node: SimulatedNode): Promise<void> {
+  const counted = sharedRowCounts(node);
+  await simulation.wait('a stop', node.stop());
+  await node.disk.store.open();
+  await auditSharedRows(simulation, node, counted);
+  await node.disk.store.close();
+}
+
+/** Replaces the node's store with a snapshot of each partition and the entries after it. Leaves the node down. */
+async function moveToNewStore(node: SimulatedNode): Promise<void> {
+  const { disk } = node;
+  const runtime = node.runtime!;
+  const store = new MemoryStorageAdapter();
+  await store.open();
+  for (const { partition } of [runtime.catalog, ...runtime.queueRunners]) {
+    await runtime.withSnapshot(partition, (chunks) => installSnapshot(store, partition, chunks));
+  }
+  node.crash();
+  // Opened again to read where the snapshots end.
+  await store.close();
+  const identity = await store.open();
+  for (const { partition, floor, end } of identity.partitions) {
+    disk.installedAt.set(partition, floor);
+    const rows = disk.log(partition).slice(end);
+    if (rows.length === 0) continue;
+    await store.append([
+      {
+        partition,
+        baseOffset: end,
+        leaderEpoch: rows[0]!.leaderEpoch,
+        entries: rows.map(({ bytes }) => bytes),
+        streams: rows.map(({ stream }) => stream),
+        crcs: rows.map(({ bytes }) => crc32(bytes)),
+      },
+    ]);
+  }
+  await store.close();
+  disk.store = store;
+}
+
+/** Returns the ids of the messages that a consumer must get now. Empty while a cap, pause, seek or bulk operation may hold them back. */
+export function readyNow(simulation: AuditedCluster, name: string): ReadonlySet<string> {
+  const { runtime, isUp } = simulation.nodes.get('n1')!;
+  if (runtime === undefined || !isUp || Object.keys(simulation.profile.caps).length > 0) return new Set();
+  const { queues, subscriptions, topics } = runtime.catalog.log.fold;
+  const record = queues.get(name) ?? subscriptions.get(name);
+  if (record === undefined) return new Set();
+  const partitions = placesOf(record, (topic) => topics.get(topic), simulation.profile.partitions);
+  return new Set(partitions.flatMap((partition) => readyIn(simulation, runtime.runner(partition)!, record.id)));
+}
+
+function readyIn({ models, time }: Audited, { partition, machine, log }: QueueRunner, id: number): string[] {
+  const group = log.fold.groups.get(id);
+  const dispatcher = machine?.dispatcher(id);
+  if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) return [];
+  const messages = models.get(partition)?.queues.get(id)?.messages ?? [];
+  const isFree = (offset: number) => group.stateOf(offset) === 'waiting' && !dispatcher?.isTaken(offset);
+  // On a full disk what is over cannot end: it stays, and nobody may be given it.
+  return messages
+    .filter(({ offset, publishedAt }) => isFree(offset) && group.deadlineOf(offset, publishedAt) > time.now)
+    .map(({ offset }) => `${partition}-${offset}`);
+}

@@ -1,0 +1,99 @@
+import { Entry } from '../../../../proto/log-messages.ts';
+import type { LogRow } from '../../../../storage-adapters/storage-adapter.ts';
+import { isRowRetained } from '../../../runtime/store/prune.ts';
+import { reachesNaively } from '../naive-filter.ts';
+import type { NaivePartition } from '../naive-partition.ts';
+import { isHeld } from '../naive-queue.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { AuditedCluster } from './audited.ts';
+
+/** After a clean stop: the store keeps what the fold needs, and nothing else. */
+export async function auditStore(simulation: AuditedCluster, node: SimulatedNode): Promise<void> {
+  if (simulation.ledger.anomalies.length > 0) return;
+  await auditRows(simulation, node);
+  for (const [partition, { queues, topics }] of simulation.models) {
+    for (const queue of queues.values()) await auditBlocks(simulation, node, partition, queue);
+    for (const topic of topics.values()) await auditBlocks(simulation, node, partition, topic);
+  }
+}
+
+/** Of a queue, a subscription or a topic. */
+async function auditBlocks(
+  { ledger }: AuditedCluster,
+  { runtime, disk }: SimulatedNode,
+  partition: number,
+  { id, name }: { readonly id: number; readonly name: string },
+): Promise<void> {
+  const first = runtime?.runner(partition)?.log.fold.firstNeeded(id) ?? Number.POSITIVE_INFINITY;
+  const blocks = await disk.store.readBlocks(partition, id, 0, 0, 1_000_000);
+  const needless = blocks.filter(({ lastOffset }) => lastOffset < first);
+  ledger.checks += 1;
+  if (needless.length > 0) ledger.report('leaked', `${needless.length} index blocks of ${name} are passed`);
+}
+
+/** Below the floor, but for rows of topics. */
+async function auditRows({ ledger }: AuditedCluster, { runtime, disk }: SimulatedNode): Promise<void> {
+  for (const { partition, log } of runtime?.queueRunners ?? []) {
+    const rows = await disk.store.readRetained(partition, 0, { rows: 1_000_000, bytes: Number.MAX_SAFE_INTEGER });
+    const needless = rows.filter((row) => !isShared(row) && !isRowRetained(log.fold, row));
+    ledger.checks += 1;
+    if (needless.length > 0) {
+      const offsets = needless.map(({ offset }) => offset).join(' ');
+      ledger.report('leaked', `partition ${partition} keeps ${offsets} below its floor ${log.floor}`);
+    }
+  }
+}
+
+function isShared({ stream, bytes }: LogRow): boolean {
+  return stream !== 0 && Boolean(Entry.decode(bytes).message?.address);
+}
+
+/** Which partitions a clean stop makes a checkpoint of, and what of shared rows is counted there. */
+export function sharedRowCounts({ runtime }: SimulatedNode) {
+  return (runtime?.queueRunners ?? []).map(({ partition, log }) => ({
+    partition,
+    garbage: log.fold.garbage,
+    log,
+  }));
+}
+
+/**
+ * After a clean stop: of the rows that topics and subscriptions share, no more are needless than ended since somebody
+ * looked, and so many that a look was due ended nowhere.
+ */
+export async function auditSharedRows(
+  { ledger, models, profile }: AuditedCluster,
+  { disk }: SimulatedNode,
+  counted: ReturnType<typeof sharedRowCounts>,
+): Promise<void> {
+  for (const { partition, garbage, log } of counted) {
+    const rows = await disk.store.readRetained(partition, 0, { rows: 1_000_000, bytes: Number.MAX_SAFE_INTEGER });
+    const below = rows.filter((row) => row.offset < log.floor && isShared(row));
+    const needless = below.filter(({ offset }) => !isNeeded(models.get(partition)!, offset));
+    ledger.checks += 1;
+    const { sharedEnded, sharedRows } = garbage;
+    if (needless.length > sharedEnded) {
+      ledger.report('leaked', `partition ${partition} keeps ${needless.length} shared rows, ${sharedEnded} noted`);
+    }
+    // Without topics there are no such rows: whether anybody has looked does not matter.
+    const due = profile.topics && Math.max(profile.topics.sweepOffsets, sharedRows);
+    if (due !== undefined && sharedEnded >= due)
+      ledger.report('leaked', `partition ${partition}: ${sharedEnded} ended, ${due} are due`);
+  }
+}
+
+/**
+ * A topic keeps it, or a subscription has not done with it. One that was filled or moved cannot tell what it was not given from what
+ * it holds until the next message after it has ended: so long the row stays.
+ */
+function isNeeded(model: NaivePartition, offset: number): boolean {
+  const published = model.publishedAt(offset);
+  if (published === undefined) return true;
+  if (!published.topic.isRemoved && offset >= published.topic.trimmed) return true;
+  return [...model.queues.values()].some((queue) => {
+    if (queue.isRemoved || !reachesNaively(queue.filter, published)) return false;
+    const next = queue.messages.find((message) => message.offset >= offset);
+    if (next?.offset === offset) return isHeld(next);
+    return (queue.fill !== 'nothing' || queue.moves > 0) && next?.state === 'waiting' && !next.isException;
+  });
+}

@@ -1,0 +1,46 @@
+import type { MessageStatus } from '../../../router/router.ts';
+import type { NaiveMessage } from '../naive-queue.ts';
+import type { Audited } from './audited.ts';
+
+type Place = MessageStatus['groups'][number];
+
+const live = [undefined, 'returned', 'due', 'redriven', 'again'] as const;
+const ledBy: Readonly<Record<Place['state'], readonly (NonNullable<Place['events']>[number]['type'] | undefined)[]>> = {
+  ready: live,
+  leased: live,
+  scheduled: [undefined, 'returned', 'again'],
+  acked: ['acked'],
+  dead: ['dead'],
+  expired: ['expired'],
+  dropped: ['dropped'],
+};
+
+/**
+ * What is told of a message in one group is what the model says, and what happened to it last leads there. `isDue`: something
+ * must be told.
+ */
+export function compareStatus(
+  { ledger }: Audited,
+  id: string,
+  message: NaiveMessage,
+  shown: Place | undefined,
+  isDue = true,
+): void {
+  if (shown === undefined) {
+    if (isDue) ledger.report('missed', `the status of ${id} lacks a group where it is ${message.state}`);
+    return;
+  }
+  const isRight = shown.state === shownAs(message) && (shown.reason ?? '') === message.reason;
+  if (isRight && leadsToState(shown)) return;
+  ledger.report('miscounted', `${id} is ${message.state} ${message.reason}, and told as ${JSON.stringify(shown)}`);
+}
+
+function shownAs({ state }: NaiveMessage): string {
+  return state === 'waiting' ? 'ready' : state;
+}
+
+/** Where something may be missing that may be all. */
+function leadsToState({ events = [], eventsMissing = false, state }: Place): boolean {
+  const last = events.at(-1)?.type;
+  return ledBy[state].includes(last) || (eventsMissing && last === undefined);
+}

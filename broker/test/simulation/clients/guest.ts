@@ -1,0 +1,118 @@
+import { KnownUser } from '../../../auth/known-user.ts';
+import type { Actor, Router } from '../../../router/router.ts';
+import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
+import type { NaiveRights } from '../naive-rights.ts';
+import type { Random } from '../random.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { codeOf, type Inhabitant, pause, type World } from '../world.ts';
+
+/** What a guest or a host needs of the simulation beside the world. */
+export interface House {
+  readonly nodes: ReadonlyMap<string, SimulatedNode>;
+  readonly rights: NaiveRights;
+}
+
+/** Gives the names that were shown, or whose messages were. */
+type Work = (router: Router, actor: Actor) => Promise<readonly string[]>;
+
+const pauseMs = 150;
+/** Until it is seen what has been committed by now. */
+const stepMs = 0.01;
+const everything = { sort: 'name', order: 'asc', limit: 10 } as const;
+
+/** A user who is no admin, owns nothing and looks everywhere: is shown what was granted by then, and nothing else. */
+export class Guest implements Inhabitant {
+  readonly name: string;
+  readonly #world: World;
+  readonly #house: House;
+  readonly #random: Random;
+
+  constructor(name: string, world: World, house: House, random: Random) {
+    this.name = name;
+    this.#world = world;
+    this.#house = house;
+    this.#random = random;
+  }
+
+  async live(): Promise<void> {
+    const { queues, topics } = this.#world;
+    while (!this.#world.isEnding) {
+      const deeds = [
+        () => this.browse(this.#random.pick(queues.names)),
+        () => this.#look(this.#random.pick(queues.names)),
+        () => this.#list(),
+        ...(topics.names.length === 0 ? [] : [() => this.#read(this.#random.pick(topics.names))]),
+      ];
+      await this.#random.pick(deeds)();
+      await pause(this.#world, this.#random, pauseMs);
+    }
+  }
+
+  browse(queue: string): Promise<void> {
+    const work: Work = async (router, actor) => {
+      await router.queues.browse(actor, queue, { state: 'ready', limit: 5 });
+      return [queue];
+    };
+    return this.#ask('consume', work, queue);
+  }
+
+  #read(topic: string): Promise<void> {
+    const query = { from: { time: 0 }, filter: undefined, order: 'oldest', limit: 5 } as const;
+    const work: Work = async (router, actor) => {
+      await router.topics.read(actor, topic, query);
+      return [topic];
+    };
+    return this.#ask('consume', work, topic);
+  }
+
+  #look(queue: string): Promise<void> {
+    return this.#ask(undefined, async (router, actor) => [(await router.getQueue(actor, queue)).name], queue);
+  }
+
+  #list(): Promise<void> {
+    return this.#ask(undefined, async (router, actor) => {
+      const { items } = await router.listQueues(actor, everything);
+      return items.map(({ name }) => name);
+    });
+  }
+
+  /** `wanted`: what may be refused. */
+  async #ask(right: string | undefined, work: Work, wanted?: string): Promise<void> {
+    const { rights, nodes } = this.#house;
+    const { time, ledger } = this.#world;
+    const node = this.#random.pick([...nodes.values()]);
+    await time.wait(stepMs);
+    const confirmed = rights.end;
+    let known = 0;
+    let shown: readonly string[] = [];
+    let isRefused = false;
+    try {
+      shown = await node.call((router) => {
+        const runtime = node.runtime!;
+        known = runtime.catalog.log.highWatermark;
+        return work(router, guestAt(runtime, this.name));
+      });
+    } catch (error) {
+      isRefused = codeOf(error) === 'forbidden';
+    }
+    await time.wait(stepMs);
+    const user = this.name;
+    for (const name of shown) {
+      if (rights.between(known, rights.end, { user, right, name }).sometimes) continue;
+      ledger.report('overheard', `${node.name} shows ${name} to ${user}, from ${known} to ${rights.end}`);
+    }
+    if (!isRefused || wanted === undefined) return;
+    if (!rights.between(confirmed, rights.end, { user, right, name: wanted }).always) return;
+    ledger.report('shut out', `${node.name} refuses ${wanted} to ${user}, from ${confirmed} to ${rights.end}`);
+  }
+}
+
+/** As a node knows who holds a token. */
+function guestAt(runtime: NodeRuntime, name: string): Actor {
+  const catalog = {
+    get fold() {
+      return runtime.catalog.log.fold;
+    },
+  };
+  return new KnownUser(catalog, undefined, { user: name, sessionId: '', expiresAt: 0 });
+}

@@ -1,0 +1,76 @@
+import type { IEntry } from '../../../../proto/log-messages.ts';
+import { Grants } from '../../../auth/grants.ts';
+import type { Router } from '../../../router/router.ts';
+import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
+import type { Random } from '../random.ts';
+import { attempt, type Inhabitant, pause, type World } from '../world.ts';
+import type { Guest, House } from './guest.ts';
+
+const pauseMs = 400;
+const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
+
+/** An admin who makes queues private and public, and lets guests in, who come at once, and out again. */
+export class Host implements Inhabitant {
+  readonly name = 'host';
+  readonly #world: World;
+  readonly #house: House;
+  readonly #random: Random;
+  readonly #guests: readonly Guest[];
+
+  constructor(world: World, house: House, random: Random, guests: readonly Guest[]) {
+    this.#world = world;
+    this.#house = house;
+    this.#random = random;
+    this.#guests = guests;
+  }
+
+  async live(): Promise<void> {
+    while (!this.#world.isEnding) {
+      const deed = this.#random.weighted({ hide: 2, show: 1, grant: 3, revoke: 2 });
+      if (deed === 'hide' || deed === 'show') await this.#alter(deed === 'hide');
+      else await this.#grant(deed === 'grant' ? this.#random.pick(given) : undefined);
+      await pause(this.#world, this.#random, pauseMs);
+    }
+  }
+
+  async #alter(isPrivate: boolean): Promise<void> {
+    const { queues, actor } = this.#world;
+    const queue = this.#random.pick(queues.names);
+    const alter = async (router: Router) => void (await router.updateQueue(actor, queue, { private: isPrivate }));
+    await attempt(this.#world, `host makes ${queue} ${isPrivate ? 'private' : 'public'}`, ['queue_not_found'], alter);
+  }
+
+  /** One queue or topic, or all queues. */
+  async #grant(rights: (typeof given)[number] | undefined): Promise<void> {
+    const { actor, queues, topics } = this.#world;
+    const node = this.#random.pick([...this.#house.nodes.values()]);
+    const guest = this.#random.pick(this.#guests);
+    const { name } = guest;
+    const queue = this.#random.pick(queues.names);
+    const pattern = this.#random.pick([queue, queue, queue, 'queue-*', ...topics.names]);
+    const change = async () => {
+      const runtime = node.runtime!;
+      const grants = grantsAt(runtime);
+      if (rights === undefined) return grants.remove(actor, name, pattern);
+      if (runtime.catalog.log.fold.user(name) === undefined) await runtime.sharedCatalog.append(newUser(name));
+      await grants.put(actor, name, pattern, rights);
+    };
+    const there: World = { ...this.#world, call: (_what, work) => node.call(work) };
+    await attempt(there, `host lets ${name} ${rights ?? 'nothing'} of ${pattern}`, ['user_exists'], change);
+    await guest.browse(queue);
+  }
+}
+
+const newUser = (name: string) => ({ userDefined: { name, passwordHash: 'none' } });
+
+/** As a node has them. */
+function grantsAt(runtime: NodeRuntime): Grants {
+  const catalog = {
+    get fold() {
+      return runtime.catalog.log.fold;
+    },
+    append: (entry: IEntry) => runtime.sharedCatalog.append(entry),
+    catchUp: () => runtime.sharedCatalog.catchUp(),
+  };
+  return new Grants({ catalog, clock: { now: () => 1 } } as never);
+}

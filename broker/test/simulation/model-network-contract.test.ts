@@ -1,0 +1,57 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type ContractNode, testPeerNetwork } from '../../replication/test/peer-network-contract.ts';
+import { ModelNetwork } from '../replication/model-network.ts';
+import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
+import { ProcessTime } from './process-time.ts';
+import { Random } from './random.ts';
+import { VirtualTime } from './virtual-time.ts';
+
+/** Steps of virtual time after which something will not become so any more. */
+const stepsMax = 100_000;
+
+testPeerNetwork({
+  name: 'the model',
+  with: async (body) => {
+    const random = new Random(1);
+    const time = new VirtualTime(0, random);
+    const calm = { delayMs: 10, lost: 0, doubled: 0, reorders: false };
+    const streams = new ModelNetwork<StreamMessage>(time, random, calm);
+    const model = new ModelPeerNetwork(streams, random, { unreachableMs: 100, brokenSnapshot: 0 });
+    const join = (name: string): ContractNode & { readonly process: ProcessTime } => {
+      const process = new ProcessTime(time);
+      const heard: string[] = [];
+      const node = {
+        network: model.connect(name, process),
+        process,
+        heard,
+        answer: () => Promise.resolve(0),
+        snapshot: async function* () {},
+      } as ContractNode & { readonly process: ProcessTime };
+      node.network.open({
+        receive: (from, partition, { type }) => heard.push(`${from} ${partition} ${type}`),
+        connected: (other) => heard.push(`connected ${other}`),
+        disconnected: (other) => heard.push(`disconnected ${other}`),
+        answer: (...asked) => node.answer(...asked),
+        snapshot: (partition) => node.snapshot(partition),
+      });
+      node.network.know(new Map([...'ab'].map((other) => [other, ''])));
+      return node;
+    };
+    const until = async (what: string, isSo: () => boolean) => {
+      for (let steps = 0; !isSo(); steps++) {
+        assert.ok(steps < stepsMax, `gave up waiting until ${what}`);
+        await new Promise((resolve) => setImmediate(resolve));
+        if (!time.isEmpty) time.step();
+      }
+    };
+    const [a, b] = [join('a'), join('b')];
+    const kill = async () => {
+      b.process.die();
+      model.leave('b', true);
+    };
+    await body({ a, b, until, kill });
+  },
+});
+
+test.run();

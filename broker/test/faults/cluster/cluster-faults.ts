@@ -20,6 +20,8 @@ export interface FaultSettings {
   readonly isRoot: boolean;
   /** One node on each kind of store. */
   readonly databases?: boolean;
+  /** The `main.js` of the release that nodes begin with, if it is not this one. */
+  readonly program?: string;
   /** A storm that lasts so long, `apart`: each fault when the one before is healed; or these faults one after the other. */
   readonly plan: { readonly stormMs: number; readonly apart: boolean } | { readonly faults: readonly Fault[] };
   /** Says what happens, as it happens. */
@@ -63,7 +65,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
     if (log !== '') appendFileSync(log, `${new Date().toISOString()} ${line}\n`);
     settings.tell?.(line);
   };
-  const cluster = new FaultCluster({ nodes, more, isRoot, partitions, databases }, tell);
+  const cluster = new FaultCluster({ nodes, more, isRoot, partitions, databases, program: settings.program }, tell);
   log = join(cluster.folder, 'storm.log');
   let keeps = true;
   try {

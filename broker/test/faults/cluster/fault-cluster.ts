@@ -19,6 +19,8 @@ export interface ClusterShape {
   readonly partitions: number;
   /** The first two nodes keep their stores in PostgreSQL and MariaDB. */
   readonly databases: boolean;
+  /** The `main.js` of the release that nodes begin with, if it is not this one. */
+  readonly program?: string | undefined;
 }
 
 const servers = 3;
@@ -107,6 +109,7 @@ export class FaultCluster {
       this.smallDisk = { node, folder: data };
     }
     this.nodes.push(node);
+    node.program = this.#shape.program;
     node.start();
     return node;
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { NodeDatabase } from './node-databases.ts';
 
-const program = fileURLToPath(new URL('../../../../tui/main.js', import.meta.url));
+const ownProgram = fileURLToPath(new URL('../../../../tui/main.js', import.meta.url));
 /** One that ended by itself is started again after this time, as whoever supervises services does. */
 const againMs = 1_000;
 
@@ -32,6 +32,8 @@ export class ServedNode {
   readonly name: string;
   readonly data: string;
   readonly database: NodeDatabase | undefined;
+  /** The `main.js` of another release, for the next start. */
+  program: string | undefined;
   readonly #place: NodePlace;
   #child: ChildProcess | undefined;
   #isWanted = false;
@@ -73,6 +75,7 @@ export class ServedNode {
     const { name, host, command, options, data, log, secret } = this.#place;
     const store = this.database === undefined ? [] : ['--store', this.database.url];
     const places = ['--data', data, ...store, '--listen', `http://${host}:0`, '--peer-listen', `${host}:0`];
+    const program = this.program ?? ownProgram;
     const [first, ...args] = [...command, process.execPath, '--enable-source-maps', program, 'serve', '--node', name];
     const output = openSync(log, 'a');
     const env = { ...process.env, CHASQUI_NODE_CLUSTER_SECRET: secret };

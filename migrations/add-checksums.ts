@@ -1,7 +1,7 @@
 import type { Knex } from 'knex';
 import type { Migration } from './migration.ts';
 
-/** Each a crc32 (storage-adapters/row-checksum.ts); null in rows that are older. */
+/** The checksum column of each table: a crc32 (storage-adapters/row-checksum.ts), null in older rows. */
 const columns = {
   partitions: 'crc',
   log_segments: 'heads_crc',

@@ -3,11 +3,13 @@ import { bytesColumn, createTable, databaseKind } from './database-kind.ts';
 import type { Migration } from './migration.ts';
 
 /**
- * Names avoid the words of SQL (offset, group, partition), so that no database needs them quoted.
- * Every table has a primary key: MySQL may be set to refuse others (`sql_require_primary_key`). Stores that are older have the
- * same columns as unique indexes instead, and keep them: nothing refers to an index by name.
- * SQLite appends log rows at the end of the table and has the key as an index beside it. Measured 1.4-1.8 × as fast as a
- * table clustered on that key.
+ * Creates the tables of a store. Names avoid SQL keywords (offset, group, partition), so they need no quotes.
+ *
+ * Every table has a primary key, because MySQL may require one (`sql_require_primary_key`). Older stores keep their
+ * unique indexes on the same columns: no query names an index.
+ *
+ * SQLite appends log rows at the end of the table and keeps the key in a separate index. That measured 1.4 to 1.8 times
+ * as fast as a table clustered on the key.
  */
 export const createLog: Migration = {
   name: '0001-create-log',
@@ -16,7 +18,7 @@ export const createLog: Migration = {
       table.integer('id').primary().notNullable();
       table.string('storage_id', 64).notNullable();
       table.bigInteger('boot_sequence').notNullable();
-      // The number of the last transaction: whether a commit was done that a server did not answer. SQLite always does.
+      // The number of the last transaction tells whether an unanswered commit happened. SQLite always answers.
       if (databaseKind(knex) !== 'sqlite') table.bigInteger('last_write').notNullable().defaultTo(0);
     });
     await createTable(knex, 'partitions', (table) => {
@@ -48,8 +50,8 @@ export const createLog: Migration = {
 };
 
 /**
- * PostgreSQL compresses what is longer than 2 KB, and puts it into a table beside this one if it is still long. Two
- * segments fill a page as they are.
+ * Stops PostgreSQL from compressing values over 2 KB and moving them to a TOAST table. Two uncompressed segments fill
+ * one page.
  */
 async function keepSegmentsInTheirPages(knex: Knex): Promise<void> {
   await knex.raw('alter table log_segments alter heads set storage external, alter bodies set storage external');
@@ -80,7 +82,7 @@ async function createCheckpointTables(knex: Knex): Promise<void> {
     table.bigInteger('checkpoint_offset').notNullable();
     table.bigInteger('from_offset').notNullable();
     bytesColumn(knex, table, 'offsets').notNullable();
-    // last_offset lies in the index so that finding a group's first living block reads no row.
+    // last_offset is part of the key, so the index alone finds a group's first block that is still needed.
     table.primary(['partition_id', 'group_id', 'lane', 'first_offset', 'checkpoint_offset', 'last_offset']);
     table.index(['partition_id', 'checkpoint_offset'], 'index_blocks_by_checkpoint');
   });

@@ -1,6 +1,6 @@
 import type { Knex } from 'knex';
 
-/** Migrations are the same for all, but where databases store the same thing differently. */
+/** The database that a migration runs on, for the few places where their schemas differ. */
 export type DatabaseKind = 'sqlite' | 'postgres' | 'mysql';
 
 const kinds: Readonly<Record<string, DatabaseKind>> = { 'better-sqlite3': 'sqlite', pg: 'postgres', mysql2: 'mysql' };
@@ -10,8 +10,7 @@ export function databaseKind(knex: Knex): DatabaseKind {
 }
 
 /**
- * MySQL has engines without transactions, and takes text that differs only in case for the same unless told otherwise. All
- * our names are ASCII.
+ * Creates a table. MySQL needs an engine with transactions and a case-sensitive collation. All stored names are ASCII.
  */
 export async function createTable(
   knex: Knex,
@@ -28,7 +27,7 @@ export async function createTable(
   });
 }
 
-/** A column for bytes of any length: MySQL's ordinary one takes 64 KB. */
+/** Adds a column for bytes of any length. MySQL's plain blob holds only 64 KB. */
 export function bytesColumn(knex: Knex, table: Knex.CreateTableBuilder, name: string): Knex.ColumnBuilder {
   return databaseKind(knex) === 'mysql' ? table.specificType(name, 'longblob') : table.binary(name);
 }

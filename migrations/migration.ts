@@ -1,7 +1,7 @@
 import type { Knex } from 'knex';
 
 export interface Migration {
-  /** Stored in the database: never changed, without file extension. */
+  /** The name is stored in the database, so it must never change. */
   readonly name: string;
   up(knex: Knex): Promise<void>;
 }

@@ -4,11 +4,13 @@ import { createLog } from './create-log.ts';
 import type { Migration } from './migration.ts';
 import { rememberBoots } from './remember-boots.ts';
 
-/** In order. Forward only: a change of the schema is one more line at the end.
- * In MySQL a process that is killed leaves half of one done: those to come must bear to be begun again. */
+/**
+ * All migrations in order. They only go forward: add new ones at the end. A new migration must be safe to run twice,
+ * because a killed process leaves it half done in MySQL.
+ */
 export const migrations: readonly Migration[] = [createLog, addChecksums, rememberBoots];
 
-/** All that they make. */
+/** All tables that the migrations create. */
 export const tablesOfStore = [
   'node',
   'partitions',
@@ -20,7 +22,7 @@ export const tablesOfStore = [
   'boots',
 ] as const;
 
-/** Knex's directory loader would store names with the extension of whoever ran first, source or compiled program. */
+/** Gives the migrations to Knex. Its own loader would store file names, which differ between .ts and .js. */
 export function migrationSource(all: readonly Migration[]): Knex.MigrationSource<Migration> {
   return {
     getMigrations: async () => [...all],

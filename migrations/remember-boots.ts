@@ -2,7 +2,7 @@ import type { Knex } from 'knex';
 import { createTable } from './database-kind.ts';
 import type { Migration } from './migration.ts';
 
-/** Who has opened the store: storage-adapters/known-boots.ts. Empty in a store that is older. */
+/** Adds the list of processes that opened the store (storage-adapters/known-boots.ts). It starts empty. */
 export const rememberBoots: Migration = {
   name: '0003-remember-boots',
   async up(knex: Knex): Promise<void> {

@@ -30,12 +30,12 @@ import {
 } from './storage-adapter.ts';
 
 /**
- * closed → opening → open → closing → closed. Only `open` takes calls. A write or read that ends in `failed`, or a write that
- * finds corruption, leaves it open but refusing everything until it is closed: nobody knows what the store holds.
+ * The adapter's life cycle: closed → opening → open → closing → closed. Only `open` accepts calls. After a call ends in
+ * `failed`, or a write finds corruption, the contents are unknown and all calls fail until it is closed.
  */
 type Phase = 'closed' | 'opening' | 'open' | 'closing';
 
-/** The contract over a SQL database: what to write and read is in `queries/`, how it gets there in the dialect. */
+/** A store in an SQL database. The statements are in `queries/`, and the dialect runs them. */
 export class KnexStorageAdapter implements StorageAdapter {
   readonly supports: StorageAdapter['supports'];
   readonly #dialect: Dialect;
@@ -179,7 +179,7 @@ export class KnexStorageAdapter implements StorageAdapter {
     checkPartition(partition);
     checkManifest(manifest, checkpoint);
     const { floor, end } = manifest;
-    // A long scan of a store's worth of rows: a reader does it, and the writer only compares.
+    // This scan is long, so a reader does it. The writer only compares the result.
     const [retained, complete] = await Promise.all([
       this.#read({ kind: 'summary', partition, from: 0, until: floor }),
       this.#read({ kind: 'summary', partition, from: floor, until: end }),
@@ -202,14 +202,14 @@ export class KnexStorageAdapter implements StorageAdapter {
       try {
         return await this.#dialect.read(operation);
       } catch (error) {
-        // A damaged row is the reader's to report; others may still be read.
+        // A damaged row fails only this read. Other rows may still be readable.
         if (error instanceof StorageError && isFinal(error) && error.code !== 'corrupt') this.#failure ??= error;
         throw error;
       }
     });
   }
 
-  /** All slices of the operation, each a transaction of its own: what others write may come between them. */
+  /** Runs an operation. A long one takes several transactions, and other writes may run between them. */
   #write(operation: WriteOperation, transfer: readonly ArrayBuffer[] = []): Promise<void> {
     return this.#call(async () => {
       try {

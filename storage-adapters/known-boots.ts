@@ -1,16 +1,16 @@
-/** Restarts in a loop reach it in minutes, and it is some 40 KB. */
+/** The most boot names that a store keeps, about 40 KB. A restart loop reaches this within minutes. */
 export const bootsMax = 1_000;
 
 /**
- * Who has opened a store, oldest first, once `mine` has opened it, too.
+ * Adds `mine` to the names of the processes that opened a store, oldest first.
  *
- * A store is told from an older copy of it by whether it knows the process that registered last. To leave a name out can
- * therefore never make a copy pass for the store, which would be a loss; it can only make a sound store take a new storage
- * id without need. So a full list does without the name that is least likely to be asked for:
- * - The first one stays. It is of the last process that is known to have registered, and the one that is asked for as long
- *   as those after it end before they register, however many there are.
- * - One of those may have registered without a trace in the store: it ended before it heard, or had no room to forget the
- *   others. Of several the latest is asked for. So the oldest of them goes, which is the second name.
+ * The cluster recognises an outdated copy of a store because it lacks the process that registered last. So dropping a
+ * name never loses data. At worst a healthy store needlessly gets a new storage id.
+ *
+ * A full list drops the name that the cluster is least likely to look for:
+ * - The first name stays. It is the last process known to have registered, and all later ones may have died before.
+ * - A later process may have registered without recording that, after a crash or on a full disk. The latest such
+ * process counts. So the oldest of the later names is dropped, which is the second in the list.
  */
 export function withBoot(boots: readonly string[], mine: string): readonly string[] {
   const all = [...boots, mine];

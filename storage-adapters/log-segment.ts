@@ -3,13 +3,13 @@ import { entryMismatch, rowChecksum, type StoredChecksum } from './row-checksum.
 import { type AppendBatch, type LogRow, StorageError } from './storage-adapter.ts';
 
 /**
- * A segment is one row of the log table: neighbouring entries of one partition and one leader epoch, as many as fill a page
- * of the database, or one that is larger. One row for many entries makes a commit, a sequential read and a prune slice
- * several times cheaper than a row an entry, and reading a single entry still costs one page. Entries ascend; after pruning
- * with holes.
+ * One row of the log table: neighbouring entries of one partition and leader epoch. It holds as many as fill a database
+ * page, or a single larger entry. Commits, sequential reads and pruning are several times cheaper than with one row per
+ * entry, and reading one entry still costs one page. Offsets ascend. Pruning rewrites a segment that keeps some
+ * entries, which leaves gaps.
  *
- * `heads` holds 20 bytes an entry, little-endian: u32 offset − firstOffset, u32 length of the body, u32 crc, f64 stream.
- * `bodies` holds the bodies end to end. They are apart so that a scan of the heads never reads a body.
+ * `heads` has 20 bytes per entry, little-endian: u32 offset − firstOffset, u32 body length, u32 crc, f64 stream.
+ * `bodies` has the concatenated bodies. They are separate columns, so a scan of the heads reads no body.
  */
 export interface LogSegment extends SegmentHeads {
   readonly bodies: Uint8Array;
@@ -22,7 +22,7 @@ export interface SegmentHeads {
   readonly heads: Uint8Array;
 }
 
-/** Heads as they were stored: `headsCrc` is their `headsChecksum`. */
+/** A segment as read from the database, without bodies. `headsCrc` is its stored `headsChecksum`. */
 export interface StoredHeads extends SegmentHeads {
   readonly partition: number;
   readonly headsCrc: StoredChecksum;
@@ -30,25 +30,25 @@ export interface StoredHeads extends SegmentHeads {
 
 export interface StoredSegment extends LogSegment, StoredHeads {}
 
-/** A row of this size, with its columns' lengths, lies within a page of 4,096 bytes: no chain of overflow pages. */
+/** The largest segment that fits into a page of 4,096 bytes with its row header, without overflow pages. */
 const segmentBytesMax = 4000;
 const headBytes = 20;
 const stepMax = 2 ** 32 - 1;
 
-/** Covers all of a segment but its bodies, which each have their own. */
+/** The checksum of a segment without its bodies. Each body has its own checksum. */
 export function headsChecksum(partition: number, segment: SegmentHeads): number {
   const { firstOffset, lastOffset, leaderEpoch, heads } = segment;
   return rowChecksum([partition, firstOffset, lastOffset, leaderEpoch], heads);
 }
 
-/** The segments of a batch, written into `target` from `position` on. */
+/** Splits a batch into segments and writes their bytes into `target` at `position`. */
 export function packBatchSegments(batch: AppendBatch, target: Uint8Array, position: number): LogSegment[] {
   const { baseOffset, leaderEpoch, streams, crcs, entries } = batch;
   const columns = { streams, crcs, entries, offsetAt: (i: number) => baseOffset + i, epochAt: () => leaderEpoch };
   return packSegments(columns, target, position);
 }
 
-/** Ascending rows, with holes and of any epochs, as segments. */
+/** Packs ascending rows into segments. The rows may have gaps and different epochs. */
 export function packRows(rows: readonly LogRow[]): LogSegment[] {
   const entries = rows.map(({ bytes }) => bytes);
   const columns: Columns = {
@@ -61,7 +61,7 @@ export function packRows(rows: readonly LogRow[]): LogSegment[] {
   return packSegments(columns, new Uint8Array(packedSize(entries)), 0);
 }
 
-/** A segment as it was stored, its entries by index. Throws `corrupt` when it does not match its checksum, or its lengths contradict each other. */
+/** Reads the heads of a stored segment by index. Throws `corrupt` if its checksum or its lengths are wrong. */
 export class OpenHeads {
   readonly partition: number;
   readonly count: number;
@@ -113,7 +113,7 @@ export class OpenHeads {
 
 export class OpenSegment extends OpenHeads {
   readonly #bodies: Uint8Array;
-  /** Where each body begins, and after the last where it ends. */
+  /** The start position of each body, followed by the end of the last one. */
   readonly #starts: Uint32Array;
 
   constructor(segment: StoredSegment) {
@@ -124,7 +124,7 @@ export class OpenSegment extends OpenHeads {
     if (this.#starts[this.count] !== segment.bodies.length) throw damaged(segment);
   }
 
-  /** Throws `corrupt` when the bytes do not fit their checksum. */
+  /** Returns entry `i`. Throws `corrupt` if its bytes do not match their checksum. */
   verifiedRow(i: number): LogRow {
     const row = this.row(i);
     if (crc32(row.bytes) !== row.crc) throw entryMismatch(this.partition, row.offset);
@@ -206,7 +206,7 @@ function writeSegment(
   };
 }
 
-/** Bytes of all segments that hold these entries. */
+/** The total size in bytes of the segments for these entries. */
 export function packedSize(entries: readonly Uint8Array[]): number {
   return entries.reduce((sum, bytes) => sum + bytes.length, entries.length * headBytes);
 }

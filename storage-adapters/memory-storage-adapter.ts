@@ -66,7 +66,7 @@ interface SavedBlock {
 
 interface MemoryPartition {
   record: PartitionRecord;
-  /** Ascending by offset; holes only below the floor. */
+  /** The log rows, ascending by offset. Gaps occur only below the floor. */
   rows: LogRow[];
   headers: Map<number, SavedHeader>;
   parts: SavedPart[];
@@ -74,8 +74,8 @@ interface MemoryPartition {
 }
 
 /**
- * The reference: what the contract says, in arrays. Nothing outlives the process, everything outlives `close`.
- * Each operation takes effect within the call, before its promise is returned, so calls are applied in call order.
+ * The reference implementation of the contract, in arrays. Its data survives `close` but not the process. Each
+ * operation takes effect synchronously, so calls apply in call order.
  */
 export class MemoryStorageAdapter implements StorageAdapter {
   readonly supports = { durable: false, freeBytes: false, exactBytes: true } as const;
@@ -283,7 +283,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     found.blocks = blocks.map((block) => savedBlock(partition, checkpoint.offset, block));
   }
 
-  /** There is no memory to be spared by doing it in slices. */
+  /** Removes the partition at once: in memory, slices would gain nothing. */
   async removePartition(partition: number): Promise<void> {
     const { record } = this.#openPartition(partition);
     this.#partitions.set(partition, emptied(afterRemoval(record)));
@@ -298,7 +298,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     return { bytes, freeBytes: undefined, durability: { store: 'memory: lost when the process ends' } };
   }
 
-  /** What a backup is, for tests: another store with all that is in this one, closed. */
+  /** Returns a closed copy of this store. Tests use it as a backup. */
   copy(): MemoryStorageAdapter {
     const copy = new MemoryStorageAdapter();
     copy.#storageId = this.#storageId;
@@ -311,7 +311,9 @@ export class MemoryStorageAdapter implements StorageAdapter {
     return copy;
   }
 
-  /** What a bad disk does, for tests: changes a bit wherever exactly these bytes are stored. Returns in how many places. */
+  /**
+   * Simulates a bad disk in tests: flips a bit wherever exactly these bytes are stored. Returns the number of places.
+   */
   flipBit(bytes: Uint8Array): number {
     let count = 0;
     const flipped = (stored: Uint8Array): Uint8Array => {
@@ -342,7 +344,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     return this.#find(partition);
   }
 
-  /** Its rows for a reader: none while a snapshot is being installed. */
+  /** The rows of a partition, or none while a snapshot is being installed. */
   #readable(partition: number): LogRow[] {
     const { record, rows } = this.#openPartition(partition);
     return record.unfinished === undefined ? rows : [];
@@ -363,7 +365,7 @@ function emptied(record: PartitionRecord): MemoryPartition {
   return { record, rows: [], headers: new Map(), parts: [], blocks: [] };
 }
 
-/** What a restart does not keep: half a snapshot, half a checkpoint. */
+/** Drops an unfinished snapshot or checkpoint, as a restart does. */
 function dropUnfinished(partition: MemoryPartition): void {
   if (partition.record.unfinished !== undefined) Object.assign(partition, emptied(afterRemoval(partition.record)));
   dropIncompleteCheckpoints(partition, undefined);
@@ -377,7 +379,7 @@ function dropIncompleteCheckpoints(partition: MemoryPartition, except: number | 
   partition.blocks = partition.blocks.filter(isKept);
 }
 
-/** Drops what neither of the last two checkpoints needs: older headers, parts and blocks replaced by later ones. */
+/** Drops the headers, parts and blocks that neither of the last two checkpoints needs. */
 function dropSuperseded(partition: MemoryPartition): void {
   const { newestCheckpoint = -1, previousCheckpoint = -1 } = partition.record;
   for (const offset of partition.headers.keys()) {
@@ -460,7 +462,7 @@ function withFlippedBit(bytes: Uint8Array): Uint8Array {
   return flipped;
 }
 
-/** A Buffer's own `slice` would share its memory. */
+/** Copies bytes. `slice` will not do, because on a Buffer it shares the memory. */
 function copyOf(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
 }

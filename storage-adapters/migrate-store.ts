@@ -5,8 +5,8 @@ import { migrationSource, migrations, tablesOfStore } from '../migrations/migrat
 import { StorageError } from './storage-adapter.ts';
 
 /**
- * Brings the schema up to date; refuses one that a newer program made (`newer_schema`). The caller holds the store's
- * exclusive lock, so a migration lock that is found set was left by a process that died.
+ * Updates the schema. Throws `newer_schema` if a newer version wrote it. The caller holds the store's exclusive lock,
+ * so an existing migration lock was left by a dead process.
  */
 export async function migrateStore(knex: Knex, known: readonly Migration[] = migrations): Promise<void> {
   const config = { migrationSource: migrationSource(known) };
@@ -19,8 +19,8 @@ export async function migrateStore(knex: Knex, known: readonly Migration[] = mig
 }
 
 /**
- * MySQL commits each change of the schema by itself, so a process that ended while it made a store leaves half of it. Nobody
- * has opened that one yet, so nothing is lost when it is made from the beginning.
+ * Drops the tables of a store whose creation was interrupted. MySQL commits each schema change separately, so a killed
+ * process leaves half a schema. That store was never opened, so nothing is lost.
  */
 async function dropHalfMade(knex: Knex): Promise<void> {
   if ((await knex.schema.hasTable('node')) && (await knex('node').first('id')) !== undefined) return;
@@ -32,7 +32,7 @@ async function refuseNewerSchema(knex: Knex, known: readonly Migration[]): Promi
   isUpToDate(await knex('knex_migrations').select('name'), known);
 }
 
-/** Whether nothing is left to be done, by the rows of `knex_migrations`. @throws StorageError `newer_schema` */
+/** Whether all migrations are applied, given the rows of `knex_migrations`. @throws StorageError `newer_schema` */
 export function isUpToDate(applied: readonly { readonly name: string }[], known = migrations): boolean {
   const names = new Set(known.map(({ name }) => name));
   const unknown = applied.find(({ name }) => !names.has(name));

@@ -10,11 +10,11 @@ import { MemoryStorageAdapter } from './memory-storage-adapter.ts';
 import { type StorageAdapter, StorageError } from './storage-adapter.ts';
 
 export interface StorageOptions {
-  /** Takes a database server that may lose what it has confirmed; `stats` then says so. */
+  /** Accepts a database server whose settings may lose confirmed writes. `stats` then reports them. */
   readonly acceptWeakDurability?: boolean;
-  /** Refuses to make a store where there is none (`invalid`). */
+  /** Fails with `invalid` instead of creating a new store. */
   readonly mustExist?: boolean;
-  /** Hears why the store waits for its database server, once for each outage. */
+  /** Called once at the start of each outage of the database server. */
   readonly onOutage?: (reason: string) => void;
 }
 
@@ -30,15 +30,15 @@ const schemes: Readonly<Record<string, Create>> = {
 };
 
 /**
- * The adapter for `sqlite:PATH` (relative paths from the working directory), `postgres://USER:PASSWORD@HOST/DATABASE`,
- * the same with `mysql:`, or `memory:`; not opened yet. Anything else is `invalid`.
+ * Creates an adapter, not yet opened, for `sqlite:PATH`, `postgres://USER:PASSWORD@HOST/DATABASE`, `mysql://…` or
+ * `memory:`. Relative paths start at the working directory. Throws `invalid` for other URLs.
  */
 export function openStorage(url: string, options: StorageOptions = {}): StorageAdapter {
   const scheme = url.slice(0, url.indexOf(':') + 1);
   const create = Object.hasOwn(schemes, scheme) ? schemes[scheme] : undefined;
   if (create === undefined) {
     const known = Object.keys(schemes).join(', ');
-    // Not the whole URL: it may hold a password.
+    // Name only the scheme: the URL may contain a password.
     throw new StorageError('invalid', `there is no store of the kind "${scheme}"; a store begins with one of ${known}`);
   }
   return create(url.slice(scheme.length), options);

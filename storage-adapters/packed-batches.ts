@@ -1,11 +1,14 @@
 import { type LogSegment, packBatchSegments, packedSize } from './log-segment.ts';
 import type { AppendBatch } from './storage-adapter.ts';
 
-/** Batches for another thread, as two buffers to be handed over: an object a segment would cost more than storing it. */
+/** Batches as two buffers for transfer to another thread. Sending an object per segment costs more than storing it. */
 export interface PackedBatches {
-  /** Per batch: partition, base offset, leader epoch, count, number of segments; per segment: first and last offset, bytes of heads, of bodies. */
+  /**
+   * Per batch: partition, base offset, leader epoch, entry count, segment count. Then per segment: first offset, last
+   * offset, size of the heads, size of the bodies.
+   */
   readonly numbers: Float64Array<ArrayBuffer>;
-  /** Heads and bodies of all segments, end to end. */
+  /** The heads and bodies of all segments, concatenated. */
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 

@@ -11,20 +11,20 @@ import type {
 import { StorageError } from './storage-adapter.ts';
 
 /**
- * What every adapter must refuse, and what a partition's state is after each operation. Pure: `after…` returns the next
- * record or throws `invalid`; the adapter puts it in place once its transaction has committed.
+ * The state of a partition in a store. The pure `after…` functions hold the rules for all adapters: each returns the
+ * record after an operation, or throws `invalid`. The adapter keeps the new record once it has committed.
  *
- * Invariant: floor ≤ newest checkpoint ≤ end (without a checkpoint floor is 0), all next offsets.
+ * Invariant: floor ≤ newest checkpoint ≤ end. Without a checkpoint the floor is 0.
  */
 export interface PartitionRecord extends PartitionState {
-  /** The partition counts as empty, and takes nothing but the rows of the snapshot that is being installed, if it is. */
+  /** The long operation in progress. Meanwhile the partition counts as empty and accepts only snapshot rows. */
   readonly unfinished: 'installation' | 'removal' | undefined;
   /** Offset of the newest complete checkpoint. */
   readonly newestCheckpoint: number | undefined;
   readonly previousCheckpoint: number | undefined;
   /** Offset of the checkpoint whose slices are being saved; at most one, always above the newest complete one. */
   readonly pendingCheckpoint: number | undefined;
-  /** What has been received of the snapshot that is being installed: number of rows, and the offset after the last. */
+  /** Progress of a snapshot installation: the number of rows received, and the offset after the last one. */
   readonly installedRows: number;
   readonly installedEnd: number;
 }
@@ -45,7 +45,7 @@ export function emptyPartition(partition: number): PartitionRecord {
   };
 }
 
-/** What `open` reports: partitions that hold or have promised anything, ascending. */
+/** The partitions that `open` reports: all that have entries or a leader epoch, in ascending order. */
 export function partitionStates(records: Iterable<PartitionRecord>): PartitionState[] {
   return [...records]
     .filter(({ end, currentEpoch }) => end > 0 || currentEpoch > 0)
@@ -61,7 +61,8 @@ export function afterAppend(record: PartitionRecord, batch: BatchPlace): Partiti
   if (batch.baseOffset !== end) {
     throw invalid(`partition ${partition} ends at ${end}; a batch that begins at ${batch.baseOffset} does not fit`);
   }
-  // Not against currentEpoch: a follower that cut off its own suffix of epoch 3 may be sent entries of epoch 2.
+  // Compare with the last entry, not with currentEpoch: a follower that truncated its entries of epoch 3 may then
+  // receive entries of epoch 2.
   const last = record.epochs.at(-1)?.leaderEpoch ?? -1;
   if (batch.leaderEpoch < last && batch.count > 0) {
     throw invalid(`leader epochs ascend; ${batch.leaderEpoch} cannot follow ${last} in partition ${partition}`);
@@ -79,7 +80,7 @@ export function afterAppend(record: PartitionRecord, batch: BatchPlace): Partiti
 
 export function afterTruncate(record: PartitionRecord, end: number): PartitionRecord {
   checkInteger('end', end);
-  // Truncating to nothing is how an installation that will not be finished is given up.
+  // Truncating to 0 cancels a snapshot installation.
   if (record.unfinished === 'installation' && end === 0) return afterRemoval(record);
   refuseUnfinished(record);
   const kept = Math.max(record.floor, record.newestCheckpoint ?? 0);
@@ -130,7 +131,7 @@ export function afterPrune(record: PartitionRecord, slice: PruneSlice): Partitio
   return { ...record, floor };
 }
 
-/** The leader epoch survives: an emptied replica must not fall back behind what it has promised. */
+/** Empties the record but keeps its leader epoch: an emptied replica must still refuse older leaders. */
 export function afterRemoval({ partition, currentEpoch }: PartitionRecord): PartitionRecord {
   return { ...emptyPartition(partition), currentEpoch };
 }
@@ -157,7 +158,7 @@ export function afterInstallRows(record: PartitionRecord, rows: readonly LogRow[
   return { ...record, installedEnd, installedRows: record.installedRows + rows.length };
 }
 
-/** What the store holds of the rows below the manifest's floor, and how many it holds in [floor, end). */
+/** The snapshot rows found in the store: a summary of those below the floor, and the count in [floor, end). */
 export interface InstalledRows {
   readonly retained: SnapshotManifest['retained'];
   readonly complete: number;

@@ -1,8 +1,8 @@
 import { crc32 } from 'node:zlib';
 
 /**
- * Checksum of a snapshot's retained rows: crc32 over (offset u64, crc u32; little-endian) of each row in offset order.
- * Begin with 0 and feed row after row; both ends of a snapshot compute it.
+ * Adds one row to the checksum of a snapshot's retained rows. Start with 0 and add the rows in offset order. It is a
+ * crc32 over offset (u64) and crc (u32), little-endian. Sender and receiver both compute it.
  */
 export function retainedChecksum(checksum: number, offset: number, crc: number): number {
   scratch.setBigUint64(0, BigInt(offset), true);

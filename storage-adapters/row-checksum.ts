@@ -2,9 +2,8 @@ import { crc32 } from 'node:zlib';
 import { type CheckpointPart, type IndexBlock, StorageError } from './storage-adapter.ts';
 
 /**
- * What an adapter stores beside its own rows, to be verified whenever they are read: a bit that changed on the disk must
- * not become a wrong fold. Entries of the log have the crc that came with them. Null stands beside rows that were written
- * before there were checksums; those pass.
+ * The checksum that an adapter stores with a row and verifies on each read, so that a flipped bit cannot become wrong
+ * state. Log entries bring their own crc. Null marks a row from before checksums, which is accepted.
  */
 export type StoredChecksum = number | null;
 
@@ -39,7 +38,7 @@ export function verifyHeader(place: CheckpointPlace, header: Uint8Array, stored:
   throw mismatch(`the checkpoint at offset ${place.checkpoint} of partition ${place.partition}`);
 }
 
-/** `place`: of the checkpoint the part was saved for, which may be an earlier one than that which is loaded. */
+/** Throws `corrupt` on a mismatch. `place` is the checkpoint that saved the part, which may be an older one. */
 export function verifyPart(place: CheckpointPlace, part: CheckpointPart, stored: StoredChecksum): void {
   if (stored === null || partChecksum(place, part) === stored) return;
   const { partition, checkpoint } = place;

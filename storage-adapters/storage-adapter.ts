@@ -1,9 +1,10 @@
 /**
- * The contract between a node and its store. The memory adapter is the reference, `conformance/` is the proof.
+ * The contract between a node and its store. The memory adapter is the reference, and `conformance/` has the tests.
  *
- * Words: `offset` is a place in a partition's log; `end` and `floor` are *next* offsets (exclusive / first kept in full).
- * Entries ≥ floor are complete. Below it only *retained rows* are kept: messages that some group has not settled yet.
- * `stream` is the id of the queue a message belongs to, 0 for entries that are not messages.
+ * - `offset`: a position in a partition's log.
+ * - `end`: the offset after the last entry.
+ * - `floor`: the log is complete from this offset on. Below it only *retained rows* remain: messages still needed.
+ * - `stream`: the id of the queue that a message belongs to, or 0 for entries that are not messages.
  */
 
 export interface LogRow {
@@ -15,14 +16,17 @@ export interface LogRow {
   readonly bytes: Uint8Array;
 }
 
-/** Consecutive entries of one partition, from `baseOffset`, which must be the partition's end. Without entries: only the leader epoch. */
+/**
+ * Consecutive entries of one partition. `baseOffset` must be the partition's end. A batch without entries only stores
+ * its leader epoch.
+ */
 export interface AppendBatch {
   readonly partition: number;
   readonly baseOffset: number;
   readonly leaderEpoch: number;
   readonly streams: readonly number[];
   readonly entries: readonly Uint8Array[];
-  /** crc32 per entry, computed once by whoever encoded it. */
+  /** The crc32 of each entry, computed once when the entry was encoded. */
   readonly crcs: readonly number[];
 }
 
@@ -32,7 +36,7 @@ export interface PartitionState {
   readonly end: number;
   /** Highest leader epoch this replica has acted in. */
   readonly currentEpoch: number;
-  /** Where each leader epoch began, ascending. */
+  /** The first offset of each leader epoch, ascending. */
   readonly epochs: readonly { readonly leaderEpoch: number; readonly startOffset: number }[];
 }
 
@@ -42,21 +46,21 @@ export interface ReadLimit {
   readonly bytes: number;
 }
 
-/** A group's part of a checkpoint; `state` undefined = the group no longer exists. */
+/** One group's state in a checkpoint. An undefined `state` means that the group was deleted. */
 export interface CheckpointPart {
   readonly group: number;
   readonly state: Uint8Array | undefined;
 }
 
-/** Where a group's messages are: `offsets` ascending, all ≥ `firstOffset` and ≤ `lastOffset`; written at checkpoints. */
+/** The ascending offsets of a group's messages from `firstOffset` to `lastOffset`. Checkpoints write these blocks. */
 export interface IndexBlock {
   readonly group: number;
   readonly lane: number;
-  /** The group's match before `firstOffset` plus one (0 for its first block): intervals of settled messages start here. */
+  /** The offset of the group's previous message plus one, or 0 in its first block. Settled intervals start here. */
   readonly from: number;
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** Packed by the owner (broker/core/group/offset-pack.ts); opaque here. */
+  /** The offsets in the broker's packed form. The store does not interpret them. */
   readonly offsets: Uint8Array;
 }
 
@@ -67,15 +71,15 @@ export interface Checkpoint {
 }
 
 export interface StorageIdentity {
-  /** Random, made when the store is created; a new one means "what this store acknowledged may be gone". */
+  /** A random id, created with the store. A new id tells the cluster that acknowledged writes may be gone. */
   readonly storageId: string;
-  /** Raised by one at each `open`; every write transaction checks it (a second process can never write). */
+  /** Counts the calls of `open`. Every write checks it, so only the process that opened the store last can write. */
   readonly bootSequence: number;
   /**
-   * A random name of each process that has opened the store since `forgetOlderBoots`, oldest first; the last one is this
-   * process's. Added in the transaction that raises the boot sequence. However often it is opened the list does not grow
-   * without end: which names it does without, and why that loses nothing, is in `known-boots.ts`. A store from before there
-   * were names begins with none.
+   * A random name for each process that opened the store since `forgetOlderBoots`, oldest first. The last one is this
+   * process. It is added in the transaction that raises the boot sequence, with `withBoot`, which limits the length.
+   * The cluster recognises a restored copy by these names: a copy that was opened twice could reach the same boot
+   * sequence. Stores from older versions start with no names.
    */
   readonly boots: readonly string[];
   readonly partitions: readonly PartitionState[];
@@ -83,9 +87,9 @@ export interface StorageIdentity {
 
 export interface StorageStats {
   readonly bytes: number;
-  /** What it can still take: free on the disk, or free within its own files. Undefined where the store cannot know. */
+  /** Free space on the disk plus free space inside the store's files. Undefined if the store cannot tell. */
   readonly freeBytes: number | undefined;
-  /** Setting → value as read back, e.g. `{ journal_mode: 'wal', synchronous: 'FULL' }`; shown beside every figure. */
+  /** The durability settings in force, such as `{ journal_mode: 'wal', synchronous: 'FULL' }`. Reports show them. */
   readonly durability: Readonly<Record<string, string>>;
 }
 
@@ -94,35 +98,34 @@ export interface SnapshotManifest {
   readonly end: number;
   readonly currentEpoch: number;
   readonly epochs: PartitionState['epochs'];
-  /** Of the retained rows below the floor: verified before the `installing` marker is cleared. The checksum is
-   * `retainedChecksum` over them. */
+  /** A summary of the rows below the floor, with their `retainedChecksum`. `finishInstall` verifies it. */
   readonly retained: { readonly rows: number; readonly bytes: number; readonly checksum: number };
 }
 
 export interface StorageAdapter {
   readonly supports: {
     readonly durable: boolean;
-    /** Whether `stats` has them. A database server does not tell its clients how much room its disk has. */
+    /** Whether `stats` reports free space. Database servers do not tell their clients. */
     readonly freeBytes: boolean;
-    /** Whether `bytes` in `stats` follow each write. MySQL counts them now and then. */
+    /** Whether `stats().bytes` changes with each write. MySQL updates its sizes only now and then. */
     readonly exactBytes: boolean;
   };
 
   /** Opens or creates the store, runs migrations, takes the exclusive lock. Fails with `in_use`, `newer_schema`, `weak_durability`, `corrupt`. */
   open(): Promise<StorageIdentity>;
-  /** Idempotent; everything that was resolved before is kept. */
+  /** Closes the store and keeps all completed writes. Idempotent. */
   close(): Promise<void>;
   /**
-   * Gives the store a new random storage id, durable when it resolves to it; everything else stays, the boot sequence too.
-   * From then on nobody relies on what the store acknowledged under its old id.
+   * Durably gives the store a new random id and returns it. Everything else stays, also the boot sequence. The cluster
+   * then no longer relies on writes that were acknowledged under the old id.
    */
   renewStorageId(): Promise<string>;
   /**
-   * Of those who opened the store it keeps this process only, durably. Idempotent. Only once it is known that this process has
-   * registered: until then whoever is asked knows the store by an earlier one.
+   * Durably removes all names from `boots` except this process. Idempotent. Call it only after this process has
+   * registered: until then the coordinator knows the store by an earlier name.
    */
   forgetOlderBoots(): Promise<void>;
-  /** What `open` would report of the partition now: for one that is hosted again later. */
+  /** Reads a partition's state as `open` would report it now. Used when a node hosts the partition again. */
   readState(partition: number): Promise<PartitionState | undefined>;
 
   /**
@@ -132,16 +135,17 @@ export interface StorageAdapter {
    */
   append(batches: readonly AppendBatch[]): Promise<void>;
   /**
-   * Drops all entries ≥ `end`, and the epochs that began there, in one durable transaction. `invalid` below a complete
-   * checkpoint or the floor. To 0 while a snapshot is being installed: gives the installation up, the partition is empty.
+   * Durably deletes all entries from `end` on, and the epochs that start there, in one transaction. Fails with
+   * `invalid` below a complete checkpoint or the floor. During a snapshot installation, `end` 0 cancels it and leaves
+   * the partition empty.
    */
   truncate(partition: number, end: number): Promise<void>;
 
-  /** Rows of [from, until) in order, bounded. */
+  /** Reads the rows of [from, until) in order, up to the limit. */
   read(partition: number, from: number, until: number, limit: ReadLimit): Promise<LogRow[]>;
-  /** The rows of these offsets (ascending) that exist, in order, bounded; may stop early: the caller asks again for the rest. */
+  /** Reads the rows at these ascending offsets and skips missing ones. After the limit the caller asks for the rest. */
   readOffsets(partition: number, offsets: readonly number[], limit: ReadLimit): Promise<LogRow[]>;
-  /** Offsets and streams of [from, until), without bodies, at most `rows`. */
+  /** Reads the offsets and streams of at most `rows` entries in [from, until), without their bodies. */
   readStreams(
     partition: number,
     from: number,
@@ -150,8 +154,8 @@ export interface StorageAdapter {
   ): Promise<{ offset: number; stream: number }[]>;
 
   /**
-   * One slice of the checkpoint at `offset` (above the newest complete one, at most the end); nothing counts until
-   * `completeCheckpoint`. A slice of another offset drops those of a checkpoint that was begun and not completed.
+   * Saves one slice of the checkpoint at `offset`, which must be above the newest complete one and at most the end. It
+   * has no effect until `completeCheckpoint`. Slices of an incomplete checkpoint at another offset are dropped.
    */
   saveCheckpointSlice(
     partition: number,
@@ -159,28 +163,31 @@ export interface StorageAdapter {
     parts: readonly CheckpointPart[],
     blocks: readonly IndexBlock[],
   ): Promise<void>;
-  /** Makes the checkpoint valid, in one transaction, and drops what only older ones than the last two need. */
+  /** Makes the checkpoint valid and deletes data that the last two checkpoints do not need, in one transaction. */
   completeCheckpoint(partition: number, offset: number, header: Uint8Array): Promise<void>;
   /** The newest complete checkpoint, or the one before it. */
   loadCheckpoint(partition: number, which: 'newest' | 'previous'): Promise<Checkpoint | undefined>;
-  /** Blocks of a group and lane whose `lastOffset` ≥ `from`, ascending, at most `limit`; only those of complete checkpoints. */
+  /**
+   * Reads up to `limit` blocks of a group and lane with `lastOffset` ≥ `from`, ascending. Blocks of incomplete
+   * checkpoints are left out.
+   */
   readBlocks(partition: number, group: number, lane: number, from: number, limit: number): Promise<IndexBlock[]>;
   /**
-   * One slice of pruning, in one transaction, or in several where the rows are large: delete these rows, delete or rewrite these blocks (by group, lane, firstOffset),
-   * raise the floor (at most to the newest complete checkpoint; rows must lie below it). What is not there is passed over,
-   * but rewriting a block that is not there is `invalid`.
+   * Deletes rows, deletes or rewrites index blocks, and raises the floor. It takes one transaction, or several if the
+   * rows are large. The floor cannot pass the newest complete checkpoint, and the rows must be below the floor. Missing
+   * rows and blocks are skipped, but rewriting a missing block is `invalid`.
    */
   prune(partition: number, slice: PruneSlice): Promise<void>;
 
-  /** Retained rows below the floor, ascending from `from`, bounded: the body of a snapshot beside its checkpoint. */
+  /** Reads the rows below the floor, ascending from `from`, up to the limit. Snapshots are made from them. */
   readRetained(partition: number, from: number, limit: ReadLimit): Promise<LogRow[]>;
   /** Sets the `installing` marker and empties the partition. While it is set the partition counts as empty, also after a restart. */
   beginInstall(partition: number): Promise<void>;
-  /** Rows ascend, within a call and from call to call; each must fit its crc. First the retained ones, then [floor, end). */
+  /** Stores snapshot rows: first the retained ones, then [floor, end). Offsets must ascend and crcs must match. */
   installRows(partition: number, rows: readonly LogRow[]): Promise<void>;
   /**
-   * Verifies the rows against the manifest (`invalid` and still installing when they do not match), stores checkpoint and
-   * epochs, clears the marker: one transaction. floor ≤ checkpoint ≤ end.
+   * Verifies the rows against the manifest, stores checkpoint and epochs and clears the `installing` marker, in one
+   * transaction. On a mismatch it fails with `invalid` and the marker stays. Requires floor ≤ checkpoint ≤ end.
    */
   finishInstall(
     partition: number,
@@ -190,9 +197,9 @@ export interface StorageAdapter {
   ): Promise<void>;
 
   /**
-   * Deletes all of the partition but its current epoch, in slices, each a transaction of its own. From the first one on it
-   * counts as empty, also after a restart, which ends what was begun; until it resolves the partition takes nothing
-   * (`invalid`). Idempotent. Also gives up a snapshot that is being installed.
+   * Deletes everything of a partition except its current epoch, in several transactions. The partition counts as empty
+   * from the first one on, and a restart finishes the removal. Meanwhile writes to it are `invalid`. Idempotent. Also
+   * cancels a snapshot installation.
    */
   removePartition(partition: number): Promise<void>;
 
@@ -202,7 +209,7 @@ export interface StorageAdapter {
 export interface PruneSlice {
   readonly rows: readonly number[];
   readonly blocksRemoved: readonly { readonly group: number; readonly lane: number; readonly firstOffset: number }[];
-  /** Replaces the block with the same group, lane and firstOffset. */
+  /** Each `block` replaces the stored block with this group, lane and firstOffset. */
   readonly blocksRewritten: readonly {
     readonly group: number;
     readonly lane: number;
@@ -224,9 +231,11 @@ export type StorageErrorCode =
   | 'invalid';
 
 /**
- * `full`: known rollback, go on. `failed`: stop the node. `doubtful`: the same, and the disk itself failed, an fsync above all: a node
- * that has the only copy does not begin with it again before somebody has looked. `corrupt`: what is stored does not match its checksum, which every
- * read verifies; the message says where (partition, offset). Bytes of that are never handed out. The message is one sentence for the operator.
+ * An error of a store. The message is one sentence for the operator. The code tells the node what to do:
+ * - `full`: the write was rolled back, and the node goes on.
+ * - `failed`: the node must stop.
+ * - `doubtful`: the disk failed, usually an fsync. The node stops. With the only copy it restarts only when told to.
+ * - `corrupt`: data does not match its checksum and is never returned. The message names partition and offset.
  */
 export class StorageError extends Error {
   readonly code: StorageErrorCode;

@@ -13,7 +13,7 @@ const lookMs = 100;
 
 export interface BackupOptions {
   readonly signal: AbortSignal;
-  /** In pages. */
+  /** Reports the pages written so far and the total. */
   readonly onProgress: (done: number, of: number) => void;
 }
 
@@ -80,7 +80,7 @@ async function writeDraft(path: string, draft: string, { signal, onProgress }: B
   onProgress(pages, pages);
 }
 
-/** @throws StorageError */
+/** Counts the pages of the database that hold data. @throws StorageError */
 function usedPages(path: string): number {
   const database = openReader(path);
   try {

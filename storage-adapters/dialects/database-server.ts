@@ -24,48 +24,48 @@ export class ServerTrouble extends Error {
 
 export interface Outcome {
   readonly rows: SqlRow[];
-  /** Rows that were inserted, deleted or updated. */
+  /** The number of rows inserted, deleted or updated. */
   readonly changed: number;
 }
 
 /**
- * One session with a server. Calls may overlap and are carried out in call order. Rejects with ServerTrouble only; numbers
- * are exact up to 2^53, bytes are what was stored.
+ * One session with a database server. Calls may overlap and run in call order. They reject with `ServerError` only.
+ * Numbers are exact up to 2^53, and bytes come back as they were stored.
  */
 export interface ServerConnection {
-  /** The id that the server itself has for the session. */
+  /** The server's id for this session. */
   readonly session: number;
   readonly isLost: boolean;
   /** Calls back once, when the connection breaks; not after `close`. */
   onLost(callback: () => void): void;
-  /** A statement that is prepared once and run often; `?` stands for a value. */
+  /** Runs a statement, which is prepared on first use. Each `?` takes one value. */
   run(sql: string, values: readonly SqlValue[]): Promise<Outcome>;
-  /** Text without values, which takes no preparation: `begin`, `commit`. */
+  /** Runs SQL that has no values and is not prepared, such as `begin` or `commit`. */
   command(sql: string): Promise<void>;
   close(): Promise<void>;
-  /** At once, whatever is being done. */
+  /** Drops the connection without waiting for running statements. */
   destroy(): void;
 }
 
 export interface ServerSettings {
-  /** Setting → value as read back. */
+  /** The durability settings that the server reports, by name. */
   readonly durability: StorageStats['durability'];
   /** Settings that could lose a commit, each with the value that it needs: `fsync is off and must be on`. */
   readonly weak: readonly string[];
 }
 
-/** The differences between database servers. Common code is in `server-writer.ts` and `server-reader.ts`. */
+/** The differences between database servers. Common code is in `server-dialect.ts` and `server-writer.ts`. */
 export interface DatabaseServer {
   /** The URL without user and password, for messages. */
   readonly place: string;
-  /** Begin a transaction that sees what others have committed, and one whose statements all see the same state. */
+  /** SQL that begins a transaction. A write sees the latest commits. A read sees one snapshot. */
   readonly beginWrite: string;
   readonly beginRead: string;
   /** The Knex configuration for migrations. */
   readonly migrations: Knex.Config;
-  /** The size of the database, as `bytes`. */
+  /** SQL that selects the size of the database as `bytes`. */
   readonly sizeQuery: string;
-  /** Whether that is the size at this moment. */
+  /** Whether `sizeQuery` is exact at once. MySQL updates its sizes only now and then. */
   readonly knowsSize: boolean;
 
   connect(): Promise<ServerConnection>;
@@ -79,10 +79,10 @@ export interface DatabaseServer {
    * ServerTrouble when it is read-only, for example during a planned switch-over.
    */
   readSettings(connection: ServerConnection): Promise<ServerSettings>;
-  /** Names of all tables, as `name`. */
+  /** SQL that selects each table's `name`. */
   readonly tablesQuery: string;
-  /** Whether the session has the lock of this database now; it keeps it for as long as it lives. */
+  /** Tries to lock the database and returns whether it succeeded. The lock lasts until the session ends. */
   takeLock(connection: ServerConnection): Promise<boolean>;
-  /** Ends an older session of this process, should it still hold the lock. */
+  /** Kills an older session of this process if it still holds the lock. */
   endSession(connection: ServerConnection, session: number): Promise<void>;
 }

@@ -3,23 +3,22 @@ import type { WriteOperation } from '../queries/write-operation.ts';
 import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-adapter.ts';
 
 /**
- * What differs between databases: how a connection is made, locked and verified, and how the statements of a query reach
- * it. What the statements are is in `queries/`. Errors are StorageErrors, told apart here because only the dialect knows
- * which of the database's errors leave a transaction rolled back and which leave it unknown.
+ * Connects to one kind of database, locks it and runs the statements from `queries/` on it. The dialect also converts
+ * errors to StorageErrors: only it knows which errors roll a transaction back and which leave its outcome unknown.
  */
 export interface Dialect {
-  /** What `stats` knows. */
+  /** Which figures `stats` can report. */
   readonly statsKnow: Pick<StorageAdapter['supports'], 'freeBytes' | 'exactBytes'>;
-  /** Takes the lock, verifies durability, migrates, raises the boot sequence and notes who did, drops what was left unfinished. */
+  /** Takes the lock, checks durability, migrates, records this boot and drops unfinished work of the last process. */
   open(): Promise<StorageIdentity>;
-  /** Lets what was asked before come to its end; then gives the lock back. */
+  /** Waits for running calls, then releases the lock. */
   close(): Promise<void>;
   /**
-   * One transaction, durable when it resolves; calls commit in call order. The buffers in `transfer` may be taken away.
-   * Resolves to the next slice of the same operation, if it is not done yet.
+   * Runs one transaction, which is durable when it resolves. Calls commit in call order. The buffers in `transfer` may
+   * be detached. Resolves to the rest of the operation if that needs another transaction.
    */
   write(operation: WriteOperation, transfer: readonly ArrayBuffer[]): Promise<WriteOperation | undefined>;
-  /** Sees everything that was written before the call. */
+  /** Runs a read that sees all writes completed before the call. */
   read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']>;
   stats(): Promise<StorageStats>;
 }

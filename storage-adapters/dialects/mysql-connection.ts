@@ -3,12 +3,12 @@ import type { SqlRow, SqlValue } from '../queries/query.ts';
 import type { Outcome, ServerConnection } from './database-server.ts';
 import { mysqlTrouble } from './mysql-error.ts';
 
-/** A statement without an answer for so long ends the connection: the server, or the way to it, is gone without a word. */
+/** A statement that takes longer ends the connection: the server or the network is assumed to be down. */
 const answerMs = 30_000;
-/** The server ends a session that says nothing for a minute, and with it the lock of a node whose machine is gone. */
+/** The server ends a session that is idle for this long. That releases the lock of a node whose machine died. */
 export const silenceSeconds = 60;
 
-/** Gives a whole number the type that it has in the database: as the driver sends it, it would be a floating point one. */
+/** Marks a parameter as a 64-bit integer. Otherwise the driver sends every number as a float. */
 type Whole = (value: number) => unknown;
 
 export class MysqlConnection implements ServerConnection {
@@ -85,7 +85,7 @@ export class MysqlConnection implements ServerConnection {
   }
 }
 
-/** The driver gives Buffers, which are more than bytes. */
+/** Converts the driver's Buffers to plain Uint8Arrays, as all other stores return. */
 function withPlainBytes(row: Record<string, SqlValue>): SqlRow {
   for (const [name, value] of Object.entries(row)) {
     if (value instanceof Uint8Array) row[name] = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);

@@ -9,7 +9,7 @@ import type { ServerAddress } from './server-address.ts';
 import { tlsOptions } from './server-tls.ts';
 
 const connectMs = 10_000;
-/** A row travels in one packet, and the largest are the parts of a checkpoint: a group with millions of exceptions. */
+/** Each row must fit into one packet. The largest row is the checkpoint of a group with millions of exceptions. */
 const packetBytesMin = 64 * 1024 * 1024;
 
 /** Settings of every session. A lock that is never released leads to an error, not to an endless wait. */
@@ -18,10 +18,10 @@ const sessionSettings = [
   'innodb_lock_wait_timeout = 5',
   `wait_timeout = ${silenceSeconds}`,
 ];
-/** MySQL says otherwise how large tables were yesterday; MariaDB does not know the setting, and passes over such a comment. */
+/** Stops MySQL from caching table sizes for a day. MariaDB lacks the setting and ignores this versioned comment. */
 const sizesOfNow = '/*!80000 , information_schema_stats_expiry = 0 */';
 
-/** Locks have names for the whole server. */
+/** Lock names are global to the server, so the name is derived from the database. */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
 
 interface Reported {
@@ -34,7 +34,7 @@ interface Reported {
   readonly sync_binlog: number;
 }
 
-/** MySQL 8 or MariaDB: what they speak is the same as far as we need it. */
+/** MySQL 8 or MariaDB. Both understand all the SQL that the store uses. */
 export class MysqlServer implements DatabaseServer {
   readonly place: string;
   readonly beginWrite = 'start transaction read write';
@@ -106,7 +106,8 @@ export class MysqlServer implements DatabaseServer {
   #config(): ConnectionOptions {
     const { host, port, socket, user, password, database } = this.#address;
     const ssl = tlsOptions(this.#address);
-    // The driver compares the certificate with "localhost" then: whoever has one for that name could stand in for the server.
+    // For an IP address the driver checks the certificate against "localhost". Anyone with a certificate for that name
+    // could impersonate the server.
     if (ssl?.rejectUnauthorized === true && isIP(host) !== 0) {
       throw new StorageError(
         'invalid',
@@ -116,7 +117,7 @@ export class MysqlServer implements DatabaseServer {
     return {
       ...{ host, port, user, password, database, connectTimeout: connectMs, enableKeepAlive: true },
       ...(socket !== undefined && { socketPath: socket }),
-      // MySQL 8 wants the password encrypted even where nobody listens, and its key is in no file of ours.
+      // Without TLS, MySQL 8 still requires an encrypted password, so its public key must be fetched.
       ...(ssl === undefined && { allowPublicKeyRetrieval: true }),
       ...(ssl !== undefined && { ssl: { ...ssl, verifyIdentity: ssl.rejectUnauthorized === true } as never }),
     };
@@ -127,17 +128,17 @@ export class MysqlServer implements DatabaseServer {
   }
 }
 
-/** A switch is a number or a word, as the version of the server has it: MariaDB 12 says ON, OFF, NO_LOCK … for `read_only`. */
+/** Servers report a boolean setting as a number or a word. MariaDB 12 has ON, OFF, NO_LOCK … for `read_only`. */
 const isOff = (value: number | string): boolean => ['0', 'OFF'].includes(String(value).toUpperCase());
 
 function durabilityOf(reported: Reported): ServerSettings {
   const { innodb_flush_log_at_trx_commit: flush, innodb_doublewrite: doublewrite, sync_binlog, logBin } = reported;
   const weak: string[] = [];
-  // MariaDB's 3 is 1 and a sync more.
+  // In MariaDB, 3 is as safe as 1: it only adds another sync.
   if (flush !== 1 && flush !== 3) weak.push(`innodb_flush_log_at_trx_commit is ${flush} and must be 1`);
   if (isOff(doublewrite) || doublewrite === 'DETECT_ONLY')
     weak.push(`innodb_doublewrite is ${doublewrite} and must be ON`);
-  // A commit that is in one log and not in the other is rolled back after a crash.
+  // After a crash, a commit that is in the InnoDB log but not in the binary log is rolled back.
   if (!isOff(logBin) && sync_binlog !== 1) weak.push(`sync_binlog is ${sync_binlog} and must be 1`);
   const durability = {
     innodb_flush_log_at_trx_commit: `${flush}`,

@@ -2,11 +2,11 @@ import type { ReadKind, Reads } from '../queries/read-operation.ts';
 import type { LogRow } from '../storage-adapter.ts';
 import type { Reply } from './worker-answers.ts';
 
-/** Rows travel between threads as two buffers, whatever their number; an object a row would cost its receiver far more. */
+/** Log rows as two buffers for transfer between threads. One object per row would be far slower to receive. */
 interface PackedRows {
-  /** Five numbers a row: offset, leader epoch, stream, crc, length. */
+  /** Five numbers per row: offset, leader epoch, stream, crc, length. */
   readonly numbers: Float64Array<ArrayBuffer>;
-  /** The rows' bytes, end to end. */
+  /** The bytes of all rows, concatenated. */
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 

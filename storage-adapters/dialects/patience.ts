@@ -24,7 +24,7 @@ export class Patience {
     this.#onOutage = onOutage;
   }
 
-  /** Rejects with a StorageError that names the last failure. */
+  /** Retries `attempt` until it succeeds or the time is up. Then rejects with a StorageError for the last failure. */
   async run<T>(attempt: () => Promise<T>): Promise<T> {
     let failingSince: number | undefined;
     try {

@@ -4,14 +4,14 @@ import type { SqlRow, SqlValue } from '../queries/query.ts';
 import type { Outcome, ServerConnection } from './database-server.ts';
 import { postgresTrouble } from './postgres-error.ts';
 
-/** A query without an answer for so long ends the connection: the server, or the way to it, is gone without a word. */
+/** A query that takes longer ends the connection: the server or the network is assumed to be down. */
 export const answerMs = 30_000;
 
 /** Drops query plans. Plans from when the tables were short would scan whole tables later. */
 export const planAgain = 'discard plans';
 const planAgainMs = 10_000;
 
-/** Type numbers of PostgreSQL that are read as something else than text. */
+/** Parsers by PostgreSQL type id. All other types are read as text. */
 const parsers: Readonly<Record<number, (text: string) => SqlValue>> = {
   17: (text) => new Uint8Array(Buffer.from(text.slice(2), 'hex')), // bytea, as `\x…`
   20: Number, // bigint
@@ -31,7 +31,7 @@ export class PostgresConnection implements ServerConnection {
 
   readonly session: number;
 
-  /** `client`: connected, and in pipeline mode. `session`: `sessionOf` it. */
+  /** `client` must be connected and in pipeline mode. `session` is the result of `sessionOf(client)`. */
   constructor(client: Client, place: string, session: number) {
     this.#client = client;
     this.session = session;
@@ -136,7 +136,7 @@ export async function sessionOf(client: Client): Promise<number> {
   return rows[0].session;
 }
 
-/** Bytes as they are; the driver takes other typed arrays for lists. */
+/** Wraps bytes in a Buffer, because the driver treats other typed arrays as lists. */
 function asParameter(value: SqlValue): string | number | Buffer | null {
   return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
 }

@@ -9,13 +9,15 @@ import { tlsOptions } from './server-tls.ts';
 
 const oldestVersion = 14;
 const connectMs = 10_000;
-/** "chas", "qui": advisory locks have numbers for names, and belong to one database. */
+/** The key of the advisory lock: "chas" and "qui" in ASCII. Each database has its own advisory locks. */
 const lockKey = { classid: 0x63686173, objid: 0x717569 };
 
 /**
- * Of every session. Statistics are older than a log that grows by the second, so the planner might choose to read all of
- * it: every query has an index. To compile a statement would take a hundred times as long as to run it. A lock that somebody forgot is named instead of waited for, and a client that is gone
- * without a word gives its own lock back within half a minute.
+ * Settings of every session.
+ * - No table scans: statistics lag behind a fast-growing log and mislead the planner. Every query has an index.
+ * - No JIT: compiling a statement would take a hundred times as long as running it.
+ * - A lock timeout turns a forgotten lock into an error, not an endless wait.
+ * - Keepalives release the lock of a dead client within half a minute.
  */
 const sessionSettings = [
   'enable_seqscan = off',
@@ -75,7 +77,7 @@ export class PostgresServer implements DatabaseServer {
     const isKept = await connection.keepsSession();
     const other = await this.connect();
     await other.close();
-    // A pooler that lends sessions gives the one that is free now to whoever asks next.
+    // A pooler in transaction mode gives the idle session to the next client, so both would see the same id.
     if (isKept && other.session !== connection.session) return;
     throw this.#unfit(
       'is behind a pooler (PgBouncer?) that lends a session for one transaction, so the node cannot lock its store; name the address of the server itself, or set pool_mode = session',

@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import { StorageError } from '../storage-adapter.ts';
 
 /**
- * Refuses (`invalid`) where SQLite would make a new database: also of an empty file, and then it removes the log that lies beside
- * it, which may be all that is left of the one that was there.
+ * Throws `invalid` if SQLite would create a new database at `path`. It does that for an empty file too, and then
+ * deletes the write-ahead log, which may be all that is left of the old database.
  */
 export function requireDatabase(path: string): void {
   const size = statSync(path, { throwIfNoEntry: false })?.size;

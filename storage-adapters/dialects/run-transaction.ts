@@ -1,21 +1,21 @@
 import type { Insertion, Query, SqlRow, SqlValue, Statement } from '../queries/query.ts';
 import type { ServerConnection } from './database-server.ts';
 
-/** Of one `insert`: a number of its own is one more statement to prepare, once for each session. */
+/** The most rows in one `insert`. Each different row count is another statement that each session must prepare. */
 const rowsMax = 64;
-/** And so many bytes, unless one row has more: a server takes no packet of any length. */
+/** The most bytes in one `insert`, unless a single row is larger. Servers limit the packet size. */
 const insertBytesMax = 1024 * 1024;
 
 interface Transaction<Result> {
   readonly begin: string;
   readonly query: Query<Result>;
-  /** Called when nothing is left but to commit: from then on the outcome may be unknown. */
+  /** Called just before the commit. From then on a failure leaves the outcome unknown. */
   readonly onCommit?: (result: Result) => void;
 }
 
 /**
- * Resolves when it is committed. What needs no answer is sent without waiting for one: a journal batch takes as many round
- * trips as it asks questions, and one to commit.
+ * Runs a query and commits it. Statements that return no rows are pipelined, so a journal batch takes one round trip
+ * for each select and one for the commit.
  */
 export async function runTransaction<Result>(
   connection: ServerConnection,
@@ -27,7 +27,7 @@ export async function runTransaction<Result>(
   return result;
 }
 
-/** Resolves with what was read: that the transaction ends, nobody needs to wait for. */
+/** Runs a read-only query. Resolves with its result without waiting for the commit. */
 export async function runRead<Result>(
   connection: ServerConnection,
   begin: string,
@@ -38,7 +38,7 @@ export async function runRead<Result>(
   return result;
 }
 
-/** Rolls back when it fails. */
+/** Begins a transaction and runs the query in it. Rolls back on failure. */
 async function runUncommitted<Result>(
   connection: ServerConnection,
   begin: string,
@@ -57,7 +57,7 @@ async function runUncommitted<Result>(
   } catch (error) {
     const outcomes = await Promise.allSettled(sent);
     if (!connection.isLost) await connection.command('rollback').catch(() => connection.destroy());
-    // What follows a failure fails as well, and is often heard of earlier.
+    // Report the first failure. The statements after it fail too, and their errors often arrive earlier.
     throw outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? error;
   }
 }
@@ -83,7 +83,7 @@ async function change(connection: ServerConnection, { sql, values, unlessChanged
   if (changed === 0 && unlessChanged !== undefined) throw unlessChanged();
 }
 
-/** The same rows in as few statements as may be. */
+/** Groups the rows into as few `insert` statements as the limits allow. */
 export function* insertions({ into, rows }: Insertion): Generator<{ sql: string; values: SqlValue[] }> {
   const place = `(${rows[0]!.map(() => '?').join(', ')})`;
   for (let at = 0; at < rows.length; ) {

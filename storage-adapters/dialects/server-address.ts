@@ -1,6 +1,6 @@
 import { StorageError } from '../storage-adapter.ts';
 
-/** No encryption; encryption; encryption with a check of the server's certificate. */
+/** Values of `sslmode`: no encryption, encryption only, encryption with a check of the server's certificate. */
 const tlsModes = ['disable', 'require', 'verify-full'] as const;
 
 /** The parts of `SCHEME://USER:PASSWORD@HOST:PORT/DATABASE?OPTION=VALUE`. */
@@ -21,13 +21,14 @@ export interface ServerAddress {
 
 const options = { socket: 'socket', sslmode: 'sslmode', sslrootcert: 'sslrootcert' } as const;
 
-/** @throws StorageError `invalid`, never with the password in it */
+/** Parses the URL of a database. @throws StorageError `invalid`, whose message never contains the password */
 export function parseServerAddress(scheme: string, rest: string, defaultPort: number): ServerAddress {
   const example = `write ${scheme}//USER:PASSWORD@HOST:PORT/DATABASE, and in the password %40 for @, %2F for /, %23 for #, %3F for ?, %25 for %`;
   if (!rest.startsWith('//') || !URL.canParse(scheme + rest)) throw invalid(`the URL of the store is none: ${example}`);
   const url = new URL(scheme + rest);
   const unknown = [...url.searchParams.keys()].find((name) => !Object.hasOwn(options, name));
-  // An unescaped sign in the password ends the host part too early. The parsed host is then a piece of the password.
+  // An unescaped character in the password ends the host part too early. The parsed host or option would then be a
+  // piece of the password.
   if (rest.includes('#') || url.pathname.includes('@') || unknown?.includes('@')) {
     throw invalid(`the URL of the store has "@", "/", "?" or "#" where it cannot be: ${example}`);
   }

@@ -48,7 +48,7 @@ export class ServerDialect implements Dialect {
   write(operation: WriteOperation): Promise<WriteOperation | undefined> {
     const fullSeen = this.#fullCount;
     return this.#inTurn(async () => {
-      // Asked before its caller could know that an earlier write found no room: it may build on that one.
+      // An earlier write hit a full disk after this one was queued. This write may depend on it, so it fails too.
       if (fullSeen < this.#fullCount) throw new StorageError('full', 'an earlier write found no room');
       try {
         return await this.#writer.write(operation);

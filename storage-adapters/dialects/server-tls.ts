@@ -3,7 +3,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { StorageError } from '../storage-adapter.ts';
 import type { ServerAddress } from './server-address.ts';
 
-/** For the driver: undefined where nothing is to be encrypted. Rejects (`invalid`) when the authority cannot be read. */
+/** The driver's TLS options, or undefined without TLS. Throws `invalid` if the CA file cannot be read. */
 export function tlsOptions({ tls, authority }: ServerAddress): ConnectionOptions | undefined {
   if (tls === 'disable') return undefined;
   return {
@@ -20,7 +20,7 @@ function readAuthority(file: string): string {
   }
 }
 
-/** What to do about an error of the way to the server; undefined when it may pass by itself. */
+/** Advice for a connection error caused by TLS settings. Undefined for other errors, which a retry may fix. */
 export function tlsAdvice({ code = '', message }: { code?: string; message: string }): string | undefined {
   if (/certificate's altnames/.test(message)) return 'name the server in the URL as its certificate does';
   if (/CERT|SIGNATURE|^ERR_(?:TLS|SSL)_/.test(code) || /certificate/.test(message)) {

@@ -23,9 +23,10 @@ export interface ServerOptions {
 }
 
 /**
- * The only session that writes. It holds the lock of the database. The lock ends with the connection, so every transaction also
- * checks that no other node has opened the store since. Each transaction stores its number: after a commit without an answer the
- * number tells whether it happened.
+ * The only session that writes. It holds the lock of the database. The lock ends with the connection, so every
+ * transaction also checks that no other node has opened the store since. Each transaction stores its number. After a
+ * commit without an answer, the number tells whether it happened. If the number went back, a server that lacks
+ * confirmed writes has replaced the primary.
  */
 export class ServerWriter {
   readonly #server: DatabaseServer;
@@ -121,7 +122,7 @@ export class ServerWriter {
       const hasLock = await this.#server.takeLock(connection);
       const lastWrite = await this.#readMark(connection);
       if (!hasLock) {
-        // The old session of this process may still hold it: the server has not noticed yet that it is gone.
+        // The old session of this process may still hold the lock, if the server has not noticed the disconnect.
         if (before !== undefined) await this.#server.endSession(connection, before.session);
         throw new ServerTrouble('passing', `${this.#server.place} is locked by another session`);
       }

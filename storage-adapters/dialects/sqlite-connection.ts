@@ -5,13 +5,16 @@ import { sqliteError } from './sqlite-error.ts';
 
 export const pageSize = 4096;
 
-/** Readers copy the log into the database long before this; at this length the writer does it at each commit. */
+/** At this size of the write-ahead log the writer copies it at each commit. Readers normally do so much earlier. */
 const walBytesMax = 64 * 1024 * 1024;
 const cacheBytes = 8 * 1024 * 1024;
 
 export type Durability = Readonly<Record<string, string>>;
 
-/** Before the first table is made: page size, and that free pages can be given back. Then WAL, and only after it `synchronous`, which WAL resets to NORMAL. */
+/**
+ * Configures the writer's connection. Order matters: page size and auto-vacuum must be set before the first table
+ * exists, and `synchronous` after WAL mode, which resets it to NORMAL.
+ */
 export function configureWriter(connection: Connection): Durability {
   connection.pragma(`page_size = ${pageSize}`);
   if (connection.pragma('page_count', { simple: true }) === 0) connection.pragma('auto_vacuum = INCREMENTAL');
@@ -67,7 +70,7 @@ function copyLog(connection: Connection): 'copied' | 'busy' | 'no room' {
   }
 }
 
-/** Refuses (`weak_durability`) unless a commit is on the disk when it returns. */
+/** Reads the durability settings back. Throws `weak_durability` unless each commit is synced to disk. */
 export function readDurability(connection: Connection): Durability {
   const journalMode = String(connection.pragma('journal_mode', { simple: true })).toLowerCase();
   const synchronous = Number(connection.pragma('synchronous', { simple: true }));
@@ -94,8 +97,8 @@ export function openReader(path: string): Connection {
 }
 
 /**
- * Holds an operating-system lock on `PATH.lock` for as long as the connection lives, so that it ends with the process
- * however that ends. A file of its own, because a lock on the database would shut out this process's own readers.
+ * Locks `PATH.lock` until the returned connection closes. The operating system releases the lock when the process dies.
+ * It is a separate file because a lock on the database would block this process's own readers.
  */
 export function takeLock(path: string): Connection {
   let lock: Connection | undefined;

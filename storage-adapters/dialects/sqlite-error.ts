@@ -2,8 +2,8 @@ import { statSync, utimesSync } from 'node:fs';
 import { StorageError } from '../storage-adapter.ts';
 
 /**
- * SQLite's error in the contract's classes. Only `SQLITE_FULL` is a known rollback: it comes from a write that found no room,
- * before the commit's last frame is in the log. After an I/O error (fsync above all) nobody knows what a restart will find.
+ * Converts an SQLite error to a StorageError. Only `SQLITE_FULL` is a certain rollback: it occurs before the last frame
+ * of the commit is in the log. After an I/O error, especially of fsync, the outcome is unknown.
  */
 export function sqliteError(error: unknown, path: string): StorageError {
   if (error instanceof StorageError) return error;
@@ -22,7 +22,10 @@ export function sqliteError(error: unknown, path: string): StorageError {
   return new StorageError(isDoubtful ? 'doubtful' : 'failed', `${path} cannot be used: ${said}`, error);
 }
 
-/** SQLite has only I/O errors for a disk that Linux has protected because of an error. Nothing is opened: that would end its locks. */
+/**
+ * Whether the file system is read-only, for example after Linux remounted it on an error. SQLite reports that as a
+ * plain I/O error. The file is not opened, because closing it would drop SQLite's locks.
+ */
 function isReadOnly(path: string): boolean {
   try {
     const { atime, mtime } = statSync(path);

@@ -9,7 +9,7 @@ const pagesAtOnce = 4;
 /** The length of the write-ahead log in bytes. */
 export interface WalLength {
   readonly bytes: number;
-  /** Not in the database yet. */
+  /** Bytes not yet copied into the database file. */
   readonly uncopied: number;
 }
 
@@ -22,12 +22,12 @@ export class SqliteSession {
     this.#connection = connection;
   }
 
-  /** Commits, or leaves the store as it was and throws. */
+  /** Runs a query and commits it, or rolls back and throws. */
   write<Result>(query: Query<Result>): Result {
     return this.#transaction('begin immediate', query);
   }
 
-  /** All statements see the same state. */
+  /** Runs a query on one snapshot of the database. */
   read<Result>(query: Query<Result>): Result {
     return this.#transaction('begin', query);
   }

@@ -74,7 +74,7 @@ async function open(): Promise<Opened> {
   });
   let held: Connection | undefined;
   const close = async () => {
-    // Knex waits for a connection that is not given back.
+    // `destroy()` would wait for ever for a connection that is not released.
     if (held !== undefined) database.client.releaseConnection(held);
     await database.destroy();
     lock.close();
@@ -106,7 +106,7 @@ async function prepareDatabase(database: Knex): Promise<Durability> {
 
 function write(operation: WriteOperation, fullSeen: number): WriteAnswer {
   const { session, store } = openWriter();
-  // Sent before its caller could know that an earlier write found no room: it may build on that one.
+  // An earlier write hit a full disk after this one was sent. This write may depend on it, so it fails too.
   if (fullSeen < fullCount) throw new StorageError('full', 'an earlier write found no room on the disk');
   try {
     const written = session.write(store.write(operation));

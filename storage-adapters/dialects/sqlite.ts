@@ -21,10 +21,10 @@ const readerCount = 2;
 const uncopiedBytesDue = 8 * 1024 * 1024;
 /** The writer itself copies at most this much between two commits. */
 const uncopiedBytesForWriter = 512 * 1024;
-/** At this length the writer copies the rest even if writes wait. */
+/** At this size of the write-ahead log the writer copies the rest, even if writes are waiting. */
 const walBytesMax = 32 * 1024 * 1024;
 const copyPassesMax = 4;
-/** Pause between two steps that shrink the file, for the writes of clients. */
+/** Pause between two steps that shrink the file, so that clients can write. */
 const giveBackPauseMs = 20;
 /** After this many pauses with waiting writes the next step runs anyway: a busy store has no quiet moment. */
 const putOffMax = 50;
@@ -79,7 +79,7 @@ export class SqliteDialect implements Dialect {
     await this.#givingBack;
     await this.#copyingWal;
     const quietly = () => {}; // A thread that has failed has nothing left to close.
-    // The writer last: it holds the lock, and the last connection to close folds the log into the database.
+    // Close the writer last: it holds the lock, and the last connection copies the log into the database.
     await Promise.all(this.#readers.map((reader) => reader.call({ kind: 'close' }).catch(quietly)));
     await this.#writer?.call({ kind: 'close' }).catch(quietly);
     await Promise.all([...this.#readers, this.#writer].map((worker) => worker?.terminate()));
@@ -147,9 +147,9 @@ export class SqliteDialect implements Dialect {
   }
 
   /**
-   * Copying reads and syncs megabytes, so readers do it while commits go on. The log's file is used from its start again
-   * only after a copy that no commit overtook. That is for the writer to make, with the little that readers left, when
-   * nobody is waiting for it or the log has grown long.
+   * Copies the write-ahead log into the database. That reads and syncs megabytes, so readers do it while commits go on.
+   * SQLite reuses the log file only after a copy with no concurrent commit. So the writer copies the small rest, when
+   * no write is waiting or the log has grown too long.
    */
   async #copyWal(): Promise<void> {
     try {
@@ -215,8 +215,8 @@ function createFile(path: string): void {
 }
 
 /**
- * Of what is in the folder, and of the folder and those above it: they may be new as well, whoever made them. Also when
- * nothing is new: whoever made it may have been killed before this.
+ * Syncs a folder and all its parents, so that new names survive a power cut. This runs at every start, because the
+ * process that created them may have been killed before it synced them.
  */
 function syncNames(folder: string): void {
   syncFolder(folder);
@@ -224,6 +224,6 @@ function syncNames(folder: string): void {
     for (let at = folder; at !== dirname(at); at = dirname(at)) syncFolder(dirname(at));
   } catch (error) {
     if ((error as { code?: string }).code === 'EIO') throw error;
-    // What may not be read, or cannot be synced, was there before.
+    // A parent that cannot be opened or synced is not new.
   }
 }

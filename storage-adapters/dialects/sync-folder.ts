@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync } from 'node:fs';
 
-/** What names are in it outlives a power cut then. */
+/** Syncs a folder, so that the file names in it survive a power cut. */
 export function syncFolder(folder: string): void {
   if (process.platform === 'win32') return; // Folders cannot be opened there.
   const handle = openSync(folder, 'r');

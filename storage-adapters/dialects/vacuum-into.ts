@@ -1,6 +1,6 @@
 /**
- * A program: `vacuum-into DATABASE FILE`. Writes what the database holds into an empty file, without free pages. It is a process
- * of its own because SQLite does all of it in one call, which nothing but the end of the process interrupts.
+ * The program `vacuum-into DATABASE FILE` copies a database into an empty file, without free pages. It is a separate
+ * process because SQLite does this in one call, which only killing the process can interrupt.
  */
 import Database from 'better-sqlite3';
 import { givesRoomBack } from './sqlite-connection.ts';
@@ -9,7 +9,7 @@ const [path = '', file = ''] = process.argv.slice(2);
 try {
   const database = new Database(path, { fileMustExist: true, timeout: 5000 });
   database.pragma('wal_autocheckpoint = 0');
-  // Where it is so already this would write to the database.
+  // If incremental vacuum is already enabled, this pragma would write to the source database.
   if (!givesRoomBack(database)) database.pragma('auto_vacuum = INCREMENTAL');
   database.prepare('vacuum into ?').run(file);
   database.close();

@@ -7,7 +7,7 @@ export interface Reply {
   readonly transfer: Transferable[];
 }
 
-/** Answers the calls of a WorkerChannel in the order they came. */
+/** The worker's side of a WorkerChannel: answers its calls in order. */
 export function answerCalls<Request>(handle: (request: Request) => Reply | Promise<Reply>): void {
   let earlier = Promise.resolve();
   parentPort?.on('message', ({ id, request }: Call) => {

@@ -17,7 +17,7 @@ interface Pending {
   reject(error: StorageError): void;
 }
 
-/** Calls into a worker thread, which answers them one after another (worker-answers.ts). */
+/** Sends calls to a worker thread, which answers them in order with `answerCalls`. */
 export class WorkerChannel<Request, Value> {
   readonly #worker: Worker;
   readonly #pending = new Map<number, Pending>();
@@ -25,14 +25,14 @@ export class WorkerChannel<Request, Value> {
   #ended = false;
 
   constructor(program: URL, workerData: unknown) {
-    // Under this name the operating system's tools show the thread.
+    // Tools such as `top` show the thread under this name.
     this.#worker = new Worker(program, { workerData, name: parse(program.pathname).name });
     this.#worker.on('message', (answer: Answer) => this.#settle(answer));
     this.#worker.on('error', (error) => this.#end(`the storage thread failed: ${String(error)}`));
     this.#worker.on('exit', () => this.#end('the storage thread has ended'));
   }
 
-  /** Calls that have no answer yet. */
+  /** The number of unanswered calls. */
   get waiting(): number {
     return this.#pending.size;
   }
@@ -46,7 +46,7 @@ export class WorkerChannel<Request, Value> {
     });
   }
 
-  /** Resolves when the thread is gone. */
+  /** Stops the thread and waits for its exit. */
   async terminate(): Promise<void> {
     if (this.#ended) return;
     const exited = once(this.#worker, 'exit');

@@ -7,13 +7,13 @@ import { execute, insertAll, type Query, select, selectFirst } from './query.ts'
 type BlockPlace = Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>;
 
 /**
- * An expression, for which no index is looked in: PostgreSQL plans while tables are short, and would look through all rows of a
- * checkpoint for each group.
+ * `checkpoint_offset` as an expression, so that its index is not used. PostgreSQL plans while tables are small, and
+ * would then scan all rows of a checkpoint for each group.
  */
 export const ofCheckpoint = 'checkpoint_offset + 0';
 const ofPlace = 'partition_id = ? and group_id = ? and lane = ? and first_offset = ?';
 
-/** Replaces blocks of the same places and checkpoint. */
+/** Inserts the blocks of a checkpoint. They replace its blocks with the same group, lane and first offset. */
 export function* insertBlocks(partition: number, checkpoint: number, blocks: readonly IndexBlock[]): Query<void> {
   for (const block of blocks) {
     yield* execute(
@@ -32,7 +32,7 @@ export function* insertBlocks(partition: number, checkpoint: number, blocks: rea
   );
 }
 
-/** Once a checkpoint is complete, its blocks take the place of earlier ones that begin at the same offset. */
+/** Deletes older blocks that start at the same offset as a block of this completed checkpoint. */
 export function* deleteReplacedBlocks(partition: number, checkpoint: number): Query<void> {
   const blocks = yield* select<BlockPlace>(
     `select group_id as "group", lane as "lane", first_offset as "firstOffset" from index_blocks

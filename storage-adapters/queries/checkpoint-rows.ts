@@ -26,7 +26,7 @@ export function insertHeader(partition: number, checkpoint: number, header: Uint
   );
 }
 
-/** Parts and blocks of checkpoints that were never completed: all above the newest complete one, but for `except`. */
+/** Deletes the parts and blocks of checkpoints that were never completed, apart from checkpoint `except`. */
 export function* deleteIncomplete(record: PartitionRecord, except: number | undefined): Query<void> {
   for (const table of ['checkpoint_parts', 'index_blocks']) {
     yield* execute(
@@ -38,7 +38,7 @@ export function* deleteIncomplete(record: PartitionRecord, except: number | unde
   }
 }
 
-/** What neither of the last two checkpoints needs any more: older headers, parts and blocks that later ones replace. */
+/** Deletes the headers, parts and blocks that neither of the last two checkpoints needs. */
 export function* deleteSuperseded({ partition, newestCheckpoint, previousCheckpoint }: PartitionRecord): Query<void> {
   if (newestCheckpoint !== undefined) yield* deleteReplacedBlocks(partition, newestCheckpoint);
   if (previousCheckpoint === undefined) return;
@@ -90,7 +90,7 @@ interface PartRow {
   readonly crc: StoredChecksum;
 }
 
-/** Of each group that exists, the part of the last checkpoint that wrote one. */
+/** Loads the latest part of each existing group, up to this checkpoint. */
 function* loadParts(partition: number, checkpoint: number): Query<Checkpoint['parts']> {
   const rows = yield* select<PartRow>(
     `select part.group_id as "group", part.state as "state", part.checkpoint_offset as "checkpoint", part.crc as "crc" from checkpoint_parts part
@@ -108,7 +108,7 @@ function* loadParts(partition: number, checkpoint: number): Query<Checkpoint['pa
   });
 }
 
-/** Replaces what was saved for the same checkpoint. */
+/** Inserts the parts of a checkpoint. They replace its earlier parts for the same groups. */
 function* insertParts(partition: number, checkpoint: number, parts: readonly CheckpointPart[]): Query<void> {
   for (const some of eachInPlaces(parts.map(({ group }) => group))) {
     yield* execute(

@@ -1,6 +1,6 @@
 import { execute, type Query, selectFirst } from './query.ts';
 
-/** Rows a slice deletes; a segment may hold 16 KiB and more. */
+/** Rows deleted per transaction when a partition is emptied. One segment may hold 16 KiB or more. */
 const rowsPerSlice = 100;
 
 const tables = [
@@ -11,7 +11,7 @@ const tables = [
   { name: 'epochs', column: 'leader_epoch' },
 ];
 
-/** Deletes one slice of all that a partition holds; true while there may be more. */
+/** Deletes the next slice of a partition's rows. Returns true if more may be left. */
 export function* deleteSliceOfAll(partition: number): Query<boolean> {
   for (const { name, column } of tables) {
     const last = yield* selectFirst<{ value: number }>(

@@ -7,7 +7,7 @@ import { readLogEnd, savePartition } from './partition-rows.ts';
 import type { Query } from './query.ts';
 import { performWrite, type WriteOperation, type Written } from './write-operation.ts';
 
-/** The writer's knowledge of the store: what has been committed, partition by partition. */
+/** Turns write operations into statements, and keeps the committed record of each partition in memory. */
 export class LogStore {
   readonly #node: NodeIdentity;
   readonly #records: Map<number, PartitionRecord>;
@@ -21,18 +21,18 @@ export class LogStore {
     return { ...this.#node, partitions: partitionStates(this.#records.values()) };
   }
 
-  /** `guard`: how it is made sure that nobody else has opened the store since. */
+  /** The statements of one write. `guard` checks that no other process has opened the store since this one. */
   *write(operation: WriteOperation, guard = guardBootSequence(this.#node.bootSequence)): Query<Written> {
     yield* guard;
     return yield* performWrite(this.#records, operation);
   }
 
-  /** After the transaction of `write` or `dropUnfinished` has committed. */
+  /** Keeps the result of `write` or `dropUnfinished`. Call it after the transaction has committed. */
   keep({ records }: Written): void {
     for (const record of records) this.#records.set(record.partition, record);
   }
 
-  /** After a rollback: does each log still end where it did? */
+  /** Checks after a rollback that each log still ends where it did before. */
   *endsAsKnown(): Query<boolean> {
     for (const { partition, floor, end, unfinished } of this.#records.values()) {
       if (unfinished === undefined && Math.max(floor, yield* readLogEnd(partition)) !== end) return false;
@@ -40,7 +40,7 @@ export class LogStore {
     return true;
   }
 
-  /** One slice of dropping what a crash left unfinished, half a snapshot, removal or checkpoint; undefined after the last. */
+  /** Drops one slice of a snapshot, removal or checkpoint that a crash interrupted. Returns undefined when done. */
   *dropUnfinished(guard = guardBootSequence(this.#node.bootSequence)): Query<Written | undefined> {
     yield* guard;
     for (const record of this.#records.values()) {

@@ -9,7 +9,7 @@ interface NodeRow {
 
 export type NodeIdentity = Omit<StorageIdentity, 'partitions'>;
 
-/** Makes the store's identity at the first start; raises the boot sequence by one at each, and notes who it is. */
+/** Records that a process opens the store: raises the boot sequence. The first start creates the storage id. */
 export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdentity> {
   const node = yield* raiseBootSequence(newStorageId);
   return { ...node, boots: yield* addBoot(node.bootSequence, boot) };
@@ -40,7 +40,7 @@ function* addBoot(bootSequence: number, boot: string): Query<readonly string[]> 
   return boots;
 }
 
-/** This process is the last one that opened the store, or it may not write. */
+/** Keeps only the newest boot. That is this process, because no older one can write. */
 export function deleteOlderBoots(): Query<void> {
   return execute('delete from boots where boot_sequence < (select boot_sequence from node where id = 1)');
 }
@@ -49,15 +49,16 @@ export function setStorageId(storageId: string): Query<void> {
   return execute('update node set storage_id = ? where id = 1', storageId);
 }
 
-/** In every write transaction: whoever lost the lock to another process can no longer write. */
+/** Throws if another process has opened the store since. Every write runs it, in case the lock was lost. */
 export function* guardBootSequence(mine: number): Query<void> {
   const found = yield* selectFirst<NodeRow>('select boot_sequence as "bootSequence" from node where id = 1');
   if (found?.bootSequence !== mine) throw openedByAnother();
 }
 
 /**
- * The same where many may write at once: who changes the row has it until its transaction ends. And the number says later
- * whether that was committed. Not for SQLite, where both are known, and it would cost a page a commit.
+ * `guardBootSequence` for database servers, where sessions write concurrently. The update locks the row until the
+ * transaction ends, and the number tells later whether it committed. SQLite needs neither, and would write one more
+ * page per commit.
  */
 export function* numberWrite(bootSequence: number, number: number): Query<void> {
   yield {

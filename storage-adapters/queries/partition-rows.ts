@@ -10,17 +10,17 @@ interface PartitionRow {
   readonly installing: number;
   readonly newestCheckpoint: number | null;
   readonly previousCheckpoint: number | null;
-  /** Over the row and the epochs: a changed bit could otherwise empty the partition, or forget what it has promised. */
+  /** Checksum of the row and its epochs. A flipped bit could otherwise empty the partition or lower its epoch. */
   readonly crc: StoredChecksum;
 }
 
 const columns = `partition_id as "partition", floor_offset as "floor", current_epoch as "currentEpoch", installing,
   newest_checkpoint as "newestCheckpoint", previous_checkpoint as "previousCheckpoint", crc`;
 
-/** What the column `installing` says: at its place. It is older than removal. */
+/** The meanings of 0, 1 and 2 in the column `installing`, which was named before removals existed. */
 const unfinishedStates = [undefined, 'installation', 'removal'] as const;
 
-/** Every partition's record, checked: what cannot be after any operation is damage. */
+/** Reads the records of all partitions. Throws `corrupt` for a state that no operation can produce. */
 export function* readPartitions(): Query<PartitionRecord[]> {
   const records: PartitionRecord[] = [];
   for (const row of yield* select<PartitionRow>(`select ${columns} from partitions order by partition_id`)) {
@@ -43,14 +43,14 @@ export function* readLogEnd(partition: number): Query<number> {
   return row === undefined ? 0 : row.last + 1;
 }
 
-/** What readers need of a partition. */
+/** The offsets of a partition that reads depend on. */
 export interface PartitionMarks {
   readonly floor: number;
   readonly newestCheckpoint: number | undefined;
   readonly previousCheckpoint: number | undefined;
 }
 
-/** undefined when nothing is there to be read: no such partition, or it is being installed or removed. */
+/** Reads floor and checkpoint offsets. Undefined if the partition is missing, or is being installed or removed. */
 export function* readMarks(partition: number): Query<PartitionMarks | undefined> {
   const row = yield* selectFirst<PartitionRow>(`select ${columns} from partitions where partition_id = ?`, partition);
   if (row === undefined || row.installing !== 0) return undefined;
@@ -61,7 +61,7 @@ export function* readMarks(partition: number): Query<PartitionMarks | undefined>
   };
 }
 
-/** Writes what differs; `end` lies in the log itself. */
+/** Writes the changes between two records. `end` is not stored: it follows from the log. */
 export function* savePartition(known: PartitionRecord | undefined, next: PartitionRecord): Query<void> {
   if (known === undefined) yield* insertRecord(next);
   else if (hasChanged(known, next) || known.epochs !== next.epochs) yield* updateRecord(next);

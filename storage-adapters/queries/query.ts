@@ -5,24 +5,24 @@ export type SqlRow = Readonly<Record<string, SqlValue>>;
 
 export interface Statement {
   readonly sql: string;
-  /** One for each `?`, in order. */
+  /** One value for each `?`, in order. */
   readonly values: readonly SqlValue[];
   readonly returnsRows: boolean;
-  /** What to throw when the statement changes no row. */
+  /** Creates the error to throw if the statement changes no row. */
   readonly unlessChanged?: () => StorageError;
 }
 
-/** Rows for one table: where a prepared statement costs nothing they go one by one, where it is a round trip many at once. */
+/** Rows to insert into one table. SQLite inserts them one by one. Servers get many at once, to save round trips. */
 export interface Insertion {
-  /** `TABLE (COLUMN, …)` */
+  /** The target, as `TABLE (COLUMN, …)`. */
   readonly into: string;
   readonly rows: readonly (readonly SqlValue[])[];
 }
 
 /**
- * A query is a generator of statements: it says *what* is asked and decides by the answers, the dialect says *how*:
- * SQLite runs it to its end within a worker thread; to a database server it sends what needs no answer without waiting for
- * one. One text for all.
+ * A generator that yields statements and receives their rows, so one query serves all databases. SQLite runs it
+ * synchronously in a worker thread. For a server, statements that return no rows are pipelined, because a round trip
+ * costs more than the statement.
  */
 export type Query<Result> = Generator<Statement | Insertion, Result, SqlRow[]>;
 

@@ -9,7 +9,7 @@ export const headColumns = `partition_id as "partition", first_offset as "firstO
 export const segmentColumns = `${headColumns}, bodies`;
 const place = 'from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit 1';
 
-/** The first segment that reaches `offset`: it holds the entry, or what comes after it. */
+/** Selects the segment that contains `offset`, or else the next segment. */
 export function selectSegment(partition: number, offset: number): Query<StoredSegment | undefined> {
   return selectFirst<StoredSegment>(`select ${segmentColumns} ${place}`, partition, offset);
 }
@@ -18,7 +18,7 @@ export function selectHeads(partition: number, offset: number): Query<StoredHead
   return selectFirst<StoredHeads>(`select ${headColumns} ${place}`, partition, offset);
 }
 
-/** Rows within a limit: at least one is taken, the last is the one that reaches the bytes. */
+/** Collects rows up to a limit. Takes at least one row, and includes the row that reaches the byte limit. */
 class BoundedRows {
   readonly rows: LogRow[] = [];
   #bytes = 0;
@@ -38,7 +38,7 @@ class BoundedRows {
   }
 }
 
-/** Finds the first segment that reaches an offset, for a reader that goes on from there. */
+/** Finds the segment that contains an offset, or else the next segment. Offsets ascend from call to call. */
 type FindSegment = (offset: number) => Query<StoredSegment | undefined>;
 
 export function* readRange(
@@ -102,7 +102,7 @@ export function* readStreams(
   return result;
 }
 
-/** What the store holds of rows in [from, until): for a snapshot's manifest, of bodies that were verified when installed. */
+/** Summarises [from, until) for comparison with a snapshot's manifest. The bodies were verified on arrival. */
 export function* summarizeRows(partition: number, from: number, until: number): Query<SnapshotManifest['retained']> {
   const summary = { rows: 0, bytes: 0, checksum: 0 };
   for (let next = from; next < until; ) {

@@ -13,7 +13,7 @@ import type { Query } from './query.ts';
 import { readOffsets, readRange, readRetained, readStreams, summarizeRows } from './read-log.ts';
 import { SegmentsAhead } from './segments-ahead.ts';
 
-/** What can be read, by kind: what is asked and what is answered. Plain data: it may travel to another thread. */
+/** The arguments and result of each kind of read. They are plain data, because they may go to another thread. */
 export interface Reads {
   readonly state: { ask: object; answer: PartitionState | undefined };
   readonly range: { ask: { from: number; until: number; limit: ReadLimit }; answer: LogRow[] };
@@ -37,7 +37,7 @@ export type ReadOperation = {
 }[ReadKind];
 export type ReadOperationOf<Kind extends ReadKind> = Extract<ReadOperation, { kind: Kind }>;
 
-/** The statements of one read transaction: all of them see the same state. */
+/** The statements of one read transaction. */
 export function performRead(operation: ReadOperation): Query<Reads[ReadKind]['answer']> {
   const { partition } = operation;
   switch (operation.kind) {
@@ -60,7 +60,7 @@ export function performRead(operation: ReadOperation): Query<Reads[ReadKind]['an
   }
 }
 
-/** The same where a statement is a round trip. */
+/** `performRead` for database servers: it reads segments ahead to save round trips. */
 export function performReadAhead(operation: ReadOperation): Query<Reads[ReadKind]['answer']> {
   const { kind, partition } = operation;
   if (kind !== 'range' && kind !== 'offsets') return performRead(operation);

@@ -3,14 +3,14 @@ import { inPlaces, places, placesMax } from './places.ts';
 import { type Query, select, selectFirst } from './query.ts';
 import { headColumns, segmentColumns } from './read-log.ts';
 
-/** Of segments that are read ahead, judging by the largest one so far. */
+/** About how many bytes are read ahead, estimated from the largest segment of the last fetch. */
 const bytesAhead = 512 * 1024;
 
 type Wanted = { readonly offsets: readonly number[] } | { readonly until: number };
 
 /**
- * The segments that a reader will ask for, in as few round trips as may be: an index on disk is quick, the way to a server is
- * not. `offsets` ascend; of neighbours all that lies between them is read.
+ * Prefetches the segments that a read will need, because a round trip costs more than an index lookup. `offsets` must
+ * ascend. If they are close together, the whole range is read.
  */
 export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   readonly #partition: number;
@@ -19,7 +19,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   readonly #until: number;
   #fetched: Row[] = [];
   #atOnce = 4;
-  /** Offsets that a segment covers, judging by those so far. */
+  /** The average number of offsets per segment in the last fetch. */
   #span = 1;
 
   private constructor(partition: number, wanted: Wanted, columns: string) {
@@ -42,7 +42,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     return new SegmentsAhead<StoredHeads>(partition, wanted, headColumns);
   }
 
-  /** The first segment that reaches `offset`, which is one of those that are wanted and not before the last one asked for. */
+  /** Returns the segment that contains `offset`, or the next one. Call it with wanted offsets, in ascending order. */
   *reaching(offset: number): Query<Row | undefined> {
     const next = this.#fetched.findIndex(({ lastOffset }) => lastOffset >= offset);
     this.#fetched = next < 0 ? yield* this.#fetch(offset) : this.#fetched.slice(next);
@@ -61,7 +61,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     return segments;
   }
 
-  /** Without a condition on where segments begin: no index knows that, so the rest of the log would be searched for one more. */
+  /** Fetches the next segments. A condition on `first_offset` has no index and would scan the rest of the log. */
   #fetchRange(offset: number): Query<Row[]> {
     return select<Row>(
       `select ${this.#columns} from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit ?`,
@@ -71,7 +71,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     );
   }
 
-  /** First where the segments end that the next offsets are in, then these. */
+  /** Fetches the segments of the next offsets in two steps: first their keys, then the rows. */
   *#fetchScattered(offsets: readonly number[], offset: number): Query<Row[]> {
     const wanted = offsets.slice(offsets.indexOf(offset)).slice(0, this.#atOnce);
     const ends = yield* selectFirst<Record<string, number | null>>(
@@ -92,7 +92,8 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
 const bytesOf = ({ heads, bodies }: StoredHeads & Partial<StoredSegment>): number =>
   heads.length + (bodies?.length ?? 0);
 
-// Not `min`: what PostgreSQL plans for that while the table is short reads all of it when it is long.
+// SQL that finds the segment key for each offset. It avoids `min()`: PostgreSQL would plan that as a full scan while
+// the table is small, and keep the plan.
 const findEnds = Array.from(
   { length: placesMax },
   (_, i) =>

@@ -30,12 +30,12 @@ export function* deleteFrom(partition: number, end: number): Query<void> {
   );
 }
 
-/** Entries that one transaction deletes: a large one takes long, and all who write wait for it. */
+/** The most bytes that one transaction deletes. All other writes wait for it. */
 const deletedBytesMax = 2 * 1024 * 1024;
 
 /**
- * Deletes these entries, given in ascending order; those that are not there are passed over. Neighbouring segments that go as a
- * whole go together. Returns how many of the offsets are done: after `deletedBytesMax` the rest is for the next transaction.
+ * Deletes the entries at these ascending offsets and skips missing ones. Adjacent segments that become empty are
+ * deleted in one statement. Stops after `deletedBytesMax` and returns how many offsets are done.
  */
 export function* deleteRows(partition: number, offsets: readonly number[]): Query<number> {
   const doomed = new Set(offsets);
@@ -79,7 +79,7 @@ function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
   return count;
 }
 
-/** The last offsets of the first and the last of them. */
+/** A run of adjacent segments, given by the `last_offset` of its first and its last segment. */
 interface Neighbours {
   readonly first: number;
   readonly last: number;

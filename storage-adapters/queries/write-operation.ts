@@ -30,7 +30,7 @@ import { savePartition } from './partition-rows.ts';
 import type { Query } from './query.ts';
 import { deleteFrom, deleteRows, insertBatches, insertRows } from './write-log.ts';
 
-/** What a write transaction does. Plain data: it may travel to another thread. */
+/** A request to change the store. It is plain data, because it may go to another thread. */
 export type WriteOperation =
   | { readonly kind: 'append'; readonly packed: PackedBatches }
   | NodeOperation
@@ -58,13 +58,13 @@ type PartitionOperation = Exclude<WriteOperation, NodeOperation | { kind: 'appen
 export type PartitionRecords = ReadonlyMap<number, PartitionRecord>;
 
 export interface Written {
-  /** To be put in place once the transaction has committed. */
+  /** The new partition records. They are valid once the transaction has committed. */
   readonly records: readonly PartitionRecord[];
-  /** The operation was one slice of a longer one: give `continueWith` to the next transaction. */
+  /** The rest of a long operation, to run in the next transaction. */
   readonly continueWith?: WriteOperation;
 }
 
-/** The statements of one write transaction. Throws `invalid` before anything of it may be committed. */
+/** The statements of one write transaction. If it throws `invalid`, nothing is committed. */
 export function* performWrite(records: PartitionRecords, operation: WriteOperation): Query<Written> {
   if (operation.kind === 'append') return yield* append(records, operation.packed);
   if (operation.kind === 'renewStorageId' || operation.kind === 'forgetOlderBoots') {
@@ -157,7 +157,7 @@ function* completeCheckpoint(record: PartitionRecord, offset: number, header: Ui
   return { record: next };
 }
 
-/** Slices of another checkpoint were saved and never completed. */
+/** Deletes the slices of another checkpoint that was started but never completed. */
 function* deleteAbandoned(record: PartitionRecord, offset: number): Query<void> {
   const { pendingCheckpoint } = record;
   if (pendingCheckpoint !== undefined && pendingCheckpoint !== offset) yield* deleteIncomplete(record, offset);
@@ -168,7 +168,7 @@ function* prune(record: PartitionRecord, slice: PruneSlice): Query<PartitionWrit
   const rows = [...Float64Array.from(new Set(slice.rows)).sort()];
   const done = yield* deleteRows(record.partition, rows);
   if (done < rows.length) {
-    // The floor passes what is deleted: below it rows may be missing, and nothing that is left to delete is above it.
+    // Raise the floor just past the deleted rows, because only rows below the floor may be missing.
     const floor = Math.min(next.floor, Math.max(record.floor, rows[done - 1]! + 1));
     const rest = { ...slice, rows: rows.slice(done) };
     return { record: { ...record, floor }, continueWith: { kind: 'prune', partition: record.partition, slice: rest } };

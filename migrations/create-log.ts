@@ -1,6 +1,5 @@
 import type { Knex } from 'knex';
-import { bytesColumn, createTable, databaseKind } from './database-kind.ts';
-import type { Migration } from './migration.ts';
+import { bytesColumn, createTable, databaseKind, type Migration } from './migration.ts';
 
 /**
  * Creates the tables of a store. Names avoid SQL keywords (offset, group, partition), so they need no quotes.

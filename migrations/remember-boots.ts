@@ -1,6 +1,5 @@
 import type { Knex } from 'knex';
-import { createTable } from './database-kind.ts';
-import type { Migration } from './migration.ts';
+import { createTable, type Migration } from './migration.ts';
 
 /** Adds the list of processes that opened the store (storage-adapters/known-boots.ts). It starts empty. */
 export const rememberBoots: Migration = {

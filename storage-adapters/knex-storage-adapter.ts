@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Dialect } from './dialects/dialect.ts';
-import { packBatches } from './packed-batches.ts';
+import { packBatches } from './log-segment.ts';
 import {
   checkAscending,
   checkBatch,
@@ -11,8 +11,8 @@ import {
   checkRange,
   invalid,
 } from './partition-rules.ts';
+import type { WriteOperation } from './queries/log-store.ts';
 import type { ReadKind, ReadOperationOf, Reads } from './queries/read-operation.ts';
-import type { WriteOperation } from './queries/write-operation.ts';
 import {
   type AppendBatch,
   type Checkpoint,
@@ -40,10 +40,9 @@ export class KnexStorageAdapter implements StorageAdapter {
   readonly supports: StorageAdapter['supports'];
   readonly #dialect: Dialect;
   #phase: Phase = 'closed';
-  #turning: Promise<unknown> = Promise.resolve();
+  #transition: Promise<unknown> = Promise.resolve();
   #failure: StorageError | undefined;
-  #callsInFlight = 0;
-  #whenIdle: (() => void) | undefined;
+  readonly #calls = new Set<Promise<unknown>>();
 
   constructor(dialect: Dialect) {
     this.#dialect = dialect;
@@ -55,7 +54,7 @@ export class KnexStorageAdapter implements StorageAdapter {
     this.#phase = 'opening';
     this.#failure = undefined;
     const opening = this.#dialect.open();
-    this.#turning = opening.catch(() => {});
+    this.#transition = opening.catch(() => {});
     try {
       const identity = await opening;
       this.#phase = 'open';
@@ -67,12 +66,12 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async close(): Promise<void> {
-    if (this.#phase === 'opening') await this.#turning;
+    if (this.#phase === 'opening') await this.#transition;
     if (this.#phase === 'open') {
       this.#phase = 'closing';
-      this.#turning = this.#closeWhenIdle();
+      this.#transition = this.#closeWhenIdle();
     }
-    await this.#turning;
+    await this.#transition;
   }
 
   async renewStorageId(): Promise<string> {
@@ -97,7 +96,6 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async truncate(partition: number, end: number): Promise<void> {
-    checkPartition(partition);
     await this.#write({ kind: 'truncate', partition, end });
   }
 
@@ -130,12 +128,10 @@ export class KnexStorageAdapter implements StorageAdapter {
     parts: readonly CheckpointPart[],
     blocks: readonly IndexBlock[],
   ): Promise<void> {
-    checkPartition(partition);
     await this.#write({ kind: 'saveCheckpointSlice', partition, offset, parts, blocks });
   }
 
   async completeCheckpoint(partition: number, offset: number, header: Uint8Array): Promise<void> {
-    checkPartition(partition);
     await this.#write({ kind: 'completeCheckpoint', partition, offset, header });
   }
 
@@ -150,7 +146,6 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async prune(partition: number, slice: PruneSlice): Promise<void> {
-    checkPartition(partition);
     await this.#write({ kind: 'prune', partition, slice });
   }
 
@@ -161,12 +156,10 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async beginInstall(partition: number): Promise<void> {
-    checkPartition(partition);
     await this.#write({ kind: 'beginInstall', partition });
   }
 
   async installRows(partition: number, rows: readonly LogRow[]): Promise<void> {
-    checkPartition(partition);
     await this.#write({ kind: 'installRows', partition, rows });
   }
 
@@ -189,7 +182,6 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async removePartition(partition: number): Promise<void> {
-    checkPartition(partition);
     await this.#write({ kind: 'removePartition', partition });
   }
 
@@ -211,6 +203,7 @@ export class KnexStorageAdapter implements StorageAdapter {
 
   /** Runs an operation. A long one takes several transactions, and other writes may run between them. */
   #write(operation: WriteOperation, transfer: readonly ArrayBuffer[] = []): Promise<void> {
+    if ('partition' in operation) checkPartition(operation.partition);
     return this.#call(async () => {
       try {
         let rest = await this.#dialect.write(operation, transfer);
@@ -225,22 +218,17 @@ export class KnexStorageAdapter implements StorageAdapter {
   async #call<Result>(action: () => Promise<Result>): Promise<Result> {
     if (this.#phase !== 'open') throw new StorageError('closed', 'the store is not open');
     if (this.#failure !== undefined) throw new StorageError('failed', this.#failure.message, this.#failure);
-    this.#callsInFlight += 1;
+    const call = action();
+    this.#calls.add(call);
     try {
-      return await action();
+      return await call;
     } finally {
-      this.#callsInFlight -= 1;
-      if (this.#callsInFlight === 0) this.#whenIdle?.();
+      this.#calls.delete(call);
     }
   }
 
   async #closeWhenIdle(): Promise<void> {
-    if (this.#callsInFlight > 0) {
-      await new Promise<void>((resolve) => {
-        this.#whenIdle = resolve;
-      });
-      this.#whenIdle = undefined;
-    }
+    await Promise.allSettled(this.#calls);
     await this.#dialect.close();
     this.#phase = 'closed';
   }

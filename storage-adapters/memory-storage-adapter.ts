@@ -130,7 +130,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     const found = this.#openPartition(partition);
     const abandoned = found.record.unfinished !== undefined;
     this.#keep(found, afterTruncate(found.record, end));
-    found.rows.length = abandoned ? 0 : Math.min(found.rows.length, placeOf(found.rows, found.record.end));
+    found.rows.length = abandoned ? 0 : Math.min(found.rows.length, indexOf(found.rows, found.record.end));
     dropIncompleteCheckpoints(found, found.record.pendingCheckpoint);
   }
 
@@ -138,10 +138,10 @@ export class MemoryStorageAdapter implements StorageAdapter {
     checkRange(from, until);
     checkLimit(limit);
     const rows = this.#readable(partition);
-    const first = placeOf(rows, from);
+    const first = indexOf(rows, from);
     return bounded(
       partition,
-      rows.slice(first, Math.min(first + limit.rows, Math.max(first, placeOf(rows, until)))),
+      rows.slice(first, Math.min(first + limit.rows, Math.max(first, indexOf(rows, until)))),
       limit,
     );
   }
@@ -150,7 +150,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     checkAscending(offsets);
     checkLimit(limit);
     const rows = this.#readable(partition);
-    const at = (offset: number) => rows[placeOf(rows, offset)];
+    const at = (offset: number) => rows[indexOf(rows, offset)];
     return bounded(
       partition,
       offsets.flatMap((offset) => (at(offset)?.offset === offset ? at(offset)! : [])),
@@ -167,9 +167,9 @@ export class MemoryStorageAdapter implements StorageAdapter {
     checkRange(from, until);
     checkLimit({ rows, bytes: 0 });
     const all = this.#readable(partition);
-    const first = placeOf(all, from);
+    const first = indexOf(all, from);
     return all
-      .slice(first, Math.min(first + rows, Math.max(first, placeOf(all, until))))
+      .slice(first, Math.min(first + rows, Math.max(first, indexOf(all, until))))
       .map(({ offset, stream }) => ({ offset, stream }));
   }
 
@@ -274,8 +274,8 @@ export class MemoryStorageAdapter implements StorageAdapter {
     blocks: readonly IndexBlock[],
   ): Promise<void> {
     const found = this.#openPartition(partition);
-    const retained = found.rows.slice(0, placeOf(found.rows, manifest.floor));
-    const complete = placeOf(found.rows, manifest.end) - retained.length;
+    const retained = found.rows.slice(0, indexOf(found.rows, manifest.floor));
+    const complete = indexOf(found.rows, manifest.end) - retained.length;
     const installed = { retained: summary(retained), complete };
     this.#keep(found, afterFinishInstall(found.record, manifest, checkpoint, installed));
     found.headers.set(checkpoint.offset, savedHeader(partition, checkpoint.offset, checkpoint.header));
@@ -405,7 +405,7 @@ function pushRows(rows: LogRow[], { baseOffset, leaderEpoch, streams, entries, c
 }
 
 /** Index of the first row at or above `offset`. */
-function placeOf(rows: readonly LogRow[], offset: number): number {
+function indexOf(rows: readonly LogRow[], offset: number): number {
   let low = 0;
   let high = rows.length;
   while (low < high) {

@@ -1,6 +1,5 @@
 import type { Knex } from 'knex';
-import { databaseKind } from '../migrations/database-kind.ts';
-import type { Migration } from '../migrations/migration.ts';
+import { databaseKind, type Migration } from '../migrations/migration.ts';
 import { migrationSource, migrations, tablesOfStore } from '../migrations/migrations.ts';
 import { StorageError } from './storage-adapter.ts';
 
@@ -11,7 +10,7 @@ import { StorageError } from './storage-adapter.ts';
 export async function migrateStore(knex: Knex, known: readonly Migration[] = migrations): Promise<void> {
   const config = { migrationSource: migrationSource(known) };
   if (await knex.schema.hasTable('knex_migrations')) {
-    await refuseNewerSchema(knex, known);
+    isUpToDate(await knex('knex_migrations').select('name'), known); // Throws for a newer schema.
     await knex.migrate.forceFreeMigrationsLock(config);
     if (databaseKind(knex) === 'mysql') await dropHalfMade(knex);
   }
@@ -26,10 +25,6 @@ async function dropHalfMade(knex: Knex): Promise<void> {
   if ((await knex.schema.hasTable('node')) && (await knex('node').first('id')) !== undefined) return;
   for (const name of tablesOfStore) await knex.schema.dropTableIfExists(name);
   await knex('knex_migrations').delete();
-}
-
-async function refuseNewerSchema(knex: Knex, known: readonly Migration[]): Promise<void> {
-  isUpToDate(await knex('knex_migrations').select('name'), known);
 }
 
 /** Whether all migrations are applied, given the rows of `knex_migrations`. @throws StorageError `newer_schema` */

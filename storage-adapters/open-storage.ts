@@ -1,10 +1,10 @@
 import type { DatabaseServer } from './dialects/database-server.ts';
 import { MysqlServer } from './dialects/mysql-server.ts';
 import { PostgresServer } from './dialects/postgres-server.ts';
-import { requireDatabase } from './dialects/require-database.ts';
 import { parseServerAddress, type ServerAddress } from './dialects/server-address.ts';
 import { ServerDialect } from './dialects/server-dialect.ts';
 import { SqliteDialect } from './dialects/sqlite.ts';
+import { requireDatabase } from './dialects/sqlite-connection.ts';
 import { KnexStorageAdapter } from './knex-storage-adapter.ts';
 import { MemoryStorageAdapter } from './memory-storage-adapter.ts';
 import { type StorageAdapter, StorageError } from './storage-adapter.ts';

@@ -1,8 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sampleBatch, sampleRows } from './conformance/sample-rows.ts';
-import { headsChecksum, OpenSegment } from './log-segment.ts';
-import { packBatches, unpackBatches } from './packed-batches.ts';
+import { headsChecksum, OpenSegment, packBatches, unpackBatches } from './log-segment.ts';
 
 const samples = [
   { partition: 3, from: 2 ** 40, count: 40, leaderEpoch: 7 },

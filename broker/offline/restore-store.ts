@@ -1,8 +1,7 @@
 import { chownSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialects/back-up-sqlite.ts';
-import { takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
-import { syncFolder } from '../../storage-adapters/dialects/sync-folder.ts';
+import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
 import { forgetStore } from '../runtime/store/store-note.ts';

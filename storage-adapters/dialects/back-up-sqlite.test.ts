@@ -8,7 +8,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import { backUpSqlite } from './back-up-sqlite.ts';
-import { givesRoomBack, starts } from './sqlite-connection.ts';
+import { canShrink, lastStartSignal } from './sqlite-connection.ts';
 
 const quietly = { signal: new AbortController().signal, onProgress: () => {} };
 
@@ -28,7 +28,7 @@ test('a backup has no free pages, and neither it nor a store from an earlier ver
     await adapter.close();
     assert.ok(statSync(backup).size < statSync(path).size / 5);
     const copy = new Database(backup);
-    assert.ok(givesRoomBack(copy));
+    assert.ok(canShrink(copy));
     copy.close();
     const restored = openStorage(`sqlite:${backup}`);
     await restored.open();
@@ -48,10 +48,10 @@ test('a node that starts after a crash tells a backup to end, and waits for that
     const reader = new Database(path);
     reader.exec('begin; select * from node');
     reader.prepare('select * from node').get();
-    const startsBefore = starts(path);
+    const startsBefore = lastStartSignal(path);
     const adapter = openStorage(`sqlite:${path}`);
     const opened = adapter.open();
-    await waitUntil('the backup is told', () => starts(path) !== startsBefore);
+    await waitUntil('the backup is told', () => lastStartSignal(path) !== startsBefore);
     reader.close();
     await opened;
     assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1);

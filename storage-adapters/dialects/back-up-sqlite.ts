@@ -4,10 +4,14 @@ import { closeSync, existsSync, openSync, rmSync, statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
 import { StorageError } from '../storage-adapter.ts';
-import { requireDatabase } from './require-database.ts';
-import { openReader, pageSize, starts } from './sqlite-connection.ts';
-import { sqliteError } from './sqlite-error.ts';
-import { syncFolder } from './sync-folder.ts';
+import {
+  lastStartSignal,
+  openReader,
+  pageSize,
+  requireDatabase,
+  sqliteError,
+  syncFolder,
+} from './sqlite-connection.ts';
 
 const lookMs = 100;
 
@@ -44,7 +48,7 @@ export async function backUpSqlite(path: string, to: string, options: BackupOpti
 /** Creates the file, readable by its owner only: it will hold password hashes and signing keys. @throws StorageError */
 function beginDraft(path: string): void {
   try {
-    rmSync(path, { force: true }); // Of a process that was killed.
+    rmSync(path, { force: true }); // A killed backup may have left one.
     closeSync(openSync(path, 'wx', 0o600));
   } catch (error) {
     throw new StorageError('invalid', `${path} cannot be written: ${(error as Error).message}`, error);
@@ -53,7 +57,7 @@ function beginDraft(path: string): void {
 
 async function writeDraft(path: string, draft: string, { signal, onProgress }: BackupOptions): Promise<void> {
   const pages = usedPages(path);
-  const startsBefore = starts(path);
+  const startsBefore = lastStartSignal(path);
   const program = join(import.meta.dirname, `vacuum-into${extname(import.meta.filename)}`);
   const child = fork(program, [path, draft], { execArgv: [], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const ended = once(child, 'exit');
@@ -63,7 +67,7 @@ async function writeDraft(path: string, draft: string, { signal, onProgress }: B
   });
   const look = (): void => {
     if (signal.aborted) failure = signal.reason;
-    else if (starts(path) !== startsBefore) {
+    else if (lastStartSignal(path) !== startsBefore) {
       failure = new StorageError('in_use', 'The backup was ended because a node starts on this store. Begin it again.');
     }
     if (failure === undefined) onProgress(Math.min(pages, Math.floor(statSync(draft).size / pageSize)), pages);

@@ -1,26 +1,12 @@
+import type { EventEmitter } from 'node:events';
 import type { Knex } from 'knex';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
 import type { StorageStats } from '../storage-adapter.ts';
+import { serverError } from './server-errors.ts';
 
-/**
- * The kind of an error, which says what happened to the transaction:
- * - `lost`: the connection is unusable. The transaction was rolled back, unless it was already committing: then it is unknown.
- * - `passing`: rolled back, and a retry may succeed (deadlock, lock timeout, too many connections).
- * - `full`: rolled back, because the disk is full.
- * - `refused`: a retry will not help.
- */
-export type TroubleKind = 'lost' | 'passing' | 'full' | 'refused';
-
-/** An error of a database server. The message is one sentence for the operator. */
-export class ServerTrouble extends Error {
-  readonly kind: TroubleKind;
-
-  constructor(kind: TroubleKind, message: string, cause?: unknown) {
-    super(message, { cause });
-    this.name = 'ServerTrouble';
-    this.kind = kind;
-  }
-}
+/** A statement that takes longer ends the connection: the server or the network is assumed to be down. */
+export const queryTimeoutMs = 30_000;
+export const connectMs = 10_000;
 
 export interface Outcome {
   readonly rows: SqlRow[];
@@ -32,19 +18,42 @@ export interface Outcome {
  * One session with a database server. Calls may overlap and run in call order. They reject with `ServerError` only.
  * Numbers are exact up to 2^53, and bytes come back as they were stored.
  */
-export interface ServerConnection {
+export abstract class ServerConnection {
   /** The server's id for this session. */
   readonly session: number;
-  readonly isLost: boolean;
-  /** Calls back once, when the connection breaks; not after `close`. */
-  onLost(callback: () => void): void;
+  /** Whether the connection is broken or closed. */
+  isLost = false;
+  /** Called once when the connection breaks, but not after `close`. */
+  onLost = () => {};
+  readonly #place: string;
+
+  constructor(driver: Pick<EventEmitter, 'on'>, place: string, session: number) {
+    this.session = session;
+    this.#place = place;
+    driver.on('error', () => this.markLost());
+    driver.on('end', () => this.markLost());
+  }
+
   /** Runs a statement, which is prepared on first use. Each `?` takes one value. */
-  run(sql: string, values: readonly SqlValue[]): Promise<Outcome>;
+  abstract run(sql: string, values: readonly SqlValue[]): Promise<Outcome>;
   /** Runs SQL that has no values and is not prepared, such as `begin` or `commit`. */
-  command(sql: string): Promise<void>;
-  close(): Promise<void>;
+  abstract command(sql: string): Promise<void>;
+  abstract close(): Promise<void>;
   /** Drops the connection without waiting for running statements. */
-  destroy(): void;
+  abstract destroy(): void;
+
+  /** Rethrows an error of the driver as a `ServerError`. Drops the connection if the error made it unusable. */
+  protected readonly fail = (cause: unknown): never => {
+    const error = serverError(cause, this.#place);
+    if (error.kind === 'lost') this.destroy();
+    throw error;
+  };
+
+  protected markLost(): void {
+    if (this.isLost) return;
+    this.isLost = true;
+    this.onLost();
+  }
 }
 
 export interface ServerSettings {
@@ -75,8 +84,8 @@ export interface DatabaseServer {
    */
   requireOwnSession?(connection: ServerConnection): Promise<void>;
   /**
-   * Rejects with a StorageError when the server is too old or cannot store the largest row. Rejects with a `passing`
-   * ServerTrouble when it is read-only, for example during a planned switch-over.
+   * Rejects with a StorageError when the server is too old or cannot store the largest row. Rejects with a `temporary`
+   * ServerError when it is read-only, for example during a planned switch-over.
    */
   readSettings(connection: ServerConnection): Promise<ServerSettings>;
   /** SQL that selects each table's `name`. */

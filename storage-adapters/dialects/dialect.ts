@@ -1,5 +1,5 @@
+import type { WriteOperation } from '../queries/log-store.ts';
 import type { ReadKind, ReadOperationOf, Reads } from '../queries/read-operation.ts';
-import type { WriteOperation } from '../queries/write-operation.ts';
 import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-adapter.ts';
 
 /**

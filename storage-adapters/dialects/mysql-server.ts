@@ -1,14 +1,83 @@
 import { isIP } from 'node:net';
 import type { Knex } from 'knex';
-import type { ConnectionOptions } from 'mysql2/promise';
+import type { Connection, ConnectionOptions, ResultSetHeader } from 'mysql2/promise';
+import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { StorageError } from '../storage-adapter.ts';
-import { type DatabaseServer, type ServerConnection, type ServerSettings, ServerTrouble } from './database-server.ts';
-import { MysqlConnection, silenceSeconds } from './mysql-connection.ts';
-import { mysqlTrouble } from './mysql-error.ts';
-import type { ServerAddress } from './server-address.ts';
-import { tlsOptions } from './server-tls.ts';
+import {
+  connectMs,
+  type DatabaseServer,
+  type Outcome,
+  queryTimeoutMs,
+  ServerConnection,
+  type ServerSettings,
+} from './database-server.ts';
+import { type ServerAddress, tlsOptions } from './server-address.ts';
+import { ServerError, serverError } from './server-errors.ts';
 
-const connectMs = 10_000;
+/** The server ends a session that is idle for this long. That releases the lock of a node whose machine died. */
+const idleTimeoutSeconds = 60;
+
+/** Marks a parameter as a 64-bit integer. Otherwise the driver sends every number as a float. */
+type AsInteger = (value: number) => unknown;
+
+class MysqlConnection extends ServerConnection {
+  readonly #connection: Connection;
+  readonly #asInteger: AsInteger;
+  /** The last statement that is queued or running. */
+  #last: Promise<unknown> | undefined;
+
+  constructor(connection: Connection, place: string, asInteger: AsInteger) {
+    super(connection, place, connection.threadId);
+    this.#connection = connection;
+    this.#asInteger = asInteger;
+    const ping = (): unknown => (this.isLost ? clearInterval(timer) : connection.ping().catch(() => {}));
+    const timer = setInterval(ping, (idleTimeoutSeconds * 1000) / 3).unref();
+  }
+
+  async run(sql: string, parameters: readonly SqlValue[]): Promise<Outcome> {
+    const values = parameters.map((value) => (typeof value === 'number' ? this.#asInteger(value) : value)) as never;
+    const [answer] = await this.#send(() => this.#connection.execute({ sql, values, timeout: queryTimeoutMs }));
+    if (!Array.isArray(answer)) return { rows: [], changed: (answer as ResultSetHeader).affectedRows };
+    return { rows: (answer as Record<string, SqlValue>[]).map(withPlainBytes), changed: 0 };
+  }
+
+  async command(sql: string): Promise<void> {
+    await this.#send(() => this.#connection.query({ sql, timeout: queryTimeoutMs }));
+  }
+
+  async close(): Promise<void> {
+    this.isLost = true;
+    await this.#connection.end().catch(() => {});
+  }
+
+  destroy(): void {
+    this.markLost();
+    this.#connection.destroy();
+  }
+
+  /**
+   * Sends a statement only if those queued before it succeed. After a deadlock or a refused `start transaction` MySQL
+   * has no open transaction, and would commit each remaining statement on its own.
+   */
+  async #send<T>(statement: () => Promise<T>): Promise<T> {
+    const result = (this.#last ?? Promise.resolve()).then(statement).catch(this.fail);
+    this.#last = result;
+    try {
+      return await result;
+    } finally {
+      if (this.#last === result) this.#last = undefined;
+    }
+  }
+}
+
+/** Converts the driver's Buffers to plain Uint8Arrays, as all other stores return. */
+function withPlainBytes(row: Record<string, SqlValue>): SqlRow {
+  for (const [name, value] of Object.entries(row)) {
+    if (value instanceof Uint8Array) row[name] = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  }
+  return row;
+}
+
 /** Each row must fit into one packet. The largest row is the checkpoint of a group with millions of exceptions. */
 const packetBytesMin = 64 * 1024 * 1024;
 
@@ -16,10 +85,10 @@ const packetBytesMin = 64 * 1024 * 1024;
 const sessionSettings = [
   "sql_mode = 'ANSI_QUOTES,STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'",
   'innodb_lock_wait_timeout = 5',
-  `wait_timeout = ${silenceSeconds}`,
+  `wait_timeout = ${idleTimeoutSeconds}`,
 ];
 /** Stops MySQL from caching table sizes for a day. MariaDB lacks the setting and ignores this versioned comment. */
-const sizesOfNow = '/*!80000 , information_schema_stats_expiry = 0 */';
+const uncachedSizes = '/*!80000 , information_schema_stats_expiry = 0 */';
 
 /** Lock names are global to the server, so the name is derived from the database. */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
@@ -56,14 +125,14 @@ export class MysqlServer implements DatabaseServer {
 
   async connect(): Promise<ServerConnection> {
     const config = this.#config();
-    const { createConnection, TypedParameter } = await import('mysql2/promise'); // Most nodes keep their store in a file.
+    const { createConnection, TypedParameter } = await import('mysql2/promise'); // Loaded late: most nodes use SQLite.
     try {
       const connection = await createConnection(config);
-      await connection.query(`set session ${sessionSettings.join(', ')} ${sizesOfNow}`);
+      await connection.query(`set session ${sessionSettings.join(', ')} ${uncachedSizes}`);
       await connection.query('set session transaction isolation level repeatable read');
       return new MysqlConnection(connection, this.place, TypedParameter.LONGLONG);
     } catch (error) {
-      throw mysqlTrouble(error, this.place);
+      throw serverError(error, this.place);
     }
   }
 
@@ -96,7 +165,7 @@ export class MysqlServer implements DatabaseServer {
     const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
     if (isOld) throw this.#unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
     if (!isOff(readOnly)) {
-      throw new ServerTrouble('passing', `${this.place} is read-only, as replicas are; name the primary server`);
+      throw new ServerError('temporary', `${this.place} is read-only, as replicas are; name the primary server`);
     }
     if (packetBytes < packetBytesMin) {
       throw this.#unfit(`has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`);

@@ -1,6 +1,5 @@
 import type { ReadKind, Reads } from '../queries/read-operation.ts';
 import type { LogRow } from '../storage-adapter.ts';
-import type { Reply } from './worker-answers.ts';
 
 /** Log rows as two buffers for transfer between threads. One object per row would be far slower to receive. */
 interface PackedRows {
@@ -13,34 +12,24 @@ interface PackedRows {
 type AnyAnswer = Reads[ReadKind]['answer'];
 type StreamPlace = Reads['streams']['answer'][number];
 
-export function packAnswer(kind: ReadKind, answer: AnyAnswer): Reply {
-  switch (kind) {
-    case 'range':
-    case 'offsets':
-    case 'retained': {
-      const packed = packRows(answer as readonly LogRow[]);
-      return { value: packed, transfer: [packed.numbers.buffer, packed.bytes.buffer] };
-    }
-    case 'streams': {
-      const numbers = Float64Array.from((answer as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]));
-      return { value: numbers, transfer: [numbers.buffer] };
-    }
-    default:
-      return { value: answer, transfer: [] };
-  }
+const returnsRows = (kind: ReadKind): boolean => kind === 'range' || kind === 'offsets' || kind === 'retained';
+
+export function packAnswer(kind: ReadKind, answer: AnyAnswer): unknown {
+  if (returnsRows(kind)) return packRows(answer as LogRow[]);
+  if (kind !== 'streams') return answer;
+  return Float64Array.from((answer as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]));
 }
 
 export function unpackAnswer(kind: ReadKind, value: unknown): AnyAnswer {
-  switch (kind) {
-    case 'range':
-    case 'offsets':
-    case 'retained':
-      return unpackRows(value as PackedRows);
-    case 'streams':
-      return unpackStreams(value as Float64Array);
-    default:
-      return value as AnyAnswer;
-  }
+  if (returnsRows(kind)) return unpackRows(value as PackedRows);
+  return kind === 'streams' ? unpackStreams(value as Float64Array) : (value as AnyAnswer);
+}
+
+/** The buffers of a packed answer. They move to the other thread without being copied. */
+export function buffersOf(value: unknown): ArrayBuffer[] {
+  if (value instanceof Float64Array) return [value.buffer as ArrayBuffer];
+  const { numbers, bytes } = (value ?? {}) as Partial<PackedRows>;
+  return numbers && bytes ? [numbers.buffer, bytes.buffer] : [];
 }
 
 const numbersPerRow = 5;

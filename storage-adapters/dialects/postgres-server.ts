@@ -1,14 +1,121 @@
+import type { Socket } from 'node:net';
 import type { Knex } from 'knex';
-import type { ClientConfig } from 'pg';
+import type { Client, ClientConfig } from 'pg';
+import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { StorageError } from '../storage-adapter.ts';
-import { type DatabaseServer, type ServerConnection, type ServerSettings, ServerTrouble } from './database-server.ts';
-import { answerMs, PostgresConnection, sessionOf, typeParsers } from './postgres-connection.ts';
-import { postgresTrouble } from './postgres-error.ts';
-import type { ServerAddress } from './server-address.ts';
-import { tlsOptions } from './server-tls.ts';
+import {
+  connectMs,
+  type DatabaseServer,
+  type Outcome,
+  queryTimeoutMs,
+  ServerConnection,
+  type ServerSettings,
+} from './database-server.ts';
+import { type ServerAddress, tlsOptions } from './server-address.ts';
+import { ServerError, serverError } from './server-errors.ts';
+
+/** Drops query plans. Plans from when the tables were short would scan whole tables later. */
+export const planAgain = 'discard plans';
+const planAgainMs = 10_000;
+
+/** Parsers by PostgreSQL type id. All other types are read as text. */
+const parsers: Readonly<Record<number, (text: string) => SqlValue>> = {
+  17: (text) => new Uint8Array(Buffer.from(text.slice(2), 'hex')), // bytea, as `\x…`
+  20: Number, // bigint
+  21: Number, // smallint
+  23: Number, // integer
+};
+const typeParsers = { getTypeParser: (type: number) => parsers[type] ?? String };
+
+class PostgresConnection extends ServerConnection {
+  readonly #client: Client;
+
+  readonly #prepared = new Map<string, { readonly name: string; readonly text: string }>();
+  #isGathering = false;
+  #plannedAt = performance.now();
+
+  /** `client` must be connected and in pipeline mode. `session` is the result of `sessionOf(client)`. */
+  constructor(client: Client, place: string, session: number) {
+    super(client, place, session);
+    this.#client = client;
+  }
+
+  /** Whether a pooler stands between node and server. Poolers give their clients ids of their own. */
+  get isPooled(): boolean {
+    return (this.#client as unknown as { processID: number }).processID !== this.session;
+  }
+
+  /** Whether the next transaction is in the same session. */
+  async keepsSession(): Promise<boolean> {
+    return (await sessionOf(this.#client)) === this.session;
+  }
+
+  get #stream(): Socket {
+    return (this.#client as unknown as { connection: { stream: Socket } }).connection.stream;
+  }
+
+  /** Sends all statements of one turn of the event loop in one packet. */
+  #gather(): void {
+    if (this.#isGathering) return;
+    this.#isGathering = true;
+    this.#stream.cork();
+    process.nextTick(() => {
+      this.#isGathering = false;
+      this.#stream.uncork();
+    });
+  }
+
+  async run(sql: string, values: readonly SqlValue[]): Promise<Outcome> {
+    const { name, text } = this.#prepare(sql);
+    this.#gather();
+    if (performance.now() - this.#plannedAt > planAgainMs) {
+      this.#plannedAt = performance.now();
+      this.#client.query(planAgain).catch(() => {}); // The next statement reports the same failure.
+    }
+    const query = { name, text, values: values.map(asParameter) };
+    const { rows, rowCount } = await this.#client.query<SqlRow>(query).catch(this.fail);
+    return { rows, changed: rowCount ?? 0 };
+  }
+
+  async command(sql: string): Promise<void> {
+    this.#gather();
+    await this.#client.query(sql).catch(this.fail);
+  }
+
+  async close(): Promise<void> {
+    this.isLost = true;
+    await this.#client.end().catch(() => {});
+  }
+
+  destroy(): void {
+    this.markLost();
+    this.#stream.destroy();
+  }
+
+  #prepare(sql: string): { readonly name: string; readonly text: string } {
+    let prepared = this.#prepared.get(sql);
+    if (prepared === undefined) {
+      let place = 0;
+      prepared = { name: `q${this.#prepared.size}`, text: sql.replaceAll('?', () => `$${++place}`) };
+      this.#prepared.set(sql, prepared);
+    }
+    return prepared;
+  }
+}
+
+/** The id of the session that runs this query. It is not prepared: behind a pooler the name may already exist. */
+async function sessionOf(client: Client): Promise<number> {
+  const { rows } = await client.query('select pg_backend_pid() as "session"');
+  return rows[0].session;
+}
+
+/** Wraps bytes in a Buffer, because the driver treats other typed arrays as lists. */
+function asParameter(value: SqlValue): string | number | Buffer | null {
+  return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
+}
 
 const oldestVersion = 14;
-const connectMs = 10_000;
+
 /** The key of the advisory lock: "chas" and "qui" in ASCII. Each database has its own advisory locks. */
 const lockKey = { classid: 0x63686173, objid: 0x717569 };
 
@@ -59,16 +166,21 @@ export class PostgresServer implements DatabaseServer {
 
   async connect(): Promise<ServerConnection> {
     const config = this.#config();
-    const { Client } = (await import('pg')).default; // Most nodes keep their store in a file.
-    const client = new Client({ ...config, pipeline: true, types: typeParsers as never, query_timeout: answerMs });
-    client.on('error', () => {}); // Who waits for an answer hears it.
+    const { Client } = (await import('pg')).default; // Loaded late: most nodes use SQLite.
+    const client = new Client({
+      ...config,
+      pipeline: true,
+      types: typeParsers as never,
+      query_timeout: queryTimeoutMs,
+    });
+    client.on('error', () => {}); // Pending queries reject with the same error.
     try {
       await client.connect();
       await client.query(sessionSettings.map((setting) => `set ${setting}`).join(';'));
       return new PostgresConnection(client, this.place, await sessionOf(client));
     } catch (error) {
       client.end().catch(() => {});
-      throw postgresTrouble(error, this.place);
+      throw serverError(error, this.place);
     }
   }
 
@@ -80,7 +192,7 @@ export class PostgresServer implements DatabaseServer {
     // A pooler in transaction mode gives the idle session to the next client, so both would see the same id.
     if (isKept && other.session !== connection.session) return;
     throw this.#unfit(
-      'is behind a pooler (PgBouncer?) that lends a session for one transaction, so the node cannot lock its store; name the address of the server itself, or set pool_mode = session',
+      'is behind a pooler (PgBouncer?) in transaction mode, so the node cannot lock its store; name the address of the server itself, or set pool_mode = session',
     );
   }
 
@@ -127,8 +239,8 @@ export class PostgresServer implements DatabaseServer {
     };
   }
 
-  #takesNoWrites(why: string): ServerTrouble {
-    return new ServerTrouble('passing', `${this.place} ${why}`);
+  #takesNoWrites(why: string): ServerError {
+    return new ServerError('temporary', `${this.place} ${why}`);
   }
 
   #unfit(what: string): StorageError {

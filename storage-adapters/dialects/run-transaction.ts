@@ -46,7 +46,7 @@ async function runUncommitted<Result>(
 ): Promise<Result> {
   const sent: Promise<unknown>[] = [];
   const send = (call: Promise<unknown>) => {
-    call.catch(() => {}); // It is looked at below.
+    call.catch(() => {}); // Awaited below.
     sent.push(call);
   };
   try {

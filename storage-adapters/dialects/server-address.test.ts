@@ -60,6 +60,7 @@ test('a password that is not escaped is refused with what to write, and no piece
     'pie@12/ce',
     'pie@ce#x',
     'pie@ce/x?y',
+    'a@b/x?pie=ce',
     'pie@ce/x#y',
     'a@b/ce',
   ]) {

@@ -1,3 +1,6 @@
+import { readFileSync } from 'node:fs';
+import type { ConnectionOptions } from 'node:tls';
+import { invalid } from '../partition-rules.ts';
 import { StorageError } from '../storage-adapter.ts';
 
 /** Values of `sslmode`: no encryption, encryption only, encryption with a check of the server's certificate. */
@@ -19,18 +22,18 @@ export interface ServerAddress {
   readonly place: string;
 }
 
-const options = { socket: 'socket', sslmode: 'sslmode', sslrootcert: 'sslrootcert' } as const;
+const options = ['socket', 'sslmode', 'sslrootcert'];
 
 /** Parses the URL of a database. @throws StorageError `invalid`, whose message never contains the password */
 export function parseServerAddress(scheme: string, rest: string, defaultPort: number): ServerAddress {
   const example = `write ${scheme}//USER:PASSWORD@HOST:PORT/DATABASE, and in the password %40 for @, %2F for /, %23 for #, %3F for ?, %25 for %`;
-  if (!rest.startsWith('//') || !URL.canParse(scheme + rest)) throw invalid(`the URL of the store is none: ${example}`);
+  if (!rest.startsWith('//') || !URL.canParse(scheme + rest)) throw invalid(`the store URL is not valid: ${example}`);
   const url = new URL(scheme + rest);
-  const unknown = [...url.searchParams.keys()].find((name) => !Object.hasOwn(options, name));
+  const unknown = [...url.searchParams.keys()].find((name) => !options.includes(name));
   // An unescaped character in the password ends the host part too early. The parsed host or option would then be a
   // piece of the password.
-  if (rest.includes('#') || url.pathname.includes('@') || unknown?.includes('@')) {
-    throw invalid(`the URL of the store has "@", "/", "?" or "#" where it cannot be: ${example}`);
+  if (rest.includes('#') || url.pathname.includes('@') || (unknown !== undefined && url.search.includes('@'))) {
+    throw invalid(`the URL of the store has an unescaped "@", "/", "?" or "#": ${example}`);
   }
   const database = decode(url.pathname.slice(1), example);
   const user = decode(url.username, example);
@@ -38,17 +41,16 @@ export function parseServerAddress(scheme: string, rest: string, defaultPort: nu
     throw invalid(`the URL of the store lacks a user, a host or a database: ${example}`);
   }
   if (unknown !== undefined) {
-    const known = Object.keys(options).join(', ');
-    throw invalid(`the URL of the store has an unknown option "${unknown}"; there are ${known}`);
+    throw invalid(`the URL of the store has an unknown option "${unknown}"; there are ${options.join(', ')}`);
   }
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const port = Number(url.port || defaultPort);
-  const socket = url.searchParams.get(options.socket) ?? undefined;
-  const authority = url.searchParams.get(options.sslrootcert) ?? undefined;
+  const socket = url.searchParams.get('socket') ?? undefined;
+  const authority = url.searchParams.get('sslrootcert') ?? undefined;
   return {
     ...{ host, port, socket, user, database, authority },
     password: decode(url.password, example),
-    tls: tlsMode(url.searchParams.get(options.sslmode), socket !== undefined || isLoopback(host)),
+    tls: tlsMode(url.searchParams.get('sslmode'), socket !== undefined || isLoopback(host)),
     place: `${scheme}//${socket ?? `${url.hostname}:${port}`}/${database}`,
   };
 }
@@ -69,10 +71,23 @@ function decode(text: string, example: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw invalid(`the URL of the store has a "%" that stands for nothing (write %25 for it): ${example}`);
+    throw invalid(`the URL of the store has an unescaped "%" (write %25 for it): ${example}`);
   }
 }
 
-function invalid(message: string): StorageError {
-  return new StorageError('invalid', message);
+/** The driver's TLS options, or undefined without TLS. Throws `invalid` if the CA file cannot be read. */
+export function tlsOptions({ tls, authority }: ServerAddress): ConnectionOptions | undefined {
+  if (tls === 'disable') return undefined;
+  return {
+    rejectUnauthorized: tls === 'verify-full',
+    ...(authority !== undefined && { ca: readAuthority(authority) }),
+  };
+}
+
+function readAuthority(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    throw new StorageError('invalid', `sslrootcert cannot be read: ${(error as Error).message}`, error);
+  }
 }

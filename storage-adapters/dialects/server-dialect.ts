@@ -1,10 +1,10 @@
-import type { ReadKind, ReadOperationOf, Reads } from '../queries/read-operation.ts';
-import type { WriteOperation } from '../queries/write-operation.ts';
+import type { WriteOperation } from '../queries/log-store.ts';
+import { performReadAhead, type ReadKind, type ReadOperationOf, type Reads } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
-import type { DatabaseServer } from './database-server.ts';
+import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import type { Dialect } from './dialect.ts';
-import { Patience } from './patience.ts';
-import { ServerReader } from './server-reader.ts';
+import { runRead } from './run-transaction.ts';
+import { Retries } from './server-errors.ts';
 import { type ServerOptions, ServerWriter } from './server-writer.ts';
 
 const readerCount = 3;
@@ -20,15 +20,15 @@ export class ServerDialect implements Dialect {
 
   constructor(server: DatabaseServer, options: ServerOptions) {
     this.statsKnow = { freeBytes: false, exactBytes: server.knowsSize };
-    const patience = new Patience(server.place, options.onOutage);
-    this.#writer = new ServerWriter(server, patience, options);
-    this.#readers = Array.from({ length: readerCount }, () => new ServerReader(server, patience));
+    const retries = new Retries(server.place, options.onOutage);
+    this.#writer = new ServerWriter(server, retries, options);
+    this.#readers = Array.from({ length: readerCount }, () => new ServerReader(server, retries));
     this.#writer.onLost = () => {
-      if (this.#isOpen) this.#inTurn(() => this.#writer.reconnect()).catch(() => {}); // The next write says why not.
+      if (this.#isOpen) this.#inTurn(() => this.#writer.reconnect()).catch(() => {}); // The next write reports a failure.
     };
     // Another server may be the primary now. The readers must see what is written there.
     this.#writer.onReconnected = () => {
-      for (const reader of this.#readers) reader.leave();
+      for (const reader of this.#readers) reader.disconnect();
     };
   }
 
@@ -49,7 +49,7 @@ export class ServerDialect implements Dialect {
     const fullSeen = this.#fullCount;
     return this.#inTurn(async () => {
       // An earlier write hit a full disk after this one was queued. This write may depend on it, so it fails too.
-      if (fullSeen < this.#fullCount) throw new StorageError('full', 'an earlier write found no room');
+      if (fullSeen < this.#fullCount) throw new StorageError('full', 'an earlier write found the disk full');
       try {
         return await this.#writer.write(operation);
       } catch (error) {
@@ -75,5 +75,68 @@ export class ServerDialect implements Dialect {
 
   #idlestReader(): ServerReader {
     return this.#readers.reduce((idlest, reader) => (reader.waiting < idlest.waiting ? reader : idlest));
+  }
+}
+
+/** A session for reads, one call after another. It reconnects when the connection breaks, and repeats the read. */
+class ServerReader {
+  readonly #server: DatabaseServer;
+  readonly #retries: Retries;
+  #connection: ServerConnection | undefined;
+  #earlier: Promise<unknown> = Promise.resolve();
+  /** Number of unanswered calls. */
+  waiting = 0;
+
+  constructor(server: DatabaseServer, retries: Retries) {
+    this.#server = server;
+    this.#retries = retries;
+  }
+
+  read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']> {
+    const { beginRead: begin } = this.#server;
+    return this.#inTurn((connection) => runRead(connection, begin, performReadAhead(operation)));
+  }
+
+  /** The size of the database in bytes. */
+  size(): Promise<number> {
+    return this.#inTurn(async (connection) => {
+      const { rows } = await connection.run(this.#server.sizeQuery, []);
+      return Number(rows[0]?.bytes);
+    });
+  }
+
+  /** Closes the session. The next call opens a new one. */
+  disconnect(): void {
+    this.#connection?.destroy();
+  }
+
+  async close(): Promise<void> {
+    await this.#earlier;
+    await this.#connection?.close();
+    this.#connection = undefined;
+  }
+
+  async #inTurn<T>(ask: (connection: ServerConnection) => Promise<T>): Promise<T> {
+    this.waiting += 1;
+    const answer = this.#earlier.then(() => this.#retries.run(async () => ask(await this.#connected())));
+    this.#earlier = answer.catch(() => {});
+    try {
+      return await answer;
+    } finally {
+      this.waiting -= 1;
+    }
+  }
+
+  async #connected(): Promise<ServerConnection> {
+    if (this.#connection !== undefined && !this.#connection.isLost) return this.#connection;
+    const connection = await this.#server.connect();
+    try {
+      await this.#server.readSettings(connection); // Refuses a replica: it may lack the newest writes.
+    } catch (error) {
+      connection.destroy();
+      throw error;
+    }
+    this.#connection = connection;
+    return connection;
   }
 }

@@ -2,11 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { SqlRow } from '../queries/query.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
-import { mysqlTrouble } from './mysql-error.ts';
 import { MysqlServer } from './mysql-server.ts';
-import { postgresTrouble } from './postgres-error.ts';
 import { PostgresServer } from './postgres-server.ts';
 import { parseServerAddress } from './server-address.ts';
+import { serverError } from './server-errors.ts';
 
 const address = parseServerAddress('db:', '//ana:secret@localhost/chasqui', 1);
 const postgres = {
@@ -31,7 +30,7 @@ const mysql = {
 /** Weak settings, or why it is refused, of a server that reports this: one of each age, or a replica, is not at hand. */
 async function judge({ server, sound }: { server: DatabaseServer; sound: SqlRow }, differs: SqlRow): Promise<string> {
   const run = async () => ({ rows: [{ ...sound, ...differs }], changed: 0 });
-  const settings = server.readSettings({ run } as Partial<ServerConnection> as ServerConnection);
+  const settings = server.readSettings({ run } as unknown as ServerConnection);
   return settings.then(({ weak }) => weak.join(', '), String);
 }
 
@@ -61,13 +60,13 @@ test('each setting that may lose a commit is named with the value that it needs'
 });
 
 test('an error that passes is told from one that stays, whatever the server calls it', () => {
-  const kindsOf = (errors: readonly object[]) => errors.map((error) => postgresTrouble(error, 'db').kind);
+  const kindsOf = (errors: readonly object[]) => errors.map((error) => serverError(error, 'db').kind);
   const mysqlKinds = (numbers: readonly number[]) =>
-    numbers.map((errno) => mysqlTrouble({ errno, sqlState: 'HY000', message: '' }, 'db').kind);
+    numbers.map((errno) => serverError({ errno, sqlState: 'HY000', message: '' }, 'db').kind);
   const [cancelled, stopping, readOnly, unknown] = ['57014', '57P01', '25006', '42P01'].map((code) => ({ code }));
   const said = [cancelled, stopping, readOnly, unknown].map((error) => ({ ...error, severity: 'ERROR', message: '' }));
-  assert.equal(kindsOf(said), ['passing', 'lost', 'lost', 'refused']);
-  assert.equal(mysqlKinds([1969, 3024, 1290, 1836, 1064]), ['passing', 'passing', 'lost', 'lost', 'refused']);
+  assert.equal(kindsOf(said), ['temporary', 'lost', 'lost', 'refused']);
+  assert.equal(mysqlKinds([1969, 3024, 1290, 1836, 1064]), ['temporary', 'temporary', 'lost', 'lost', 'refused']);
 });
 
 test.run();

@@ -2,15 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import knex from 'knex';
 import { isUpToDate, migrateStore } from '../migrate-store.ts';
-import { LogStore } from '../queries/log-store.ts';
+import { LogStore, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot, numberWrite, openedByAnother, readWriteMark } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import type { Query } from '../queries/query.ts';
-import type { WriteOperation } from '../queries/write-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
-import { type DatabaseServer, type ServerConnection, ServerTrouble } from './database-server.ts';
-import { type Patience, storageError } from './patience.ts';
+import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { runTransaction } from './run-transaction.ts';
+import { type Retries, ServerError, storageError } from './server-errors.ts';
 
 /** The server keeps the session of a killed process, and its lock, for a moment. */
 const lockWaitMs = 3_000;
@@ -30,7 +29,7 @@ export interface ServerOptions {
  */
 export class ServerWriter {
   readonly #server: DatabaseServer;
-  readonly #patience: Patience;
+  readonly #retries: Retries;
   readonly #options: ServerOptions;
   #connection: ServerConnection | undefined;
   #store: LogStore | undefined;
@@ -42,9 +41,9 @@ export class ServerWriter {
   /** Called after a reconnect, before the next write. */
   onReconnected = () => {};
 
-  constructor(server: DatabaseServer, patience: Patience, options: ServerOptions) {
+  constructor(server: DatabaseServer, retries: Retries, options: ServerOptions) {
     this.#server = server;
-    this.#patience = patience;
+    this.#retries = retries;
     this.#options = options;
   }
 
@@ -64,7 +63,7 @@ export class ServerWriter {
       this.#lastWrite = mark.lastWrite;
       const store = new LogStore(node, await runTransaction(connection, { begin, query: readPartitions() }));
       this.#store = store;
-      connection.onLost(() => this.onLost());
+      connection.onLost = this.onLost;
       const dropSlice = () => this.#write((guard) => store.dropUnfinished(guard));
       for (let dropped = await dropSlice(); dropped !== undefined; dropped = await dropSlice()) store.keep(dropped);
       return store.identity;
@@ -88,7 +87,7 @@ export class ServerWriter {
 
   /** Takes the lock again before another node can take it. */
   async reconnect(): Promise<void> {
-    await this.#patience.run(() => this.#connected());
+    await this.#retries.run(() => this.#connected());
   }
 
   /** Runs one transaction exactly once, even when the connection breaks. */
@@ -96,7 +95,7 @@ export class ServerWriter {
     const { bootSequence } = this.#store!.identity;
     const number = this.#lastWrite + 1;
     let committing: { readonly result: Result } | undefined;
-    const result = await this.#patience.run(async () => {
+    const result = await this.#retries.run(async () => {
       const connection = await this.#connected();
       // The commit got no answer. The number in the store tells whether it happened.
       if (committing !== undefined && (await this.#readMark(connection)) === number) return committing.result;
@@ -124,15 +123,15 @@ export class ServerWriter {
       if (!hasLock) {
         // The old session of this process may still hold the lock, if the server has not noticed the disconnect.
         if (before !== undefined) await this.#server.endSession(connection, before.session);
-        throw new ServerTrouble('passing', `${this.#server.place} is locked by another session`);
+        throw new ServerError('temporary', `${this.#server.place} is locked by another session`);
       }
-      if (lastWrite < this.#lastWrite) throw this.#hasForgotten(this.#lastWrite - lastWrite);
+      if (lastWrite < this.#lastWrite) throw this.#lostWrites(this.#lastWrite - lastWrite);
     } catch (error) {
       connection.destroy();
       throw error;
     }
     this.#connection = connection;
-    connection.onLost(() => this.onLost());
+    connection.onLost = this.onLost;
     this.onReconnected();
     return connection;
   }
@@ -194,7 +193,7 @@ export class ServerWriter {
     return mark.lastWrite;
   }
 
-  #hasForgotten(count: number): StorageError {
+  #lostWrites(count: number): StorageError {
     const { place } = this.#server;
     return new StorageError(
       'failed',

@@ -1,7 +1,6 @@
-import { statSync, utimesSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, statSync, utimesSync } from 'node:fs';
 import Database, { type Database as Connection } from 'better-sqlite3';
 import { StorageError } from '../storage-adapter.ts';
-import { sqliteError } from './sqlite-error.ts';
 
 export const pageSize = 4096;
 
@@ -39,24 +38,24 @@ function emptyLog(connection: Connection): void {
   connection.pragma('busy_timeout = 500');
   for (let attempt = 0; attempt < 20; attempt++) {
     if (copyLog(connection) !== 'busy') return;
-    tellStart(connection.name);
+    signalStart(connection.name);
   }
   throw new StorageError('in_use', `${connection.name} is read by another program; end that first`);
 }
 
 /** Asks a running backup to end, because a node must start: changes the time of the lock file. */
-function tellStart(path: string): void {
+function signalStart(path: string): void {
   const now = new Date();
   utimesSync(`${path}.lock`, now, now);
 }
 
 /** The time of the lock file. It changes when a starting node waits for a backup to end. */
-export function starts(path: string): number | undefined {
+export function lastStartSignal(path: string): number | undefined {
   return statSync(`${path}.lock`, { throwIfNoEntry: false })?.mtimeMs;
 }
 
 /** Whether the file can shrink step by step. Files from earlier versions cannot. */
-export function givesRoomBack(connection: Connection): boolean {
+export function canShrink(connection: Connection): boolean {
   return connection.pragma('auto_vacuum', { simple: true }) === 2;
 }
 
@@ -113,5 +112,61 @@ export function takeLock(path: string): Connection {
       throw new StorageError('in_use', `${path} is in use by another process; stop that node first`);
     }
     throw sqliteError(error, path);
+  }
+}
+
+/**
+ * Converts an SQLite error to a StorageError. Only `SQLITE_FULL` is a certain rollback: it occurs before the last frame
+ * of the commit is in the log. After an I/O error, especially of fsync, the outcome is unknown.
+ */
+export function sqliteError(error: unknown, path: string): StorageError {
+  if (error instanceof StorageError) return error;
+  const { code, message } = error as { code?: unknown; message?: unknown };
+  const name = typeof code === 'string' ? code : '';
+  const said = `${String(message)}${name === '' ? '' : ` (${name})`}`;
+  if (name === 'SQLITE_FULL') return new StorageError('full', `no room is left on the disk for ${path}`, error);
+  if (name.startsWith('SQLITE_CORRUPT') || name === 'SQLITE_NOTADB') {
+    return new StorageError('corrupt', `${path} is damaged: ${said}`, error);
+  }
+  if (name === 'EROFS' || isReadOnly(path)) {
+    const advice = 'its disk can only be read; mount it for writing, then start the node again';
+    return new StorageError('failed', `${path} cannot be written: ${advice}`, error);
+  }
+  const isDoubtful = name.startsWith('SQLITE_IOERR') || name === 'EIO';
+  return new StorageError(isDoubtful ? 'doubtful' : 'failed', `${path} cannot be used: ${said}`, error);
+}
+
+/**
+ * Whether the file system is read-only, for example after Linux remounted it on an error. SQLite reports that as a
+ * plain I/O error. The file is not opened, because closing it would drop SQLite's locks.
+ */
+function isReadOnly(path: string): boolean {
+  try {
+    const { atime, mtime } = statSync(path);
+    utimesSync(path, atime, mtime);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EROFS';
+  }
+}
+
+/**
+ * Throws `invalid` if SQLite would create a new database at `path`. It does that for an empty file too, and then
+ * deletes the write-ahead log, which may be all that is left of the old database.
+ */
+export function requireDatabase(path: string): void {
+  const size = statSync(path, { throwIfNoEntry: false })?.size;
+  if (size === undefined) throw new StorageError('invalid', `There is no store at ${path}.`);
+  if (size === 0) throw new StorageError('invalid', `There is no store at ${path}: the file is empty.`);
+}
+
+/** Syncs a folder, so that the file names in it survive a power cut. */
+export function syncFolder(folder: string): void {
+  if (process.platform === 'win32') return; // Folders cannot be opened there.
+  const handle = openSync(folder, 'r');
+  try {
+    fsyncSync(handle);
+  } finally {
+    closeSync(handle);
   }
 }

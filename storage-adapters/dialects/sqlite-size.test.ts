@@ -7,9 +7,9 @@ import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
-import { SparePages } from './spare-pages.ts';
+import { SparePages } from './sqlite.ts';
 import { configureWriter, pageSize } from './sqlite-connection.ts';
-import { SqliteSession } from './sqlite-session.ts';
+import { SqliteSession } from './sqlite-worker.ts';
 
 async function withOpen(body: (adapter: StorageAdapter, path: string) => Promise<void>): Promise<void> {
   await withTemporaryFolder(async (folder) => {
@@ -102,7 +102,7 @@ test('free pages are given back to the disk step by step, and nothing else chang
     const session = new SqliteSession(connection);
     const wanted = session.freePages() - 100;
     let given = 0;
-    for (let step = 1; step > 0 && given < wanted; given += step) step = session.giveBack(wanted - given);
+    for (let step = 1; step > 0 && given < wanted; given += step) step = session.releasePages(wanted - given);
     connection.pragma('wal_checkpoint(TRUNCATE)');
     assert.ok(given >= wanted && session.freePages() <= 100, `${given} of ${wanted}`);
     assert.ok(statSync(path).size <= full - wanted * pageSize);

@@ -1,20 +1,15 @@
 import { closeSync, mkdirSync, openSync, realpathSync } from 'node:fs';
 import { stat, statfs } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, extname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import type { WriteOperation } from '../queries/log-store.ts';
 import type { ReadKind, ReadOperationOf, Reads } from '../queries/read-operation.ts';
-import type { WriteOperation } from '../queries/write-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import type { Dialect } from './dialect.ts';
 import { unpackAnswer } from './packed-answer.ts';
-import { SparePages } from './spare-pages.ts';
-import { pageSize } from './sqlite-connection.ts';
-import { sqliteError } from './sqlite-error.ts';
-import type { ReaderRequest } from './sqlite-reader.ts';
-import type { WalLength } from './sqlite-session.ts';
-import type { GivenBack, Opened, WriteAnswer, WriterRequest } from './sqlite-writer.ts';
-import { syncFolder } from './sync-folder.ts';
-import { WorkerChannel } from './worker-channel.ts';
+import { pageSize, sqliteError, syncFolder } from './sqlite-connection.ts';
+import type { Answer, Calls, ReaderCalls, WalLength, WriterCalls } from './sqlite-worker.ts';
 
 const readerCount = 2;
 /** The write-ahead log is copied into the database when this much of it is new. */
@@ -25,12 +20,12 @@ const uncopiedBytesForWriter = 512 * 1024;
 const walBytesMax = 32 * 1024 * 1024;
 const copyPassesMax = 4;
 /** Pause between two steps that shrink the file, so that clients can write. */
-const giveBackPauseMs = 20;
+const releasePauseMs = 20;
 /** After this many pauses with waiting writes the next step runs anyway: a busy store has no quiet moment. */
-const putOffMax = 50;
+const postponedMax = 50;
 
-type Writer = WorkerChannel<WriterRequest, unknown>;
-type Reader = WorkerChannel<ReaderRequest, unknown>;
+type Writer = SqliteThread<WriterCalls>;
+type Reader = SqliteThread<ReaderCalls>;
 
 /**
  * One writer thread owns every write; reader threads see each commit once it is done (write-ahead log). SQLite blocks its
@@ -45,7 +40,7 @@ export class SqliteDialect implements Dialect {
   #fullSeen = 0;
   #copyingWal: Promise<void> | undefined;
   readonly #sparePages = new SparePages();
-  #givingBack: Promise<void> | undefined;
+  #releasing: Promise<void> | undefined;
   #isClosing = false;
   #failure: StorageError | undefined;
 
@@ -58,16 +53,13 @@ export class SqliteDialect implements Dialect {
     this.#fullSeen = 0;
     this.#failure = undefined;
     this.#isClosing = false;
-    this.#writer = new WorkerChannel(program('sqlite-writer'), { path: this.#path });
-    this.#readers = Array.from(
-      { length: readerCount },
-      () => new WorkerChannel(program('sqlite-reader'), { path: this.#path }),
-    );
+    this.#writer = new SqliteThread('writer');
+    this.#readers = Array.from({ length: readerCount }, () => new SqliteThread('reader'));
     try {
-      const { identity, durability } = (await this.#writer.call({ kind: 'open' })) as Opened;
-      this.#durability = durability;
-      await Promise.all(this.#readers.map((reader) => reader.call({ kind: 'open' })));
-      return identity;
+      await this.#writer.call('open', [this.#path]);
+      await Promise.all(this.#readers.map((reader) => reader.call('open', [this.#path])));
+      this.#durability = await this.#writer.call('durability', []);
+      return await this.#writer.call('identity', []);
     } catch (error) {
       await this.close();
       throw error;
@@ -76,12 +68,12 @@ export class SqliteDialect implements Dialect {
 
   async close(): Promise<void> {
     this.#isClosing = true;
-    await this.#givingBack;
+    await this.#releasing;
     await this.#copyingWal;
     const quietly = () => {}; // A thread that has failed has nothing left to close.
     // Close the writer last: it holds the lock, and the last connection copies the log into the database.
-    await Promise.all(this.#readers.map((reader) => reader.call({ kind: 'close' }).catch(quietly)));
-    await this.#writer?.call({ kind: 'close' }).catch(quietly);
+    await Promise.all(this.#readers.map((reader) => reader.call('close', []).catch(quietly)));
+    await this.#writer?.call('close', []).catch(quietly);
     await Promise.all([...this.#readers, this.#writer].map((worker) => worker?.terminate()));
     this.#readers = [];
     this.#writer = undefined;
@@ -90,8 +82,7 @@ export class SqliteDialect implements Dialect {
   async write(operation: WriteOperation, transfer: readonly ArrayBuffer[]): Promise<WriteOperation | undefined> {
     const fullSeen = this.#fullSeen;
     try {
-      const request: WriterRequest = { kind: 'write', operation, fullSeen };
-      const { continueWith, wal } = (await this.#openWriter().call(request, transfer)) as WriteAnswer;
+      const { continueWith, wal } = await this.#openWriter().call('write', [operation, fullSeen], transfer);
       this.#copyWhenDue(wal);
       return continueWith;
     } catch (error) {
@@ -101,7 +92,7 @@ export class SqliteDialect implements Dialect {
   }
 
   async read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']> {
-    const answer = await this.#idlestReader().call({ kind: 'read', operation });
+    const answer = await this.#idlestReader().call('read', [operation]);
     return unpackAnswer(operation.kind, answer);
   }
 
@@ -111,10 +102,10 @@ export class SqliteDialect implements Dialect {
         [this.#path, `${this.#path}-wal`].map((file) => stat(file).then(({ size }) => size)),
       );
       const { bavail, bsize } = await statfs(this.#path);
-      const freePages = (await this.#idlestReader().call({ kind: 'freePages' })) as number;
+      const freePages = await this.#idlestReader().call('freePages', []);
       const freeBytes = bavail * bsize + freePages * pageSize;
       const spare = this.#sparePages.look(freePages, performance.now());
-      if (spare > 0) this.#givingBack ??= this.#giveBack(spare);
+      if (spare > 0) this.#releasing ??= this.#releasePages(spare);
       return { bytes: sizes[0]! + sizes[1]!, freeBytes, durability: this.#durability };
     } catch (error) {
       throw sqliteError(error, this.#path);
@@ -122,14 +113,14 @@ export class SqliteDialect implements Dialect {
   }
 
   /** Shrinks the file in short steps while the node works, if possible when no write waits. */
-  async #giveBack(pages: number): Promise<void> {
+  async #releasePages(pages: number): Promise<void> {
     try {
-      let putOff = 0;
-      for (let left = pages; left > 0 && !this.#isClosing; await pause(giveBackPauseMs)) {
+      let postponed = 0;
+      for (let left = pages; left > 0 && !this.#isClosing; await pause(releasePauseMs)) {
         const writer = this.#openWriter();
-        if (writer.waiting > 0 && putOff++ < putOffMax) continue;
-        putOff = 0;
-        const given = (await writer.call({ kind: 'giveBack', pages: left })) as GivenBack;
+        if (writer.waiting > 0 && postponed++ < postponedMax) continue;
+        postponed = 0;
+        const given = await writer.call('releasePages', [left]);
         if (given.pages === 0) break; // A store of version 0.1.0 cannot give pages back.
         left -= given.pages;
         this.#copyWhenDue(given.wal);
@@ -138,7 +129,7 @@ export class SqliteDialect implements Dialect {
     } catch (error) {
       this.#failUnlessFull(error);
     } finally {
-      this.#givingBack = undefined;
+      this.#releasing = undefined;
     }
   }
 
@@ -156,11 +147,11 @@ export class SqliteDialect implements Dialect {
       let wal: WalLength;
       let passes = 0;
       do {
-        wal = (await this.#idlestReader().call({ kind: 'copyWal' })) as WalLength;
+        wal = await this.#idlestReader().call('copyWal', []);
         passes += 1;
       } while (wal.uncopied > uncopiedBytesForWriter && passes < copyPassesMax);
       const writer = this.#openWriter();
-      if (writer.waiting === 0 || wal.bytes >= walBytesMax) await writer.call({ kind: 'copyWal' });
+      if (writer.waiting === 0 || wal.bytes >= walBytesMax) await writer.call('copyWal', []);
     } catch (error) {
       this.#failUnlessFull(error);
     } finally {
@@ -187,8 +178,46 @@ export class SqliteDialect implements Dialect {
   }
 }
 
-function program(name: string): URL {
-  return new URL(`./${name}${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`, import.meta.url);
+/** A worker thread that runs `sqlite-worker.ts`. It answers calls in the order they were made. */
+class SqliteThread<Api extends Calls> {
+  readonly #worker: Worker;
+  readonly #pending: ((answer: Answer) => void)[] = [];
+  #ended = false;
+
+  constructor(role: 'writer' | 'reader') {
+    const program = new URL(`./sqlite-worker${extname(import.meta.filename)}`, import.meta.url);
+    // Tools such as `top` show the thread under this name.
+    this.#worker = new Worker(program, { workerData: role, name: `sqlite-${role}` });
+    this.#worker.on('message', (answer: Answer) => this.#pending.shift()?.(answer));
+    this.#worker.on('messageerror', (error) => this.#end(`the storage thread failed: ${String(error)}`));
+    this.#worker.on('error', (error) => this.#end(`the storage thread failed: ${String(error)}`));
+    this.#worker.on('exit', () => this.#end('the storage thread has ended'));
+  }
+
+  /** The number of unanswered calls. */
+  get waiting(): number {
+    return this.#pending.length;
+  }
+
+  call<Name extends keyof Api>(name: Name, args: Parameters<Api[Name]>, transfer: readonly ArrayBuffer[] = []) {
+    return new Promise<ReturnType<Api[Name]>>((resolve, reject) => {
+      if (this.#ended) throw new StorageError('failed', 'the storage thread has ended');
+      this.#worker.postMessage([name, args], transfer);
+      this.#pending.push((answer) => {
+        if ('value' in answer) resolve(answer.value as ReturnType<Api[Name]>);
+        else reject(new StorageError(answer.code, answer.message));
+      });
+    });
+  }
+
+  async terminate(): Promise<void> {
+    await this.#worker.terminate();
+  }
+
+  #end(message: string): void {
+    this.#ended = true;
+    for (const settle of this.#pending.splice(0)) settle({ code: 'failed', message });
+  }
 }
 
 /**
@@ -225,5 +254,26 @@ function syncNames(folder: string): void {
   } catch (error) {
     if ((error as { code?: string }).code === 'EIO') throw error;
     // A parent that cannot be opened or synced is not new.
+  }
+}
+
+/** Free pages that are kept for the next writes: 64 MiB. */
+const reserve = 16_384;
+/** Pages that stayed free for this long are returned to the file system. */
+const spareMs = 30_000;
+
+/** Decides how many free pages to return to the file system: only pages that stayed unused for a whole period. */
+export class SparePages {
+  #since = Number.NEGATIVE_INFINITY;
+  #fewest = 0;
+
+  /** Records the current number of free pages. Returns how many to release, which is 0 until the period ends. */
+  look(free: number, now: number): number {
+    this.#fewest = Math.min(this.#fewest, free);
+    if (now - this.#since < spareMs) return 0;
+    const spare = Math.max(0, this.#fewest - reserve);
+    this.#since = now;
+    this.#fewest = free;
+    return spare;
   }
 }

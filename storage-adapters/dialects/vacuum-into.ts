@@ -3,14 +3,14 @@
  * process because SQLite does this in one call, which only killing the process can interrupt.
  */
 import Database from 'better-sqlite3';
-import { givesRoomBack } from './sqlite-connection.ts';
+import { canShrink } from './sqlite-connection.ts';
 
 const [path = '', file = ''] = process.argv.slice(2);
 try {
   const database = new Database(path, { fileMustExist: true, timeout: 5000 });
   database.pragma('wal_autocheckpoint = 0');
   // If incremental vacuum is already enabled, this pragma would write to the source database.
-  if (!givesRoomBack(database)) database.pragma('auto_vacuum = INCREMENTAL');
+  if (!canShrink(database)) database.pragma('auto_vacuum = INCREMENTAL');
   database.prepare('vacuum into ?').run(file);
   database.close();
 } catch (error) {

@@ -1,11 +1,45 @@
-import { afterRemoval, type PartitionRecord, partitionStates } from '../partition-rules.ts';
-import type { StorageIdentity } from '../storage-adapter.ts';
-import { deleteIncomplete } from './checkpoint-rows.ts';
-import { deleteSliceOfAll } from './empty-partition.ts';
-import { guardBootSequence, type NodeIdentity } from './node-row.ts';
+import {
+  headsChecksum,
+  type LogSegment,
+  OpenHeads,
+  OpenSegment,
+  type PackedBatches,
+  packRows,
+  type StoredHeads,
+  type StoredSegment,
+  unpackBatches,
+} from '../log-segment.ts';
+import {
+  afterAppend,
+  afterBeginInstall,
+  afterBeginRemoval,
+  afterCheckpoint,
+  afterCheckpointSlice,
+  afterFinishInstall,
+  afterInstallRows,
+  afterPrune,
+  afterRemoval,
+  afterTruncate,
+  emptyPartition,
+  type InstalledRows,
+  type PartitionRecord,
+  partitionStates,
+} from '../partition-rules.ts';
+import type {
+  Checkpoint,
+  CheckpointPart,
+  IndexBlock,
+  LogRow,
+  PruneSlice,
+  SnapshotManifest,
+  StorageIdentity,
+} from '../storage-adapter.ts';
+import { deleteIncomplete, deleteSuperseded, insertHeader, insertSlice, pruneBlocks } from './checkpoint-rows.ts';
+import { deleteOlderBoots, guardBootSequence, type NodeIdentity, setStorageId } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
-import type { Query } from './query.ts';
-import { performWrite, type WriteOperation, type Written } from './write-operation.ts';
+import { execute, insertAll, type Query, type SqlValue, selectFirst } from './query.ts';
+import { headColumns, selectSegment } from './read-log.ts';
+import { SegmentsAhead } from './segments-ahead.ts';
 
 /** Turns write operations into statements, and keeps the committed record of each partition in memory. */
 export class LogStore {
@@ -24,7 +58,15 @@ export class LogStore {
   /** The statements of one write. `guard` checks that no other process has opened the store since this one. */
   *write(operation: WriteOperation, guard = guardBootSequence(this.#node.bootSequence)): Query<Written> {
     yield* guard;
-    return yield* performWrite(this.#records, operation);
+    if (operation.kind === 'append') return yield* append(this.#records, operation.packed);
+    if (operation.kind === 'renewStorageId' || operation.kind === 'forgetOlderBoots') {
+      yield* operation.kind === 'forgetOlderBoots' ? deleteOlderBoots() : setStorageId(operation.storageId);
+      return { records: [] };
+    }
+    const known = this.#records.get(operation.partition);
+    const { record, ...rest } = yield* onPartition(known ?? emptyPartition(operation.partition), operation);
+    yield* savePartition(known, record);
+    return { records: [record], ...rest };
   }
 
   /** Keeps the result of `write` or `dropUnfinished`. Call it after the transaction has committed. */
@@ -56,4 +98,280 @@ function* emptySlice(record: PartitionRecord): Query<Written> {
   const emptied = afterRemoval(record);
   yield* savePartition(record, emptied);
   return { records: [emptied] };
+}
+
+/** A request to change the store. It is plain data, because it may go to another thread. */
+export type WriteOperation =
+  | { readonly kind: 'append'; readonly packed: PackedBatches }
+  | NodeOperation
+  | OnPartition<'truncate', { end: number }>
+  | OnPartition<'saveCheckpointSlice', { offset: number; parts: readonly CheckpointPart[]; blocks: Blocks }>
+  | OnPartition<'completeCheckpoint', { offset: number; header: Uint8Array }>
+  | OnPartition<'prune', { slice: PruneSlice }>
+  | OnPartition<'beginInstall', object>
+  | OnPartition<'continueInstall', object>
+  | OnPartition<'installRows', { rows: readonly LogRow[] }>
+  | OnPartition<
+      'finishInstall',
+      { manifest: SnapshotManifest; checkpoint: Checkpoint; blocks: Blocks; found: InstalledRows }
+    >
+  | OnPartition<'removePartition', object>
+  | OnPartition<'continueRemoval', object>;
+
+type NodeOperation =
+  | { readonly kind: 'renewStorageId'; readonly storageId: string }
+  | { readonly kind: 'forgetOlderBoots' };
+type Blocks = readonly IndexBlock[];
+type OnPartition<Kind extends string, Rest> = { readonly kind: Kind; readonly partition: number } & Readonly<Rest>;
+type PartitionOperation = Exclude<WriteOperation, NodeOperation | { kind: 'append' }>;
+
+type PartitionRecords = ReadonlyMap<number, PartitionRecord>;
+
+export interface Written {
+  /** The new partition records. They are valid once the transaction has committed. */
+  readonly records: readonly PartitionRecord[];
+  /** The rest of a long operation, to run in the next transaction. */
+  readonly continueWith?: WriteOperation;
+}
+
+interface PartitionWritten {
+  readonly record: PartitionRecord;
+  readonly continueWith?: WriteOperation;
+}
+
+function* append(records: PartitionRecords, packed: PackedBatches): Query<Written> {
+  const batches = unpackBatches(packed);
+  const next = new Map<number, PartitionRecord>();
+  for (const batch of batches) {
+    const record = next.get(batch.partition) ?? records.get(batch.partition) ?? emptyPartition(batch.partition);
+    next.set(batch.partition, afterAppend(record, batch));
+  }
+  const rows = batches.flatMap(({ partition, segments }) => segments.map((s) => segmentValues(partition, s)));
+  if (rows.length > 0) yield { into: segmentTable, rows };
+  for (const record of next.values()) yield* savePartition(records.get(record.partition), record);
+  return { records: [...next.values()] };
+}
+
+function* onPartition(record: PartitionRecord, operation: PartitionOperation): Query<PartitionWritten> {
+  switch (operation.kind) {
+    case 'truncate':
+      return yield* truncate(record, operation.end);
+    case 'saveCheckpointSlice':
+      return yield* saveCheckpointSlice(record, operation);
+    case 'completeCheckpoint':
+      return yield* completeCheckpoint(record, operation.offset, operation.header);
+    case 'prune':
+      return yield* prune(record, operation.slice);
+    case 'beginInstall':
+      return { record: afterBeginInstall(record), continueWith: { ...operation, kind: 'continueInstall' } };
+    case 'continueInstall': {
+      const hasMore = record.unfinished === 'installation' && (yield* deleteSliceOfAll(record.partition));
+      return { record, ...(hasMore && { continueWith: operation }) };
+    }
+    case 'installRows':
+      return yield* installRows(record, operation.rows);
+    case 'finishInstall':
+      return yield* finishInstall(record, operation);
+    case 'removePartition':
+      return yield* removeSlice(afterBeginRemoval(record));
+    case 'continueRemoval':
+      return record.unfinished === 'removal' ? yield* removeSlice(record) : { record };
+  }
+}
+
+function* truncate(record: PartitionRecord, end: number): Query<PartitionWritten> {
+  const next = afterTruncate(record, end);
+  if (record.unfinished !== undefined) return yield* removeSlice(afterBeginRemoval(record));
+  if (end < record.end) yield* deleteFrom(record.partition, end);
+  if (next.pendingCheckpoint !== record.pendingCheckpoint) yield* deleteIncomplete(next, undefined);
+  return { record: next };
+}
+
+function* removeSlice(record: PartitionRecord): Query<PartitionWritten> {
+  const { partition } = record;
+  if (yield* deleteSliceOfAll(partition)) return { record, continueWith: { kind: 'continueRemoval', partition } };
+  return { record: afterRemoval(record) };
+}
+
+function* saveCheckpointSlice(
+  record: PartitionRecord,
+  { offset, parts, blocks }: Extract<WriteOperation, { kind: 'saveCheckpointSlice' }>,
+): Query<PartitionWritten> {
+  const next = afterCheckpointSlice(record, offset);
+  yield* deleteAbandoned(record, offset);
+  yield* insertSlice(record.partition, offset, parts, blocks);
+  return { record: next };
+}
+
+function* completeCheckpoint(record: PartitionRecord, offset: number, header: Uint8Array): Query<PartitionWritten> {
+  const next = afterCheckpoint(record, offset);
+  yield* deleteAbandoned(record, offset);
+  yield* insertHeader(record.partition, offset, header);
+  yield* deleteSuperseded(next);
+  return { record: next };
+}
+
+/** Deletes the slices of another checkpoint that was started but never completed. */
+function* deleteAbandoned(record: PartitionRecord, offset: number): Query<void> {
+  const { pendingCheckpoint } = record;
+  if (pendingCheckpoint !== undefined && pendingCheckpoint !== offset) yield* deleteIncomplete(record, offset);
+}
+
+function* prune(record: PartitionRecord, slice: PruneSlice): Query<PartitionWritten> {
+  const next = afterPrune(record, slice);
+  const rows = [...Float64Array.from(new Set(slice.rows)).sort()];
+  const done = yield* deleteRows(record.partition, rows);
+  if (done < rows.length) {
+    // Raise the floor just past the deleted rows, because only rows below the floor may be missing.
+    const floor = Math.min(next.floor, Math.max(record.floor, rows[done - 1]! + 1));
+    const rest = { ...slice, rows: rows.slice(done) };
+    return { record: { ...record, floor }, continueWith: { kind: 'prune', partition: record.partition, slice: rest } };
+  }
+  yield* pruneBlocks(record.partition, record.newestCheckpoint ?? -1, slice);
+  return { record: next };
+}
+
+function* installRows(record: PartitionRecord, rows: readonly LogRow[]): Query<PartitionWritten> {
+  const next = afterInstallRows(record, rows);
+  yield* insertRows(record.partition, rows);
+  return { record: next };
+}
+
+function* finishInstall(
+  record: PartitionRecord,
+  operation: Extract<WriteOperation, { kind: 'finishInstall' }>,
+): Query<PartitionWritten> {
+  const { manifest, checkpoint, blocks, found, partition } = operation;
+  const next = afterFinishInstall(record, manifest, checkpoint, found);
+  yield* insertSlice(partition, checkpoint.offset, checkpoint.parts, blocks);
+  yield* insertHeader(partition, checkpoint.offset, checkpoint.header);
+  return { record: next };
+}
+
+const segmentTable = 'log_segments (partition_id, first_offset, last_offset, leader_epoch, heads, bodies, heads_crc)';
+
+function insertRows(partition: number, rows: readonly LogRow[]): Query<void> {
+  const values = packRows(rows).map((segment) => segmentValues(partition, segment));
+  return insertAll(segmentTable, values);
+}
+
+function* deleteFrom(partition: number, end: number): Query<void> {
+  const straddling = yield* selectSegment(partition, end);
+  if (straddling === undefined) return;
+  yield* execute('delete from log_segments where partition_id = ? and last_offset >= ?', partition, end);
+  yield* insertRows(
+    partition,
+    keptRows(straddling, (offset) => offset < end),
+  );
+}
+
+/** The most bytes that one transaction deletes. All other writes wait for it. */
+const deletedBytesMax = 2 * 1024 * 1024;
+
+/**
+ * Deletes the entries at these ascending offsets and skips missing ones. Adjacent segments that become empty are
+ * deleted in one statement. Stops after `deletedBytesMax` and returns how many offsets are done.
+ */
+function* deleteRows(partition: number, offsets: readonly number[]): Query<number> {
+  const doomed = new Set(offsets);
+  const ahead = new SegmentsAhead<StoredHeads>(partition, { offsets }, headColumns);
+  let whole: SegmentRun | undefined;
+  let at = 0;
+  let bytes = 0;
+  while (at < offsets.length && bytes < deletedBytesMax) {
+    const heads = yield* ahead.reaching(offsets[at]!);
+    if (heads === undefined) {
+      at = offsets.length;
+      break;
+    }
+    const { firstOffset, lastOffset } = heads;
+    const open = new OpenHeads(heads);
+    const found = countIn(open, doomed);
+    bytes += bytesIn(open);
+    while (at < offsets.length && offsets[at]! <= lastOffset) at += 1;
+    if (found === open.count && whole?.last === firstOffset - 1) {
+      whole = { first: whole.first, last: lastOffset };
+    } else if (found === open.count) {
+      yield* deleteSegments(partition, whole);
+      whole = { first: lastOffset, last: lastOffset };
+    } else if (found > 0) {
+      yield* rewriteSegment(partition, lastOffset, (offset) => !doomed.has(offset));
+    }
+  }
+  yield* deleteSegments(partition, whole);
+  return at;
+}
+
+function bytesIn(open: OpenHeads): number {
+  let bytes = 0;
+  for (let i = 0; i < open.count; i++) bytes += open.lengthAt(i);
+  return bytes;
+}
+
+function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
+  let count = 0;
+  for (let i = 0; i < open.count; i++) if (offsets.has(open.offsetAt(i))) count += 1;
+  return count;
+}
+
+/** A run of adjacent segments, given by the `last_offset` of its first and its last segment. */
+interface SegmentRun {
+  readonly first: number;
+  readonly last: number;
+}
+
+function* deleteSegments(partition: number, neighbours: SegmentRun | undefined): Query<void> {
+  if (neighbours === undefined) return;
+  const { first, last } = neighbours;
+  const sql = 'delete from log_segments where partition_id = ? and last_offset between ? and ?';
+  yield* execute(sql, partition, first, last);
+}
+
+function* rewriteSegment(partition: number, last: number, isKept: (offset: number) => boolean): Query<void> {
+  const segment = yield* selectSegment(partition, last);
+  yield* deleteSegments(partition, { first: last, last });
+  if (segment !== undefined) yield* insertRows(partition, keptRows(segment, isKept));
+}
+
+function keptRows(segment: StoredSegment, isKept: (offset: number) => boolean): LogRow[] {
+  const open = new OpenSegment(segment);
+  const rows: LogRow[] = [];
+  for (let i = 0; i < open.count; i++) {
+    if (isKept(open.offsetAt(i))) rows.push(open.row(i));
+  }
+  return rows;
+}
+
+function segmentValues(partition: number, segment: LogSegment): SqlValue[] {
+  const { firstOffset, lastOffset, leaderEpoch, heads, bodies } = segment;
+  return [partition, firstOffset, lastOffset, leaderEpoch, heads, bodies, headsChecksum(partition, segment)];
+}
+
+/** Rows deleted per transaction when a partition is emptied. One segment may hold 16 KiB or more. */
+const rowsPerSlice = 100;
+
+const tables = [
+  { name: 'log_segments', column: 'last_offset' },
+  { name: 'checkpoint_parts', column: 'group_id' },
+  { name: 'index_blocks', column: 'group_id' },
+  { name: 'checkpoints', column: 'checkpoint_offset' },
+  { name: 'epochs', column: 'leader_epoch' },
+];
+
+/** Deletes the next slice of a partition's rows. Returns true if more may be left. */
+function* deleteSliceOfAll(partition: number): Query<boolean> {
+  for (const { name, column } of tables) {
+    const last = yield* selectFirst<{ value: number }>(
+      `select ${column} as "value" from ${name} where partition_id = ? order by ${column} limit 1 offset ?`,
+      partition,
+      rowsPerSlice,
+    );
+    if (last === undefined) {
+      yield* execute(`delete from ${name} where partition_id = ?`, partition);
+      continue;
+    }
+    yield* execute(`delete from ${name} where partition_id = ? and ${column} <= ?`, partition, last.value);
+    return true;
+  }
+  return false;
 }

@@ -44,11 +44,7 @@ export function* readLogEnd(partition: number): Query<number> {
 }
 
 /** The offsets of a partition that reads depend on. */
-export interface PartitionMarks {
-  readonly floor: number;
-  readonly newestCheckpoint: number | undefined;
-  readonly previousCheckpoint: number | undefined;
-}
+type PartitionMarks = Pick<PartitionRecord, 'floor' | 'newestCheckpoint' | 'previousCheckpoint'>;
 
 /** Reads floor and checkpoint offsets. Undefined if the partition is missing, or is being installed or removed. */
 export function* readMarks(partition: number): Query<PartitionMarks | undefined> {
@@ -63,8 +59,9 @@ export function* readMarks(partition: number): Query<PartitionMarks | undefined>
 
 /** Writes the changes between two records. `end` is not stored: it follows from the log. */
 export function* savePartition(known: PartitionRecord | undefined, next: PartitionRecord): Query<void> {
-  if (known === undefined) yield* insertRecord(next);
-  else if (hasChanged(known, next) || known.epochs !== next.epochs) yield* updateRecord(next);
+  if (known !== undefined && !hasChanged(known, next)) return;
+  const values = recordValues(next);
+  yield* execute(known === undefined ? insertRecord : updateRecord, recordChecksum(values, next.epochs), ...values);
   if (known?.epochs !== next.epochs) yield* saveEpochs(known?.epochs ?? [], next);
 }
 
@@ -114,6 +111,7 @@ function isPossible({ floor, end, epochs, newestCheckpoint = 0, currentEpoch }: 
 function hasChanged(a: PartitionRecord, b: PartitionRecord): boolean {
   return (
     a.floor !== b.floor ||
+    a.epochs !== b.epochs ||
     a.currentEpoch !== b.currentEpoch ||
     a.unfinished !== b.unfinished ||
     a.newestCheckpoint !== b.newestCheckpoint ||
@@ -121,24 +119,12 @@ function hasChanged(a: PartitionRecord, b: PartitionRecord): boolean {
   );
 }
 
-function* insertRecord(record: PartitionRecord): Query<void> {
-  yield* execute(
-    `insert into partitions (floor_offset, current_epoch, installing, newest_checkpoint, previous_checkpoint, partition_id, crc)
-      values (?, ?, ?, ?, ?, ?, ?)`,
-    ...recordValues(record),
-    recordChecksum(recordValues(record), record.epochs),
-  );
-}
-
-function* updateRecord(record: PartitionRecord): Query<void> {
-  yield* execute(
-    `update partitions set floor_offset = ?, current_epoch = ?, installing = ?, newest_checkpoint = ?,
-      previous_checkpoint = ?, crc = ? where partition_id = ?`,
-    ...recordValues(record).slice(0, -1),
-    recordChecksum(recordValues(record), record.epochs),
-    record.partition,
-  );
-}
+const insertRecord = `insert into partitions
+  (crc, floor_offset, current_epoch, installing, newest_checkpoint, previous_checkpoint, partition_id)
+  values (?, ?, ?, ?, ?, ?, ?)`;
+const updateRecord = `update partitions
+  set crc = ?, floor_offset = ?, current_epoch = ?, installing = ?, newest_checkpoint = ?, previous_checkpoint = ?
+  where partition_id = ?`;
 
 function recordValues(record: PartitionRecord) {
   const { partition, floor, currentEpoch, unfinished, newestCheckpoint, previousCheckpoint } = record;

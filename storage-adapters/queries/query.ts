@@ -41,3 +41,19 @@ export function* execute(sql: string, ...values: SqlValue[]): Query<void> {
 export function* insertAll(into: string, rows: Insertion['rows']): Query<void> {
   if (rows.length > 0) yield { into, rows };
 }
+
+/** The fixed length of an `in (…)` list. Each different length would be another statement to prepare. */
+export const inListLength = 64;
+
+/** The placeholders of an `in (…)` list. */
+export const inList = Array.from({ length: inListLength }, () => '?').join(', ');
+
+/** Pads the numbers to the length of an `in (…)` list by repeating the last one. */
+export function padInList(numbers: readonly number[]): number[] {
+  return Array.from({ length: inListLength }, (_, i) => numbers[Math.min(i, numbers.length - 1)]!);
+}
+
+/** Splits the numbers into padded `in (…)` lists. */
+export function* inLists(numbers: readonly number[]): Generator<number[]> {
+  for (let at = 0; at < numbers.length; at += inListLength) yield padInList(numbers.slice(at, at + inListLength));
+}

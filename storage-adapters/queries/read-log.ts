@@ -52,8 +52,8 @@ export function* readRange(
     const segment = yield* find(next);
     if (segment === undefined) break;
     const open = new OpenSegment(segment);
-    const end = open.placeOf(until);
-    for (let i = open.placeOf(next); i < end && !result.isFull; i++) result.add(open.verifiedRow(i));
+    const end = open.indexOf(until);
+    for (let i = open.indexOf(next); i < end && !result.isFull; i++) result.add(open.verifiedRow(i));
     next = segment.lastOffset + 1;
   }
   return result.rows;
@@ -76,7 +76,7 @@ export function* readOffsets(
     if (segment === undefined) break;
     const open = new OpenSegment(segment);
     for (; at < offsets.length && offsets[at]! <= segment.lastOffset && !result.isFull; at++) {
-      const i = open.placeOf(offsets[at]!);
+      const i = open.indexOf(offsets[at]!);
       if (open.offsetAt(i) === offsets[at]) result.add(open.verifiedRow(i));
     }
   }
@@ -95,8 +95,8 @@ export function* readStreams(
     const segment = yield* selectHeads(partition, next);
     if (segment === undefined) break;
     const open = new OpenHeads(segment);
-    const end = Math.min(open.placeOf(until), open.placeOf(next) + rows - result.length);
-    for (let i = open.placeOf(next); i < end; i++) result.push({ offset: open.offsetAt(i), stream: open.streamAt(i) });
+    const end = Math.min(open.indexOf(until), open.indexOf(next) + rows - result.length);
+    for (let i = open.indexOf(next); i < end; i++) result.push({ offset: open.offsetAt(i), stream: open.streamAt(i) });
     next = segment.lastOffset + 1;
   }
   return result;
@@ -109,8 +109,8 @@ export function* summarizeRows(partition: number, from: number, until: number): 
     const segment = yield* selectHeads(partition, next);
     if (segment === undefined) break;
     const open = new OpenHeads(segment);
-    const end = open.placeOf(until);
-    for (let i = open.placeOf(next); i < end; i++) {
+    const end = open.indexOf(until);
+    for (let i = open.indexOf(next); i < end; i++) {
       summary.rows += 1;
       summary.bytes += open.lengthAt(i);
       summary.checksum = retainedChecksum(summary.checksum, open.offsetAt(i), open.crcAt(i));

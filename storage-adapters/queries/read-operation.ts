@@ -6,8 +6,7 @@ import type {
   ReadLimit,
   SnapshotManifest,
 } from '../storage-adapter.ts';
-import { readBlocks } from './block-rows.ts';
-import { loadCheckpoint } from './checkpoint-rows.ts';
+import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
 import { readState } from './partition-rows.ts';
 import type { Query } from './query.ts';
 import { readOffsets, readRange, readRetained, readStreams, summarizeRows } from './read-log.ts';
@@ -64,7 +63,7 @@ export function performRead(operation: ReadOperation): Query<Reads[ReadKind]['an
 export function performReadAhead(operation: ReadOperation): Query<Reads[ReadKind]['answer']> {
   const { kind, partition } = operation;
   if (kind !== 'range' && kind !== 'offsets') return performRead(operation);
-  const ahead = SegmentsAhead.whole(partition, operation);
+  const ahead = new SegmentsAhead(partition, operation);
   const find = (offset: number) => ahead.reaching(offset);
   return kind === 'range' ? readRange(partition, operation, find) : readOffsets(partition, operation, find);
 }

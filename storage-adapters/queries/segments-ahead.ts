@@ -1,7 +1,6 @@
 import type { StoredHeads, StoredSegment } from '../log-segment.ts';
-import { inPlaces, places, placesMax } from './places.ts';
-import { type Query, select, selectFirst } from './query.ts';
-import { headColumns, segmentColumns } from './read-log.ts';
+import { inList, inListLength, padInList, type Query, select, selectFirst } from './query.ts';
+import { segmentColumns } from './read-log.ts';
 
 /** About how many bytes are read ahead, estimated from the largest segment of the last fetch. */
 const bytesAhead = 512 * 1024;
@@ -22,7 +21,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   /** The average number of offsets per segment in the last fetch. */
   #span = 1;
 
-  private constructor(partition: number, wanted: Wanted, columns: string) {
+  constructor(partition: number, wanted: Wanted, columns = segmentColumns) {
     this.#partition = partition;
     this.#columns = columns;
     if ('until' in wanted) {
@@ -32,14 +31,6 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     const [first = 0, last = 0] = [wanted.offsets[0], wanted.offsets.at(-1)];
     this.#until = last + 1;
     if (last - first > 2 * wanted.offsets.length) this.#offsets = wanted.offsets;
-  }
-
-  static whole(partition: number, wanted: Wanted): SegmentsAhead {
-    return new SegmentsAhead(partition, wanted, segmentColumns);
-  }
-
-  static headsOnly(partition: number, wanted: Wanted): SegmentsAhead<StoredHeads> {
-    return new SegmentsAhead<StoredHeads>(partition, wanted, headColumns);
   }
 
   /** Returns the segment that contains `offset`, or the next one. Call it with wanted offsets, in ascending order. */
@@ -56,7 +47,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
         : yield* this.#fetchScattered(this.#offsets, offset);
     if (segments.length === 0) return segments;
     const largest = Math.max(...segments.map(bytesOf));
-    this.#atOnce = Math.max(1, Math.min(placesMax, Math.floor(bytesAhead / largest)));
+    this.#atOnce = Math.max(1, Math.min(inListLength, Math.floor(bytesAhead / largest)));
     this.#span = (segments.at(-1)!.lastOffset + 1 - segments[0]!.firstOffset) / segments.length;
     return segments;
   }
@@ -76,14 +67,14 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     const wanted = offsets.slice(offsets.indexOf(offset)).slice(0, this.#atOnce);
     const ends = yield* selectFirst<Record<string, number | null>>(
       `select ${findEnds}`,
-      ...inPlaces(wanted).flatMap((each) => [this.#partition, each]),
+      ...padInList(wanted).flatMap((each) => [this.#partition, each]),
     );
     const found = [...new Set(Object.values(ends ?? {}))].filter((end) => end !== null);
     if (found.length === 0) return [];
     const segments = yield* select<Row>(
-      `select ${this.#columns} from log_segments where partition_id = ? and last_offset in (${places})`,
+      `select ${this.#columns} from log_segments where partition_id = ? and last_offset in (${inList})`,
       this.#partition,
-      ...inPlaces(found),
+      ...padInList(found),
     );
     return segments.sort((a, b) => a.lastOffset - b.lastOffset); // Cheaper than to have the server do it.
   }
@@ -95,7 +86,7 @@ const bytesOf = ({ heads, bodies }: StoredHeads & Partial<StoredSegment>): numbe
 // SQL that finds the segment key for each offset. It avoids `min()`: PostgreSQL would plan that as a full scan while
 // the table is small, and keep the plan.
 const findEnds = Array.from(
-  { length: placesMax },
+  { length: inListLength },
   (_, i) =>
     `(select last_offset from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit 1) as "end${i}"`,
 ).join(', ');

@@ -23,14 +23,15 @@ export function registerContention(test: RegisterTest, server: () => Promise<Tes
       await append;
     }));
 
-  test('a write that is given up in a deadlock is done again', () =>
+  test('a write that loses a deadlock is retried, and none of its later statements is committed meanwhile', () =>
     besideAnother(server, async ({ other, adapter, waiting }) => {
       await other.ask('begin');
       // Many rows: MariaDB ends the transaction that has changed fewer.
       const rows = Array.from({ length: 200 }, (_, i) => `(1, ${i + 1}, ${i + 1}, 1, '', '')`).join(', ');
       const columns = 'partition_id, first_offset, last_offset, leader_epoch, heads, bodies';
       await other.ask(`insert into log_segments (${columns}) values ${rows}`);
-      const append = adapter.append([sampleBatch({ partition: 1, from: 1 })]);
+      // The new partition adds statements after the one that fails.
+      const append = adapter.append([sampleBatch({ partition: 1, from: 1 }), sampleBatch({ partition: 2, from: 0 })]);
       await waitUntil('the write waits', waiting, seldom);
       await other.ask('select * from node for update');
       await other.ask('rollback');

@@ -1,0 +1,251 @@
+// The program of SQLite's worker threads. `sqlite.ts` starts one writer and some readers.
+
+import { randomUUID } from 'node:crypto';
+import { parentPort, workerData } from 'node:worker_threads';
+import type { Database, Statement as Prepared } from 'better-sqlite3';
+import { migrateStore } from '../migrate-store.ts';
+import { LogStore, type WriteOperation } from '../queries/log-store.ts';
+import { beginBoot } from '../queries/node-row.ts';
+import { readPartitions } from '../queries/partition-rows.ts';
+import type { Insertion, Query, SqlRow, SqlValue, Statement } from '../queries/query.ts';
+import { performRead, type ReadOperation } from '../queries/read-operation.ts';
+import { StorageError } from '../storage-adapter.ts';
+import { buffersOf, packAnswer } from './packed-answer.ts';
+import { configureWriter, openReader, pageSize, sqliteError, takeLock } from './sqlite-connection.ts';
+
+const releaseMs = 5;
+const pagesAtOnce = 4;
+
+/** The length of the write-ahead log in bytes. */
+export interface WalLength {
+  readonly bytes: number;
+  /** Bytes not yet copied into the database file. */
+  readonly uncopied: number;
+}
+
+/** Runs queries on one connection, each statement prepared once. Throws StorageErrors only. */
+export class SqliteSession {
+  readonly #connection: Database;
+  readonly #prepared = new Map<string, Prepared<unknown[], SqlRow>>();
+
+  constructor(connection: Database) {
+    this.#connection = connection;
+  }
+
+  /** Runs a query and commits it, or rolls back and throws. */
+  write<Result>(query: Query<Result>): Result {
+    return this.#transaction('begin immediate', query);
+  }
+
+  /** Runs a query on one snapshot of the database. */
+  read<Result>(query: Query<Result>): Result {
+    return this.#transaction('begin', query);
+  }
+
+  /** Copies as much of the write-ahead log into the database as is possible without blocking others. */
+  copyWal(): WalLength {
+    this.#walCheckpoint('PASSIVE');
+    return this.walLength(); // The result of PASSIVE misses commits made during the copy.
+  }
+
+  /** The number of unused pages in the file. SQLite reuses them before the file grows. */
+  freePages(): number {
+    return this.#attempt(() => Number(this.#prepare('pragma freelist_count').get()?.freelist_count));
+  }
+
+  /**
+   * Removes free pages from the file, at most `pages`, and stops after a few milliseconds because writes wait meanwhile. Returns
+   * how many it removed. A page at the end that is in use is moved first, which takes longer the more free pages there are.
+   */
+  releasePages(pages: number): number {
+    const before = this.freePages();
+    const least = before - pages;
+    const step = this.#connection.transaction(() => {
+      const giveUpAt = performance.now() + releaseMs;
+      let free = before;
+      let last: number;
+      do {
+        last = free;
+        this.#connection.pragma(`incremental_vacuum(${pagesAtOnce})`);
+        free = this.freePages();
+      } while (free < last && free > least && performance.now() < giveUpAt);
+      return before - free;
+    });
+    return this.#attempt(() => step.immediate());
+  }
+
+  walLength(): WalLength {
+    return this.#walCheckpoint('NOOP');
+  }
+
+  #walCheckpoint(mode: 'NOOP' | 'PASSIVE'): WalLength {
+    const row = this.#attempt(() => this.#prepare(`pragma wal_checkpoint(${mode})`).get());
+    const frames = Math.max(0, Number(row?.log));
+    return { bytes: frames * pageSize, uncopied: (frames - Math.max(0, Number(row?.checkpointed))) * pageSize };
+  }
+
+  #transaction<Result>(begin: string, query: Query<Result>): Result {
+    return this.#attempt(() => {
+      this.#prepare(begin).run();
+      try {
+        const result = this.#run(query);
+        this.#prepare('commit').run();
+        return result;
+      } catch (error) {
+        // A full disk or an I/O error has already rolled back.
+        if (this.#connection.inTransaction) this.#prepare('rollback').run();
+        throw error;
+      }
+    });
+  }
+
+  #run<Result>(query: Query<Result>): Result {
+    let step = query.next([]);
+    while (!step.done) step = query.next(this.#execute(step.value));
+    return step.value;
+  }
+
+  #execute(statement: Statement | Insertion): SqlRow[] {
+    if ('into' in statement) {
+      this.#insert(statement);
+      return [];
+    }
+    const { sql, values, returnsRows, unlessChanged } = statement;
+    const prepared = this.#prepare(sql);
+    if (returnsRows) return prepared.all(values as SqlValue[]);
+    const { changes } = prepared.run(values as SqlValue[]);
+    if (changes === 0 && unlessChanged !== undefined) throw unlessChanged();
+    return [];
+  }
+
+  #insert({ into, rows }: Insertion): void {
+    const prepared = this.#prepare(`insert into ${into} values (${rows[0]!.map(() => '?').join(', ')})`);
+    for (const row of rows) prepared.run(row as SqlValue[]);
+  }
+
+  #prepare(sql: string): Prepared<unknown[], SqlRow> {
+    let prepared = this.#prepared.get(sql);
+    if (prepared === undefined) {
+      prepared = this.#connection.prepare<unknown[], SqlRow>(sql);
+      this.#prepared.set(sql, prepared);
+    }
+    return prepared;
+  }
+
+  #attempt<Result>(action: () => Result): Result {
+    try {
+      return action();
+    } catch (error) {
+      throw sqliteError(error, this.#connection.name);
+    }
+  }
+}
+
+/** The calls of a reader thread. */
+function openForReading(path: string) {
+  const connection = openReader(path);
+  const session = new SqliteSession(connection);
+  return {
+    read: (operation: ReadOperation) => packAnswer(operation.kind, session.read(performRead(operation))),
+    copyWal: () => session.copyWal(),
+    freePages: () => session.freePages(),
+    close: () => void connection.close(),
+  };
+}
+
+/** Locks and migrates the store, and returns the calls of the writer thread. */
+async function openForWriting(path: string) {
+  const { default: knex } = await import('knex'); // Reader threads do not need it.
+  const lock = takeLock(path);
+  const pool = { min: 1, max: 1 };
+  const database = knex({ client: 'better-sqlite3', connection: { filename: path }, useNullAsDefault: true, pool });
+  let held: Database | undefined;
+  const release = () => {
+    if (held !== undefined) database.client.releaseConnection(held);
+    held = undefined;
+  };
+  const close = async () => {
+    release(); // `destroy()` would wait for ever for a connection that is held.
+    await database.destroy();
+    lock.close();
+  };
+  try {
+    held = (await database.client.acquireConnection()) as Database;
+    refuseForeign(held);
+    const durability = configureWriter(held);
+    release(); // The migrations use the same connection.
+    await migrateStore(database);
+    held = (await database.client.acquireConnection()) as Database;
+    return { ...writerCalls(new SqliteSession(held), path), durability: () => durability, close };
+  } catch (error) {
+    await close();
+    throw sqliteError(error, path);
+  }
+}
+
+function refuseForeign(connection: Database): void {
+  const tables = connection.prepare("select name from sqlite_master where type = 'table'").pluck().all();
+  if (tables.length > 0 && !tables.includes('knex_migrations')) {
+    throw new StorageError('invalid', `${connection.name} is a database of another program`);
+  }
+}
+
+function writerCalls(session: SqliteSession, path: string) {
+  const node = session.write(beginBoot(randomUUID(), randomUUID()));
+  const store = new LogStore(node, session.read(readPartitions()));
+  const dropSlice = () => session.write(store.dropUnfinished());
+  for (let dropped = dropSlice(); dropped !== undefined; dropped = dropSlice()) store.keep(dropped);
+  let fullCount = 0;
+  return {
+    identity: () => store.identity,
+    copyWal: () => session.copyWal(),
+    releasePages: (pages: number) => ({ pages: session.releasePages(pages), wal: session.walLength() }),
+    /** Runs one transaction. `fullSeen` counts the `full` errors that the caller had received when it sent this call. */
+    write(operation: WriteOperation, fullSeen: number) {
+      // An earlier write hit a full disk after this one was sent. This write may depend on it, so it fails too.
+      if (fullSeen < fullCount) throw new StorageError('full', 'an earlier write found the disk full');
+      try {
+        const written = session.write(store.write(operation));
+        store.keep(written);
+        return { continueWith: written.continueWith, wal: session.walLength() };
+      } catch (error) {
+        if (!(error instanceof StorageError) || error.code !== 'full') throw error;
+        fullCount += 1;
+        if (session.read(store.endsAsKnown())) throw error;
+        throw new StorageError('failed', `${path} kept part of a write that failed on a full disk`);
+      }
+    },
+  };
+}
+
+export type WriterCalls = Awaited<ReturnType<typeof openForWriting>> & { open(path: string): void };
+export type ReaderCalls = ReturnType<typeof openForReading> & { open(path: string): void };
+export type Calls = Record<string, (...args: never[]) => unknown>;
+export type Answer = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
+
+/** The calls that this thread answers. `open` replaces itself by the calls of a writer or a reader. */
+let calls: Calls = {
+  async open(path: string) {
+    calls = workerData === 'writer' ? await openForWriting(path) : openForReading(path);
+  },
+};
+
+async function answer(name: string, args: never[]): Promise<void> {
+  try {
+    const call = calls[name];
+    if (call === undefined) throw new StorageError('closed', 'the store is not open');
+    const value = await call(...args);
+    parentPort?.postMessage({ value } satisfies Answer, buffersOf(value));
+  } catch (error) {
+    const { code, message } = error instanceof StorageError ? error : new StorageError('failed', String(error));
+    parentPort?.postMessage({ code, message } satisfies Answer);
+  }
+}
+
+// Calls run one at a time. The main thread matches answers to calls by their order.
+let earlier = Promise.resolve();
+parentPort?.on('message', ([name, args]: [string, never[]]) => {
+  earlier = earlier.then(() => answer(name, args));
+});
+// A call that got lost would make every later answer go to the wrong caller, so the thread must end.
+parentPort?.on('messageerror', () => process.exit(1));

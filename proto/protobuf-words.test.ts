@@ -1,3 +1,4 @@
+import { Entry } from './log-messages.ts';
 import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 import { test } from 'uvu';
@@ -39,6 +40,13 @@ test('what is cut off is refused', () => {
   for (let length = 0; length < whole.length; length++) {
     const reader = protobuf.Reader.create(whole.subarray(0, length));
     assert.throws(() => [reader.stringVerify(), reader.uint64()], /index out of range/);
+  }
+});
+
+test('an entry with half of a surrogate pair can still be read', () => {
+  for (const start of ['a', 'a'.repeat(100)]) {
+    const bytes = Entry.encode({ purged: { by: `${start}\ud800` } }).finish();
+    assert.is(Entry.decode(bytes).purged?.by, `${start}\ufffd`);
   }
 });
 

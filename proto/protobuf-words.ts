@@ -26,6 +26,15 @@ protobuf.Reader.prototype.stringVerify = function readWord(this: protobuf.Reader
   return text;
 };
 
+// protobufjs writes half of a surrogate pair as bytes that it refuses to read, and one such entry would make a log unreadable.
+// Callers refuse such text with an error. This is the safety net: it writes U+FFFD instead.
+for (const { prototype } of [protobuf.BufferWriter, protobuf.Writer]) {
+  const write = prototype.string;
+  prototype.string = function writeWellFormed(this: protobuf.Writer, text: string) {
+    return write.call(this, text.toWellFormed());
+  };
+}
+
 function placeOf(bytes: Uint8Array, start: number, length: number): number {
   return (bytes[start]! + bytes[start + length - 1]! * 31 + length * 7) % placesMax;
 }

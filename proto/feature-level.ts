@@ -1,4 +1,5 @@
 import type { IEntry } from './log-messages.ts';
+import { groupOptions, type OptionTable, topicOptions } from './options.ts';
 
 /**
  * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of
@@ -11,8 +12,15 @@ export const supportedFeatureLevel = 2;
 export const firstFeatureLevel = 1;
 
 /** The feature level that the cluster needs before this entry may be appended to the catalog. */
-export function levelNeededBy(_entry: IEntry): number {
+export function levelNeededBy(entry: IEntry): number {
+  if (entry.groupDefined?.options) return levelOfOptions(groupOptions, entry.groupDefined.options);
+  if (entry.topicDefined?.options) return levelOfOptions(topicOptions, entry.topicDefined.options);
   return firstFeatureLevel;
+}
+
+function levelOfOptions(table: OptionTable, options: object): number {
+  const levels = Object.entries(options).map(([name, value]) => (value && table[name]?.level) || 0);
+  return Math.max(firstFeatureLevel, ...levels);
 }
 
 /** The reason for which a node stops when it meets a higher level than it understands. */

@@ -3,7 +3,7 @@
 // The tables are plain data because the SDK and the command line load them.
 import { limits } from './limits.ts';
 
-interface OptionText {
+interface OptionBase {
   /** One short line. It must fit beside the label in a form. */
   readonly summary: string;
   /** Further sentences for `--help` and the reference. */
@@ -16,10 +16,14 @@ interface OptionText {
   readonly zero?: string;
   /** The option has no effect unless one of these is set. */
   readonly needs?: readonly string[];
+  /** Lists show the option as a column, if a listed item has it set. */
+  readonly listed?: true;
+  /** The feature level that a cluster needs before the option can be set. */
+  readonly level?: number;
 }
 
 /** One option. Durations are milliseconds, sizes are bytes. An option without a default is absent until it is set. */
-export type OptionSpec = OptionText &
+export type OptionSpec = OptionBase &
   (
     | {
         readonly type: 'duration' | 'size' | 'integer';

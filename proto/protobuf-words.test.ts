@@ -1,8 +1,8 @@
-import { Entry } from './log-messages.ts';
 import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Entry } from './log-messages.ts';
 import './protobuf-numbers.ts';
 import './protobuf-words.ts';
 

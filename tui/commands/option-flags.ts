@@ -12,6 +12,7 @@ import { choice, duration, integer, type Option, optionName, repeated, size, tex
 import { parseHeaders } from './parse/headers.ts';
 import { safeText } from './print/safe-text.ts';
 import { bytesText, durationText, sizeText } from './print/units.ts';
+import type { Column } from './print/view.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 type FlagKey<Name> = Name extends `${infer Key}Ms` ? Key : Name extends 'headers' ? 'header' : Name;
@@ -104,4 +105,14 @@ export function optionSummary(table: OptionTable, values: Values): string {
   return optionDetails(table, values)
     .map((detail) => detail.join(' '))
     .join(', ');
+}
+
+/** The table columns for the options that lists show. */
+export function optionColumns(table: OptionTable): Column<{ readonly options: Values }>[] {
+  const listed = Object.entries(table).filter(([, spec]) => spec.listed);
+  return listed.map(([name, spec]) => ({
+    title: optionLabel(name, spec).toUpperCase(),
+    isOptional: true,
+    cell: ({ options }) => typedText(spec, options[name]),
+  }));
 }

@@ -1,3 +1,5 @@
+import type { OptionTable } from '../../proto/options.ts';
+import { optionColumns } from '../commands/option-flags.ts';
 import type { Column } from '../components/list-lines.ts';
 import { textWidth } from '../layout/fit-text.ts';
 
@@ -37,6 +39,22 @@ export function fitColumns<Item>(columns: readonly FittingColumn<Item>[], width:
     )
   ]! += room;
   return fitted.map((column, index) => ({ ...column, width: widths[index]! }));
+}
+
+/** The columns for listed options that at least one of `items` has set. */
+export function listedOptions<Item extends { readonly options: Readonly<Record<string, unknown>> }>(
+  table: OptionTable,
+  items: readonly Item[],
+  rank: number,
+): FittingColumn<Item>[] {
+  const used = optionColumns(table).filter(({ cell }) => items.some(cell));
+  return used.map(({ title, cell }) => ({
+    title: title.toLowerCase(),
+    ...widthsFor(items.map(cell), title.length, 20),
+    rank,
+    cell,
+    token: () => 'muted',
+  }));
 }
 
 const rankOf = ({ rank = 0 }: FittingColumn<never>): number => rank;

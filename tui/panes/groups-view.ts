@@ -1,5 +1,6 @@
 import type { Queue } from '../../proto/http/queues.ts';
 import type { Subscription } from '../../proto/http/subscriptions.ts';
+import { groupOptions } from '../../proto/options.ts';
 import { bytesText } from '../commands/print/units.ts';
 import type { Framed } from '../components/frame-lines.ts';
 import type { Panes } from '../layout/arrange-panes.ts';
@@ -7,7 +8,7 @@ import { formatRate, formatShort } from '../layout/format-quantity.ts';
 import type { GroupName } from '../state/subject.ts';
 import type { UiState } from '../state/ui-state.ts';
 import { ageText } from './age-text.ts';
-import { type FittingColumn, widthsFor } from './fit-columns.ts';
+import { type FittingColumn, listedOptions, widthsFor } from './fit-columns.ts';
 import { listPane } from './list-pane.ts';
 import { rateChart } from './rate-chart.ts';
 
@@ -17,7 +18,11 @@ type Item = Queue | Subscription;
 export function queuesView(state: UiState, panes: Panes): Framed {
   return listPane(state, panes, {
     view: 'queues',
-    columns: [nameColumn(state.queues.visible, 20), ...numbersOf(state, 'queue')],
+    columns: [
+      nameColumn(state.queues.visible, 20),
+      ...numbersOf(state, 'queue'),
+      ...listedOptions(groupOptions, state.queues.visible, 8),
+    ],
     empty: ['No queues yet.', 'Each message of a queue goes to one of those who receive from it.'],
     beginWith: [
       ['c', 'create a queue; then p sends to it, and r receives'],
@@ -35,7 +40,12 @@ export function subscriptionsView(state: UiState, panes: Panes): Framed {
   const all = state.subscriptions.visible;
   return listPane(state, panes, {
     view: 'subscriptions',
-    columns: [nameColumn(all, 16), filterColumn(all), ...numbersOf(state, 'subscription')],
+    columns: [
+      nameColumn(all, 16),
+      filterColumn(all),
+      ...numbersOf(state, 'subscription'),
+      ...listedOptions(groupOptions, all, 8),
+    ],
     empty: [
       'No subscriptions yet.',
       'One gets what is published under the addresses that match its filter, and is received from as a queue is.',

@@ -1,11 +1,12 @@
 import type { Topic } from '../../proto/http/topics.ts';
+import { topicOptions } from '../../proto/options.ts';
 import { bytesText, durationText } from '../commands/print/units.ts';
 import type { Framed } from '../components/frame-lines.ts';
 import type { Panes } from '../layout/arrange-panes.ts';
 import { formatRate, formatShort } from '../layout/format-quantity.ts';
 import { readersOf } from '../state/selectors.ts';
 import type { UiState } from '../state/ui-state.ts';
-import { type FittingColumn, widthsFor } from './fit-columns.ts';
+import { type FittingColumn, listedOptions, widthsFor } from './fit-columns.ts';
 import { listPane } from './list-pane.ts';
 import { rateChart } from './rate-chart.ts';
 
@@ -51,6 +52,7 @@ function columnsFor(state: UiState): FittingColumn<Topic>[] {
       cell: ({ owner }) => owner,
       token: () => 'muted',
     },
+    ...listedOptions(topicOptions, state.topics.visible, 6),
   ];
 }
 

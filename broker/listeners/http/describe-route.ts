@@ -50,6 +50,7 @@ export const writeErrors: readonly ErrorCode[] = [
   'outcome_unknown',
   'not_enough_replicas',
   'storage_full',
+  'upgrade_needed',
 ];
 
 function errorsOf(facts: RouteFacts): Set<ErrorCode> {

@@ -45,12 +45,15 @@ export class TableText<Row> {
     this.#widths = this.#columns.map((column, index) =>
       Math.max(stringWidth(column.title), ...cells.map((line) => stringWidth(line[index]!))),
     );
-    return this.#heading() + this.#lines(cells);
+    return this.#heading(cells) + this.#lines(cells);
   }
 
-  #heading(): string {
+  #heading(cells: readonly (readonly string[])[]): string {
     if (!this.#options.heading) return '';
-    const line = this.#line(this.#columns.map((column) => column.title));
+    const isEmpty = (index: number) => cells.every((row) => row[index] === '');
+    const line = this.#line(
+      this.#columns.map(({ title, isOptional }, index) => (isOptional && isEmpty(index) ? '' : title)),
+    );
     return `${this.#options.styled ? styleText('bold', line, { validateStream: false }) : line}\n`;
   }
 

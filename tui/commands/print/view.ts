@@ -4,6 +4,8 @@ export type View<Row> = TableView<Row> | TextView<Row> | PlainView<Row>;
 export interface Column<Row> {
   readonly title: string;
   readonly align?: 'right';
+  /** The title is left out while the column is empty. For the last columns only. */
+  readonly isOptional?: true;
   readonly cell: (row: Row) => string;
 }
 

@@ -1,10 +1,10 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { Queue } from '../../client/client.ts';
-import { optionDetails } from '../option-flags.ts';
+import { optionColumns, optionDetails } from '../option-flags.ts';
 import { bytesText, rateText } from '../print/units.ts';
-import { details, type TableView, table } from '../print/view.ts';
+import { details, table } from '../print/view.ts';
 
-export const queueTable: TableView<Queue> = table('There are no queues.', [
+export const queueTable = table<Queue>('There are no queues.', [
   { title: 'NAME', cell: (queue) => queue.name },
   { title: 'OWNER', cell: (queue) => queue.owner },
   { title: 'READY', align: 'right', cell: ({ counts }) => String(counts.ready) },
@@ -14,6 +14,7 @@ export const queueTable: TableView<Queue> = table('There are no queues.', [
   { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
   { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
   { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
+  ...optionColumns(groupOptions),
 ]);
 
 /** Everything that is known of one queue. */

@@ -1,11 +1,11 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { Subscription, SubscriptionStart } from '../../client/client.ts';
-import { optionDetails } from '../option-flags.ts';
+import { optionColumns, optionDetails } from '../option-flags.ts';
 import { bytesText, rateText } from '../print/units.ts';
-import { details, type TableView, table } from '../print/view.ts';
+import { details, table } from '../print/view.ts';
 import { countFields } from '../queue/queue-view.ts';
 
-export const subscriptionTable: TableView<Subscription> = table('There are no subscriptions.', [
+export const subscriptionTable = table<Subscription>('There are no subscriptions.', [
   { title: 'NAME', cell: ({ name }) => name },
   { title: 'OWNER', cell: ({ owner }) => owner },
   { title: 'FILTER', cell: ({ filter }) => filter },
@@ -15,6 +15,7 @@ export const subscriptionTable: TableView<Subscription> = table('There are no su
   { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
   { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
   { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
+  ...optionColumns(groupOptions),
 ]);
 
 /** Everything that is known of one subscription. */

@@ -1,16 +1,17 @@
 import { topicOptions } from '../../../proto/options.ts';
 import type { Topic } from '../../client/client.ts';
-import { optionDetails } from '../option-flags.ts';
+import { optionColumns, optionDetails } from '../option-flags.ts';
 import { bytesText, rateText } from '../print/units.ts';
-import { details, type TableView, table } from '../print/view.ts';
+import { details, table } from '../print/view.ts';
 
-export const topicTable: TableView<Topic> = table('There are no topics.', [
+export const topicTable = table<Topic>('There are no topics.', [
   { title: 'NAME', cell: ({ name }) => name },
   { title: 'OWNER', cell: ({ owner }) => owner },
   { title: 'PARTITIONS', align: 'right', cell: ({ partitions }) => String(partitions.length) },
   { title: 'ACCEPTED', align: 'right', cell: ({ accepted }) => String(accepted) },
   { title: 'KEPT', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
   { title: 'IN/S', align: 'right', cell: ({ inPerSecond }) => rateText(inPerSecond) },
+  ...optionColumns(topicOptions),
 ]);
 
 /** Everything that is known of one topic. */

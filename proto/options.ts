@@ -42,6 +42,14 @@ export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
 const timeToLive = { type: 'duration', label: 'time to live', max: limits.ttlMsMax } as const;
 const privateOption = { type: 'boolean', default: false, summary: 'Only you, admins and people you allow' } as const;
+const description = {
+  type: 'text',
+  max: 200,
+  level: 2,
+  listed: true,
+  summary: 'A note for people, such as its purpose',
+  details: 'An empty text removes it',
+} as const;
 
 /** Options of queues and subscriptions. */
 export const groupOptions = {
@@ -102,6 +110,7 @@ export const groupOptions = {
       'Subscriptions always use drop-oldest. It drops ready messages before scheduled ones, and never a leased or the newest one',
   },
   private: privateOption,
+  description,
 } as const satisfies OptionTable;
 
 /** Options of topics that can be changed later. */
@@ -128,6 +137,7 @@ export const changeableTopicOptions = {
     summary: 'Messages expire at this age',
     details: 'Applies in subscriptions. A change affects new messages only',
   },
+  description,
 } as const satisfies OptionTable;
 
 export const topicOptions = {

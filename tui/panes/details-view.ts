@@ -24,7 +24,9 @@ export function detailsView(state: UiState, { details: at }: Panes): Framed | un
   const topic = selectedTopic(state);
   const name = group?.name ?? topic?.name ?? '';
   const about = group === undefined ? topic && aboutTopic(state, topic, width) : aboutGroup(state, group, width);
-  const rows = about === undefined ? [] : partLines(about, width, at.height - 2);
+  const description = (group ?? topic)?.options.description;
+  const note: Line[] = description === undefined ? [] : [[span(truncateText(description, width))]];
+  const rows = about === undefined ? [] : [...note, ...partLines(about, width, at.height - 2 - note.length)];
   return { at, title: titleOf(name, width), focused: false, lines: rows.map((line) => [span(' '), ...line]) };
 }
 

@@ -95,4 +95,15 @@ test('a subscription is moved after a question, and for a while that can be take
     },
   ));
 
+test('a description is shown escaped in the list and the details, and can be changed in the form', () =>
+  withScreen(
+    { ...size, given: (broker) => broker.addQueue('orders', { description: 'Paid\u001b[2J' }) },
+    async ({ broker, frame, type }) => {
+      assert.is(frame().match(/Paid␛\[2J/g)?.length, 2);
+      await type(`O${'\t'.repeat(9)}${clearLine}New orders${enter}`);
+      assert.match(frame(), /chasqui queue update orders --description 'New orders'/);
+      assert.is(broker.queues.get('orders')!.description, 'New orders');
+    },
+  ));
+
 test.run();

@@ -111,7 +111,11 @@ test('what is read while its partition is taken over by another leader is not gi
       const query = { from: { offset: 0 }, order: 'oldest', filter: undefined, limit: 1 } as const;
       const refused = refusalOf(router.topics.read(owner, 'orders', query));
       await settled();
-      runtime.runner(partitions[0]!)!.stepDown(); // Now the new leader may have it cut, or replaced.
+      const runner = runtime.runner(partitions[0]!)!;
+      const { version, record } = runner.leading!.view;
+      // The new leader may now truncate or replace this log.
+      const versioned = { version: version + 1, record: { ...record, leader: 'other', leaderEpoch: 9 } };
+      runner.tellReplica({ type: 'record', versioned, isCurrent: true });
       letGo();
       assert.is.not(await refused, 'none');
     },

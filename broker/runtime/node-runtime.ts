@@ -9,7 +9,7 @@ import type { Coordinator } from '../cluster/coordinator.ts';
 import type { PeerCall, PeerNetwork } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterRecord } from '../core/catalog/catalog-fold.ts';
-import type { InstalledLog } from '../core/replica/replica-input.ts';
+import type { StoredLog } from '../core/log/partition-log.ts';
 import { Definitions } from './catalog/definitions.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
 import { LostRights } from './catalog/lost-rights.ts';
@@ -28,8 +28,9 @@ import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
 import { FollowerReads } from './partition/follower-reads.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
-import type { CatalogRunner, QueueRunner, RunnerTools } from './partition/partition-runner.ts';
+import type { CatalogRunner, QueueRunner } from './partition/partition-runner.ts';
 import { ReplicaTrouble } from './partition/replica-trouble.ts';
+import type { RunnerTools } from './partition/runner-types.ts';
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
@@ -276,7 +277,7 @@ export class NodeRuntime {
 
   /** Hands `use` the snapshot of one partition as of now, while nothing is pruned. */
   async withSnapshot<T>(partition: number, use: (chunks: AsyncGenerator<SnapshotChunk>) => Promise<T>): Promise<T> {
-    const log = this.#hosted.runnerOf(partition)?.protocol.log;
+    const log = this.#hosted.runnerOf(partition)?.log;
     if (log === undefined) throw new BrokerError('internal', { detail: `There is no partition ${partition}.` });
     return this.#maintenance.pause(() => use(exportSnapshot(this.storage, partition, log)));
   }
@@ -366,17 +367,15 @@ export class NodeRuntime {
       readAhead: new ReadAhead(storage, readAheadBytesMax),
       followerReads: new FollowerReads(clock),
       feeds: this.feeds,
-      coordinator: {
-        propose: (...call) => this.membership.coordinator.propose(...call),
-        read: (...call) => this.membership.coordinator.read(...call),
-        checkVersion: (...call) => this.membership.coordinator.checkVersion(...call),
-      },
+      coordinator: () => this.membership.coordinator,
       send: (to, partition, message) => cluster?.network.send(to, partition, message),
       install: (from, partition) => this.#install(from, partition),
-      onTrouble: (kind, partition, reason) => onFailure(new ReplicaTrouble(kind, partition, reason)),
       onFull: () => this.#full(),
       onChange: () => this.#changed(),
-      onReplaced: (partition, offset) => this.#maintenance.add(this.#hosted.runnerOf(partition)!, offset),
+      onInstalled: (partition) => {
+        const runner = this.#hosted.runnerOf(partition)!;
+        this.#maintenance.add(runner, runner.log.highWatermark);
+      },
     };
   }
 
@@ -396,7 +395,7 @@ export class NodeRuntime {
 
   #openNetwork(network: PeerNetwork): void {
     network.open({
-      receive: (from, partition, message) => this.#hosted.runnerOf(partition)?.protocol.receive(from, message),
+      receive: (from, partition, message) => this.#hosted.runnerOf(partition)?.receive(from, message),
       connected: (node) => this.membership.connected(node),
       disconnected: (node) => this.membership.disconnected(node),
       answer: (from, call, signal) => answerPeer(this, from, call, signal),
@@ -405,18 +404,18 @@ export class NodeRuntime {
   }
 
   async *#snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
-    const log = this.#hosted.runnerOf(partition)?.protocol.log;
-    if (log === undefined) throw new BrokerError('partition_unavailable');
+    const runner = this.#hosted.runnerOf(partition);
+    if (!runner?.isRecovered) throw new BrokerError('partition_unavailable');
     try {
       const { followerReads } = this.#tools;
-      yield* serveSnapshot(partition, log, this.#options.storage, this.#maintenance, followerReads, this.after);
+      yield* serveSnapshot(partition, runner.log, this.#options.storage, this.#maintenance, followerReads, this.after);
     } catch (error) {
       if (isLossOfStore(error)) this.#fail(error);
       throw error;
     }
   }
 
-  async #install(from: string, partition: number): Promise<InstalledLog> {
+  async #install(from: string, partition: number): Promise<StoredLog> {
     this.#fetching += 1;
     try {
       await this.#maintenance.remove(this.#hosted.runnerOf(partition)!);
@@ -524,7 +523,7 @@ export class NodeRuntime {
     this.#state = 'failed';
     this.#stopTicking();
     // What was handed in may be on the disk or not: only a retry with the same identity can tell.
-    for (const runner of this.#hosted.all) runner.refuseAll('outcome_unknown', 'storage_failed');
+    for (const runner of this.#hosted.all) runner.close('outcome_unknown', 'storage_failed');
     this.#changed();
     this.feeds.closeAll();
   }

@@ -18,12 +18,15 @@ export type CatalogInput =
 /** The leader of the catalog: orders what writers hand in. A reply says at which offset the entry was committed and folded. */
 export class CatalogPartition {
   readonly log: PartitionLog<CatalogFold>;
+  /** This leader's own epoch. At step-down the log already has a higher one. */
+  readonly #leaderEpoch: number;
   readonly #pending = new PendingOperations((id, value) => this.#effects.push({ type: 'reply', id, value }));
   #effects: PartitionEffect[] = [];
   #hasEnoughReplicas = true;
 
   constructor(log: PartitionLog<CatalogFold>) {
     this.log = log;
+    this.#leaderEpoch = log.leaderEpoch;
   }
 
   get nextDeadline(): number {
@@ -47,7 +50,7 @@ export class CatalogPartition {
 
   /** Another one leads from now on: what was appended may still commit. */
   stepDown(): PartitionEffect[] {
-    return this.#pending.stepDown(this.log.leaderEpoch);
+    return this.#pending.stepDown(this.#leaderEpoch);
   }
 
   #append(id: number, entry: IEntry, now: number): void {

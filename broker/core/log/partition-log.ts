@@ -1,168 +1,204 @@
 import { encodeEntries } from '../../../proto/encode-entries.ts';
 import { Entry, type IEntry, ReplicaState } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
-import type { RowBatch } from '../replica/row-batch.ts';
+import { EpochHistory, type LeaderEpochStart } from '../replica/epoch-history.ts';
+import { endOf, type RowBatch } from '../replica/row-batch.ts';
 import type { Fold } from './fold.ts';
 import { HistorySpan } from './history-span.ts';
 
-/** Consecutive entries to be stored; the caller adds checksums. */
-export interface AppendedEntries {
-  readonly baseOffset: number;
-  readonly leaderEpoch: number;
-  readonly entries: readonly Uint8Array[];
-  /** Queue id of each message, 0 for other entries. */
-  readonly streams: readonly number[];
+/** A leader's new entries, encoded. The runtime adds the checksums. */
+export type AppendedEntries = Omit<RowBatch, 'crcs'>;
+
+/** The positions of a log as the store holds it, at a start or after a snapshot. */
+export interface StoredLog {
+  readonly floor: number;
+  readonly end: number;
+  /** Entries below this offset are known to be committed. Later ones may be committed too. */
+  readonly highWatermark: number;
+  readonly leaderEpoch?: number;
+  readonly starts: readonly LeaderEpochStart[];
 }
 
-/** Appended in this step, not encoded yet. */
-interface OpenBatch {
-  readonly baseOffset: number;
-  readonly entries: IEntry[];
-  readonly streams: number[];
+/** A change for the disk. `raise` stores only the leader epoch. */
+export type Write =
+  | { readonly type: 'raise'; readonly leaderEpoch: number }
+  | { readonly type: 'append'; readonly leaderEpoch: number; readonly batches: readonly RowBatch[] }
+  | { readonly type: 'truncate'; readonly end: number };
+
+/** The state of the disk after one write. */
+interface DiskState {
+  readonly end: number;
+  readonly leaderEpoch: number;
+  readonly starts: readonly LeaderEpochStart[];
+  readonly isTruncation?: boolean;
 }
+
+export const emptyLog: StoredLog = { floor: 0, end: 0, highWatermark: 0, starts: [] };
 
 /**
- * One copy of a partition's log: how far it goes, what is committed and folded, and the entries between.
+ * One partition's log on this node: its positions, its fold, and the entries that are not folded yet (the suffix).
+ * Each position is the offset after its last entry. A new entry passes them from right to left:
  *
- * floor ≤ highWatermark ≤ logEnd; all are next offsets. Entries in [highWatermark, logEnd) are the uncommitted suffix: they
- * may still be truncated, so the fold never sees them. A leader appends them decoded, a follower receives them encoded, and
- * those that a process found in its store when it started are read again when they are committed (below `storedEnd`).
- * Which entries are durable, committed or to be truncated is not decided here (core/replica).
+ *     floor ≤ highWatermark ≤ committed ≤ durableEnd ≤ writeEnd ≤ logEnd
+ *
+ * The log decides nothing. The leader's machine appends entries, and `ReplicaMachine` writes, truncates and commits them.
  */
 export class PartitionLog<F extends Fold = Fold> {
   readonly fold: F;
   readonly span = new HistorySpan();
-  /** Of the leader that appends here. */
-  leaderEpoch = 0;
-  /** Where this leader's own epoch began: it serves when everything before is committed. */
-  leaderEpochStart = 0;
-  floor = 0;
-  /** History below may be deleted, says the log. */
-  trimmed = 0;
-  logEnd = 0;
+  /** The log has no gaps from here on. Below, only entries that are still needed remain. */
+  floor: number;
+  /** The end of the entries that are committed and folded. Clients see only these. */
   highWatermark = 0;
-  /** Uncommitted entries below are in the store only. */
-  storedEnd = 0;
-  /** On how many disks everything is that this leader calls committed. */
+  /** The commit position. It is ahead of `highWatermark` while stored entries are replayed. */
+  committed: number;
+  /** The end of the log on disk once all pending writes are done. Below `durableEnd` while a truncation is pending. */
+  writeEnd: number;
+  /** The offset of the next entry. Ahead of `writeEnd` from a leader's `append` until the `write` of that batch. */
+  logEnd: number;
+  /** The suffix below this offset is not in memory. It is replayed once it is committed, so a restart needs no memory for it. */
+  storedEnd: number;
+  /** The highest leader epoch that this node has accepted. It rises before a deposed leader's machine steps down. */
+  leaderEpoch: number;
+  /** The leader epoch of each entry below `writeEnd`. */
+  epochs: EpochHistory;
+  /** History below this offset may be deleted. Set by trim entries. */
+  trimmed = 0;
+  /** On a leader: the number of disks that hold every committed entry. */
   copies = 1;
-  /** From the higher of `highWatermark` and `storedEnd` on. */
+  /** The size of the encoded entries of the suffix in memory. */
+  unconfirmedBytes = 0;
+  #disk: DiskState;
+  #pendingWrites: DiskState[] = [];
+  /** The suffix in memory, from index `#suffixHead` on. A follower keeps entries encoded until they are committed. */
   readonly #suffix: (IEntry | Uint8Array | undefined)[] = [];
-  /** Bytes of each entry of the suffix, once it is encoded. */
+  /** The size of each entry of `#suffix`, once it is encoded. */
   readonly #suffixBytes: number[] = [];
   #suffixHead = 0;
-  /** Of the suffix, as far as it is encoded. */
-  unconfirmedBytes = 0;
-  #batch: OpenBatch | undefined;
+  /** The entries appended since the last `takeBatch`. */
+  #batch: { baseOffset: number; entries: IEntry[]; streams: number[] } | undefined;
 
-  constructor(fold: F) {
+  constructor(fold: F, { floor, end, highWatermark, leaderEpoch = 0, starts }: StoredLog = emptyLog) {
     this.fold = fold;
-  }
-
-  restoreCheckpoint(offset: number, header: Uint8Array, parts: Iterable<{ group: number; state: Uint8Array }>): void {
-    const state = ReplicaState.decode(header);
-    this.fold.restore(state.fold, parts);
-    this.trimmed = state.trimmed;
-    const samples = state.spanOffsets.map((sample, i) => ({
-      offset: sample,
-      bytes: state.spanBytes[i]!,
-      // How many entries there are offsets tell.
-      count: 0,
-      at: state.spanTimes[i]!,
-    }));
-    this.span.restore(samples, state.spanBytes.at(-1) ?? 0, 0);
-    this.highWatermark = offset;
-    this.storedIs(offset);
-  }
-
-  /** The store has entries up to here; those above the high watermark are read when they are committed. */
-  storedIs(end: number): void {
-    this.storedEnd = end;
+    this.floor = floor;
+    this.committed = highWatermark;
+    this.writeEnd = end;
     this.logEnd = end;
+    this.storedEnd = end;
+    this.leaderEpoch = leaderEpoch;
+    this.epochs = new EpochHistory(starts);
+    this.#disk = { end, leaderEpoch, starts };
   }
 
-  /** The next entry of the store, which is committed. */
-  replay(offset: number, bytes: Uint8Array): void {
-    assert(offset === this.highWatermark, `replay at ${offset}, expected ${this.highWatermark}`);
-    assert(this.#suffix.length === 0 || offset < this.storedEnd, `replay at ${offset} of what is in memory`);
-    this.#apply(offset, Entry.decode(bytes), bytes.length);
-    this.highWatermark = offset + 1;
-    this.storedEnd = Math.max(this.storedEnd, offset + 1);
-    this.logEnd = Math.max(this.logEnd, offset + 1);
-  }
+  // Appending, on the leader.
 
-  /** The leader epoch begins with an entry of its own. Once more when that one was dropped. */
+  /** Appends the first entry of a leader epoch. Called again if that entry could not be stored. */
   beginLeaderEpoch(leaderEpoch: number, now: number): void {
     assert(leaderEpoch >= this.leaderEpoch, `leader epoch ${leaderEpoch} after ${this.leaderEpoch}`);
     this.leaderEpoch = leaderEpoch;
-    this.leaderEpochStart = this.logEnd;
     this.append({ timestamp: now, epochStart: {} }, 0);
   }
 
-  /** Clients are answered only when everything of earlier leader epochs is known to be committed. */
-  get isServing(): boolean {
-    return this.leaderEpoch > 0 && this.highWatermark > this.leaderEpochStart;
-  }
-
-  /** The entry's offset. It is stored with the next `takeBatch`. */
+  /** Adds an entry to the next batch and returns its offset. */
   append(entry: IEntry, stream: number): number {
-    const offset = this.logEnd;
-    this.#batch ??= { baseOffset: offset, entries: [], streams: [] };
+    this.#batch ??= { baseOffset: this.logEnd, entries: [], streams: [] };
     this.#batch.entries.push(entry);
     this.#batch.streams.push(stream);
     this.#suffix.push(entry);
-    this.logEnd = offset + 1;
-    return offset;
+    return this.logEnd++;
   }
 
-  /** What was appended since the last call, encoded once and for all. */
+  /** Encodes the entries appended since the last call. The disk and the followers get these same bytes. */
   takeBatch(): AppendedEntries | undefined {
     const batch = this.#batch;
     if (batch === undefined) return undefined;
     this.#batch = undefined;
-    const { baseOffset, streams } = batch;
     const entries = encodeEntries(batch.entries);
-    for (const bytes of entries) this.#noteBytes(bytes.length);
-    return { baseOffset, leaderEpoch: this.leaderEpoch, entries, streams };
+    for (const bytes of entries) this.#countBytes(bytes.length);
+    return { baseOffset: batch.baseOffset, leaderEpoch: this.leaderEpoch, entries, streams: batch.streams };
   }
 
-  /** From the leader, at the log's end. */
-  receive({ baseOffset, entries }: RowBatch): void {
-    assert(baseOffset === this.logEnd, `received at ${baseOffset}, expected ${this.logEnd}`);
-    for (const bytes of entries) {
-      this.#suffix.push(bytes);
-      this.#noteBytes(bytes.length);
+  /** The entries that are not folded yet. Complete only on a serving leader, which has them all in memory. */
+  suffix(): { offset: number; entry: IEntry }[] {
+    const first = Math.max(this.highWatermark, this.storedEnd);
+    return this.#suffix.slice(this.#suffixHead).map((entry, i) => ({ offset: first + i, entry: decoded(entry!) }));
+  }
+
+  // Writing. Each returned `Write` is pending until `written` or `notWritten`.
+
+  /** The end of the entries that are synced to disk. */
+  get durableEnd(): number {
+    return this.#disk.end;
+  }
+
+  get isEpochDurable(): boolean {
+    return this.#disk.leaderEpoch === this.leaderEpoch;
+  }
+
+  /** Whether a truncation is pending. Until it is done, the disk holds entries that do not match the leader's log. */
+  get isTruncating(): boolean {
+    return this.#pendingWrites.some(({ isTruncation }) => isTruncation);
+  }
+
+  /** The end of the log and the epoch of its last entry. Elections compare logs by these. */
+  get tail(): { lastEpoch: number; end: number } {
+    return { lastEpoch: this.epochs.at(this.writeEnd - 1), end: this.writeEnd };
+  }
+
+  raiseEpoch(leaderEpoch: number): Write {
+    assert(leaderEpoch > this.leaderEpoch, `leader epoch ${leaderEpoch} after ${this.leaderEpoch}`);
+    this.leaderEpoch = leaderEpoch;
+    return this.#pending({ type: 'raise', leaderEpoch });
+  }
+
+  /** Repeats a failed write of the leader epoch. Returns undefined if the epoch is stored or writes are pending. */
+  retryEpoch(): Write | undefined {
+    if (this.isEpochDurable || this.#pendingWrites.length > 0) return undefined;
+    return this.#pending({ type: 'raise', leaderEpoch: this.leaderEpoch });
+  }
+
+  /** Writes a leader's own batches, or the batches that a follower received. */
+  write(batches: readonly RowBatch[]): Write {
+    for (const batch of batches) {
+      assert(batch.baseOffset === this.writeEnd, `appended at ${batch.baseOffset}, expected ${this.writeEnd}`);
+      // A leader's own entries are in the suffix already.
+      if (batch.baseOffset >= this.logEnd) this.#receive(batch);
+      this.epochs.append(batch.leaderEpoch, batch.baseOffset);
+      this.writeEnd = endOf(batch);
     }
-    this.logEnd += entries.length;
+    return this.#pending({ type: 'append', leaderEpoch: this.leaderEpoch, batches });
   }
 
-  /** Folds what has become committed, in order, and tells `visit` of each entry after it was folded. */
-  advance(end: number, visit: (offset: number, entry: IEntry) => void): void {
-    assert(
-      end <= this.highWatermark || this.highWatermark >= this.storedEnd,
-      `entries below ${this.storedEnd} are not here`,
-    );
-    while (this.highWatermark < end) {
-      const offset = this.highWatermark;
-      const known = this.#suffix[this.#suffixHead]!;
-      const entry = known instanceof Uint8Array ? Entry.decode(known) : known;
-      const bytes = this.#suffixBytes[this.#suffixHead]!;
-      // On a follower it would keep all that its connection received together with it.
-      this.#suffix[this.#suffixHead] = undefined;
-      this.#suffixHead += 1;
-      this.unconfirmedBytes -= bytes;
-      this.#apply(offset, entry, bytes);
-      this.highWatermark = offset + 1;
-      visit(offset, entry);
-    }
-    if (this.#suffixHead < 1024 && this.#suffixHead < this.#suffix.length) return;
-    this.#suffix.splice(0, this.#suffixHead);
-    this.#suffixBytes.splice(0, this.#suffixHead);
-    this.#suffixHead = 0;
+  /** Removes the entries from `end` on, in memory and on disk. */
+  writeTruncation(end: number): Write {
+    assert(end <= this.writeEnd && end >= this.floor, `truncated to ${end} of [${this.floor}, ${this.writeEnd})`);
+    this.truncate(end);
+    this.epochs.truncate(end);
+    this.writeEnd = end;
+    this.committed = Math.min(this.committed, end);
+    return this.#pending({ type: 'truncate', end });
   }
 
-  /** The entries ≥ `end` are no part of the log any more; none of them was committed. */
+  /** Marks the oldest pending write as synced. */
+  written(): void {
+    const disk = this.#pendingWrites.shift();
+    assert(disk !== undefined, 'a write completed, but none was pending');
+    this.#disk = disk;
+  }
+
+  /**
+   * Takes back all pending writes; `truncate` or `forgetSuffix` must follow. The leader epoch stays: a process must never
+   * begin an epoch twice, even one that was not stored.
+   */
+  notWritten(): void {
+    this.#pendingWrites = [];
+    this.epochs = new EpochHistory(this.#disk.starts);
+    this.writeEnd = this.#disk.end;
+  }
+
+  /** Removes the entries from `end` on from memory. None of them may be folded. */
   truncate(end: number): void {
-    assert(end >= this.highWatermark, `truncated to ${end}, below what is committed`);
+    assert(end >= this.highWatermark, `truncated to ${end}, below the high watermark ${this.highWatermark}`);
     if (end >= this.logEnd) return;
     this.#batch = undefined;
     this.storedEnd = Math.min(this.storedEnd, end);
@@ -172,22 +208,52 @@ export class PartitionLog<F extends Fold = Fold> {
     this.logEnd = end;
   }
 
-  /** What is in memory is not what the store has: uncommitted entries below `end` are read again when they are committed. */
-  forgetSuffix(end: number): void {
+  /** Drops the suffix from memory, so that it is replayed from the store. After a failed truncation the two differ. */
+  forgetSuffix(): void {
     this.truncate(this.highWatermark);
-    this.storedIs(end);
+    this.storedEnd = this.writeEnd;
+    this.logEnd = this.writeEnd;
   }
 
-  /** What was appended here and is not committed. Only for the leader, who has all of it in memory. */
-  suffix(): { offset: number; entry: IEntry }[] {
-    const first = Math.max(this.highWatermark, this.storedEnd);
-    return this.#suffix.slice(this.#suffixHead).map((known, index) => {
-      const entry = known instanceof Uint8Array ? Entry.decode(known) : known!;
-      return { offset: first + index, entry };
-    });
+  /** For the log of a snapshot: takes over the leader epoch of the log it replaces, with the pending writes of that epoch. */
+  keepEpochOf(replaced: PartitionLog): void {
+    const withEpoch = ({ leaderEpoch }: DiskState) => ({ ...this.#disk, leaderEpoch });
+    this.leaderEpoch = replaced.leaderEpoch;
+    this.#disk = withEpoch(replaced.#disk);
+    this.#pendingWrites = replaced.#pendingWrites.map(withEpoch);
   }
 
-  /** What stands beside the fold's parts in a checkpoint at the high watermark. */
+  // Folding. Only committed entries are folded (docs/replication.md, rule 15).
+
+  /** Folds the entries in memory up to `end`, and calls `visit` after each. */
+  advance(end: number, visit?: (offset: number, entry: IEntry) => void): void {
+    assert(end <= this.highWatermark || this.highWatermark >= this.storedEnd, 'stored entries must be replayed first');
+    while (this.highWatermark < end) {
+      const offset = this.highWatermark;
+      const entry = decoded(this.#suffix[this.#suffixHead]!);
+      const bytes = this.#suffixBytes[this.#suffixHead]!;
+      // Released at once: on a follower the entry keeps its connection's whole receive buffer alive.
+      this.#suffix[this.#suffixHead] = undefined;
+      this.#suffixHead += 1;
+      this.unconfirmedBytes -= bytes;
+      this.#apply(offset, entry, bytes);
+      visit?.(offset, entry);
+    }
+    if (this.#suffixHead < 1024 && this.#suffixHead < this.#suffix.length) return;
+    this.#suffix.splice(0, this.#suffixHead);
+    this.#suffixBytes.splice(0, this.#suffixHead);
+    this.#suffixHead = 0;
+  }
+
+  /** Folds the next entry, read from the store. */
+  replay(offset: number, bytes: Uint8Array): void {
+    assert(offset === this.highWatermark, `replay at ${offset}, expected ${this.highWatermark}`);
+    assert(this.#suffix.length === 0 || offset < this.storedEnd, `replay at ${offset} of an entry in memory`);
+    this.#apply(offset, Entry.decode(bytes), bytes.length);
+    this.logEnd = Math.max(this.logEnd, offset + 1);
+  }
+
+  /** The header of a checkpoint at the high watermark: all state outside the fold's parts. */
   checkpointHeader(): Uint8Array {
     const { samples } = this.span;
     return ReplicaState.encode({
@@ -199,16 +265,47 @@ export class PartitionLog<F extends Fold = Fold> {
     }).finish();
   }
 
-  #noteBytes(bytes: number): void {
+  /** Loads a checkpoint into a log that has folded nothing yet. */
+  restoreCheckpoint(offset: number, header: Uint8Array, parts: Iterable<{ group: number; state: Uint8Array }>): void {
+    const { fold, trimmed, spanOffsets, spanBytes, spanTimes } = ReplicaState.decode(header);
+    this.fold.restore(fold, parts);
+    this.trimmed = trimmed;
+    // A log needs no `count`: its offsets count the entries.
+    const samples = spanOffsets.map((offset, i) => ({ offset, bytes: spanBytes[i]!, count: 0, at: spanTimes[i]! }));
+    this.span.restore(samples, spanBytes.at(-1) ?? 0, 0);
+    this.highWatermark = offset;
+    this.committed = Math.max(this.committed, offset);
+    this.logEnd = Math.max(this.logEnd, offset);
+  }
+
+  #pending(write: Write): Write {
+    const isTruncation = write.type === 'truncate';
+    // The store keeps its leader epoch when it truncates.
+    const { leaderEpoch } = isTruncation ? (this.#pendingWrites.at(-1) ?? this.#disk) : write;
+    this.#pendingWrites.push({ end: this.writeEnd, leaderEpoch, starts: this.epochs.starts, isTruncation });
+    return write;
+  }
+
+  #receive({ baseOffset, entries }: RowBatch): void {
+    assert(baseOffset === this.logEnd, `received at ${baseOffset}, expected ${this.logEnd}`);
+    for (const bytes of entries) {
+      this.#suffix.push(bytes);
+      this.#countBytes(bytes.length);
+    }
+    this.logEnd += entries.length;
+  }
+
+  #countBytes(bytes: number): void {
     this.#suffixBytes.push(bytes);
     this.unconfirmedBytes += bytes;
   }
 
   #apply(offset: number, entry: IEntry, bytes: number): void {
     this.fold.apply(offset, entry);
-    // What only says that history went is none: to trim that, too, would go on for ever.
+    // Trim entries do not count as history. Otherwise an idle node would trim its own trims for ever.
     if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
     else this.span.add(offset, bytes, entry.timestamp ?? 0);
+    this.highWatermark = offset + 1;
   }
 
   #trim(below: number): void {
@@ -216,4 +313,8 @@ export class PartitionLog<F extends Fold = Fold> {
     this.trimmed = below;
     this.span.trim(below);
   }
+}
+
+function decoded(entry: IEntry | Uint8Array): IEntry {
+  return entry instanceof Uint8Array ? Entry.decode(entry) : entry;
 }

@@ -33,6 +33,8 @@ export interface PartitionSizes {
  */
 export class LeaderState implements DispatchHost {
   readonly log: PartitionLog<GroupFold>;
+  /** This leader's own epoch. At step-down the log already has a higher one. */
+  readonly leaderEpoch: number;
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
   readonly slices: Slices;
@@ -62,6 +64,7 @@ export class LeaderState implements DispatchHost {
 
   constructor(log: PartitionLog<GroupFold>, { deadMax, sliceMax }: PartitionSizes) {
     this.log = log;
+    this.leaderEpoch = log.leaderEpoch;
     this.limited = new LimitedGroups(log);
     this.#deadMax = deadMax;
     this.slices = new Slices(this.pending, sliceMax);
@@ -69,10 +72,6 @@ export class LeaderState implements DispatchHost {
 
   get fold(): GroupFold {
     return this.log.fold;
-  }
-
-  get leaderEpoch(): number {
-    return this.log.leaderEpoch;
   }
 
   nextNonce(): number {

@@ -30,7 +30,7 @@ export class ConfirmRounds {
   }
 
   request(id: number): void {
-    this.#requests.push({ id, logEnd: this.#context.log.end, round: this.#round + 1 });
+    this.#requests.push({ id, logEnd: this.#context.log.writeEnd, round: this.#round + 1 });
     if (this.#begunAt === undefined) this.#begin();
   }
 
@@ -41,8 +41,8 @@ export class ConfirmRounds {
   }
 
   committed(): void {
-    const { highWatermark } = this.#context.log;
-    this.#answer(({ logEnd }) => logEnd < highWatermark);
+    const { committed } = this.#context.log;
+    this.#answer(({ logEnd }) => logEnd < committed);
   }
 
   /** `isCurrent`: when it was asked the record had the version that the leader knows. */

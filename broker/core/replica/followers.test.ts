@@ -1,21 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { emptyLog } from '../log/partition-log.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import { replicaSettings } from './replica-settings.ts';
 import type { RowBatch } from './row-batch.ts';
-import {
-  ackFrom,
-  batch,
-  empty,
-  helloFrom,
-  helloIn,
-  leadingRig,
-  member,
-  of,
-  ReplicaRig,
-  sent,
-} from './test/replica-rig.ts';
+import { ackFrom, batch, helloFrom, helloIn, leadingRig, member, of, ReplicaRig, sent } from './test/replica-rig.ts';
 
 test('a member that has less than it acknowledged gives its store up', () => {
   const rig = leadingRig();
@@ -84,7 +74,7 @@ test('where all have everything and know it nothing is said, until there is some
 
 test('a follower is sent no more than its window, and goes on when it has acknowledged some', () => {
   const settings = { ...replicaSettings, windowBytes: 10 };
-  const rig = new ReplicaRig('a', empty, settings);
+  const rig = new ReplicaRig('a', emptyLog, settings);
   rig.read();
   rig.hear('b', helloFrom('b'));
   const large = (offset: number): RowBatch => ({ ...batch(offset), entries: [new Uint8Array(8)] });
@@ -100,7 +90,7 @@ test('a follower is sent no more than its window, and goes on when it has acknow
 });
 
 test('a follower that says hello is sent little at first, then more while it acknowledges soon, and less when it does not', () => {
-  const rig = new ReplicaRig('a', empty, { ...replicaSettings, windowBytes: 100, firstWindowBytes: 10 });
+  const rig = new ReplicaRig('a', emptyLog, { ...replicaSettings, windowBytes: 100, firstWindowBytes: 10 });
   rig.read();
   rig.hear('b', helloFrom('b'));
   const large = (offset: number): RowBatch => ({ ...batch(offset), entries: [new Uint8Array(10)] });
@@ -139,7 +129,12 @@ test('what was pruned under a follower is not asked for again and again', () => 
 });
 
 test('a leader whose disk has not dropped yet what its log has dropped sends nothing of that', () => {
-  const rig = new ReplicaRig('a', { ...empty, end: 3, starts: [{ leaderEpoch: 1, startOffset: 0 }], leaderEpoch: 1 });
+  const rig = new ReplicaRig('a', {
+    ...emptyLog,
+    end: 3,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+    leaderEpoch: 1,
+  });
   const { attempt } = helloIn(rig.read({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 }));
   rig.hear('b', { type: 'matched', attempt, leaderEpoch: 2, end: 2 });
   rig.read({ leader: 'a', leaderEpoch: 3 });

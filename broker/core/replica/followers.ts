@@ -1,5 +1,5 @@
 import { assert } from '../assert.ts';
-import { matchEndOf } from './following.ts';
+import { EpochHistory } from './epoch-history.ts';
 import type { Member } from './partition-record.ts';
 import type { Peer } from './peer.ts';
 import type { PeerMessage } from './peer-message.ts';
@@ -21,7 +21,7 @@ export class Followers {
   constructor(context: ReplicaContext) {
     this.#context = context;
     this.#startedAt = context.now;
-    this.#previous = { end: context.log.end, at: context.now };
+    this.#previous = { end: context.log.writeEnd, at: context.now };
   }
 
   get all(): readonly Peer[] {
@@ -37,10 +37,10 @@ export class Followers {
     const { log, now, settings } = this.#context;
     const { attempt, storageId, incarnation } = hello;
     const { leaderEpoch } = log;
-    const end = matchEndOf(log, hello);
+    const end = log.epochs.matchEnd(log.writeEnd, new EpochHistory(hello.starts), hello.end);
     const known = this.#of({ node: from, storageId });
     const hadMore = end < (known?.acked ?? 0);
-    if (hadMore || (end < log.highWatermark && isMember)) {
+    if (hadMore || (end < log.committed && isMember)) {
       this.#context.send(from, { type: 'lostData', attempt, leaderEpoch, storageId });
       return;
     }
@@ -99,11 +99,11 @@ export class Followers {
     const { now, log } = this.#context;
     // After a new session with the coordinator it goes by another name.
     peer.incarnation = incarnation;
-    assert(end <= log.end, `${peer.node} acknowledged ${end} of ${log.end}`);
+    assert(end <= log.writeEnd, `${peer.node} acknowledged ${end} of ${log.writeEnd}`);
     peer.acked = Math.max(peer.acked ?? 0, end);
     this.#takeFromFlight(peer, peer.acked);
     this.sentEnd = Math.max(this.sentEnd, end);
-    if (peer.acked >= log.end) peer.caughtUpAt = now;
+    if (peer.acked >= log.writeEnd) peer.caughtUpAt = now;
     else if (peer.acked >= this.#previous.end) peer.caughtUpAt = Math.max(peer.caughtUpAt, this.#previous.at);
     this.#sendMore(peer);
   }
@@ -119,19 +119,19 @@ export class Followers {
   beat(): void {
     const { now, settings, log } = this.#context;
     if (now - this.#previous.at < settings.heartbeatMs) return;
-    this.#previous = { end: log.end, at: now };
+    this.#previous = { end: log.writeEnd, at: now };
     for (const peer of this.#peers.values()) {
       if (this.#isResting(peer)) continue;
       // Also to one that must not be sent more.
-      if (!peer.isGone && (peer.next === log.end || !mayGetMore(peer))) this.#send(peer, []);
+      if (!peer.isGone && (peer.next === log.writeEnd || !mayGetMore(peer))) this.#send(peer, []);
       else this.#sendMore(peer);
     }
   }
 
   /** What is committed, to those who have been sent everything: the others hear of it with what follows. */
   announce(): void {
-    const { end } = this.#context.log;
-    for (const peer of this.#peers.values()) if (!peer.isGone && peer.next === end) this.#send(peer, []);
+    const { writeEnd } = this.#context.log;
+    for (const peer of this.#peers.values()) if (!peer.isGone && peer.next === writeEnd) this.#send(peer, []);
   }
 
   /** Everything below is on its disk, as far as it has said. */
@@ -149,7 +149,7 @@ export class Followers {
   keepsUp({ isGone, owesSince, acked, caughtUpAt }: Peer): boolean {
     const { log, now, settings } = this.#context;
     if (isGone || now - (owesSince ?? now) > settings.suspectMs) return false;
-    return acked === log.end || now - caughtUpAt <= settings.lagMaxMs;
+    return acked === log.writeEnd || now - caughtUpAt <= settings.lagMaxMs;
   }
 
   #of({ node, storageId }: Member): Peer | undefined {
@@ -160,7 +160,7 @@ export class Followers {
   /** It has everything, and knows that all of it is committed. */
   #isResting({ isGone, acked, owesSince, told }: Peer): boolean {
     const { log, now, settings } = this.#context;
-    const isDone = acked === log.end && told.highWatermark === log.end && owesSince === undefined;
+    const isDone = acked === log.writeEnd && told.highWatermark === log.writeEnd && owesSince === undefined;
     return !isGone && isDone && now - told.at < settings.restingMs;
   }
 
@@ -189,15 +189,15 @@ export class Followers {
   /** Reads for a follower that is behind, one read at a time, in order. */
   #sendMore(peer: Peer): void {
     const { log } = this.#context;
-    if (!mayGetMore(peer) || this.#reading.has(peer.node) || peer.next >= log.end) return;
+    if (!mayGetMore(peer) || this.#reading.has(peer.node) || peer.next >= log.writeEnd) return;
     this.#reading.add(peer.node);
-    this.sentEnd = log.end;
-    this.#context.emit({ type: 'read', to: peer.node, from: peer.next, until: log.end });
+    this.sentEnd = log.writeEnd;
+    this.#context.emit({ type: 'read', to: peer.node, from: peer.next, until: log.writeEnd });
   }
 
   #send(peer: Peer, batches: readonly RowBatch[]): void {
     const { log, now } = this.#context;
-    const { leaderEpoch, highWatermark } = log;
+    const { leaderEpoch, committed: highWatermark } = log;
     const base = peer.next;
     const previousEpoch = base === 0 ? 0 : log.epochs.at(base - 1);
     const last = batches.at(-1);

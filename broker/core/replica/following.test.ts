@@ -1,8 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { emptyLog } from '../log/partition-log.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { replicaSettings } from './replica-settings.ts';
-import { ackFrom, batch, empty, followingRig, helloIn, of, ReplicaRig, sent } from './test/replica-rig.ts';
+import { ackFrom, batch, followingRig, helloIn, of, ReplicaRig, sent } from './test/replica-rig.ts';
 
 test('a follower acknowledges what is on its disk, and commits no more than that', () => {
   const rig = followingRig(2);
@@ -29,18 +30,30 @@ test('entries that do not continue what is here are not taken; the follower intr
 });
 
 test('a follower drops what the leader does not have, and acknowledges only when the disk has dropped it', () => {
-  const stored = { ...empty, end: 5, highWatermark: 2, leaderEpoch: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] };
+  const stored = {
+    ...emptyLog,
+    end: 5,
+    highWatermark: 2,
+    leaderEpoch: 1,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+  };
   const rig = new ReplicaRig('b', stored);
   const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
   rig.disk();
   const effects = rig.hear('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
-  assert.equal(of(effects, 'write')[0]!.write, { type: 'truncate', leaderEpoch: 2, end: 3 });
+  assert.equal(of(effects, 'write')[0]!.write, { type: 'truncate', end: 3 });
   assert.equal(sent(effects), []);
   assert.equal(of(rig.disk(), 'send')[0]!.message, ackFrom('b', 3, 2));
 });
 
 test('committed entries are never dropped to agree with a leader: the copy is set aside', () => {
-  const stored = { ...empty, end: 5, highWatermark: 4, leaderEpoch: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] };
+  const stored = {
+    ...emptyLog,
+    end: 5,
+    highWatermark: 4,
+    leaderEpoch: 1,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+  };
   const meet = (uncleanSince: number | undefined) => {
     const rig = new ReplicaRig('b', stored);
     const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2, uncleanSince }));

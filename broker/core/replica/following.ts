@@ -1,8 +1,7 @@
-import { EpochHistory } from './epoch-history.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
 import type { PartitionRecord } from './partition-record.ts';
 import type { Append, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
-import type { InstalledLog } from './replica-input.ts';
 import { endOf, rowsFrom } from './row-batch.ts';
 
 export type HelloAnswer = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
@@ -48,7 +47,7 @@ export class Following {
 
   /** A leader epoch that is newer than any this replica has acted in: what was agreed in the old one is void. */
   raise(leaderEpoch: number): void {
-    this.#context.emit({ type: 'write', write: this.#context.log.raise(leaderEpoch) });
+    this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
     this.stop();
   }
 
@@ -76,7 +75,7 @@ export class Following {
   /** Where nothing is on its way, the leader says little. */
   get #mayRestMs(): number {
     const { log, settings } = this.#context;
-    return log.durableEnd === log.end && this.#committed === log.end ? settings.restingMs : 0;
+    return log.durableEnd === log.writeEnd && this.#committed === log.writeEnd ? settings.restingMs : 0;
   }
 
   /** The leader has looked at the hello. `mayLoseCommitted`: an operator said so. */
@@ -98,8 +97,9 @@ export class Following {
   }
 
   /** Nothing: the snapshot did not arrive whole. */
-  installed(installed: InstalledLog | undefined): void {
-    if (installed !== undefined) this.#context.log.install(installed);
+  installed(log: PartitionLog | undefined): void {
+    log?.keepEpochOf(this.#context.log);
+    this.#context.log = log ?? this.#context.log;
     this.#stage = 'apart';
     this.#ask();
   }
@@ -116,7 +116,7 @@ export class Following {
     if (from === this.#leader && append.batches.length > 0) this.#heldUpAt = this.#context.now;
     if (this.#stage !== 'streaming' || from !== this.#leader) return;
     this.#heardAt = this.#context.now;
-    if (append.base > log.end || !this.#fits(append)) {
+    if (append.base > log.writeEnd || !this.#fits(append)) {
       this.#ask();
       return;
     }
@@ -127,7 +127,7 @@ export class Following {
   acknowledge(): void {
     const { log, self, incarnation } = this.#context;
     if (this.#stage !== 'streaming' || this.#leader === undefined) return;
-    if (log.isTruncating || log.durableEpoch !== log.leaderEpoch) return;
+    if (log.isTruncating || !log.isEpochDurable) return;
     const { leaderEpoch, durableEnd } = log;
     this.#context.commit(Math.min(this.#committed, durableEnd));
     const { storageId } = self;
@@ -142,12 +142,12 @@ export class Following {
 
   #matched(end: number, mayLoseCommitted: boolean): void {
     const { log } = this.#context;
-    if (end < log.highWatermark && !mayLoseCommitted) {
-      const reason = `this copy and the leader's part at ${end}, but everything below ${log.highWatermark} is committed here`;
+    if (end < log.committed && !mayLoseCommitted) {
+      const reason = `this copy and the leader's part at ${end}, but everything below ${log.committed} is committed here`;
       this.#context.emit({ type: 'quarantine', reason });
       return;
     }
-    if (end < log.end) this.#context.emit({ type: 'write', write: log.truncate(end) });
+    if (end < log.writeEnd) this.#context.emit({ type: 'write', write: log.writeTruncation(end) });
     this.#stage = 'streaming';
     this.#committed = 0;
     this.#heardAt = this.#context.now;
@@ -156,8 +156,8 @@ export class Following {
 
   #take({ batches, highWatermark }: Append): void {
     const { log } = this.#context;
-    const fresh = batches.flatMap((batch) => rowsFrom(batch, log.end) ?? []);
-    if (fresh.length > 0) this.#context.emit({ type: 'write', write: log.append(fresh) });
+    const fresh = batches.flatMap((batch) => rowsFrom(batch, log.writeEnd) ?? []);
+    if (fresh.length > 0) this.#context.emit({ type: 'write', write: log.write(fresh) });
     this.#committed = highWatermark;
     if (fresh.length === 0) this.acknowledge();
   }
@@ -167,7 +167,7 @@ export class Following {
     const { log } = this.#context;
     if (base > 0 && log.epochs.at(base - 1) !== previousEpoch) return false;
     return batches.every((batch) => {
-      const known = Math.min(endOf(batch), log.end);
+      const known = Math.min(endOf(batch), log.writeEnd);
       return known <= batch.baseOffset || log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, known);
     });
   }
@@ -189,16 +189,8 @@ export class Following {
       leaderEpoch: log.leaderEpoch,
       storageId: self.storageId,
       incarnation,
-      end: log.end,
+      end: log.writeEnd,
       starts: [...log.epochs.starts],
     });
   }
-}
-
-/** Up to where the log of one who says hello equals this one. */
-export function matchEndOf(
-  log: { readonly epochs: EpochHistory; readonly end: number },
-  hello: Extract<PeerMessage, { type: 'hello' }>,
-): number {
-  return log.epochs.matchEnd(log.end, new EpochHistory(hello.starts), hello.end);
 }

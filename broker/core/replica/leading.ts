@@ -29,14 +29,14 @@ export class Leading {
     this.#announcesCommits = announcesCommits;
     this.view = new InSyncView(versioned);
     this.followers = new Followers(context);
-    this.startOffset = context.log.end;
+    this.startOffset = context.log.writeEnd;
     this.#progressAt = context.now;
     this.#confirms = new ConfirmRounds(context, () => this.#others());
   }
 
   /** Everything of earlier leader epochs is known to be committed: clients may be answered. */
   get isServing(): boolean {
-    return this.#context.log.highWatermark > this.startOffset;
+    return this.#context.log.committed > this.startOffset;
   }
 
   /** There is nobody to talk to, now or soon. */
@@ -53,7 +53,7 @@ export class Leading {
   /** Follower → how many entries its disk lacks, as far as it has said. */
   get behind(): Map<string, number> {
     const told = this.followers.all.filter(({ acked }) => acked !== undefined);
-    return new Map(told.map(({ node, acked }) => [node, this.#context.log.end - acked!]));
+    return new Map(told.map(({ node, acked }) => [node, this.#context.log.writeEnd - acked!]));
   }
 
   /** There are entries, and none is committed for long: whoever can do better should lead (reliability.md §2.2). */
@@ -122,9 +122,9 @@ export class Leading {
   tick(): void {
     const { now, log } = this.#context;
     this.#confirms.tick(this.view.version, this.#isCoordinatorReachable);
-    if (log.end === this.startOffset) this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
+    if (log.writeEnd === this.startOffset) this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
     this.#changeInSync();
-    if (log.end === log.highWatermark) this.#progressAt = now;
+    if (log.writeEnd === log.committed) this.#progressAt = now;
     this.followers.beat();
   }
 
@@ -133,10 +133,10 @@ export class Leading {
     const { log } = this.#context;
     const { record, maximal } = this.view;
     if (record.inSync.length < record.minInSync) return;
-    let committed = log.end;
+    let committed = log.writeEnd;
     for (const member of maximal) committed = Math.min(committed, this.#durableEndOf(member));
-    if (committed > log.highWatermark) this.#progressAt = this.#context.now;
-    const hasRisen = committed > log.highWatermark;
+    if (committed > log.committed) this.#progressAt = this.#context.now;
+    const hasRisen = committed > log.committed;
     // Who led before owes answers that depend on the first commit of this leader epoch.
     const isNews = this.#announcesCommits || !this.isServing;
     this.#context.commit(committed);
@@ -147,8 +147,8 @@ export class Leading {
   /** What was not written is dropped, perhaps also the first entry of the leader epoch. */
   dropped(): void {
     const { log } = this.#context;
-    this.startOffset = Math.min(this.startOffset, log.end);
-    this.#context.emit({ type: 'dropped', from: log.end });
+    this.startOffset = Math.min(this.startOffset, log.writeEnd);
+    this.#context.emit({ type: 'dropped', from: log.writeEnd });
   }
 
   stop(): void {
@@ -158,7 +158,7 @@ export class Leading {
   #durableEndOf(member: Member): number {
     const { self, log } = this.#context;
     if (member.node !== self.node) return this.followers.ackedBy(member);
-    const isActing = member.storageId === self.storageId && log.durableEpoch === log.leaderEpoch;
+    const isActing = member.storageId === self.storageId && log.isEpochDurable;
     return isActing ? log.durableEnd : 0;
   }
 
@@ -191,7 +191,7 @@ export class Leading {
     const { log } = this.#context;
     const { replicas, target } = this.view.record;
     if (!replicas.includes(peer.node) && !target?.includes(peer.node)) return false;
-    if (peer.acked === undefined || peer.acked < Math.max(log.highWatermark, this.startOffset)) return false;
+    if (peer.acked === undefined || peer.acked < Math.max(log.committed, this.startOffset)) return false;
     return this.followers.keepsUp(peer);
   }
 }

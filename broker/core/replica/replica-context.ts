@@ -1,7 +1,7 @@
+import type { PartitionLog } from '../log/partition-log.ts';
 import type { Member } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
-import type { ReplicaLog } from './replica-log.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
 
 /** What the roles of one replica share: who it is, its log, the time, and where effects go. */
@@ -9,12 +9,12 @@ export class ReplicaContext {
   readonly self: Member;
   /** Of this process in its present session with the coordinator. */
   incarnation: string;
-  readonly log: ReplicaLog;
+  log: PartitionLog;
   readonly settings: ReplicaSettings;
   now = 0;
   #effects: ReplicaEffect[] = [];
 
-  constructor(self: Member, incarnation: string, log: ReplicaLog, settings: ReplicaSettings) {
+  constructor(self: Member, incarnation: string, log: PartitionLog, settings: ReplicaSettings) {
     this.self = self;
     this.incarnation = incarnation;
     this.log = log;
@@ -30,8 +30,8 @@ export class ReplicaContext {
   }
 
   commit(highWatermark: number): void {
-    if (highWatermark <= this.log.highWatermark) return;
-    this.log.highWatermark = highWatermark;
+    if (highWatermark <= this.log.committed) return;
+    this.log.committed = highWatermark;
     this.emit({ type: 'commit', highWatermark });
   }
 

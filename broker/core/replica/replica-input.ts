@@ -1,4 +1,4 @@
-import type { LeaderEpochStart } from './epoch-history.ts';
+import type { PartitionLog, Write } from '../log/partition-log.ts';
 import type { Liveness, PartitionRecord, VersionedRecord } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { RowBatch } from './row-batch.ts';
@@ -36,18 +36,10 @@ export type ReplicaInput =
   | { readonly type: 'pruned'; readonly floor: number }
   | { readonly type: 'rowsRead'; readonly to: string; readonly from: number; readonly batches: readonly RowBatch[] }
   /** The snapshot took the place of the log, or did not arrive whole. */
-  | { readonly type: 'installed'; readonly log: InstalledLog | undefined }
+  | { readonly type: 'installed'; readonly log: PartitionLog | undefined }
   /** Has this replica still the right to hand out what it holds? Answered with `confirmed`. */
   | { readonly type: 'confirm'; readonly id: number }
   | { readonly type: 'tick' };
-
-/** What a snapshot brought. */
-export interface InstalledLog {
-  readonly floor: number;
-  readonly end: number;
-  readonly highWatermark: number;
-  readonly starts: readonly LeaderEpochStart[];
-}
 
 /** What must be done, in this order. Writes are done one after the other and answered one by one. */
 export type ReplicaEffect =
@@ -72,11 +64,5 @@ export type ReplicaEffect =
   | { readonly type: 'rotateStorage'; readonly reason: string }
   /** Nothing is done with this copy any more; its bytes are kept for the operator. */
   | { readonly type: 'quarantine'; readonly reason: string };
-
-export type Write =
-  /** The leader epoch this replica acts in is stored before it acts in it. */
-  | { readonly type: 'raise'; readonly leaderEpoch: number }
-  | { readonly type: 'append'; readonly leaderEpoch: number; readonly batches: readonly RowBatch[] }
-  | { readonly type: 'truncate'; readonly leaderEpoch: number; readonly end: number };
 
 export type EffectOf<T extends ReplicaEffect['type']> = Extract<ReplicaEffect, { type: T }>;

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { emptyLog } from '../log/partition-log.ts';
 import type { PeerMessage } from './peer-message.ts';
 import {
   ackFrom,
   batch,
-  empty,
   followingRig,
   helloFrom,
   helloIn,
@@ -26,14 +26,14 @@ test('who is named in the record stores the leader epoch, then leads', () => {
 });
 
 test('a process that was named before it was restarted does not lead', () => {
-  const rig = new ReplicaRig('a', { ...empty, leaderEpoch: 1 });
+  const rig = new ReplicaRig('a', { ...emptyLog, leaderEpoch: 1 });
   assert.equal(of(rig.read(), 'lead'), []);
   assert.equal(of(rig.read({ leaderIncarnation: 'a-0', leaderEpoch: 2 }), 'lead'), []);
 });
 
 test('an entry is committed when it is on the disk of every member, the leader among them', () => {
   const rig = leadingRig();
-  assert.is(rig.machine.log.highWatermark, 1);
+  assert.is(rig.machine.log.committed, 1);
   rig.tell({ type: 'append', batch: batch(1) });
   assert.equal(of(rig.hear('b', ackFrom('b', 2)), 'commit'), []);
   assert.equal(of(rig.disk(), 'commit'), [{ type: 'commit', highWatermark: 2 }]);
@@ -63,7 +63,7 @@ test('what was acknowledged in another leader epoch does not count', () => {
 });
 
 test('a restarted replica remembers a leader epoch of which it has no entry', () => {
-  const stored = { ...empty, end: 1, leaderEpoch: 5, starts: [{ leaderEpoch: 1, startOffset: 0 }] };
+  const stored = { ...emptyLog, end: 1, leaderEpoch: 5, starts: [{ leaderEpoch: 1, startOffset: 0 }] };
   const append = { leaderEpoch: 3, base: 1, previousEpoch: 1, batches: [batch(1, 3)], highWatermark: 0 };
   const effects = new ReplicaRig('b', stored).hear('a', { type: 'append', append });
   assert.equal(of(effects, 'send')[0]!.message, { type: 'fenced', leaderEpoch: 5 });
@@ -110,7 +110,7 @@ test('a leader that cannot write gives up, for followers may have what it does n
   rig.tell({ type: 'append', batch: batch(1) });
   const effects = rig.tell({ type: 'notWritten' });
   assert.is(of(effects, 'stepDown').length, 1);
-  assert.is(rig.machine.log.end, 1);
+  assert.is(rig.machine.log.writeEnd, 1);
   const { proposal } = of(rig.pass(1_000), 'propose')[0]!;
   assert.is(proposal.record.leader, undefined);
   assert.equal(of(rig.read(), 'lead'), [], 'not in the same leader epoch');
@@ -137,13 +137,18 @@ test('a leader that cannot write gives up also where a follower may be reading w
 });
 
 test('a leader gives up when entries that it had dropped as a follower turn out to be still on its disk', () => {
-  const rig = new ReplicaRig('a', { ...empty, end: 3, starts: [{ leaderEpoch: 1, startOffset: 0 }], leaderEpoch: 1 });
+  const rig = new ReplicaRig('a', {
+    ...emptyLog,
+    end: 3,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+    leaderEpoch: 1,
+  });
   const { attempt } = helloIn(rig.read({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 }));
   rig.hear('b', { type: 'matched', attempt, leaderEpoch: 2, end: 1 });
   assert.is(of(rig.read({ leaderEpoch: 3 }), 'lead').length, 1);
   rig.hear('b', helloFrom('b', { leaderEpoch: 3, end: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] }));
   assert.is(of(rig.tell({ type: 'notWritten' }), 'stepDown').length, 1);
-  assert.is(rig.machine.log.end, 3);
+  assert.is(rig.machine.log.writeEnd, 3);
 });
 
 test('a leader epoch that could not be stored is stored later, and nothing is acknowledged in it before', () => {

@@ -1,10 +1,10 @@
+import type { PartitionLog } from '../log/partition-log.ts';
 import { Following } from './following.ts';
 import { Leading } from './leading.ts';
 import { isMember, type Member, type VersionedRecord } from './partition-record.ts';
 import type { Append, PeerMessage } from './peer-message.ts';
 import { ReplicaContext } from './replica-context.ts';
 import type { ReplicaEffect, ReplicaInput } from './replica-input.ts';
-import { ReplicaLog, type StoredLog } from './replica-log.ts';
 import { type ReplicaSettings, replicaSettings } from './replica-settings.ts';
 
 export interface ReplicaIdentity extends Member {
@@ -36,15 +36,15 @@ export class ReplicaMachine {
 
   constructor(
     { node, storageId, incarnation, isObserver = false, announcesCommits = false }: ReplicaIdentity,
-    stored: StoredLog,
+    log: PartitionLog,
     settings: ReplicaSettings = replicaSettings,
   ) {
-    this.#context = new ReplicaContext({ node, storageId }, incarnation, new ReplicaLog(stored), settings);
+    this.#context = new ReplicaContext({ node, storageId }, incarnation, log, settings);
     this.#announcesCommits = announcesCommits;
     this.#following = new Following(this.#context, isObserver);
   }
 
-  get log(): Readonly<ReplicaLog> {
+  get log(): PartitionLog {
     return this.#context.log;
   }
 
@@ -96,7 +96,7 @@ export class ReplicaMachine {
         return;
       case 'append':
         if (this.#leading === undefined || input.batch.leaderEpoch !== this.#context.log.leaderEpoch) return;
-        this.#context.emit({ type: 'write', write: this.#context.log.append([input.batch]) });
+        this.#context.emit({ type: 'write', write: this.#context.log.write([input.batch]) });
         this.#leading.followers.appended(input.batch);
         return;
       case 'written':
@@ -121,7 +121,7 @@ export class ReplicaMachine {
         else this.#leading.confirm(input.id);
         return;
       case 'tick':
-        this.#raiseAgain();
+        this.#retryEpoch();
         if (this.#leading !== undefined) {
           this.#leading.tick();
           return;
@@ -167,7 +167,7 @@ export class ReplicaMachine {
   #lead(versioned: VersionedRecord): void {
     this.#following.stop();
     const { leaderEpoch } = versioned.record;
-    this.#context.emit({ type: 'write', write: this.#context.log.raise(leaderEpoch) });
+    this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
     this.#leading = new Leading(this.#context, versioned, this.#announcesCommits);
     this.#context.emit({ type: 'lead', leaderEpoch });
     for (const [from, hello] of this.#earlyHellos)
@@ -261,19 +261,19 @@ export class ReplicaMachine {
     const { log } = this.#context;
     const areBack = log.isTruncating;
     log.notWritten();
-    if (this.#leading !== undefined && !areBack && this.#leading.followers.sentEnd <= log.end) {
+    if (this.#leading !== undefined && !areBack && this.#leading.followers.sentEnd <= log.writeEnd) {
       this.#leading.dropped();
       return;
     }
     this.#stepDown();
     this.#following.stop();
-    this.#context.emit({ type: 'dropped', from: log.end });
+    this.#context.emit({ type: 'dropped', from: log.writeEnd });
     this.#context.emit({ type: 'readRecord' });
   }
 
   /** With a pause: a disk that was full will be so for a while. */
-  #raiseAgain(): void {
-    const write = this.#context.log.raiseAgain();
+  #retryEpoch(): void {
+    const write = this.#context.log.retryEpoch();
     if (write !== undefined) this.#context.emit({ type: 'write', write });
   }
 

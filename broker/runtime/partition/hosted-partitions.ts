@@ -4,13 +4,15 @@ import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { CatalogPartition } from '../../core/catalog/catalog-partition.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
-import { PartitionLog } from '../../core/log/partition-log.ts';
+import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
+import type { PartitionInput } from '../../core/partition/partition-input.ts';
 import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
-import { PartitionRunner, type RunnerTools } from './partition-runner.ts';
+import { PartitionRunner } from './partition-runner.ts';
+import type { RunnerTools } from './runner-types.ts';
 
 /** The partitions of which this node has a replica. The catalog is always among them: every node folds it. */
 export class HostedPartitions {
@@ -26,11 +28,11 @@ export class HostedPartitions {
   constructor(tools: RunnerTools, maintenance: Maintenance) {
     this.#tools = tools;
     this.#maintenance = maintenance;
-    const parts = {
-      newCopy: (floor: number) => this.#newCopy(new CatalogFold(), floor),
-      newMachine: (copy: PartitionLog<CatalogFold>) => new CatalogPartition(copy),
+    const factory = {
+      newLog: (stored: StoredLog) => this.#newLog(new CatalogFold(), stored),
+      newMachine: (log: PartitionLog<CatalogFold>) => new CatalogPartition(log),
     };
-    this.catalog = new PartitionRunner(catalogPartition, parts, tools);
+    this.catalog = new PartitionRunner(catalogPartition, factory, tools);
   }
 
   get all(): readonly (CatalogRunner | QueueRunner)[] {
@@ -50,14 +52,15 @@ export class HostedPartitions {
     if (this.#runners.has(partition)) return;
     const runner = partition === catalogPartition ? this.catalog : this.#dataRunner(partition);
     this.#runners.set(partition, runner);
-    this.#maintenance.add(runner, await runner.protocol.recover(state, identity));
+    await runner.recover(state, identity);
+    this.#maintenance.add(runner, runner.log.highWatermark);
     if (partition === catalogPartition) return;
     this.data.push(runner as QueueRunner);
     this.data.sort((a, b) => a.partition - b.partition);
   }
 
   tell(input: ReplicaInput): void {
-    for (const runner of this.all) runner.protocol.tell(input);
+    for (const runner of this.all) runner.tellReplica(input);
   }
 
   tick(now: number): void {
@@ -65,21 +68,21 @@ export class HostedPartitions {
   }
 
   #dataRunner(partition: number): QueueRunner {
-    const parts = {
-      newCopy: (floor: number) => this.#newCopy(new GroupFold(), floor),
-      newMachine: (copy: PartitionLog<GroupFold>) => {
-        const machine = new QueuePartition(copy);
+    const factory = {
+      newLog: (stored: StoredLog) => this.#newLog(new GroupFold(), stored),
+      newMachine: (log: PartitionLog<GroupFold>) => {
+        const machine = new QueuePartition(log);
         this.totals.push(machine.totals);
         return machine;
       },
-      firstInputs: () => this.#tools.feeds.watched(),
+      firstInputs: (): readonly PartitionInput[] => this.#tools.feeds.watched(),
     };
-    return new PartitionRunner(partition, parts, this.#tools);
+    return new PartitionRunner(partition, factory, this.#tools);
   }
 
-  #newCopy<F extends Fold>(fold: F, floor: number): PartitionLog<F> {
-    const copy = new PartitionLog(fold);
-    this.#maintenance.prepare(copy, floor);
-    return copy;
+  #newLog<F extends Fold>(fold: F, stored: StoredLog): PartitionLog<F> {
+    const log = new PartitionLog(fold, stored);
+    this.#maintenance.prepare(log, stored.floor);
+    return log;
   }
 }

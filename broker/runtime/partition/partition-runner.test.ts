@@ -81,7 +81,7 @@ test('a node that is about to stop owes an answer to who asked before, not to wh
     refused: 'partition_unavailable',
   });
   machine.effects.push({ type: 'reply', id: settle, value: { type: 'settled', outcomes: [] } });
-  runner.committed(runner.log.highWatermark);
+  runner.tell({ type: 'committed', end: runner.log.highWatermark });
   assert.equal(await asked, { type: 'settled', outcomes: [] });
   assert.not(runner.owesAnswers);
   runner.retire('shutting_down');

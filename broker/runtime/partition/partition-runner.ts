@@ -1,432 +1,440 @@
+import { crc32 } from 'node:zlib';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogInput, CatalogPartition } from '../../core/catalog/catalog-partition.ts';
-import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
-import type { PartitionLog } from '../../core/log/partition-log.ts';
-import type {
-  ClockSet,
-  EffectOf,
-  PartitionEffect,
-  PartitionInput,
-  ReplyValue,
-  SettleOutcome,
-} from '../../core/partition/partition-input.ts';
+import { type AppendedEntries, emptyLog, type PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
+import type { PartitionEffect, PartitionInput, ReplyValue } from '../../core/partition/partition-input.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { Leading } from '../../core/replica/leading.ts';
-import type { ReplicaInput } from '../../core/replica/replica-input.ts';
+import type { PeerMessage } from '../../core/replica/peer-message.ts';
+import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
+import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
-import type { FeedHub } from '../feed/feed-hub.ts';
-import type { ReadAhead } from '../store/read-ahead.ts';
-import { storedMatches } from '../store/stored-matches.ts';
-import { PartitionReplica, type ReplicaOwner, type ReplicaTools } from './partition-replica.ts';
-import { UndecidedAnswers } from './undecided-answers.ts';
+import type { RowBatch } from '../../core/replica/row-batch.ts';
+import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
+import { LogStore } from './log-store.ts';
+import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
+import { ReplicaTrouble } from './replica-trouble.ts';
+import type { CommonInput, LeaderMachine, PartitionFactory, RunnerTools } from './runner-types.ts';
 
-/** What every partition understands, whatever else it does. */
-export type CommonInput =
-  | { readonly type: 'committed'; readonly end: number }
-  | { readonly type: 'notStored'; readonly from: number; readonly code: ErrorCode }
-  | { readonly type: 'replicas'; readonly areEnough: boolean }
-  | { readonly type: 'trim'; readonly below: number }
-  | ClockSet
-  | { readonly type: 'tick' };
-
-/** The step machine of a partition's leader. Its time is the node's date: it is told with `clockSet` when that was set. */
-export interface PartitionMachine<I> {
-  readonly nextDeadline: number;
-  /** Once, before anything else. */
-  becomeLeader(now: number): PartitionEffect[];
-  step(input: I, now: number): PartitionEffect[];
-  /** Once, after everything else: answers whoever waits. */
-  stepDown(): PartitionEffect[];
-}
-
-export interface RunnerTools extends ReplicaTools {
-  readonly readAhead: ReadAhead;
-  /** The state of this partition changed: for those who watch. */
-  readonly onChange: () => void;
-  /** Messages that somebody watches, and the end of what is watched. */
-  readonly feeds: FeedHub;
-  /** A snapshot took the place of what this node had: maintenance begins anew. */
-  readonly onReplaced: (partition: number, checkpointOffset: number) => void;
-}
-
-export interface PartitionParts<F extends Fold, I, M> {
-  readonly newCopy: (floor: number) => PartitionLog<F>;
-  readonly newMachine: (copy: PartitionLog<F>) => M;
-  /** What a machine that begins to lead must hear. */
-  readonly firstInputs?: () => readonly I[];
-}
-
-/** Rows of one read while a subscription is filled. */
-const fillLimit = { rows: 2_000, bytes: 2 * 1024 * 1024 };
-const readBytesMax = 8 * 1024 * 1024;
-
-interface Asked {
-  readonly resolve: (value: ReplyValue) => void;
-  /** When, by the steady clock. */
-  readonly at: number;
-  /** Its answer may take long, whatever is committed. */
-  readonly waits: boolean;
-}
-
+export type CatalogRunner = PartitionRunner<CatalogInput, CatalogFold, CatalogPartition>;
+export type QueueRunner = PartitionRunner<PartitionInput, GroupFold, QueuePartition>;
+/** The inputs of `I` that get a reply, without the id that the runner gives them. */
 export type Requests<I> = I extends { readonly id: number } ? Omit<I, 'id'> : never;
 
 /**
- * One partition on this node: its replica, and while that leads and serves, the machine that answers clients. Hands it inputs
- * one by one and does what it asks. Decides nothing about messages.
+ * Drives one partition on this node. It passes inputs to two pure machines that share one log, and performs their effects.
+ * The leader's machine decides which entries to append. The replica decides who leads and when entries are committed.
+ *
+ * A publish takes this way: `request` → `#append` → journal and followers → `written`, `receive` → `#fold` → `#reply`.
  */
-export class PartitionRunner<I, F extends Fold, M extends PartitionMachine<I | CommonInput>> implements ReplicaOwner {
+export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | CommonInput>> {
   readonly partition: number;
-  readonly protocol: PartitionReplica<F>;
-  /** While this node serves the partition. */
+  /** The partition's log. Recovery and each snapshot replace the object. */
+  log: PartitionLog<F>;
+  /** The leader's machine. It exists only while this node serves, so it never sees uncommitted entries of other leaders. */
   machine: M | undefined;
-  /** Messages that were handed out, each time counted. */
+  /** The number of deliveries, redeliveries included. */
   delivered = 0;
-  /** Deliveries of messages that had been delivered before. */
   readonly redelivered = new RateMeter();
-  readonly #parts: PartitionParts<F, I, M>;
+  readonly #factory: PartitionFactory<F, I, M>;
   readonly #tools: RunnerTools;
-  readonly #answers = new Map<number, Asked>();
-  readonly #undecided = new UndecidedAnswers();
-  readonly #inputs: (I | CommonInput)[] = [];
-  #isRunning = false;
-  #closedBy: ErrorCode | undefined;
+  readonly #store: LogStore;
+  readonly #requests = new OpenRequests();
+  readonly #confirms = new Map<number, (isLeader: boolean) => void>();
+  readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
+  readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));
+  #replica: ReplicaMachine | undefined;
+  /** The answer to new requests once the node is stopping or has failed. */
+  #refusal: ErrorCode | undefined;
+  #isClosed = false;
+  #isReplaying = false;
   #hasEnoughReplicas = true;
-  #nextId = 1;
-  #tickedAt = 0;
-  /** `setBy` of the clock, as the machine knows it. */
+  #nextConfirm = 1;
+  #replicaTickedAt = 0;
+  /** The value of `clock.setBy` that the leader's machine knows. */
   #clockSetBy = 0;
 
-  constructor(partition: number, parts: PartitionParts<F, I, M>, tools: RunnerTools) {
+  constructor(partition: number, factory: PartitionFactory<F, I, M>, tools: RunnerTools) {
     this.partition = partition;
-    this.protocol = new PartitionReplica(partition, parts.newCopy, this, tools);
-    this.#parts = parts;
+    this.log = factory.newLog(emptyLog);
+    this.#factory = factory;
     this.#tools = tools;
+    this.#store = new LogStore(this, tools);
   }
 
-  get log(): PartitionLog<F> {
-    return this.protocol.copy;
+  get isRecovered(): boolean {
+    return this.#replica !== undefined;
+  }
+
+  /** The replica's state as leader. It exists from the election on, so before the node serves. */
+  get leading(): Leading | undefined {
+    return this.#replica?.leading;
   }
 
   get isServing(): boolean {
     return this.machine !== undefined;
   }
 
-  get leading(): Leading | undefined {
-    return this.protocol.machine?.leading;
+  /** Whether this leader refuses sends because too few replicas answer. */
+  get lacksReplicas(): boolean {
+    return this.isServing && !this.#hasEnoughReplicas;
   }
 
-  get isRecovered(): boolean {
-    return this.protocol.log !== undefined;
+  get owesAnswers(): boolean {
+    return this.#requests.owesAnswers;
   }
 
-  get tail(): { lastEpoch: number; end: number } {
-    const { end, epochs } = this.protocol.log!;
-    return { lastEpoch: epochs.at(end - 1), end };
-  }
-
-  tellReplica(input: ReplicaInput): void {
-    this.protocol.tell(input);
-  }
-
-  confirm(callback: (isLeader: boolean) => void): void {
-    this.protocol.confirm(callback);
+  get tail(): PartitionLog['tail'] {
+    return this.log.tail;
   }
 
   pruned(floor: number): void {
-    this.protocol.tell({ type: 'pruned', floor });
+    this.tellReplica({ type: 'pruned', floor });
   }
 
-  /** Hands in an input that is answered. `begun` hears its id at once, to be able to cancel it. */
+  /** Loads the newest checkpoint and starts the replica. Later entries are replayed once they are known to be committed. */
+  async recover(state: PartitionState | undefined, identity: ReplicaIdentity): Promise<void> {
+    const { floor = 0, end = 0, currentEpoch = 0, epochs = [] } = state ?? {};
+    this.log = await this.#load({ floor, end, highWatermark: 0, leaderEpoch: currentEpoch, starts: epochs });
+    this.#replica = new ReplicaMachine(identity, this.log);
+  }
+
+  /** Passes a request to the leader's machine. `begun` gets its id at once, so that the caller can cancel it. */
   request(input: Requests<I>, begun?: (id: number) => void): Promise<ReplyValue> {
-    const refused = this.#closedBy ?? (this.machine === undefined ? 'partition_unavailable' : undefined);
+    const refused = this.#refusal ?? (this.isServing ? undefined : 'partition_unavailable');
     if (refused !== undefined) return Promise.resolve({ type: 'refused', refused });
     return new Promise((resolve) => {
-      const id = this.#nextId++;
-      this.#answers.set(id, { resolve, at: this.#tools.clock.steady(), waits: mayWait(input) });
+      const id = this.#requests.add(input, this.#tools.clock.steady(), resolve);
       begun?.(id);
       this.tell({ ...input, id } as I);
     });
   }
 
-  /** Heard only while this node serves the partition. */
+  /** Passes an input to the leader's machine. Ignored unless this node serves the partition. */
   tell(input: I | CommonInput): void {
-    this.#inputs.push(input);
-    if (this.#isRunning) return;
-    this.#isRunning = true;
-    try {
-      for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
-        if (this.machine !== undefined) this.#step(this.machine, next);
-      }
-    } catch (error) {
-      this.#tools.onFailure(error instanceof Error ? error : new Error(String(error)));
-    } finally {
-      this.#isRunning = false;
-    }
+    this.#toMachine(input);
   }
 
-  /** Whether this leader refuses sends because too few copies of its partition answer. */
-  get lacksReplicas(): boolean {
-    return this.machine !== undefined && !this.#hasEnoughReplicas;
+  tellReplica(input: ReplicaInput): void {
+    if (!this.#isClosed && this.isRecovered) this.#toReplica(input);
   }
 
-  #step(machine: M, input: I | CommonInput): void {
-    const { clock } = this.#tools;
-    const byMs = clock.setBy - this.#clockSetBy;
-    if (byMs !== 0) {
-      this.#clockSetBy = clock.setBy;
-      this.#perform(machine.step({ type: 'clockSet', byMs }, clock.now()));
-    }
-    this.#perform(machine.step(input, clock.now()));
+  /** Handles a message from another replica. Entries with a wrong checksum count as lost in transit. */
+  receive(from: string, message: PeerMessage): void {
+    if (message.type === 'append' && !message.append.batches.every(isIntact)) return;
+    this.tellReplica({ type: 'peer', from, message });
   }
 
-  /** Time passes. `now`: of the steady clock. */
+  /** Finds out whether this node still leads (docs/replication.md, rule 20). */
+  confirm(callback: (isLeader: boolean) => void): void {
+    const id = this.#nextConfirm++;
+    this.#confirms.set(id, callback);
+    this.tellReplica({ type: 'confirm', id });
+  }
+
+  /** Called by the journal when the oldest pending write is synced. */
+  written(): void {
+    this.#store.written();
+    this.tellReplica({ type: 'written' });
+    this.#store.trimRecent(this.log.durableEnd, this.leading?.followers.isEmpty === false);
+  }
+
+  /** Called by the journal when a full disk has refused all pending writes. */
+  notWritten(): void {
+    this.#store.notWritten();
+    this.tellReplica({ type: 'notWritten' });
+    this.#tools.onFull();
+  }
+
+  /** Runs the timers of both machines. `now` is from the steady clock. */
   tick(now: number): void {
     const { clock } = this.#tools;
-    const isDue = () => this.machine!.nextDeadline <= clock.now() || clock.setBy !== this.#clockSetBy;
-    if (this.machine !== undefined && isDue()) this.tell({ type: 'tick' });
-    this.#decide(now);
-    if (this.protocol.isAlone || this.#isEarly(now)) return;
-    this.#tickedAt = now;
-    this.protocol.tell({ type: 'tick' });
-    const leading = this.protocol.machine?.leading;
-    if (this.machine === undefined || leading === undefined) return;
+    const { machine, log } = this;
+    const isDue = machine !== undefined && (machine.nextDeadline <= clock.now() || clock.setBy !== this.#clockSetBy);
+    if (isDue) this.tell({ type: 'tick' });
+    this.#requests.decide(log, now);
+    // To save CPU, a single replica gets no ticks, and an idle one only one per heartbeat.
+    if (this.isServing && this.leading!.isAlone) return;
+    const isIdle = this.isRecovered && log.writeEnd === log.durableEnd && log.writeEnd === log.committed;
+    if (isIdle && now - this.#replicaTickedAt < replicaSettings.heartbeatMs) return;
+    this.#replicaTickedAt = now;
+    this.tellReplica({ type: 'tick' });
+    const { leading } = this;
+    if (!this.isServing || leading === undefined) return;
     const areEnough = !leading.lacksReplicas;
     if (areEnough !== this.#hasEnoughReplicas) this.tell({ type: 'replicas', areEnough });
     this.#hasEnoughReplicas = areEnough;
-    if (leading.isStuck) this.#giveUpWaiting(now);
+    if (leading.isStuck) this.#requests.timeOut(now - replicaSettings.stuckMs);
   }
 
-  /** Where nothing is on its way, time is told as rarely as signs of life are given. */
-  #isEarly(now: number): boolean {
-    return this.protocol.isResting && now - this.#tickedAt < replicaSettings.heartbeatMs;
-  }
-
-  serve(): void {
-    this.#hasEnoughReplicas = true;
-    this.#decide();
-    this.machine = this.#parts.newMachine(this.log);
-    this.#clockSetBy = this.#tools.clock.setBy;
-    this.#perform(this.machine.becomeLeader(this.#tools.clock.now()));
-    for (const input of this.#parts.firstInputs?.() ?? []) this.tell(input);
-    this.#tools.onChange();
-  }
-
-  stepDown(): void {
-    const { machine } = this;
-    this.machine = undefined;
-    const effects = machine?.stepDown() ?? [];
-    const undecided = new Set(effects.map((effect) => (effect.type === 'undecided' ? effect.id : 0)));
-    this.#perform(effects);
-    for (const id of [...this.#answers.keys()]) {
-      // What the machine had not heard of yet.
-      if (!undecided.has(id)) this.#answer(id, { type: 'refused', refused: 'partition_unavailable' });
-    }
-    this.#tools.onChange();
-  }
-
-  committed(end: number): void {
-    this.tell({ type: 'committed', end });
-  }
-
-  notStored(from: number, code: ErrorCode): void {
-    this.tell({ type: 'notStored', from, code });
-  }
-
-  folded(): void {
-    this.#decide();
-    this.#tools.onChange();
-  }
-
-  replaced(checkpointOffset: number): void {
-    this.#tools.onReplaced(this.partition, checkpointOffset);
-    this.#tools.onChange();
-  }
-
-  /** For a node that stops: whoever asks from now on is to ask its next leader. */
+  /** Begins a shutdown: new requests must go to the next leader. */
   refuseMore(): void {
-    this.#closedBy = 'partition_unavailable';
+    this.#refusal = 'partition_unavailable';
   }
 
-  /** Something was asked that is neither decided nor may wait for long. */
-  get owesAnswers(): boolean {
-    return [...this.#answers.values()].some(({ waits }) => !waits);
-  }
-
-  /**
-   * For a node that stops: refuses whoever waits, and from now on whoever asks. What was appended and is not known to be
-   * committed may become so without this node: its sender hears `outcome_unknown`.
-   */
+  /** Ends a shutdown. Requests with uncommitted entries get `outcome_unknown`, because the next leader may commit those. */
   retire(code: ErrorCode): void {
     const { machine } = this;
-    this.#closedBy = code;
     this.machine = undefined;
     for (const effect of machine?.stepDown() ?? []) {
-      if (effect.type === 'reply') this.#answer(effect.id, retired(effect.value, code));
-      else if (effect.type === 'undecided') this.#answer(effect.id, effect.unknown);
+      if (effect.type === 'undecided') this.#requests.answer(effect.id, effect.unknown);
+      if (effect.type !== 'reply') continue;
+      const { id, value } = effect;
+      // `partition_unavailable` would make the caller look for another leader, and there is none yet.
+      const isUnavailable = value.type === 'refused' && value.refused === 'partition_unavailable';
+      this.#requests.answer(id, isUnavailable ? { ...value, refused: code } : value);
     }
-    this.#undecided.giveUp((id, value) => this.#answer(id, value));
-    this.refuseAll(code, code);
+    this.#requests.giveUpUndecided();
+    this.close(code, code);
   }
 
-  /** For a node that failed: answers whoever waits, and from now on whoever asks. */
-  refuseAll(code: ErrorCode, laterCode: ErrorCode): void {
-    this.#closedBy = laterCode;
-    for (const { resolve } of this.#answers.values()) resolve({ type: 'refused', refused: code });
-    this.#answers.clear();
-    this.protocol.close();
+  /** Stops the replica. Refuses open requests with `code` and new ones with `laterCode`. */
+  close(code: ErrorCode, laterCode: ErrorCode): void {
+    this.#refusal = laterCode;
+    this.#isClosed = true;
+    this.#requests.refuseAll(code);
+    for (const callback of this.#confirms.values()) callback(false);
+    this.#confirms.clear();
   }
 
-  /** How to hand in what is read now: whoever leads then may not have asked for it. A node that stops wants no more of it. */
-  #reader(): (input: object) => void {
-    const { machine } = this;
+  /** Wraps `step` in a queue, so that all effects of one input are performed before the machine gets the next. */
+  #oneAtATime<T>(step: (input: T) => void): (input: T) => void {
+    const inputs: T[] = [];
+    let isRunning = false;
     return (input) => {
-      if (this.#closedBy === undefined && this.machine === machine) this.tell(input as I);
+      inputs.push(input);
+      if (isRunning) return;
+      isRunning = true;
+      try {
+        while (inputs.length > 0) step(inputs.shift()!);
+      } catch (error) {
+        this.#tools.onFailure(error instanceof Error ? error : new Error(String(error)));
+      } finally {
+        isRunning = false;
+      }
     };
   }
 
-  readonly #readFailed = (error: Error): void => {
-    if (this.#closedBy === undefined) this.#tools.onFailure(error);
-  };
+  // The effects of the leader's machine.
+
+  #stepMachine(input: I | CommonInput): void {
+    const { machine } = this;
+    if (machine === undefined) return;
+    const { clock } = this.#tools;
+    const byMs = clock.setBy - this.#clockSetBy;
+    this.#clockSetBy = clock.setBy;
+    if (byMs !== 0) this.#perform(machine.step({ type: 'clockSet', byMs }, clock.now()));
+    this.#perform(machine.step(input, clock.now()));
+  }
 
   #perform(effects: readonly PartitionEffect[]): void {
+    const { clock, feeds } = this.#tools;
     if (effects.length > 0) this.#tools.onChange();
     for (const effect of effects) {
-      switch (effect.type) {
-        case 'append':
-          this.protocol.append(effect.batch);
-          break;
-        case 'reply':
-          this.#reply(effect.id, effect.value);
-          break;
-        case 'undecided':
-          this.#undecided.add(effect, this.#tools.clock.steady());
-          break;
-        case 'rows':
-          this.#readRows(effect);
-          break;
-        case 'scan':
-          this.#scan(effect);
-          break;
-        case 'readLog':
-          this.#readLog(effect);
-          break;
-        case 'accepted':
-          this.#tools.feeds.accepted(this.partition, effect);
-          break;
-        case 'watchEnded':
-          this.#tools.feeds.groupRemoved(effect.group);
-          break;
-      }
+      if (effect.type === 'append') this.#append(effect.batch);
+      else if (effect.type === 'reply') this.#reply(effect.id, effect.value);
+      else if (effect.type === 'undecided') this.#requests.addUndecided(effect, clock.steady());
+      else if (effect.type === 'accepted') feeds.accepted(this.partition, effect);
+      else if (effect.type === 'watchEnded') feeds.groupRemoved(effect.group);
+      else this.#read(effect);
     }
   }
 
-  /** Nothing is handed out before it is known that there was no newer leader when it was decided (reliability.md §2.8). */
+  #append(appended: AppendedEntries): void {
+    const batch = { ...appended, crcs: appended.entries.map((entry) => crc32(entry)) };
+    this.#tools.cache.add(this.partition, batch.baseOffset, batch.entries);
+    this.tellReplica({ type: 'append', batch });
+  }
+
+  /** Answers a request. A lease is decided first, and its reply then waits for proof that this node still leads. */
   #reply(id: number, value: ReplyValue): void {
-    if (!handsOut(value)) {
-      this.#answer(id, value);
+    if (value.type === 'received') {
+      this.delivered += value.grants.length;
+      const again = value.grants.reduce((count, { lease }) => count + Number(lease.attempt > 1), 0);
+      if (again > 0) this.redelivered.add(again, this.#tools.clock.now());
+    }
+    if (!grantsLease(value)) this.#requests.answer(id, value);
+    else this.confirm((isLeader) => this.#requests.answer(id, isLeader ? value : withoutLeases(value)));
+  }
+
+  #read(effect: ReadEffect): void {
+    const cached = readCached(this.#tools.cache, this.partition, effect);
+    if (cached !== undefined) {
+      this.tell(cached as I);
       return;
     }
-    if (value.type === 'received') this.delivered += value.grants.length;
-    const again = countAgain(value);
-    if (again > 0) this.redelivered.add(again, this.#tools.clock.now());
-    this.protocol.confirm((isLeader) => this.#answer(id, isLeader ? value : withoutHandOut(value)));
+    const { machine } = this;
+    // Only the machine that asked gets the result. A node that is stopping ignores results and errors.
+    readStored(this.#tools, this.partition, effect, (result) => {
+      if (this.#refusal === undefined && this.machine === machine) this.tell(result as I);
+    }).catch((error) => {
+      if (this.#refusal === undefined) this.#tools.onFailure(error);
+    });
   }
 
-  /** This copy has learnt, perhaps, what became of what it had appended as a leader. */
-  #decide(now = this.#tools.clock.steady()): void {
-    this.#undecided.decide(this.protocol.log!, now, (id, value) => this.#answer(id, value));
+  // The effects of the replica.
+
+  #stepReplica(input: ReplicaInput): void {
+    for (const effect of this.#replica!.step(input, this.#tools.clock.steady())) this.#performForReplica(effect);
   }
 
-  /** Nothing is committed for long: those who wait for that hear that it may happen yet. */
-  #giveUpWaiting(now: number): void {
-    for (const [id, { at, waits }] of this.#answers) {
-      if (!waits && now - at >= replicaSettings.stuckMs)
-        this.#answer(id, { type: 'refused', refused: 'outcome_unknown' });
+  #performForReplica(effect: ReplicaEffect): void {
+    switch (effect.type) {
+      case 'write':
+        this.#store.write(effect.write, this.log);
+        return;
+      case 'send':
+        this.#tools.send(effect.to, this.partition, effect.message);
+        return;
+      case 'commit':
+        this.#commit();
+        return;
+      case 'confirmed':
+        this.#confirms.get(effect.id)?.(effect.isLeader);
+        this.#confirms.delete(effect.id);
+        return;
+      case 'read': {
+        const { to, from, until } = effect;
+        const onRead = (batches: RowBatch[]) => this.tellReplica({ type: 'rowsRead', to, from, batches });
+        this.#store.read(from, until, onRead).catch(this.#failed);
+        return;
+      }
+      case 'lead':
+        this.log.beginLeaderEpoch(effect.leaderEpoch, this.#tools.clock.now());
+        this.#append(this.log.takeBatch()!);
+        return;
+      case 'stepDown':
+        this.#stepDown();
+        return;
+      case 'dropped':
+        this.#drop(effect.from);
+        return;
+      case 'install':
+        this.#install(effect.from).catch(this.#failed);
+        return;
+      case 'rotateStorage':
+      case 'quarantine':
+        this.#tools.onFailure(new ReplicaTrouble(effect.type, this.partition, effect.reason));
+        return;
+      default:
+        this.#askCoordinator(effect);
     }
   }
 
-  #answer(id: number, value: ReplyValue): void {
-    const asked = this.#answers.get(id);
-    this.#answers.delete(id);
-    asked?.resolve(value);
-  }
-
-  #readRows(effect: EffectOf<'rows'>): void {
-    const { group, offsets, reader } = effect;
-    const { cache } = this.#tools;
-    const rows: ReadRow[] = [];
-    for (const offset of offsets) {
-      const bytes = cache.get(this.partition, offset);
-      if (bytes === undefined) break;
-      rows.push({ offset, bytes });
+  #askCoordinator(effect: EffectOf<'propose' | 'checkVersion' | 'readRecord'>): void {
+    const coordinator = this.#tools.coordinator();
+    if (effect.type === 'propose') {
+      coordinator.propose(this.partition, effect.proposal, (outcome) =>
+        this.tellReplica({ type: 'proposed', nonce: effect.proposal.record.nonce, outcome }),
+      );
+    } else if (effect.type === 'checkVersion') {
+      coordinator.checkVersion(this.partition, effect.version, (isCurrent) =>
+        this.tellReplica({ type: 'versionChecked', check: effect.check, isCurrent }),
+      );
+    } else {
+      coordinator.read(this.partition, true, (versioned) => {
+        if (versioned !== undefined) this.tellReplica({ type: 'record', versioned, isCurrent: true });
+      });
     }
-    if (rows.length === offsets.length) this.tell({ type: 'rowsRead', group, rows, reader } as I);
-    else this.#readStoredRows(effect).catch(this.#readFailed);
   }
 
-  async #readStoredRows({ group, offsets, inOrder, reader }: EffectOf<'rows'>): Promise<void> {
-    const hasRead = this.#reader();
-    const { storage, readAhead } = this.#tools;
-    const ahead = inOrder ? await readAhead.take(this.partition, group, offsets) : undefined;
-    const limit = { rows: offsets.length, bytes: readBytesMax };
-    const rows = ahead ?? (await storage.readOffsets(this.partition, offsets, limit));
-    const last = rows.at(-1)?.offset;
-    if (inOrder && last !== undefined) {
-      readAhead.begin(this.partition, group, last, offsets.length, ahead !== undefined).catch(this.#readFailed);
+  /** Stops the node after an I/O error. Errors after `close` are expected: the store closes under running reads. */
+  readonly #failed = (error: Error): void => {
+    if (!this.#isClosed) this.#tools.onFailure(error);
+  };
+
+  #commit(): void {
+    const { highWatermark, committed, storedEnd } = this.log;
+    if (highWatermark >= Math.min(committed, storedEnd)) this.#fold();
+    else if (!this.#isReplaying) this.#replay().catch(this.#failed);
+  }
+
+  async #replay(): Promise<void> {
+    const { log } = this;
+    // Installing a snapshot deletes the stored entries, and then replaces the log.
+    const isInterrupted = () => this.#isClosed || this.#store.isPaused;
+    this.#isReplaying = true;
+    await this.#store.replay(log, () => isInterrupted() || log !== this.log);
+    this.#isReplaying = false;
+    if (!isInterrupted()) this.#commit();
+  }
+
+  /** Folds the committed entries. A new leader serves once its first entry is folded (docs/replication.md, rule 9). */
+  #fold(): void {
+    const { log, leading } = this;
+    // Set before serving begins: a retry of a send that an earlier leader committed is answered at once.
+    if (leading !== undefined) log.copies = leading.view.maximal.length;
+    if (this.isServing) {
+      this.tell({ type: 'committed', end: log.committed });
+      return;
     }
-    hasRead({ type: 'rowsRead', group, rows, reader });
+    log.advance(log.committed);
+    this.#requests.decide(log, this.#tools.clock.steady());
+    if (leading?.isServing) this.#serve();
+    this.#tools.onChange();
   }
 
-  #readLog({ group, from, until }: EffectOf<'readLog'>): void {
-    const hasRead = this.#reader();
-    this.#tools.storage.read(this.partition, from, until, fillLimit).then((rows) => {
-      const next = rows.length === 0 ? until : rows.at(-1)!.offset + 1;
-      hasRead({ type: 'logRead', group, rows, next });
-    }, this.#readFailed);
+  #serve(): void {
+    this.#hasEnoughReplicas = true;
+    this.#clockSetBy = this.#tools.clock.setBy;
+    this.machine = this.#factory.newMachine(this.log);
+    this.#perform(this.machine.becomeLeader(this.#tools.clock.now()));
+    for (const input of this.#factory.firstInputs?.() ?? []) this.tell(input);
   }
 
-  #scan({ group, from, limit, reader }: EffectOf<'scan'>): void {
-    const hasRead = this.#reader();
-    storedMatches(this.#tools.storage, this.partition, group, from, limit).then(
-      (run) => hasRead({ type: 'scanned', group, run, reader }),
-      this.#readFailed,
-    );
+  #stepDown(): void {
+    const { machine, log } = this;
+    if (machine !== undefined) {
+      this.machine = undefined;
+      const effects = machine.stepDown();
+      this.#perform(effects);
+      // The remaining requests have not reached the machine.
+      const undecided = new Set(effects.map((effect) => (effect.type === 'undecided' ? effect.id : 0)));
+      this.#requests.refuseAll('partition_unavailable', undecided);
+      this.#tools.onChange();
+    }
+    log.truncate(log.writeEnd);
+    this.#store.evictFrom(log.writeEnd);
+  }
+
+  /** Removes the entries that a full disk refused from memory. */
+  #drop(from: number): void {
+    if (this.isServing) {
+      this.#store.evictFrom(from);
+      this.tell({ type: 'notStored', from, code: 'storage_full' });
+      return;
+    }
+    // A truncation may be among the failed writes. Then the store has other entries than memory, also below `from`.
+    this.#store.clearRecent();
+    this.#store.evictFrom(this.log.highWatermark);
+    this.log.forgetSuffix();
+  }
+
+  async #install(from: string): Promise<void> {
+    await this.#store.pause();
+    const stored = await this.#tools.install(from, this.partition);
+    if (this.#isClosed) return;
+    this.#store.evictFrom(0);
+    this.log = await this.#load(stored);
+    this.#tools.onInstalled(this.partition);
+    this.tellReplica({ type: 'installed', log: this.log });
+    this.#store.resume(this.log);
+    this.#tools.onChange();
+  }
+
+  async #load(stored: StoredLog): Promise<PartitionLog<F>> {
+    const log = this.#factory.newLog(stored);
+    const checkpoint = await this.#tools.storage.loadCheckpoint(this.partition, 'newest');
+    if (checkpoint) log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+    return log;
   }
 }
 
-function mayWait(input: { readonly type?: unknown }): boolean {
-  return input.type === 'receive' || input.type === 'seek' || input.type === 'obey';
+function isIntact({ entries, crcs }: RowBatch): boolean {
+  return entries.every((entry, index) => crc32(entry) === crcs[index]);
 }
-
-/** No other leader is to be looked for, not yet. */
-function retired(value: ReplyValue, code: ErrorCode): ReplyValue {
-  return value.type === 'refused' && value.refused === 'partition_unavailable' ? { ...value, refused: code } : value;
-}
-
-/** Leases, or more time for them. */
-function handsOut(value: ReplyValue): boolean {
-  if (value.type === 'received') return value.grants.length > 0;
-  return value.type === 'settled' && value.outcomes.some(isExtended);
-}
-
-function countAgain(value: ReplyValue): number {
-  if (value.type !== 'received') return 0;
-  return value.grants.reduce((count, { lease }) => count + Number(lease.attempt > 1), 0);
-}
-
-function withoutHandOut(value: ReplyValue): ReplyValue {
-  if (value.type !== 'settled') return { type: 'refused', refused: 'partition_unavailable' };
-  const refused = { refused: 'partition_unavailable' } as const;
-  return { type: 'settled', outcomes: value.outcomes.map((outcome) => (isExtended(outcome) ? refused : outcome)) };
-}
-
-function isExtended(outcome: SettleOutcome): boolean {
-  return 'outcome' in outcome && outcome.outcome === 'extended';
-}
-
-export type CatalogRunner = PartitionRunner<CatalogInput, CatalogFold, CatalogPartition>;
-export type QueueRunner = PartitionRunner<PartitionInput, GroupFold, QueuePartition>;

@@ -9,8 +9,8 @@ import {
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
+import type { StoredLog } from '../../core/log/partition-log.ts';
 import type { LeaderEpochStart } from '../../core/replica/epoch-history.ts';
-import type { InstalledLog } from '../../core/replica/replica-input.ts';
 import { isRowRetained } from './prune.ts';
 import { addRows, noRows } from './stored-rows.ts';
 
@@ -84,7 +84,7 @@ export async function takeSnapshot(
   storage: StorageAdapter,
   partition: number,
   chunks: AsyncIterable<SnapshotChunk>,
-): Promise<InstalledLog> {
+): Promise<StoredLog> {
   try {
     const { floor, end, epochs } = await installSnapshot(storage, partition, chunks);
     return { floor, end, highWatermark: end, starts: epochs };

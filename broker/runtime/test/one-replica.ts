@@ -2,20 +2,15 @@ import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/encode-entries.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
-import { type AppendedEntries, PartitionLog } from '../../core/log/partition-log.ts';
+import { type AppendedEntries, PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
-import type { InstalledLog } from '../../core/replica/replica-input.ts';
 import type { RowBatch } from '../../core/replica/row-batch.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { FollowerReads } from '../partition/follower-reads.ts';
-import {
-  type CommonInput,
-  type PartitionMachine,
-  PartitionRunner,
-  type RunnerTools,
-} from '../partition/partition-runner.ts';
+import { PartitionRunner } from '../partition/partition-runner.ts';
+import type { CommonInput, LeaderMachine, RunnerTools } from '../partition/runner-types.ts';
 import { Journal } from '../store/journal.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
@@ -28,7 +23,7 @@ type Asked = CommonInput | { readonly type: string };
 type MessageOf<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }>;
 
 /** Does what it is told to with the next input, and remembers all inputs. */
-class ScriptedMachine implements PartitionMachine<Asked> {
+class ScriptedMachine implements LeaderMachine<Asked> {
   readonly nextDeadline = Number.POSITIVE_INFINITY;
   readonly heard: Asked[] = [];
   /** For the next input. */
@@ -63,7 +58,7 @@ export class OneReplica {
   readonly sent: { readonly to: string; readonly message: PeerMessage }[] = [];
   readonly failures: Error[] = [];
   /** Answers the installations of snapshots, one after the other. */
-  readonly installing: ((log: InstalledLog | undefined) => void)[] = [];
+  readonly installing: ((log: StoredLog) => void)[] = [];
   readonly #clock = new TestClock();
   readonly #storageId: string;
   #version = 0;
@@ -71,9 +66,9 @@ export class OneReplica {
   private constructor(storage: CapriciousStorage, storageId: string) {
     this.storage = storage;
     this.#storageId = storageId;
-    const newCopy = () => new PartitionLog(new GroupFold());
+    const newLog = (stored: StoredLog) => new PartitionLog(new GroupFold(), stored);
     const newMachine = (copy: PartitionLog<GroupFold>) => new ScriptedMachine(copy);
-    this.runner = new PartitionRunner(partition, { newCopy, newMachine }, this.#tools());
+    this.runner = new PartitionRunner(partition, { newLog, newMachine }, this.#tools());
   }
 
   /** Over a store that holds these entries, appended in leader epoch 1. */
@@ -83,7 +78,7 @@ export class OneReplica {
     if (entries.length > 0) await storage.append([{ partition, ...batchOf(0, 1, entries) }]);
     const one = new OneReplica(storage, storageId);
     const identity = { node: 'a', storageId, incarnation: 'a-1' };
-    await one.runner.protocol.recover(await storage.readState(partition), identity);
+    await one.runner.recover(await storage.readState(partition), identity);
     return one;
   }
 
@@ -112,12 +107,12 @@ export class OneReplica {
       ...changes,
     };
     const versioned = { version: this.#version, record };
-    this.runner.protocol.tell({ type: 'record', versioned, isCurrent: true });
+    this.runner.tellReplica({ type: 'record', versioned, isCurrent: true });
     await settled();
   }
 
   async hear(from: string, message: PeerMessage): Promise<void> {
-    this.runner.protocol.receive(from, message);
+    this.runner.receive(from, message);
     await settled();
   }
 
@@ -135,8 +130,8 @@ export class OneReplica {
 
   /** `b` says hello, and has as much of the log as was there before this leader epoch. */
   async meetB(leaderEpoch: number): Promise<void> {
-    const starts = this.runner.protocol.log!.epochs.starts.filter((start) => start.leaderEpoch < leaderEpoch);
-    const end = this.copy.leaderEpochStart;
+    const starts = this.runner.log.epochs.starts.filter((start) => start.leaderEpoch < leaderEpoch);
+    const end = this.runner.leading!.startOffset;
     const identity = { storageId: memberB.storageId, incarnation: 'b-1', attempt: `b-1:${leaderEpoch}` };
     await this.hear('b', { type: 'hello', ...identity, leaderEpoch, end, starts });
   }
@@ -182,13 +177,12 @@ export class OneReplica {
       readAhead: new ReadAhead(storage, 0),
       followerReads: new FollowerReads(clock),
       feeds: new FeedHub(clock, () => {}),
-      coordinator: { propose: () => {}, read: () => {}, checkVersion: () => {} },
+      coordinator: () => ({ propose: () => {}, read: () => {}, checkVersion: () => {} }),
       send: (to, _, message) => this.sent.push({ to, message }),
       install: () => new Promise((resolve) => this.installing.push(resolve)),
-      onTrouble: (kind, _, reason) => this.failures.push(new Error(`${kind}: ${reason}`)),
       onFull: () => {},
       onChange: () => {},
-      onReplaced: () => {},
+      onInstalled: () => {},
     };
   }
 }

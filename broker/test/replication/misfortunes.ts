@@ -171,11 +171,7 @@ export class Misfortunes {
       time.plan(1_000, () => this.#electUnclean());
       return;
     }
-    const lost = checker.accept(
-      chosen!,
-      proposal.record.leaderEpoch,
-      this.#nodes.get(chosen!)!.machine!.log.highWatermark,
-    );
+    const lost = checker.accept(chosen!, proposal.record.leaderEpoch, this.#nodes.get(chosen!)!.machine!.log.committed);
     trace(() => `an operator has ${chosen} lead: ${lost} committed entries are lost`);
     coordinator.propose(0, proposal, undefined);
   }

@@ -1,6 +1,5 @@
+import type { StoredLog, Write } from '../../core/log/partition-log.ts';
 import { EpochHistory } from '../../core/replica/epoch-history.ts';
-import type { InstalledLog, Write } from '../../core/replica/replica-input.ts';
-import type { StoredLog } from '../../core/replica/replica-log.ts';
 import type { RowBatch } from '../../core/replica/row-batch.ts';
 
 /** An entry by itself. `crc` tells it from every other one. */
@@ -101,7 +100,7 @@ export class ModelDisk {
         end = row.offset + 1;
       }
     }
-    const leaderEpoch = Math.max(this.state.leaderEpoch, write.leaderEpoch);
+    const leaderEpoch = Math.max(this.state.leaderEpoch, write.type === 'truncate' ? 0 : write.leaderEpoch);
     const noted = Math.min(Math.max(this.state.highWatermark, highWatermark), end);
     this.state = { ...this.state, rows, starts: [...epochs.starts], end, leaderEpoch, highWatermark: noted };
   }
@@ -113,14 +112,9 @@ export class ModelDisk {
   }
 
   /** Takes the place of everything but the identity. */
-  install(log: InstalledLog, rows: ReadonlyMap<number, ReplicaRow>): void {
+  install(log: StoredLog, rows: ReadonlyMap<number, ReplicaRow>): void {
     const { floor, end, highWatermark, starts } = log;
     this.state = { ...this.state, floor, end, highWatermark, starts, rows: new Map(rows) };
-  }
-
-  stored(): StoredLog {
-    const { floor, end, highWatermark, leaderEpoch, starts } = this.state;
-    return { floor, end, highWatermark, leaderEpoch, starts };
   }
 }
 

@@ -31,11 +31,10 @@ export class PeerWatch {
   /** Of a node with one replica, of this partition. */
   report(partition: number, { log, leading }: ReplicaMachine, now: number): NodeReport {
     const isSilent = (other: string) => now - (this.#heardAt.get(other) ?? 0) > unreachableMs;
-    const lastEpoch = log.end === 0 ? 0 : log.epochs.at(log.end - 1);
     return {
       at: now,
       unreachable: new Set(this.#others.filter(isSilent)),
-      logs: new Map([[partition, { lastEpoch, end: log.end }]]),
+      logs: new Map([[partition, log.tail]]),
       cannotCommit: new Set(leading?.isStuck ? [partition] : []),
     };
   }

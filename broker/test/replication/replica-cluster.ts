@@ -89,7 +89,7 @@ export class ReplicaCluster {
     const before = Math.min(this.#confirms.get(id)!, this.checker.committed.length);
     this.#confirms.delete(id);
     if (!isLeader) return;
-    const { highWatermark } = node.machine!.log;
+    const highWatermark = node.machine!.log.committed;
     if (highWatermark < before) {
       throw new ReplicaViolation(
         'stale read',

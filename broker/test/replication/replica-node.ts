@@ -3,6 +3,7 @@ import type { CoordinatorEvent } from '../../cluster/coordinator.ts';
 import { assert } from '../../core/assert.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { ReplicaMachine } from '../../core/replica/replica-machine.ts';
+import { logOf } from '../../core/replica/test/replica-rig.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
 import type { ModelCoordinator } from './model-coordinator.ts';
@@ -94,7 +95,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   rowAt(offset: number): ReplicaRow | undefined {
     const life = this.#life;
     if (life?.machine === undefined) return this.disk.state.rows.get(offset);
-    if (offset >= life.machine.log.end) return undefined;
+    if (offset >= life.machine.log.writeEnd) return undefined;
     return life.writes.rowAt(offset);
   }
 
@@ -198,8 +199,8 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const life = this.#life;
     const { log, leading } = life?.machine ?? {};
     if (life === undefined || log === undefined || leading === undefined) return;
-    if (log.end - log.highWatermark > uncommittedMax) return;
-    this.#tell(life, { type: 'append', batch: batchOf(this.#row(log.end, log.leaderEpoch)) });
+    if (log.writeEnd - log.committed > uncommittedMax) return;
+    this.#tell(life, { type: 'append', batch: batchOf(this.#row(log.writeEnd, log.leaderEpoch)) });
   }
 
   confirm(id: number): void {
@@ -209,7 +210,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   prune(): void {
     const { machine } = this;
     if (machine === undefined || !this.#life!.writes.isIdle) return;
-    const floor = Math.min(machine.log.highWatermark, this.disk.state.end);
+    const floor = Math.min(machine.log.committed, this.disk.state.end);
     if (floor <= machine.log.floor) return;
     this.disk.prune(floor);
     this.#tell(this.#life!, { type: 'pruned', floor });
@@ -284,7 +285,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   #begin(life: Life, incarnation: string): void {
     const { time, network } = this.#world;
     const { storageId } = this.disk.state;
-    life.machine = new ReplicaMachine({ node: this.name, storageId, incarnation }, this.disk.stored());
+    life.machine = new ReplicaMachine({ node: this.name, storageId, incarnation }, logOf(this.disk.state));
     this.disk.hasLost = false;
     this.disk.registered();
     life.control.registered(incarnation, time.now);
@@ -328,14 +329,15 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
         time.plan(profile.diskMs * 2, () => this.#install(life, effect.from));
         return;
       case 'lead':
-        trace(() => `${this.name} leads in ${effect.leaderEpoch} from ${life.machine!.log.end}`);
-        checker.leads(this.name, life.name, effect.leaderEpoch, life.machine!.log.highWatermark);
-        this.#tell(life, { type: 'append', batch: batchOf(this.#row(life.machine!.log.end, effect.leaderEpoch)) });
+        trace(() => `${this.name} leads in ${effect.leaderEpoch} from ${life.machine!.log.writeEnd}`);
+        checker.leads(this.name, life.name, effect.leaderEpoch, life.machine!.log.committed);
+        this.#tell(life, { type: 'append', batch: batchOf(this.#row(life.machine!.log.writeEnd, effect.leaderEpoch)) });
         return;
       case 'stepDown':
         trace(() => `${this.name} steps down`);
         return;
       case 'dropped':
+        life.machine!.log.forgetSuffix();
         trace(() => `${this.name} drops what follows ${effect.from}`);
         return;
       case 'commit':
@@ -372,7 +374,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
         this.isFull = false;
         return isFull;
       },
-      highWatermark: () => life().machine!.log.highWatermark,
+      highWatermark: () => life().machine!.log.committed,
       whenItRuns: (happen) => this.#when(life(), happen),
       written: () => this.#tell(life(), { type: 'written' }),
       notWritten: () => this.#tell(life(), { type: 'notWritten' }),
@@ -403,13 +405,13 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       return;
     }
     const { state } = leader.disk;
-    const end = Math.min(log.highWatermark, state.end);
+    const end = Math.min(log.committed, state.end);
     const rows = new Map([...state.rows].filter(([offset]) => offset < end));
     const starts = state.starts.filter(({ startOffset }) => startOffset < end);
     const installed = { floor: state.floor, end, highWatermark: end, starts };
     trace(() => `${this.name} installs [${state.floor}, ${end}) of ${from}`);
     this.disk.install(installed, rows);
-    this.#tell(life, { type: 'installed', log: installed });
+    this.#tell(life, { type: 'installed', log: logOf(installed) });
   }
 
   #committed(life: Life, highWatermark: number): void {

@@ -138,7 +138,7 @@ export class ReplicaScenario implements ScenarioWorld {
   /** How much is committed, and how much is there. */
   #ends(name: string): string {
     const log = this.#node(name).machine?.log;
-    return `${log?.highWatermark} ${log?.end}`;
+    return `${log?.committed} ${log?.writeEnd}`;
   }
 
   #wait(isSo: () => boolean): void {

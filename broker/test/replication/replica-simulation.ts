@@ -176,10 +176,10 @@ export class ReplicaSimulation {
     const { committed } = this.#cluster.checker;
     for (const name of replicas) {
       const log = this.#cluster.nodes.get(name)!.machine!.log;
-      if (log.highWatermark !== committed.length || log.end !== committed.length) {
+      if (log.committed !== committed.length || log.writeEnd !== committed.length) {
         throw new ReplicaViolation(
           'not alive',
-          `${name} has ${log.highWatermark} of ${log.end}, ${committed.length} are committed`,
+          `${name} has ${log.committed} of ${log.writeEnd}, ${committed.length} are committed`,
         );
       }
     }

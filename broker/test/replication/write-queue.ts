@@ -1,4 +1,4 @@
-import type { Write } from '../../core/replica/replica-input.ts';
+import type { Write } from '../../core/log/partition-log.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
 import { type ModelDisk, type ReplicaRow, rowsOf } from './model-disk.ts';

@@ -1,7 +1,8 @@
+import type { Fold } from '../../log/fold.ts';
+import { emptyLog, PartitionLog, type StoredLog } from '../../log/partition-log.ts';
 import type { PartitionRecord } from '../partition-record.ts';
 import type { PeerMessage } from '../peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../replica-input.ts';
-import type { StoredLog } from '../replica-log.ts';
 import { ReplicaMachine } from '../replica-machine.ts';
 import { type ReplicaSettings, replicaSettings } from '../replica-settings.ts';
 import type { RowBatch } from '../row-batch.ts';
@@ -22,7 +23,8 @@ export const record = (changes: Partial<PartitionRecord> = {}): PartitionRecord 
   ...changes,
 });
 
-export const empty: StoredLog = { floor: 0, end: 0, highWatermark: 0, leaderEpoch: 0, starts: [] };
+/** A log without a fold. The replica never looks into entries. */
+export const logOf = (stored: StoredLog) => new PartitionLog({} as Fold, stored);
 
 export const batch = (baseOffset: number, leaderEpoch = 1, count = 1): RowBatch => ({
   baseOffset,
@@ -39,13 +41,16 @@ export class ReplicaRig {
   #writes = 0;
   #version = 1;
 
-  constructor(node: string, stored: StoredLog = empty, settings: ReplicaSettings = replicaSettings) {
-    this.machine = new ReplicaMachine({ ...member(node), incarnation: `${node}-1` }, stored, settings);
+  constructor(node: string, stored: StoredLog = emptyLog, settings: ReplicaSettings = replicaSettings) {
+    this.machine = new ReplicaMachine({ ...member(node), incarnation: `${node}-1` }, logOf(stored), settings);
   }
 
   tell(input: ReplicaInput): ReplicaEffect[] {
     const effects = this.machine.step(input, this.now);
-    if (input.type === 'notWritten') this.#writes = 0;
+    if (input.type === 'notWritten') {
+      this.#writes = 0;
+      this.machine.log.forgetSuffix();
+    }
     this.#writes += effects.filter(({ type }) => type === 'write').length;
     return effects;
   }

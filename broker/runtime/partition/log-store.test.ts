@@ -66,7 +66,7 @@ test('what a full disk has not truncated is part of the log again, for whoever l
   await one.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
   one.storage.isFull = true;
   const { attempt } = one.lastSent('hello');
-  one.runner.protocol.receive('b', { type: 'matched', attempt, leaderEpoch: 2, end: 1 });
+  one.runner.receive('b', { type: 'matched', attempt, leaderEpoch: 2, end: 1 });
   const batches = [batchOf(1, 2, [begin])];
   const append = { leaderEpoch: 2, base: 1, previousEpoch: 1, batches, highWatermark: 1 };
   await one.hear('b', { type: 'append', append });
@@ -97,7 +97,7 @@ test('what is being replayed when a snapshot takes its place is not missed', asy
   const read = Promise.withResolvers<never[]>();
   one.storage.read = () => read.promise;
   await append(one, [batchOf(3, 1, [other])], 3);
-  one.runner.protocol.tell({ type: 'connected', node: 'b' });
+  one.runner.tellReplica({ type: 'connected', node: 'b' });
   const { attempt } = one.lastSent('hello');
   await one.hear('b', { type: 'tooFarBehind', attempt, leaderEpoch: 1 });
   assert.is(one.installing.length, 1);
@@ -109,7 +109,7 @@ test('what is being replayed when a snapshot takes its place is not missed', asy
 test('nothing is written while a snapshot is being installed, and what was to be is written after it', async () => {
   const one = await following([begin, other]);
   const storedEpoch = async () => (await one.storage.readState(partition))!.currentEpoch;
-  one.runner.protocol.tell({ type: 'connected', node: 'b' });
+  one.runner.tellReplica({ type: 'connected', node: 'b' });
   const { attempt } = one.lastSent('hello');
   await one.hear('b', { type: 'tooFarBehind', attempt, leaderEpoch: 1 });
   assert.is(one.installing.length, 1);
@@ -119,6 +119,20 @@ test('nothing is written while a snapshot is being installed, and what was to be
   await settled();
   assert.is(await storedEpoch(), 2);
   assert.equal(one.failures, []);
+});
+
+test('a follower whose disk refused the new epoch acknowledges nothing until that is stored, even after a truncation', async () => {
+  const one = await OneReplica.open([begin, other]);
+  one.storage.isFull = true;
+  await one.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
+  one.storage.isFull = false;
+  one.runner.tellReplica({ type: 'connected', node: 'b' });
+  await one.hear('b', { type: 'matched', attempt: one.lastSent('hello').attempt, leaderEpoch: 2, end: 1 });
+  assert.is(one.lastSent('acked'), undefined);
+  one.pass(50);
+  await settled();
+  assert.is((await one.storage.readState(partition))!.currentEpoch, 2);
+  assert.is(one.lastSent('acked').end, 1);
 });
 
 test.run();

@@ -2,24 +2,24 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { EpochHistory } from '../../core/replica/epoch-history.ts';
-import { UndecidedAnswers } from './undecided-answers.ts';
+import { OpenRequests } from './open-requests.ts';
 
 const said = (count: number): ReplyValue => ({ type: 'done', count });
 const [committed, lost, unknown] = [said(1), said(2), said(3)];
 
 /** What a leader of epoch 3 is told that has appended 10 and 11, when the log goes so far and its later epochs begin there. */
 function decide(highWatermark: number, starts: Record<number, number>, now = 0): ReplyValue | undefined {
-  const answers = new UndecidedAnswers();
-  answers.add({ type: 'undecided', id: 7, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown }, 0);
+  const requests = new OpenRequests();
+  let answer: ReplyValue | undefined;
+  const id = requests.add({ type: 'publish' }, 0, (value) => {
+    answer = value;
+  });
+  requests.addUndecided({ type: 'undecided', id, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown }, 0);
   const epochs = new EpochHistory(
     Object.entries(starts).map(([leaderEpoch, startOffset]) => ({ leaderEpoch: Number(leaderEpoch), startOffset })),
   );
-  let answer: ReplyValue | undefined;
-  answers.decide({ epochs, highWatermark }, now, (id, value) => {
-    assert.is(id, 7);
-    answer = value;
-  });
-  assert.is(answers.isEmpty, answer !== undefined);
+  requests.decide({ epochs, committed: highWatermark }, now);
+  assert.is(requests.owesAnswers, answer === undefined);
   return answer;
 }
 

@@ -1,0 +1,55 @@
+import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
+import type { ReadAhead } from '../store/read-ahead.ts';
+import type { RowCache } from '../store/row-cache.ts';
+import { storedMatches } from '../store/stored-matches.ts';
+
+export interface ReadTools {
+  readonly storage: StorageAdapter;
+  readonly cache: RowCache;
+  readonly readAhead: ReadAhead;
+}
+
+export type ReadEffect = EffectOf<'rows' | 'scan' | 'readLog'>;
+
+/** The size of one read while a new subscription is filled from the log. */
+const fillLimit = { rows: 2_000, bytes: 2 * 1024 * 1024 };
+const readBytesMax = 8 * 1024 * 1024;
+
+/** Returns the requested rows if all of them are cached. */
+export function readCached(cache: RowCache, partition: number, effect: ReadEffect): PartitionInput | undefined {
+  if (effect.type !== 'rows') return undefined;
+  const rows: ReadRow[] = [];
+  for (const offset of effect.offsets) {
+    const bytes = cache.get(partition, offset);
+    if (bytes === undefined) return undefined;
+    rows.push({ offset, bytes });
+  }
+  return { type: 'rowsRead', group: effect.group, rows, reader: effect.reader };
+}
+
+/** Performs a read for the leader's machine, and passes the result to `onRead` as an input of that machine. */
+export async function readStored(
+  { storage, readAhead }: ReadTools,
+  partition: number,
+  effect: ReadEffect,
+  onRead: (input: PartitionInput) => void,
+): Promise<void> {
+  const { group } = effect;
+  if (effect.type === 'scan') {
+    const run = await storedMatches(storage, partition, group, effect.from, effect.limit);
+    return onRead({ type: 'scanned', group, run, reader: effect.reader });
+  }
+  if (effect.type === 'readLog') {
+    const rows = await storage.read(partition, effect.from, effect.until, fillLimit);
+    return onRead({ type: 'logRead', group, rows, next: rows.length === 0 ? effect.until : rows.at(-1)!.offset + 1 });
+  }
+  const { offsets, inOrder, reader } = effect;
+  const ahead = inOrder ? await readAhead.take(partition, group, offsets) : undefined;
+  const rows = ahead ?? (await storage.readOffsets(partition, offsets, { rows: offsets.length, bytes: readBytesMax }));
+  const last = inOrder ? rows.at(-1) : undefined;
+  const nextRead = last && readAhead.begin(partition, group, last.offset, offsets.length, ahead !== undefined);
+  onRead({ type: 'rowsRead', group, rows, reader });
+  await nextRead;
+}

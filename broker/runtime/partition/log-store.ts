@@ -1,0 +1,159 @@
+import { type AppendBatch, type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import type { PartitionLog, Write } from '../../core/log/partition-log.ts';
+import { bytesOf, endOf, type RowBatch, rowsBefore, rowsFrom } from '../../core/replica/row-batch.ts';
+import type { Journal, JournalOwner } from '../store/journal.ts';
+import type { RowCache } from '../store/row-cache.ts';
+import type { FollowerReads } from './follower-reads.ts';
+import { toBatches } from './to-batches.ts';
+
+export interface StoreTools {
+  readonly storage: StorageAdapter;
+  readonly journal: Journal;
+  readonly cache: RowCache;
+  readonly followerReads: FollowerReads;
+}
+
+const replayReadLimit = { rows: 2_000, bytes: 4 * 1024 * 1024 };
+const followerReadLimit = { rows: 2_000, bytes: 256 * 1024 };
+const recentBytesMax = 256 * 1024;
+
+/** The disk I/O of one partition's log: writes through the journal, reads for followers, and replay. Keeps no positions. */
+export class LogStore {
+  readonly #partition: number;
+  readonly #owner: JournalOwner;
+  readonly #tools: StoreTools;
+  /** The newest batches, for followers that are slightly behind. Includes every batch that is not on disk yet. */
+  #recent: RowBatch[] = [];
+  #recentBytes = 0;
+  #writesInJournal = 0;
+  #onDrained: (() => void) | undefined;
+  /** Writes that wait for `resume`. Undefined when not paused. */
+  #held: Write[] | undefined;
+
+  /** The journal reports the outcome of each write to `owner`, which calls `written` or `notWritten`. */
+  constructor(owner: JournalOwner, tools: StoreTools) {
+    this.#partition = owner.partition;
+    this.#owner = owner;
+    this.#tools = tools;
+  }
+
+  write(write: Write, log: PartitionLog): void {
+    if (this.#held !== undefined) {
+      this.#held.push(write);
+      return;
+    }
+    this.#writesInJournal += 1;
+    if (write.type === 'truncate') {
+      this.evictFrom(write.end);
+      this.#tools.journal.write(this.#owner, write);
+      return;
+    }
+    const partition = this.#partition;
+    const batches: AppendBatch[] = [];
+    for (const batch of write.type === 'append' ? write.batches : []) {
+      this.#remember(batch);
+      batches.push({ ...batch, partition });
+    }
+    const { leaderEpoch } = write;
+    if (!log.isEpochDurable && batches.at(-1)?.leaderEpoch !== leaderEpoch) {
+      // No entry carries the new epoch, so a batch without entries stores it.
+      const baseOffset = batches[0]?.baseOffset ?? log.writeEnd;
+      batches.unshift({ partition, baseOffset, leaderEpoch, streams: [], entries: [], crcs: [] });
+    }
+    this.#tools.journal.write(this.#owner, { type: 'append', batches });
+  }
+
+  written(): void {
+    this.#writesInJournal -= 1;
+    if (this.#writesInJournal === 0) this.#onDrained?.();
+  }
+
+  notWritten(): void {
+    this.#writesInJournal = 0;
+    this.#onDrained?.();
+  }
+
+  get isPaused(): boolean {
+    return this.#held !== undefined;
+  }
+
+  /** Holds back new writes while a snapshot is installed. Resolves when the earlier writes are done. */
+  async pause(): Promise<void> {
+    this.#held = [];
+    if (this.#writesInJournal === 0) return;
+    await new Promise<void>((resolve) => {
+      this.#onDrained = resolve;
+    });
+  }
+
+  /** Performs the held writes at the end of `log`. They only raise the leader epoch. */
+  resume(log: PartitionLog): void {
+    const held = this.#held!;
+    this.#held = undefined;
+    this.#onDrained = undefined;
+    for (const write of held) this.write(write, log);
+  }
+
+  /** Releases recent batches that are on disk. A leader with followers keeps the newest of them. */
+  trimRecent(durableEnd: number, hasFollowers: boolean): void {
+    const bytesMax = hasFollowers ? recentBytesMax : 0;
+    while (this.#recentBytes > bytesMax && endOf(this.#recent[0]!) <= durableEnd) {
+      this.#recentBytes -= bytesOf(this.#recent.shift()!);
+    }
+  }
+
+  /** Removes the entries from `offset` on from the row cache and the recent batches. */
+  evictFrom(offset: number): void {
+    const kept = this.#recent.flatMap((batch) => rowsBefore(batch, offset) ?? []);
+    this.clearRecent();
+    for (const batch of kept) this.#remember(batch);
+    this.#tools.cache.removeFrom(this.#partition, offset);
+  }
+
+  clearRecent(): void {
+    this.#recent = [];
+    this.#recentBytes = 0;
+  }
+
+  /** Reads the first entries of [from, until) for a follower. Calls back at once if they are in memory. */
+  async read(from: number, until: number, onRead: (batches: RowBatch[]) => void): Promise<void> {
+    const recent = this.#recentFrom(from);
+    if (recent.length > 0) return onRead(recent);
+    const { followerReads, storage } = this.#tools;
+    const isUrgent = until - from <= followerReadLimit.rows;
+    const rows = await followerReads.run(isUrgent, () => storage.read(this.#partition, from, until, followerReadLimit));
+    onRead(toBatches(rows, from));
+  }
+
+  /** Folds the committed entries that are only in the store. */
+  async replay(log: PartitionLog, isCancelled: () => boolean): Promise<void> {
+    const until = () => Math.min(log.committed, log.storedEnd);
+    while (!isCancelled() && log.highWatermark < until()) {
+      const rows = await this.#tools.storage.read(this.#partition, log.highWatermark, until(), replayReadLimit);
+      if (isCancelled()) return;
+      if (rows.length === 0) {
+        throw new StorageError('corrupt', `Partition ${this.#partition} has no entry at offset ${log.highWatermark}.`);
+      }
+      for (const row of rows) log.replay(row.offset, row.bytes);
+    }
+  }
+
+  #remember(batch: RowBatch): void {
+    this.#recent.push(batch);
+    this.#recentBytes += bytesOf(batch);
+  }
+
+  #recentFrom(from: number): RowBatch[] {
+    if (this.#recent.length === 0 || this.#recent[0]!.baseOffset > from) return [];
+    const found: RowBatch[] = [];
+    let bytes = 0;
+    for (const batch of this.#recent) {
+      const rows = rowsFrom(batch, from);
+      if (rows === undefined) continue;
+      found.push(rows);
+      bytes += bytesOf(rows);
+      if (bytes >= followerReadLimit.bytes) break;
+    }
+    return found;
+  }
+}

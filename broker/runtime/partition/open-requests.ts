@@ -1,0 +1,100 @@
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
+import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/partition-input.ts';
+
+interface OpenRequest {
+  readonly resolve: (value: ReplyValue) => void;
+  /** The time of arrival, on the steady clock. */
+  readonly at: number;
+  /** Whether the request may take long even while commits succeed, as a long poll does. */
+  readonly mayWait: boolean;
+}
+
+type Undecided = EffectOf<'undecided'>;
+type CommittedLog = Pick<PartitionLog, 'epochs' | 'committed'>;
+
+/** How long a request may stay undecided. Short, because clients have their own timeouts and can look up the outcome. */
+const undecidedMs = 2_000;
+
+/**
+ * The unanswered requests of one partition. A request is undecided if its leader stepped down after appending its entries.
+ * The node then learns as a follower whether they were committed (docs/replication.md, rule 16).
+ */
+export class OpenRequests {
+  readonly #requests = new Map<number, OpenRequest>();
+  readonly #undecided = new Set<Undecided & { readonly until: number }>();
+  #nextId = 1;
+
+  /** Whether a request is open that should be answered soon. */
+  get owesAnswers(): boolean {
+    return [...this.#requests.values()].some(({ mayWait }) => !mayWait);
+  }
+
+  /** Registers a request and returns its id. */
+  add({ type }: { readonly type?: unknown }, now: number, resolve: (value: ReplyValue) => void): number {
+    const mayWait = type === 'receive' || type === 'seek' || type === 'obey';
+    this.#requests.set(this.#nextId, { resolve, at: now, mayWait });
+    return this.#nextId++;
+  }
+
+  /** Answers a request, unless it is answered already. */
+  answer(id: number, value: ReplyValue): void {
+    this.#requests.get(id)?.resolve(value);
+    this.#requests.delete(id);
+  }
+
+  refuseAll(refused: ErrorCode, except?: ReadonlySet<number>): void {
+    for (const id of this.#requests.keys()) if (!except?.has(id)) this.answer(id, { type: 'refused', refused });
+  }
+
+  /** For stalled commits: answers `outcome_unknown` to requests that arrived by `time`. Long polls go on. */
+  timeOut(time: number): void {
+    for (const [id, { at, mayWait }] of this.#requests) {
+      if (!mayWait && at <= time) this.answer(id, { type: 'refused', refused: 'outcome_unknown' });
+    }
+  }
+
+  addUndecided(effect: Undecided, now: number): void {
+    this.#undecided.add({ ...effect, until: now + undecidedMs });
+  }
+
+  /** Answers each undecided request whose outcome the log shows, or whose time is up. */
+  decide(log: CommittedLog, now: number): void {
+    for (const request of this.#undecided) {
+      const value = outcomeOf(request, log) ?? (now >= request.until ? request.unknown : undefined);
+      if (value === undefined) continue;
+      this.#undecided.delete(request);
+      this.answer(request.id, value);
+    }
+  }
+
+  giveUpUndecided(): void {
+    for (const { id, unknown } of this.#undecided) this.answer(id, unknown);
+    this.#undecided.clear();
+  }
+}
+
+/** The answer to an undecided request, if known. Offset and epoch identify an entry (docs/replication.md, rule 25). */
+function outcomeOf(request: Undecided, { epochs, committed }: CommittedLog): ReplyValue | undefined {
+  const { leaderEpoch, first, last } = request;
+  if (committed > first && epochs.at(first) !== leaderEpoch) return request.lost;
+  if (committed <= last) return undefined;
+  return epochs.at(last) === leaderEpoch ? request.committed : request.unknown;
+}
+
+/** Whether a reply grants or extends a lease. */
+export function grantsLease(value: ReplyValue): boolean {
+  if (value.type === 'received') return value.grants.length > 0;
+  return value.type === 'settled' && value.outcomes.some(isExtended);
+}
+
+/** The reply of a deposed leader: refuses new and extended leases, and keeps the other outcomes. */
+export function withoutLeases(value: ReplyValue): ReplyValue {
+  const refused = 'partition_unavailable';
+  if (value.type !== 'settled') return { type: 'refused', refused };
+  return { type: 'settled', outcomes: value.outcomes.map((outcome) => (isExtended(outcome) ? { refused } : outcome)) };
+}
+
+function isExtended(outcome: SettleOutcome): boolean {
+  return 'outcome' in outcome && outcome.outcome === 'extended';
+}

@@ -9,7 +9,7 @@ import {
   StorageError,
 } from '../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../core/group/group-fold.ts';
-import { toBatches } from '../runtime/partition/to-batches.ts';
+import { toBatches } from '../core/log/row-batch.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { addRows, noRows, type RowSum, storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './with-existing-store.ts';

@@ -1,7 +1,7 @@
 import type { ILeaderEpochStart, IPartitionMessage, IRowBatch } from '../../proto/peer-messages.ts';
-import type { LeaderEpochStart } from '../core/replica/epoch-history.ts';
+import type { LeaderEpochStart } from '../core/log/epoch-history.ts';
+import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { RowBatch } from '../core/replica/row-batch.ts';
 import { Malformed, numberOf, numbersOf } from './malformed.ts';
 
 /** One message of the stream, with its partition, as the encoder wants it. Nothing is copied: the names are the same. */

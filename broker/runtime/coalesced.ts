@@ -1,4 +1,4 @@
-/** Work that many want done: one run at a time, and whoever asks while one is under way shares the one that follows. */
+/** Runs a task for many callers, one run at a time. Callers that arrive during a run share the next one. */
 export class Coalesced<T> {
   readonly #work: () => Promise<T>;
   #running: Promise<unknown> | undefined;
@@ -8,7 +8,7 @@ export class Coalesced<T> {
     this.#work = work;
   }
 
-  /** Of a run that begins after this call. */
+  /** Resolves with the result of a run that begins after this call. */
   run(): Promise<T> {
     if (this.#running === undefined) return this.#begin();
     this.#next ??= this.#running.then(() => this.#begin());

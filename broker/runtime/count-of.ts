@@ -1,7 +1,7 @@
 import { BrokerError } from '../core/broker-error.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
 
-/** The count of a `done`; a refusal becomes an error. */
+/** Returns the count of a `done` reply. Throws a refusal as a `BrokerError`. */
 export function countOf(value: ReplyValue): number {
   if (value.type === 'done') return value.count;
   if (value.type === 'refused') {

@@ -1,13 +1,16 @@
 const offsetBasis = 0x811c9dc5;
 
-/** FNV-1a, 32 bit, over `bytes`; pass an earlier result as `seed` to hash several pieces as one. For comparing states, not for secrets. */
+/** 32-bit FNV-1a, for comparing states. Not cryptographic. Pass an earlier result as `seed` to chain pieces. */
 export function hashBytes(bytes: Uint8Array, seed: number = offsetBasis): number {
   let hash = seed;
   for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193);
   return hash >>> 0;
 }
 
-/** Continues `seed` with a whole number ≥ 0 below 2^53: parts are hashed with their key and length, so that bytes cannot move between them. */
+/**
+ * Adds an integer in [0, 2^53) to a hash. Parts are hashed with their key and length, so that moving bytes from one
+ * part to another changes the hash.
+ */
 export function hashNumber(value: number, seed: number = offsetBasis): number {
   let hash = seed;
   let rest = value;

@@ -2,7 +2,7 @@ export interface SpanSample {
   readonly offset: number;
   /** Bytes of all entries before `offset`, counted since the log began. */
   readonly bytes: number;
-  /** Entries before `offset`, counted alike. */
+  /** The number of entries before `offset`, counted since the log began. */
   readonly count: number;
   readonly at: number;
 }
@@ -12,16 +12,16 @@ export interface HistoryLimits {
   readonly ms: number;
 }
 
-/** How much history a log holds, by samples: where to trim so that it stays within bytes and age. */
+/** Samples the size and age of a log, to find the offset at which to trim it. */
 export class HistorySpan {
-  /** A sample per this many bytes: a small part of the history to be kept. */
+  /** The bytes between two samples. Should be a small fraction of the size limit. */
   sampleBytes = 256 * 1024;
-  /** And one after so long, where that comes first. */
+  /** The time after which a sample is taken even if fewer bytes were added. */
   sampleMs = Number.POSITIVE_INFINITY;
   readonly #samples: SpanSample[] = [];
   #bytes = 0;
   #count = 0;
-  /** Behind the newest entry, and when that was written. */
+  /** The offset after the newest entry, and that entry's date. */
   #end = { offset: 0, at: Number.POSITIVE_INFINITY };
 
   add(offset: number, bytes: number, at: number): void {
@@ -34,7 +34,7 @@ export class HistorySpan {
     this.#end = { offset: offset + 1, at };
   }
 
-  /** Where the history should begin; undefined while it is within the limits by less than an eighth of them. */
+  /** The offset at which the history should begin. Undefined until it exceeds a limit by an eighth. */
   trimBelow(limits: HistoryLimits, now: number): number | undefined {
     const first = this.#samples[0];
     if (first === undefined) return undefined;
@@ -43,13 +43,13 @@ export class HistorySpan {
     if (!tooMuch) return undefined;
     const kept = this.#samples.find((s) => this.#bytes - s.bytes <= limits.bytes && now - s.at <= limits.ms);
     if (kept !== undefined) return kept.offset;
-    // Nothing was written for long.
+    // Even the newest entry is too old.
     if (now - this.#end.at > limits.ms) return this.#end.offset;
     const last = this.#samples.at(-1)!;
     return last === first ? undefined : last.offset;
   }
 
-  /** The newest sample beyond the limits: what comes before it is so too, and nothing that is within them. */
+  /** The offset of the newest sample outside the limits. All entries before it are outside them too. */
   lastBeyond({ bytes, ms }: HistoryLimits, now: number): number | undefined {
     return this.#samples.findLast((sample) => this.#bytes - sample.bytes > bytes || now - sample.at > ms)?.offset;
   }
@@ -64,12 +64,12 @@ export class HistorySpan {
     return this.#bytes;
   }
 
-  /** Bytes of history held. */
+  /** The size of the untrimmed history. */
   get bytes(): number {
     return this.#bytes - (this.#samples[0]?.bytes ?? this.#bytes);
   }
 
-  /** Entries of history held. */
+  /** The number of entries in the untrimmed history. */
   get count(): number {
     return this.#count - (this.#samples[0]?.count ?? this.#count);
   }

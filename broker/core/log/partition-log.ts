@@ -1,10 +1,10 @@
 import { encodeEntries } from '../../../proto/encode-entries.ts';
 import { Entry, type IEntry, ReplicaState } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
-import { EpochHistory, type LeaderEpochStart } from '../replica/epoch-history.ts';
-import { endOf, type RowBatch } from '../replica/row-batch.ts';
+import { EpochHistory, type LeaderEpochStart } from './epoch-history.ts';
 import type { Fold } from './fold.ts';
 import { HistorySpan } from './history-span.ts';
+import { endOf, type RowBatch } from './row-batch.ts';
 
 /** A leader's new entries, encoded. The runtime adds the checksums. */
 export type AppendedEntries = Omit<RowBatch, 'crcs'>;
@@ -175,7 +175,6 @@ export class PartitionLog<F extends Fold = Fold> {
     this.truncate(end);
     this.epochs.truncate(end);
     this.writeEnd = end;
-    this.committed = Math.min(this.committed, end);
     return this.#pending({ type: 'truncate', end });
   }
 

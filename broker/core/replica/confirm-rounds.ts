@@ -1,4 +1,4 @@
-import type { Member } from './partition-record.ts';
+import { isMember, type Member } from './partition-record.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
 interface Request {
@@ -10,13 +10,13 @@ interface Request {
 }
 
 /**
- * Proof that there is no newer leader, asked for after the request came in: every member says so, or an entry that was
- * appended after the request is committed, or the coordinator says that the record has not changed (reliability.md §2.8).
- * One round at a time; who comes meanwhile shares the next one.
+ * Proves that this replica still leads (docs/replication.md, rule 20). A proof must be newer than its request: an
+ * answer from every member, the commit of a later entry, or an unchanged record. One round runs at a time. Requests
+ * that arrive during a round share the next one.
  */
 export class ConfirmRounds {
   readonly #context: ReplicaContext;
-  /** Everyone else who could be the next leader. */
+  /** The other members. Any of them could be the next leader. */
   readonly #others: () => readonly Member[];
   #requests: Request[] = [];
   #round = 0;
@@ -45,7 +45,7 @@ export class ConfirmRounds {
     this.#answer(({ logEnd }) => logEnd < committed);
   }
 
-  /** `isCurrent`: when it was asked the record had the version that the leader knows. */
+  /** Handles the coordinator's answer. `isCurrent` means that the record has not changed. */
   versionChecked(round: number, isCurrent: boolean): void {
     if (round !== this.#round) return;
     this.#isChecking = false;
@@ -63,7 +63,7 @@ export class ConfirmRounds {
     this.#context.emit({ type: 'checkVersion', check: this.#round, version });
   }
 
-  /** The replica leads no more. */
+  /** Refuses the waiting requests when the leader steps down. */
   refuseAll(): void {
     for (const { id } of this.#requests) this.#context.emit({ type: 'confirmed', id, isLeader: false });
     this.#requests = [];
@@ -85,9 +85,7 @@ export class ConfirmRounds {
   }
 
   #missing(): Member[] {
-    const hasAnswered = (other: Member) =>
-      this.#answered.some(({ node, storageId }) => node === other.node && storageId === other.storageId);
-    return this.#others().filter((other) => !hasAnswered(other));
+    return this.#others().filter((other) => !isMember(this.#answered, other));
   }
 
   #complete(): void {

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { emptyLog } from '../log/partition-log.ts';
+import type { RowBatch } from '../log/row-batch.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import { replicaSettings } from './replica-settings.ts';
-import type { RowBatch } from './row-batch.ts';
 import { ackFrom, batch, helloFrom, helloIn, leadingRig, member, of, ReplicaRig, sent } from './test/replica-rig.ts';
 
 test('a member that has less than it acknowledged gives its store up', () => {
@@ -30,7 +30,7 @@ test('who was told to take a snapshot may come back with nothing', () => {
   rig.tell({ type: 'append', batch: batch(1, 1, 2) });
   rig.disk();
   rig.hear('c', ackFrom('c', 3));
-  rig.tell({ type: 'pruned', floor: 2 });
+  rig.machine.log.floor = 2;
   const starts = [{ leaderEpoch: 1, startOffset: 0 }];
   assert.equal(sent(rig.hear('b', helloFrom('b', { end: 1, starts }))), [['b', 'tooFarBehind']]);
   assert.equal(sent(rig.hear('b', helloFrom('b'))), [['b', 'tooFarBehind']]);

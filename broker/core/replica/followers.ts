@@ -1,21 +1,45 @@
 import { assert } from '../assert.ts';
-import { EpochHistory } from './epoch-history.ts';
+import { EpochHistory } from '../log/epoch-history.ts';
+import { bytesOf, endOf, type RowBatch } from '../log/row-batch.ts';
 import type { Member } from './partition-record.ts';
-import type { Peer } from './peer.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
-import { bytesOf, endOf, type RowBatch } from './row-batch.ts';
 
-/** Those who take the log from this leader: what each has, what it is sent, and whether it keeps up (reliability.md §2.4). */
+/** The leader's state for one follower, from its hello on. */
+export interface Peer extends Member {
+  incarnation: string;
+  /** The next offset to be sent. */
+  next: number;
+  /** The end of the follower's synced entries. Undefined until its first acknowledgement in this epoch. */
+  acked: number | undefined;
+  /** When the oldest unanswered message was sent. */
+  unansweredSince: number | undefined;
+  /** The time and the commit position of the last message sent. */
+  told: { readonly at: number; readonly highWatermark: number };
+  /** When the follower last had every entry. */
+  caughtUpAt: number;
+  /** The appends that are sent and not yet acknowledged. */
+  readonly inFlight: { readonly end: number; readonly bytes: number; readonly sentAt: number }[];
+  inFlightBytes: number;
+  /** The limit for `inFlightBytes`. */
+  windowBytes: number;
+  /** Whether the connection broke. Nothing is sent until the next hello. */
+  isGone: boolean;
+}
+
+/**
+ * The leader's side of replication: sends the log to each follower and tracks its progress (docs/replication.md, rules
+ * 11 to 13).
+ */
 export class Followers {
-  /** What anyone else has, or is being sent, is below. */
+  /** No follower has an entry at or after this offset. Entries that are being read for a follower count as sent. */
   sentEnd = 0;
   readonly #context: ReplicaContext;
   readonly #peers = new Map<string, Peer>();
-  /** Followers that rows are being read for: one read each, however often it says hello meanwhile. */
+  /** The followers with a read in progress. Each has at most one, even across a new hello. */
   readonly #reading = new Set<string>();
   readonly #startedAt: number;
-  /** Where the log ended at the last heartbeat, and when that was. */
+  /** The end of the log and the time at the last heartbeat. */
   #previous: { readonly end: number; readonly at: number };
 
   constructor(context: ReplicaContext) {
@@ -32,27 +56,27 @@ export class Followers {
     return this.#peers.size === 0;
   }
 
-  /** `isMember`: whoever relies on the partition relies on this store, too. */
+  /** Answers a follower's hello. A member that lacks committed entries has lost data (docs/replication.md, rule 23). */
   hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>, isMember: boolean): void {
     const { log, now, settings } = this.#context;
     const { attempt, storageId, incarnation } = hello;
     const { leaderEpoch } = log;
     const end = log.epochs.matchEnd(log.writeEnd, new EpochHistory(hello.starts), hello.end);
-    const known = this.#of({ node: from, storageId });
+    const known = this.#peerOf({ node: from, storageId });
     const hadMore = end < (known?.acked ?? 0);
     if (hadMore || (end < log.committed && isMember)) {
       this.#context.send(from, { type: 'lostData', attempt, leaderEpoch, storageId });
       return;
     }
     if (end < log.floor) {
-      // What it had goes with the snapshot, which it may have to begin again with nothing.
+      // Forget its acknowledgements: a snapshot deletes its log, and an interrupted one leaves it empty.
       this.#peers.delete(from);
       this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch });
       return;
     }
     const peer: Peer = {
       ...{ node: from, storageId, incarnation, acked: known?.acked, caughtUpAt: known?.caughtUpAt ?? this.#startedAt },
-      ...{ owesSince: now, told: { at: now, highWatermark: 0 }, next: end, isGone: false },
+      ...{ unansweredSince: now, told: { at: now, highWatermark: 0 }, next: end, isGone: false },
       ...{ inFlight: [], inFlightBytes: 0, windowBytes: Math.min(settings.firstWindowBytes, settings.windowBytes) },
     };
     this.#peers.set(from, peer);
@@ -61,11 +85,11 @@ export class Followers {
     this.#sendMore(peer);
   }
 
-  /** The entries are on their way to this disk; followers get them at the same time. */
+  /** Sends a new batch to the followers while the leader's own disk writes it. */
   appended(batch: RowBatch): void {
     for (const peer of this.#peers.values()) {
       if (peer.acked === batch.baseOffset) peer.caughtUpAt = this.#context.now;
-      if (peer.next === batch.baseOffset && mayGetMore(peer)) this.#send(peer, [batch]);
+      if (peer.next === batch.baseOffset && isWindowOpen(peer)) this.#send(peer, [batch]);
       else this.#sendMore(peer);
     }
   }
@@ -74,106 +98,107 @@ export class Followers {
     this.#reading.delete(to);
     const peer = this.#peers.get(to);
     if (peer === undefined) return;
-    // The store may not have dropped yet what this log has dropped: it is read again with the next sign of life.
+    // A pending truncation can leave old entries in the store. The next heartbeat reads again.
     if (!batches.every((batch) => this.#isOwn(batch))) return;
     if (peer.next === from && batches[0]?.baseOffset === from && !peer.isGone) this.#send(peer, batches);
-    // Nothing where it should go on: that was pruned meanwhile. It hears nothing more, says hello, and is told so.
+    // The next entry was pruned meanwhile. The follower will time out, say hello, and get `tooFarBehind`.
     else if (peer.next === from) return;
     this.#sendMore(peer);
   }
 
-  /** Gives the follower whose word counts. */
+  /** Notes a message from a follower. Returns undefined if that store has not said hello. */
   heard(from: string, storageId: string): Peer | undefined {
     const peer = this.#peers.get(from);
     if (peer === undefined) return undefined;
     if (peer.storageId !== storageId) {
-      // One of two processes is dead and its word came late, nobody knows which: whoever hears nothing more says hello.
+      // Either this message or the hello came late from a dead process. Stop sending: the live one will say hello.
       peer.isGone = true;
       return undefined;
     }
-    peer.owesSince = undefined;
+    peer.unansweredSince = undefined;
     return peer;
   }
 
   acked(peer: Peer, { end, incarnation }: { readonly end: number; readonly incarnation: string }): void {
     const { now, log } = this.#context;
-    // After a new session with the coordinator it goes by another name.
+    // A new session with the coordinator changes the incarnation.
     peer.incarnation = incarnation;
     assert(end <= log.writeEnd, `${peer.node} acknowledged ${end} of ${log.writeEnd}`);
     peer.acked = Math.max(peer.acked ?? 0, end);
-    this.#takeFromFlight(peer, peer.acked);
+    this.#adjustWindow(peer, peer.acked);
     this.sentEnd = Math.max(this.sentEnd, end);
     if (peer.acked >= log.writeEnd) peer.caughtUpAt = now;
     else if (peer.acked >= this.#previous.end) peer.caughtUpAt = Math.max(peer.caughtUpAt, this.#previous.at);
     this.#sendMore(peer);
   }
 
-  /** Whether it was one of them. */
+  /** Stops sending to a node. Returns whether it was a follower. */
   disconnected(node: string): boolean {
     const peer = this.#peers.get(node);
     if (peer !== undefined) peer.isGone = true;
     return peer !== undefined;
   }
 
-  /** Now and then: a sign of life to all who wait for one. */
-  beat(): void {
+  /** Sends the heartbeats that are due. */
+  heartbeat(): void {
     const { now, settings, log } = this.#context;
     if (now - this.#previous.at < settings.heartbeatMs) return;
     this.#previous = { end: log.writeEnd, at: now };
     for (const peer of this.#peers.values()) {
       if (this.#isResting(peer)) continue;
-      // Also to one that must not be sent more.
-      if (!peer.isGone && (peer.next === log.writeEnd || !mayGetMore(peer))) this.#send(peer, []);
+      // A follower with a full window gets a heartbeat too.
+      if (!peer.isGone && (peer.next === log.writeEnd || !isWindowOpen(peer))) this.#send(peer, []);
       else this.#sendMore(peer);
     }
   }
 
-  /** What is committed, to those who have been sent everything: the others hear of it with what follows. */
+  /** Sends the commit position to followers that are caught up. The others get it with their next entries. */
   announce(): void {
     const { writeEnd } = this.#context.log;
     for (const peer of this.#peers.values()) if (!peer.isGone && peer.next === writeEnd) this.#send(peer, []);
   }
 
-  /** Everything below is on its disk, as far as it has said. */
+  /** The end of the entries that a member has acknowledged in this epoch. */
   ackedBy(member: Member): number {
-    return this.#of(member)?.acked ?? 0;
+    return this.#peerOf(member)?.acked ?? 0;
   }
 
-  /** It does not answer, or falls behind. */
+  /** Whether a member lags or leaves a message unanswered. Silence on an idle partition does not count. */
   isFailing(member: Member): boolean {
     const { now, settings } = this.#context;
-    const peer = this.#of(member);
+    const peer = this.#peerOf(member);
     return peer === undefined ? now - this.#startedAt > settings.suspectMs : !this.keepsUp(peer);
   }
 
-  keepsUp({ isGone, owesSince, acked, caughtUpAt }: Peer): boolean {
+  keepsUp({ isGone, unansweredSince, acked, caughtUpAt }: Peer): boolean {
     const { log, now, settings } = this.#context;
-    if (isGone || now - (owesSince ?? now) > settings.suspectMs) return false;
+    if (isGone || now - (unansweredSince ?? now) > settings.suspectMs) return false;
     return acked === log.writeEnd || now - caughtUpAt <= settings.lagMaxMs;
   }
 
-  #of({ node, storageId }: Member): Peer | undefined {
+  #peerOf({ node, storageId }: Member): Peer | undefined {
     const peer = this.#peers.get(node);
     return peer?.storageId === storageId ? peer : undefined;
   }
 
-  /** It has everything, and knows that all of it is committed. */
-  #isResting({ isGone, acked, owesSince, told }: Peer): boolean {
+  /** Whether a heartbeat can be skipped: the follower has every entry and knows that all are committed. */
+  #isResting({ isGone, acked, unansweredSince, told }: Peer): boolean {
     const { log, now, settings } = this.#context;
-    const isDone = acked === log.writeEnd && told.highWatermark === log.writeEnd && owesSince === undefined;
+    const isDone = acked === log.writeEnd && told.highWatermark === log.writeEnd && unansweredSince === undefined;
     return !isGone && isDone && now - told.at < settings.restingMs;
   }
 
-  /** With the same leader epoch at an offset it is the same entry. */
+  /** Whether a batch belongs to this log. The same epoch at the same offset means the same entry. */
   #isOwn(batch: RowBatch): boolean {
     return this.#context.log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, endOf(batch));
   }
 
   /**
-   * All partitions of two nodes share a connection. What a slow node is sent must not make an answer to its hello so late that it
-   * says hello again: then it would be sent all of it again, and be slower still.
+   * Frees the window of acknowledged batches. Doubles it after a fast acknowledgement, and halves it after a slow one.
+   * All partitions share one connection, so too much in flight would delay the answer to a hello. A slow node would
+   * then repeat its hello, get everything again, and fall further behind.
    */
-  #takeFromFlight(peer: Peer, acked: number): void {
+  #adjustWindow(peer: Peer, acked: number): void {
     const { now, settings } = this.#context;
     let sentAt: number | undefined;
     while (peer.inFlight.length > 0 && peer.inFlight[0]!.end <= acked) {
@@ -189,7 +214,7 @@ export class Followers {
   /** Reads for a follower that is behind, one read at a time, in order. */
   #sendMore(peer: Peer): void {
     const { log } = this.#context;
-    if (!mayGetMore(peer) || this.#reading.has(peer.node) || peer.next >= log.writeEnd) return;
+    if (!isWindowOpen(peer) || this.#reading.has(peer.node) || peer.next >= log.writeEnd) return;
     this.#reading.add(peer.node);
     this.sentEnd = log.writeEnd;
     this.#context.emit({ type: 'read', to: peer.node, from: peer.next, until: log.writeEnd });
@@ -209,12 +234,12 @@ export class Followers {
     }
     this.sentEnd = Math.max(this.sentEnd, peer.next);
     peer.told = { at: now, highWatermark };
-    peer.owesSince ??= now;
+    peer.unansweredSince ??= now;
     const append = { leaderEpoch, base, previousEpoch, batches, highWatermark };
     this.#context.send(peer.node, { type: 'append', append });
   }
 }
 
-function mayGetMore({ isGone, inFlightBytes, windowBytes }: Peer): boolean {
+function isWindowOpen({ isGone, inFlightBytes, windowBytes }: Peer): boolean {
   return !isGone && inFlightBytes < windowBytes;
 }

@@ -54,17 +54,13 @@ test('committed entries are never dropped to agree with a leader: the copy is se
     leaderEpoch: 1,
     starts: [{ leaderEpoch: 1, startOffset: 0 }],
   };
-  const meet = (uncleanSince: number | undefined) => {
-    const rig = new ReplicaRig('b', stored);
-    const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2, uncleanSince }));
-    return rig.hear('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
-  };
-  const effects = meet(undefined);
+  const rig = new ReplicaRig('b', stored);
+  const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
+  const effects = rig.hear('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
   assert.equal(
     effects.map(({ type }) => type),
     ['quarantine'],
   );
-  assert.is(of(meet(2), 'write').length, 1, 'unless an operator said that they are lost');
 });
 
 test('a follower that lacks something, or does not know that it is committed, soon misses its leader', () => {

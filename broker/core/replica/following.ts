@@ -1,62 +1,62 @@
 import type { PartitionLog } from '../log/partition-log.ts';
+import { endOf, rowsFrom } from '../log/row-batch.ts';
 import type { PartitionRecord } from './partition-record.ts';
 import type { Append, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
-import { endOf, rowsFrom } from './row-batch.ts';
 
-export type HelloAnswer = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
+type HelloAnswer = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
 
-/** How long entries that were sent before may hold up the answer to a hello. */
+/** How long a follower waits for the answer to a hello while older entries are still arriving. */
 const heldUpMsMax = 5_000;
 
-type Stage = 'apart' | 'asking' | 'installing' | 'streaming';
+type Stage = 'detached' | 'matching' | 'installing' | 'streaming';
 
-/** A replica that takes its log from the leader of the current leader epoch (reliability.md §2.4). */
+/** The follower role: copies the log from the current leader (docs/replication.md, rules 10 to 13). */
 export class Following {
   readonly #context: ReplicaContext;
   readonly #isObserver: boolean;
   #leader: string | undefined;
-  #stage: Stage = 'apart';
+  #stage: Stage = 'detached';
   #attempts = 0;
-  /** Of the newest hello. */
+  /** The unique name of the newest hello. */
   #attempt = '';
-  #askedAt = Number.NEGATIVE_INFINITY;
+  #helloAt = Number.NEGATIVE_INFINITY;
   #heardAt = Number.NEGATIVE_INFINITY;
-  /** When entries came that were sent before the leader saw the newest hello: its answer stands behind them. */
+  /** When entries last arrived. The answer to a hello may be queued behind them. */
   #heldUpAt = Number.NEGATIVE_INFINITY;
-  /** What is committed, says the leader; only as much counts here as is on this disk. */
+  /** The leader's commit position. A follower commits no further than its own disk (docs/replication.md, rule 15). */
   #committed = 0;
 
-  /** `isObserver`: also where it is no replica. */
+  /** An observer follows the leader even if the record does not list it as a replica. */
   constructor(context: ReplicaContext, isObserver: boolean) {
     this.#context = context;
     this.#isObserver = isObserver;
   }
 
-  /** The record says who leads: ask that node, unless it is asked already. */
+  /** Says hello to the leader in the record, if the leader or the epoch is new. */
   follow(record: PartitionRecord): void {
     const { log, self } = this.#context;
     const isNew = record.leaderEpoch > log.leaderEpoch;
-    if (isNew) this.raise(record.leaderEpoch);
+    if (isNew) this.#raise(record.leaderEpoch);
     const isOurs = this.#isObserver || record.replicas.includes(self.node) || record.target?.includes(self.node);
     const leader = record.leader === self.node || !isOurs ? undefined : record.leader;
     if (leader === this.#leader && !isNew) return;
     this.#leader = leader;
-    this.#ask();
+    this.#sayHello();
   }
 
-  /** A leader epoch that is newer than any this replica has acted in: what was agreed in the old one is void. */
-  raise(leaderEpoch: number): void {
+  /** Stores a higher leader epoch. The log must then be matched with the leader again. */
+  #raise(leaderEpoch: number): void {
     this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
     this.stop();
   }
 
   stop(): void {
-    if (this.#stage !== 'installing') this.#stage = 'apart';
+    if (this.#stage !== 'installing') this.#stage = 'detached';
   }
 
   connected(node: string): void {
-    if (node === this.#leader && this.#stage !== 'installing') this.#ask();
+    if (node === this.#leader && this.#stage !== 'installing') this.#sayHello();
   }
 
   disconnected(node: string): void {
@@ -66,28 +66,28 @@ export class Following {
   tick(): void {
     const { now, settings } = this.#context;
     if (this.#leader === undefined || this.#stage === 'installing') return;
-    const isMute = this.#stage === 'streaming' && now - this.#heardAt > settings.suspectMs + this.#mayRestMs;
-    const waitsSince = Math.max(this.#askedAt, Math.min(this.#heldUpAt, this.#askedAt + heldUpMsMax));
+    const isTimedOut = this.#stage === 'streaming' && now - this.#heardAt > settings.suspectMs + this.#mayRestMs;
+    const waitsSince = Math.max(this.#helloAt, Math.min(this.#heldUpAt, this.#helloAt + heldUpMsMax));
     const isUnanswered = this.#stage !== 'streaming' && now - waitsSince > settings.helloMs;
-    if (isMute || isUnanswered) this.#ask();
+    if (isTimedOut || isUnanswered) this.#sayHello();
   }
 
-  /** Where nothing is on its way, the leader says little. */
+  /** The extra silence to allow when the partition is idle, because the leader then sends few heartbeats. */
   get #mayRestMs(): number {
     const { log, settings } = this.#context;
     return log.durableEnd === log.writeEnd && this.#committed === log.writeEnd ? settings.restingMs : 0;
   }
 
-  /** The leader has looked at the hello. `mayLoseCommitted`: an operator said so. */
-  answered(from: string, answer: HelloAnswer, mayLoseCommitted: boolean): void {
-    if (from !== this.#leader || answer.attempt !== this.#attempt || this.#stage !== 'asking') return;
+  /** Handles the leader's answer to a hello. */
+  answered(from: string, answer: HelloAnswer): void {
+    if (from !== this.#leader || answer.attempt !== this.#attempt || this.#stage !== 'matching') return;
     const { log, self } = this.#context;
     if (answer.leaderEpoch > log.leaderEpoch) {
-      this.raise(answer.leaderEpoch);
-      this.#ask();
+      this.#raise(answer.leaderEpoch);
+      this.#sayHello();
     }
     if (answer.leaderEpoch < log.leaderEpoch || answer.attempt !== this.#attempt) return;
-    if (answer.type === 'matched') this.#matched(answer.end, mayLoseCommitted);
+    if (answer.type === 'matched') this.#matched(answer.end);
     else if (answer.type === 'tooFarBehind') {
       this.#stage = 'installing';
       this.#context.emit({ type: 'install', from });
@@ -96,34 +96,34 @@ export class Following {
     }
   }
 
-  /** Nothing: the snapshot did not arrive whole. */
+  /** Switches to the log of a snapshot, if there is one, and says hello again. */
   installed(log: PartitionLog | undefined): void {
     log?.keepEpochOf(this.#context.log);
     this.#context.log = log ?? this.#context.log;
-    this.#stage = 'apart';
-    this.#ask();
+    this.#stage = 'detached';
+    this.#sayHello();
   }
 
-  /** Of this leader epoch or a newer one. */
+  /** Handles entries or a heartbeat. The caller has already refused older leader epochs. */
   append(from: string, append: Append): void {
     const { log } = this.#context;
     if (append.leaderEpoch > log.leaderEpoch) {
-      this.raise(append.leaderEpoch);
+      this.#raise(append.leaderEpoch);
       this.#leader = from;
-      this.#ask();
+      this.#sayHello();
       return;
     }
     if (from === this.#leader && append.batches.length > 0) this.#heldUpAt = this.#context.now;
     if (this.#stage !== 'streaming' || from !== this.#leader) return;
     this.#heardAt = this.#context.now;
     if (append.base > log.writeEnd || !this.#fits(append)) {
-      this.#ask();
+      this.#sayHello();
       return;
     }
     this.#take(append);
   }
 
-  /** Says how far this copy goes: when something is on the disk, and in answer to a sign of life. */
+  /** Tells the leader how far the log is synced. Called after each write and each heartbeat. */
   acknowledge(): void {
     const { log, self, incarnation } = this.#context;
     if (this.#stage !== 'streaming' || this.#leader === undefined) return;
@@ -140,9 +140,9 @@ export class Following {
     else this.#context.send(from, { type: 'confirmed', leaderEpoch, round, storageId: self.storageId });
   }
 
-  #matched(end: number, mayLoseCommitted: boolean): void {
+  #matched(end: number): void {
     const { log } = this.#context;
-    if (end < log.committed && !mayLoseCommitted) {
+    if (end < log.committed) {
       const reason = `this copy and the leader's part at ${end}, but everything below ${log.committed} is committed here`;
       this.#context.emit({ type: 'quarantine', reason });
       return;
@@ -162,7 +162,7 @@ export class Following {
     if (fresh.length === 0) this.acknowledge();
   }
 
-  /** What stands before the entries, and those of them that are here already, were written in the same leader epochs. */
+  /** Whether an append continues this log: the previous entry and any overlap have the same leader epochs. */
   #fits({ base, previousEpoch, batches }: Append): boolean {
     const { log } = this.#context;
     if (base > 0 && log.epochs.at(base - 1) !== previousEpoch) return false;
@@ -172,16 +172,16 @@ export class Following {
     });
   }
 
-  #ask(): void {
+  #sayHello(): void {
     if (this.#stage === 'installing') return;
     this.#attempts += 1;
     this.#attempt = `${this.#context.incarnation}:${this.#attempts}`;
-    this.#askedAt = this.#context.now;
+    this.#helloAt = this.#context.now;
     if (this.#leader === undefined) {
-      this.#stage = 'apart';
+      this.#stage = 'detached';
       return;
     }
-    this.#stage = 'asking';
+    this.#stage = 'matching';
     const { log, self, incarnation } = this.#context;
     this.#context.send(this.#leader, {
       type: 'hello',

@@ -9,16 +9,16 @@ import {
 import type { Proposal, ProposalOutcome } from './replica-input.ts';
 
 /**
- * Who must have an entry before it is committed, as the leader knows it: the members in the record, and those of every
- * change that may have happened. The second half is what makes an answer that was lost harmless (reliability.md §2.5, §2.6).
+ * The leader's view of the in-sync set: the members in the record, plus those of every pending change. A commit needs
+ * them all, so a lost answer from the coordinator is harmless (docs/replication.md, rule 17).
  */
 export class InSyncView {
   #version: number;
   #record: PartitionRecord;
-  /** Of all that was proposed at this version: at most one of it happens, and any may have until the version rises. */
+  /** The members of all proposals at this version. Any one proposal may have succeeded, until the version rises. */
   #possible: readonly Member[] = [];
-  /** The one that is being asked for. */
-  #asked: Proposal | undefined;
+  /** The proposal in progress. */
+  #proposal: Proposal | undefined;
   #isRefused = false;
 
   constructor({ version, record }: VersionedRecord) {
@@ -34,11 +34,11 @@ export class InSyncView {
     return this.#record;
   }
 
-  get isAsking(): boolean {
-    return this.#asked !== undefined;
+  get isProposing(): boolean {
+    return this.#proposal !== undefined;
   }
 
-  /** Every member of the in-sync set as it is, or as it may be. */
+  /** The members in the record and in all pending changes. */
   get maximal(): readonly Member[] {
     return unionOfMembers(this.#record.inSync, this.#possible);
   }
@@ -47,31 +47,54 @@ export class InSyncView {
     return isMember(this.maximal, member);
   }
 
-  /** From now on the change may happen at any moment. */
+  /** Begins a change. From now on it may take effect at any moment. */
   propose(record: PartitionRecord, alive: readonly Liveness[]): Proposal {
     const proposal = { version: this.#version, record, alive };
     this.#possible = unionOfMembers(this.#possible, record.inSync);
-    this.#asked = proposal;
+    this.#proposal = proposal;
     this.#isRefused = false;
     return proposal;
   }
 
-  /** Whether the answer was to what is being asked for. */
+  /** Handles the outcome of a proposal. Returns false if that proposal is no longer in progress. */
   answered(nonce: string, outcome: ProposalOutcome): boolean {
-    if (this.#asked?.record.nonce !== nonce) return false;
+    if (this.#proposal?.record.nonce !== nonce) return false;
     this.#isRefused = outcome === 'refused';
-    if (outcome === 'done') this.read({ version: this.#asked.version + 1, record: this.#asked.record });
+    if (outcome === 'done') this.read({ version: this.#proposal.version + 1, record: this.#proposal.record });
     return true;
   }
 
-  /** The record was read. Returns the change that must be asked for again because nobody knows what became of it. */
+  /** Takes a newly read record. Returns the proposal to repeat if its outcome is still unknown. */
   read({ version, record }: VersionedRecord): Proposal | undefined {
     if (version > this.#version) {
       this.#version = version;
       this.#record = record;
       this.#possible = [];
-      this.#asked = undefined;
-    } else if (this.#isRefused) this.#asked = undefined;
-    return this.#asked;
+      this.#proposal = undefined;
+    } else if (this.#isRefused) this.#proposal = undefined;
+    return this.#proposal;
   }
+}
+
+/**
+ * The in-sync set that the leader should propose, or undefined for no change. Followers that have caught up join.
+ * Failing members leave, unless `minInSync` needs them (docs/replication.md, rule 19).
+ */
+export function nextInSync(
+  { inSync, minInSync }: PartitionRecord,
+  self: Member,
+  caughtUp: readonly Member[],
+  isFailing: (member: Member) => boolean,
+): readonly Member[] | undefined {
+  const joining = caughtUp.filter((member) => !isMember(inSync, member));
+  const isReplaced = ({ node }: Member) => joining.some((member) => member.node === node);
+  const staying = inSync.filter((member) => !isReplaced(member));
+  const isSelf = ({ node, storageId }: Member) => node === self.node && storageId === self.storageId;
+  const failing = staying.filter((member) => !isSelf(member) && isFailing(member));
+  const healthy = staying.filter((member) => !failing.includes(member));
+  const joined = [...healthy, ...joining.map(({ node, storageId }) => ({ node, storageId }))];
+  const needed = Math.max(0, minInSync - joined.length);
+  const next = [...joined, ...failing.slice(0, needed)];
+  const isSame = next.length === inSync.length && next.every((member) => isMember(inSync, member));
+  return isSame ? undefined : next;
 }

@@ -1,29 +1,26 @@
 import { ConfirmRounds } from './confirm-rounds.ts';
-import { Followers } from './followers.ts';
-import { InSyncView } from './in-sync-view.ts';
-import { nextInSync } from './next-in-sync.ts';
+import { Followers, type Peer } from './followers.ts';
+import { InSyncView, nextInSync } from './in-sync-view.ts';
 import { isMember, type Member, type VersionedRecord } from './partition-record.ts';
-import type { Peer } from './peer.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import type { ProposalOutcome } from './replica-input.ts';
 
-/** A replica in a leader epoch of its own: decides what is committed, and who must have it for that (reliability.md §2). */
+/** The leader role, for one epoch: commits entries and changes the in-sync set (docs/replication.md, rules 14 to 19). */
 export class Leading {
   readonly view: InSyncView;
   readonly followers: Followers;
-  /** Where the log ended when the leader epoch began: what was committed before is below. */
+  /** The first offset of this epoch. All entries that earlier leaders committed are below it. */
   startOffset: number;
   readonly #context: ReplicaContext;
   readonly #announcesCommits: boolean;
   readonly #confirms: ConfirmRounds;
-  /** When the high watermark last rose, or there was nothing it could have risen to. */
+  /** The last time at which the commit position rose or nothing waited for a commit. */
   #progressAt: number;
   #isCoordinatorReachable = true;
   #refusedAt = Number.NEGATIVE_INFINITY;
   #proposals = 0;
 
-  /** `announcesCommits`: followers hear of them at once. */
   constructor(context: ReplicaContext, versioned: VersionedRecord, announcesCommits: boolean) {
     this.#context = context;
     this.#announcesCommits = announcesCommits;
@@ -34,12 +31,12 @@ export class Leading {
     this.#confirms = new ConfirmRounds(context, () => this.#others());
   }
 
-  /** Everything of earlier leader epochs is known to be committed: clients may be answered. */
+  /** Whether clients may be answered: the first entry of this epoch is committed (docs/replication.md, rule 9). */
   get isServing(): boolean {
     return this.#context.log.committed > this.startOffset;
   }
 
-  /** There is nobody to talk to, now or soon. */
+  /** Whether this is the only replica, with no follower and no move in progress. */
   get isAlone(): boolean {
     const { record } = this.view;
     return (
@@ -50,26 +47,26 @@ export class Leading {
     );
   }
 
-  /** Follower → how many entries its disk lacks, as far as it has said. */
+  /** The lag of each follower in entries, by node name. Omits followers that have not acknowledged yet. */
   get behind(): Map<string, number> {
     const told = this.followers.all.filter(({ acked }) => acked !== undefined);
     return new Map(told.map(({ node, acked }) => [node, this.#context.log.writeEnd - acked!]));
   }
 
-  /** There are entries, and none is committed for long: whoever can do better should lead (reliability.md §2.2). */
+  /** Whether commits have stalled, so that another member should lead (docs/replication.md, rule 7). */
   get isStuck(): boolean {
     return this.#context.now - this.#progressAt > this.#context.settings.stuckMs;
   }
 
   /**
-   * What is appended now waits for a member that does not answer and that may not be let go, or for the coordinator, without
-   * which nobody may.
+   * Whether new entries would wait for a failing member that cannot be removed: the set is at `minInSync`, or the
+   * coordinator is unreachable.
    */
   get lacksReplicas(): boolean {
     const others = this.#others();
     const failing = others.filter((member) => this.followers.isFailing(member)).length;
-    const isLetGo = this.#isCoordinatorReachable && others.length + 1 - failing >= this.view.record.minInSync;
-    return failing > 0 && !isLetGo;
+    const canRemove = this.#isCoordinatorReachable && others.length + 1 - failing >= this.view.record.minInSync;
+    return failing > 0 && !canRemove;
   }
 
   hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>): void {
@@ -99,7 +96,7 @@ export class Leading {
     if (!isCurrent) this.#context.emit({ type: 'readRecord' });
   }
 
-  /** The same leader epoch, perhaps with another in-sync set or other replicas; or the answer to a doubt. */
+  /** Handles a newly read record of this epoch. Its in-sync set or replicas may have changed. */
   record(versioned: VersionedRecord): void {
     const proposal = this.view.read(versioned);
     if (proposal !== undefined) this.#context.emit({ type: 'propose', proposal });
@@ -125,26 +122,26 @@ export class Leading {
     if (log.writeEnd === this.startOffset) this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
     this.#changeInSync();
     if (log.writeEnd === log.committed) this.#progressAt = now;
-    this.followers.beat();
+    this.followers.heartbeat();
   }
 
-  /** Commits what every member of the maximal in-sync set has on its disk (reliability.md §2.5). */
+  /** Commits the entries that every member, pending ones included, has on disk (docs/replication.md, rules 14 and 17). */
   advance(): void {
     const { log } = this.#context;
     const { record, maximal } = this.view;
     if (record.inSync.length < record.minInSync) return;
     let committed = log.writeEnd;
     for (const member of maximal) committed = Math.min(committed, this.#durableEndOf(member));
-    if (committed > log.committed) this.#progressAt = this.#context.now;
     const hasRisen = committed > log.committed;
-    // Who led before owes answers that depend on the first commit of this leader epoch.
-    const isNews = this.#announcesCommits || !this.isServing;
+    if (hasRisen) this.#progressAt = this.#context.now;
+    // The first commit is always announced: the previous leader needs it to answer its undecided requests.
+    const mustAnnounce = this.#announcesCommits || !this.isServing;
     this.#context.commit(committed);
-    if (hasRisen && isNews) this.followers.announce();
+    if (hasRisen && mustAnnounce) this.followers.announce();
     this.#confirms.committed();
   }
 
-  /** What was not written is dropped, perhaps also the first entry of the leader epoch. */
+  /** Goes on leading after a failed write. If the epoch's first entry was dropped, the next tick appends it again. */
   dropped(): void {
     const { log } = this.#context;
     this.startOffset = Math.min(this.startOffset, log.writeEnd);
@@ -168,9 +165,9 @@ export class Leading {
   }
 
   #changeInSync(): void {
-    if (this.view.isAsking || !this.#isCoordinatorReachable) return;
+    if (this.view.isProposing || !this.#isCoordinatorReachable) return;
     const { self, now, settings } = this.#context;
-    // Somebody whose new name is not known here yet: until it comes, nothing else would be said than before.
+    // A refusal can mean that a node has a new incarnation. Until that is known here, a retry would fail again.
     if (now - this.#refusedAt < settings.heartbeatMs) return;
     const { record } = this.view;
     const joining = this.followers.all.filter((peer) => this.#isInSync(peer));
@@ -186,7 +183,7 @@ export class Leading {
     this.#context.emit({ type: 'propose', proposal });
   }
 
-  /** Has everything that was committed in any leader epoch, and keeps up. */
+  /** Whether a follower may join the in-sync set (docs/replication.md, rule 18). */
   #isInSync(peer: Peer): boolean {
     const { log } = this.#context;
     const { replicas, target } = this.view.record;

@@ -1,34 +1,34 @@
-/** A copy that holds what was acknowledged: a node together with the identity of its store. */
+/** A replica as the in-sync set names it: a node and its store. */
 export interface Member {
   readonly node: string;
-  /** Another one means: what this node once acknowledged may be gone. */
+  /** The identity of the store. It changes whenever acknowledged entries may be gone. */
   readonly storageId: string;
 }
 
 /**
- * What the coordinator holds of a partition, changed by compare-and-set only: the one authority about who leads it and who
- * has its committed log (reliability.md §2.1).
+ * The coordinator's record of a partition: the only authority on its leader and in-sync set. It changes only by
+ * compare-and-set (docs/replication.md, rule 1).
  */
 export interface PartitionRecord {
   readonly leader: string | undefined;
-  /** The very process that was elected. One that was restarted never goes on in its old leader epoch. */
+  /** The process that was elected. A restarted process never resumes its old epoch. */
   readonly leaderIncarnation: string | undefined;
   readonly leaderEpoch: number;
-  /** Never smaller than `minInSync` once it was as large. */
+  /** The replicas that have every committed entry. The set never shrinks below `minInSync`. */
   readonly inSync: readonly Member[];
   readonly replicas: readonly string[];
-  /** While replicas move: where they are to be. */
+  /** During a move: the nodes that will hold the replicas. */
   readonly target: readonly string[] | undefined;
   readonly minInSync: number;
-  /** What `minInSync` is raised to as soon as as many are in sync; then it never falls again by itself. */
+  /** The configured minimum. `minInSync` rises to it as replicas catch up, and never falls by itself. */
   readonly minInSyncWanted: number;
   /** The leader epoch from which on committed entries may be missing, because an operator said so. */
   readonly uncleanSince: number | undefined;
-  /** Of the writer: tells whether a change whose answer was lost has happened. */
+  /** A unique value of the last write. It tells a writer whose answer was lost whether its change happened. */
   readonly nonce: string;
 }
 
-/** `version`: how often it was changed; what a compare-and-set compares. */
+/** A record with its count of changes, which a compare-and-set checks. */
 export interface VersionedRecord {
   readonly version: number;
   readonly record: PartitionRecord;
@@ -44,7 +44,7 @@ export function isMember(members: readonly Member[], { node, storageId }: Member
   return members.some((member) => member.node === node && member.storageId === storageId);
 }
 
-/** Each member of either, once. A node with two storage ids is two. */
+/** Merges two sets. A node with two storage ids counts as two members. */
 export function unionOfMembers(first: readonly Member[], second: readonly Member[]): Member[] {
   return [...first, ...second.filter((member) => !isMember(first, member))];
 }

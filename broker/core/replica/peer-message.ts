@@ -1,10 +1,12 @@
-import type { LeaderEpochStart } from './epoch-history.ts';
-import type { RowBatch } from './row-batch.ts';
+import type { LeaderEpochStart } from '../log/epoch-history.ts';
+import type { RowBatch } from '../log/row-batch.ts';
 
-/** What the replicas of one partition say to each other (reliability.md §2.4). */
+/** The messages between the replicas of one partition (docs/replication.md, rules 10 to 13). */
 export type PeerMessage =
-  /** A follower begins: how far its log goes, and in which leader epochs it was written. `attempt` comes back in the
-   * answer; no other process, and no other hello of this one, has the same. */
+  /**
+   * A follower's first message: the end and the epochs of its log. `attempt` is unique across all processes. The answer
+   * repeats it, so that a late answer is recognised.
+   */
   | {
       readonly type: 'hello';
       readonly attempt: string;
@@ -14,14 +16,14 @@ export type PeerMessage =
       readonly end: number;
       readonly starts: readonly LeaderEpochStart[];
     }
-  /** Equal up to `end`: drop what follows; entries come from there. */
+  /** The logs are equal up to `end`. The follower truncates there, and the leader sends from there. */
   | { readonly type: 'matched'; readonly attempt: string; readonly leaderEpoch: number; readonly end: number }
-  /** What follows the match is not in the leader's log any more: a snapshot is needed. */
+  /** The leader has pruned entries that the follower lacks. The follower needs a snapshot. */
   | { readonly type: 'tooFarBehind'; readonly attempt: string; readonly leaderEpoch: number }
-  /** The follower once acknowledged what it does not have any more. */
+  /** The follower lacks entries that it once acknowledged. */
   | { readonly type: 'lostData'; readonly attempt: string; readonly leaderEpoch: number; readonly storageId: string }
   | { readonly type: 'append'; readonly append: Append }
-  /** Everything below `end` is on the follower's disk, and equal to the log of the leader of this leader epoch. */
+  /** The entries below `end` are on the follower's disk and match the log of this epoch's leader. */
   | {
       readonly type: 'acked';
       readonly leaderEpoch: number;
@@ -29,9 +31,9 @@ export type PeerMessage =
       readonly incarnation: string;
       readonly end: number;
     }
-  /** There is a newer leader epoch. */
+  /** Tells a deposed leader that a higher epoch exists. */
   | { readonly type: 'fenced'; readonly leaderEpoch: number }
-  /** Is there no newer leader epoch? */
+  /** Asks a member to confirm that it knows no higher epoch. */
   | { readonly type: 'confirm'; readonly leaderEpoch: number; readonly round: number }
   | {
       readonly type: 'confirmed';
@@ -42,11 +44,11 @@ export type PeerMessage =
 
 export interface Append {
   readonly leaderEpoch: number;
-  /** Offset of the first entry, or where the next one will be. */
+  /** The offset of the first entry. In a heartbeat, the offset of the next entry. */
   readonly base: number;
-  /** Of the entry before `base`; 0 when there is none. */
+  /** The leader epoch of the entry before `base`, or 0 if there is none. */
   readonly previousEpoch: number;
-  /** One after the other. */
+  /** Consecutive batches. Empty in a heartbeat. */
   readonly batches: readonly RowBatch[];
   readonly highWatermark: number;
 }

@@ -4,10 +4,10 @@ import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
 
-/** What the roles of one replica share: who it is, its log, the time, and where effects go. */
+/** The state that the leader and follower roles share, and the effects of the current step. */
 export class ReplicaContext {
   readonly self: Member;
-  /** Of this process in its present session with the coordinator. */
+  /** The name of this process in its current session with the coordinator. */
   incarnation: string;
   log: PartitionLog;
   readonly settings: ReplicaSettings;

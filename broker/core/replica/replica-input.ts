@@ -1,68 +1,66 @@
 import type { PartitionLog, Write } from '../log/partition-log.ts';
+import type { RowBatch } from '../log/row-batch.ts';
 import type { Liveness, PartitionRecord, VersionedRecord } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
-import type { RowBatch } from './row-batch.ts';
 
-/** A change of the partition's record: happens only if the record has this version and these processes live. */
+/** A change of a partition's record. It succeeds only if the record has `version` and the `alive` processes live. */
 export interface Proposal {
   readonly version: number;
   readonly record: PartitionRecord;
   readonly alive: readonly Liveness[];
 }
 
-/** `unknown`: no answer came; it may have happened or may still happen. */
+/** The result of a proposal. `unknown` means that no answer came: the change may have happened, or may still happen. */
 export type ProposalOutcome = 'done' | 'refused' | 'unknown';
 
 export type ReplicaInput =
-  /** The record as it was read. `isCurrent`: not from a server that may be behind. */
+  /** The partition's record was read. Without `isCurrent` the read may be stale. */
   | { readonly type: 'record'; readonly versioned: VersionedRecord; readonly isCurrent: boolean }
   | { readonly type: 'proposed'; readonly nonce: string; readonly outcome: ProposalOutcome }
-  /** The coordinator was asked whether the record still has the version that the leader knows. */
+  /** The result of `checkVersion`: whether the record still has the version that the leader knows. */
   | { readonly type: 'versionChecked'; readonly check: number; readonly isCurrent: boolean }
   | { readonly type: 'coordinator'; readonly isReachable: boolean }
-  /** In a new session, as another incarnation: leadership that belongs to the old one ends with the next election. */
+  /** This process has a new session and incarnation. Its old leadership ends with the next election. */
   | { readonly type: 'registered'; readonly incarnation: string }
   | { readonly type: 'peer'; readonly from: string; readonly message: PeerMessage }
   | { readonly type: 'connected'; readonly node: string }
-  /** What was under way to this node, and from it, may be lost. */
+  /** The connection broke. Messages to and from this node may be lost. */
   | { readonly type: 'disconnected'; readonly node: string }
-  /** From the leader's own partition, at the log's end. Ignored when this replica does not lead any more. */
+  /** New entries from the leader's machine. Ignored if this replica no longer leads. */
   | { readonly type: 'append'; readonly batch: RowBatch }
-  /** The oldest write that was not answered yet is on the disk. */
+  /** The oldest pending write is synced. */
   | { readonly type: 'written' }
-  /** The writes that were not answered are rolled back, for certain. */
+  /** All pending writes failed, and are known to be rolled back. */
   | { readonly type: 'notWritten' }
-  /** Entries below were pruned, all but those that are still needed. */
-  | { readonly type: 'pruned'; readonly floor: number }
   | { readonly type: 'rowsRead'; readonly to: string; readonly from: number; readonly batches: readonly RowBatch[] }
-  /** The snapshot took the place of the log, or did not arrive whole. */
+  /** The result of `install`: the log that replaces the old one, or undefined if the old one is untouched. */
   | { readonly type: 'installed'; readonly log: PartitionLog | undefined }
-  /** Has this replica still the right to hand out what it holds? Answered with `confirmed`. */
+  /** Asks whether this replica still leads and may deliver messages. Answered with `confirmed`. */
   | { readonly type: 'confirm'; readonly id: number }
   | { readonly type: 'tick' };
 
-/** What must be done, in this order. Writes are done one after the other and answered one by one. */
+/** The actions that the runtime must perform, in order. Each write is answered with `written` or `notWritten`. */
 export type ReplicaEffect =
   | { readonly type: 'write'; readonly write: Write }
   | { readonly type: 'send'; readonly to: string; readonly message: PeerMessage }
-  /** Entries from `from` on, answered with `rowsRead`. */
+  /** Read entries for a follower. Answered with `rowsRead`. */
   | { readonly type: 'read'; readonly to: string; readonly from: number; readonly until: number }
   | { readonly type: 'propose'; readonly proposal: Proposal }
   | { readonly type: 'readRecord' }
   | { readonly type: 'checkVersion'; readonly check: number; readonly version: number }
-  /** Answered with `installed`. */
+  /** Fetch and install a snapshot. Answered with `installed`. */
   | { readonly type: 'install'; readonly from: string }
-  /** This replica leads from now on: its partition appends its first entry. Again when that one was not written. */
+  /** Append the first entry of this replica's epoch. Repeated if that entry could not be written. */
   | { readonly type: 'lead'; readonly leaderEpoch: number }
   | { readonly type: 'stepDown' }
-  /** What was appended or received from here on is not on this disk. A replica that still leads knows that it is nowhere else. */
+  /** The entries from this offset on were not written. If the replica still leads, no follower has them either. */
   | { readonly type: 'dropped'; readonly from: number }
-  /** Everything below is committed. */
+  /** Fold the entries below this offset: they are committed. */
   | { readonly type: 'commit'; readonly highWatermark: number }
   | { readonly type: 'confirmed'; readonly id: number; readonly isLeader: boolean }
-  /** The node gives its storage id up and begins as one that holds nothing. */
+  /** Give up the storage id, because acknowledged entries are missing (docs/replication.md, rule 23). */
   | { readonly type: 'rotateStorage'; readonly reason: string }
-  /** Nothing is done with this copy any more; its bytes are kept for the operator. */
+  /** Stop this replica and keep its log for the operator (docs/replication.md, rules 4 and 12). */
   | { readonly type: 'quarantine'; readonly reason: string };
 
 export type EffectOf<T extends ReplicaEffect['type']> = Extract<ReplicaEffect, { type: T }>;

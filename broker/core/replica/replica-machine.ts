@@ -8,17 +8,17 @@ import type { ReplicaEffect, ReplicaInput } from './replica-input.ts';
 import { type ReplicaSettings, replicaSettings } from './replica-settings.ts';
 
 export interface ReplicaIdentity extends Member {
-  /** Of this process; a restarted one has another. */
+  /** The name of this process. It changes with each restart. */
   readonly incarnation: string;
-  /** Follows the leader also where it is no replica. */
+  /** Whether to follow the leader even if the record does not list this node as a replica. */
   readonly isObserver?: boolean;
-  /** Followers hear of what is committed at once, not with the next entry or sign of life. */
+  /** Whether followers learn of each commit at once, instead of with the next entry or heartbeat. */
   readonly announcesCommits?: boolean;
 }
 
 /**
- * One replica of one partition: leads or follows as the partition's record says, and as no peer says. Knows how far logs go,
- * not what is in them. `step` takes what happened and the time, and gives what must be done (reliability.md §2).
+ * One replica of one partition: the protocol of docs/replication.md as a pure state machine. The partition's record
+ * decides whether it leads or follows. It moves the positions of the log and never looks into an entry.
  */
 export class ReplicaMachine {
   readonly #context: ReplicaContext;
@@ -27,11 +27,11 @@ export class ReplicaMachine {
   #leading: Leading | undefined;
   #seen: VersionedRecord | undefined;
   #isQuarantined = false;
-  /** Of followers that knew sooner than this replica that it leads: the newest of each. */
+  /** The newest hello of each follower that learned of this replica's election before the replica did. */
   readonly #earlyHellos = new Map<string, Extract<PeerMessage, { type: 'hello' }>>();
   #isCoordinatorReachable = true;
-  /** When somebody last told of a leader epoch that the record was asked about. */
-  #doubtedAt = Number.NEGATIVE_INFINITY;
+  /** When the record was last read to verify a peer's higher epoch. */
+  #verifiedAt = Number.NEGATIVE_INFINITY;
   #resignedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -107,9 +107,6 @@ export class ReplicaMachine {
       case 'notWritten':
         this.#notWritten();
         return;
-      case 'pruned':
-        this.#context.log.floor = input.floor;
-        return;
       case 'rowsRead':
         this.#leading?.followers.rowsRead(input.to, input.from, input.batches);
         return;
@@ -138,7 +135,7 @@ export class ReplicaMachine {
       this.#seen !== undefined &&
       (version < this.#seen.version || record.leaderEpoch < this.#seen.record.leaderEpoch)
     ) {
-      this.#metadataIsOlder(version, isCurrent);
+      this.#recordWentBack(version, isCurrent);
       return;
     }
     this.#seen = versioned;
@@ -154,8 +151,8 @@ export class ReplicaMachine {
     else this.#following.follow(record);
   }
 
-  /** A server that is behind is asked again, properly; when that is older, too, the coordinator has lost something. */
-  #metadataIsOlder(version: number, isCurrent: boolean): void {
+  /** Handles a record that went backwards: reads it afresh, and stops if it is still older (docs/replication.md, rule 4). */
+  #recordWentBack(version: number, isCurrent: boolean): void {
     if (!isCurrent) {
       this.#context.emit({ type: 'readRecord' });
       return;
@@ -182,7 +179,7 @@ export class ReplicaMachine {
     this.#context.emit({ type: 'stepDown' });
   }
 
-  /** The record names this process, which cannot lead in that leader epoch any more: another election is needed. */
+  /** Asks for an election if the record names this process for an epoch that it has given up. */
   #resign(): void {
     const { self, incarnation, log, now, settings } = this.#context;
     if (this.#seen === undefined || now - this.#resignedAt < settings.helloMs) return;
@@ -197,9 +194,9 @@ export class ReplicaMachine {
   }
 
   #peer(from: string, message: PeerMessage): void {
-    if (leaderEpochOf(message) > this.#context.log.leaderEpoch && !this.#mayTell(from)) {
+    if (leaderEpochOf(message) > this.#context.log.leaderEpoch && !this.#trustsEpochFrom(from)) {
       if (message.type === 'hello' && this.#seen?.record.replicas.includes(from)) this.#earlyHellos.set(from, message);
-      this.#doubt();
+      this.#verifyEpoch();
       return;
     }
     switch (message.type) {
@@ -220,7 +217,7 @@ export class ReplicaMachine {
         this.#fenced(message.leaderEpoch);
         return;
       default:
-        if (this.#leading === undefined) this.#following.answered(from, message, this.#mayLoseCommitted);
+        if (this.#leading === undefined) this.#following.answered(from, message);
         return;
     }
   }
@@ -233,17 +230,18 @@ export class ReplicaMachine {
   }
 
   /**
-   * Whoever knows of a newer leader epoch knows it from the record, and so can this replica: a node that lies must not take it
-   * to one that nobody leads in. While the record cannot be read, its replicas are believed.
+   * Whether to accept a higher epoch from this node without seeing it in the record. Only replicas are believed, and
+   * only while the coordinator is unreachable. A faulty node could otherwise move this replica to an epoch without a
+   * leader (docs/replication.md, rule 10).
    */
-  #mayTell(from: string): boolean {
+  #trustsEpochFrom(from: string): boolean {
     return !this.#isCoordinatorReachable && this.#seen?.record.replicas.includes(from) === true;
   }
 
-  #doubt(): void {
+  #verifyEpoch(): void {
     const { now, settings } = this.#context;
-    if (now - this.#doubtedAt < settings.heartbeatMs) return;
-    this.#doubtedAt = now;
+    if (now - this.#verifiedAt < settings.heartbeatMs) return;
+    this.#verifiedAt = now;
     this.#context.emit({ type: 'readRecord' });
   }
 
@@ -254,14 +252,15 @@ export class ReplicaMachine {
   }
 
   /**
-   * What a leader could not store and may have sent to followers: it must not write anything else at the same place. Nor may it
-   * lead with entries that it had given up as a follower, and that are still on its disk: others have something else there.
+   * Handles failed writes. A leader goes on only if no follower can have the dropped entries (docs/replication.md, rule
+   * 25). It also steps down if a truncation failed, because its disk then holds entries that differ from those of the
+   * others.
    */
   #notWritten(): void {
     const { log } = this.#context;
-    const areBack = log.isTruncating;
+    const wasTruncating = log.isTruncating;
     log.notWritten();
-    if (this.#leading !== undefined && !areBack && this.#leading.followers.sentEnd <= log.writeEnd) {
+    if (this.#leading !== undefined && !wasTruncating && this.#leading.followers.sentEnd <= log.writeEnd) {
       this.#leading.dropped();
       return;
     }
@@ -271,15 +270,10 @@ export class ReplicaMachine {
     this.#context.emit({ type: 'readRecord' });
   }
 
-  /** With a pause: a disk that was full will be so for a while. */
+  /** Stores the epoch again after a failed write. It waits for a tick, because a full disk stays full for a while. */
   #retryEpoch(): void {
     const write = this.#context.log.retryEpoch();
     if (write !== undefined) this.#context.emit({ type: 'write', write });
-  }
-
-  get #mayLoseCommitted(): boolean {
-    const { uncleanSince, leaderEpoch } = this.#seen?.record ?? {};
-    return uncleanSince !== undefined && leaderEpoch! >= uncleanSince;
   }
 }
 

@@ -1,26 +1,24 @@
-/** Milliseconds, unless the name says bytes. */
 export interface ReplicaSettings {
-  /** Between two signs of life of a leader to its followers. */
+  /** The time between a leader's heartbeats. */
   readonly heartbeatMs: number;
-  /** The same where all have everything and know it: their nodes watch each other, and partitions that rest cost nothing. */
+  /** The time between heartbeats of an idle partition. Long, to save CPU: the nodes watch each other anyway. */
   readonly restingMs: number;
-  /** Silence after which a member is no longer waited for. */
+  /** How long a member may leave a message unanswered before it counts as failing. */
   readonly suspectMs: number;
-  /** How long a member that answers may fall behind. */
+  /** How long a member that answers may lag. This bounds how long one slow member can stall commits. */
   readonly lagMaxMs: number;
-  /** How long a confirm round waits for a mute member before the coordinator is asked. */
+  /** How long a confirm round waits for a member before it asks the coordinator. */
   readonly confirmMs: number;
-  /** A leader that has committed nothing for so long, and should, asks to be replaced. */
+  /** How long commits may stall before the leader asks to be replaced. */
   readonly stuckMs: number;
-  /** A follower without an answer asks again. */
+  /** How long a follower waits for an answer before it repeats its hello. */
   readonly helloMs: number;
-  /** As much may be on its way to a follower at most; more waits until it has acknowledged some. */
+  /** The most unacknowledged bytes in flight to one follower. */
   readonly windowBytes: number;
-  /** As much to one that has just said hello; it grows as long as acknowledgements come soon. */
+  /** The window after a hello. It grows while acknowledgements come quickly. */
   readonly firstWindowBytes: number;
 }
 
-/** reliability.md §2.11b. */
 export const replicaSettings: ReplicaSettings = {
   heartbeatMs: 300,
   restingMs: 5_000,

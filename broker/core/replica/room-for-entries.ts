@@ -1,7 +1,7 @@
 /**
- * What a partition can still take, in bytes: what its leader and as many others as an entry must reach can. Members that have
- * less leave the in-sync set when they are full. The others cannot, and then nothing would be settled any more, either: room
- * for that is kept on them as it is on the leader's own disk. `freeOf`: of another node; infinite where nobody knows.
+ * The free disk space of a partition in bytes: the least among the leader and the emptiest members that `minInSync`
+ * needs. Another member may fill up and leave the in-sync set. A needed one cannot leave, and its full disk would block
+ * the acks that free space (docs/replication.md, rule 26). `freeOf` returns infinity if a node's space is unknown.
  */
 export function roomForEntries(
   own: number,

@@ -1,14 +1,14 @@
-/** What a store says of itself. */
+/** The identity that a store reports when it is opened. */
 export interface StoreIdentity {
   readonly storageId: string;
-  /** Raised by each process that opens the store, before anything else. */
+  /** The number of times the store was opened. Each process raises it before any other write. */
   readonly bootSequence: number;
   /**
-   * A name that nobody else has for each process that opened the store, written before it registers; the last one is this
-   * process's. Older ones may go when one is known to have registered. Undefined: the store keeps none.
+   * The unique names of the processes that opened the store, this process last. Each is written before its process
+   * registers, and older ones may be dropped afterwards. Undefined if the store keeps no names.
    */
   readonly boots?: readonly string[];
-  /** The storage id was made by this process: nothing was acknowledged under it yet. */
+  /** Whether this process created the storage id, so that nothing was acknowledged under it yet. */
   readonly isNew: boolean;
 }
 
@@ -16,15 +16,15 @@ export interface StoreIdentity {
 export interface RegisteredStore {
   readonly storageId: string;
   readonly bootSequence: number;
-  /** Of the process that registered. */
+  /** The name in `boots` of the process that registered. */
   readonly boot?: string | undefined;
-  /** Given up by its own process, after the disk failed or its bytes were not as they were written. */
+  /** Whether the node gave the store up after a disk failure or a wrong checksum. */
   readonly isPoisoned: boolean;
 }
 
 /**
- * The node whose store this is, if it is another one's: a data folder that was given to the wrong node. `stores`: what each
- * node of the cluster registered with last.
+ * Detects a data folder that was given to the wrong node, and returns the node that owns it. `stores` has the last
+ * registered store of each node.
  */
 export function ownerOfForeignStore(
   { storageId, isNew }: StoreIdentity,
@@ -36,8 +36,8 @@ export function ownerOfForeignStore(
 }
 
 /**
- * Why a node must take another storage id before it registers: what it once acknowledged may not be in this store.
- * Undefined: it goes on as whoever it was (reliability.md §2.9).
+ * The reason why this store may lack acknowledged entries and needs a new storage id, or undefined if it can keep its
+ * id (docs/replication.md, rule 22).
  */
 export function reasonForNewStorageId(
   store: StoreIdentity,
@@ -47,7 +47,7 @@ export function reasonForNewStorageId(
   if (registered.storageId !== store.storageId) {
     return `the node was registered with store ${registered.storageId}, and this is ${store.storageId}`;
   }
-  // A copy that is opened often enough has a high boot sequence, too; whom it does not know it cannot learn of.
+  // The boot sequence is not enough: an old copy reaches the same number if it is opened often.
   const { boot } = registered;
   if (store.boots !== undefined && boot !== undefined && !store.boots.includes(boot)) {
     return `this store knows nothing of process ${boot}, which registered with it: it is an older copy`;

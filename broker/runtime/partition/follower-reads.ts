@@ -9,8 +9,8 @@ interface WaitingRead {
 const pauseMsMax = 1_000;
 
 /**
- * Reads from the store for followers that are behind: one at a time for all partitions of a node, and after each a pause as long
- * as the read took. So an empty node that is filled again leaves half of the time to clients, however slow this machine is.
+ * Throttles the reads for lagging followers: one at a time on the node, each followed by a pause as long as the read.
+ * Refilling an empty node thus leaves half of the store's time to clients, however slow the machine is.
  */
 export class FollowerReads {
   readonly #clock: Clock;
@@ -21,7 +21,7 @@ export class FollowerReads {
     this.#clock = clock;
   }
 
-  /** `isUrgent`: for a follower that is nearly in sync. It does not wait for those that need everything. */
+  /** Queues a read. Urgent reads, for followers that are nearly in sync, go first. */
   run<T>(isUrgent: boolean, read: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ isUrgent, begin: () => read().then(resolve, reject) });
@@ -29,7 +29,7 @@ export class FollowerReads {
     });
   }
 
-  /** As `run`, for a read that returns chunk after chunk. */
+  /** Queues the read of each chunk of a snapshot. */
   async *each<T>(chunks: AsyncGenerator<T>): AsyncGenerator<T> {
     try {
       for (;;) {

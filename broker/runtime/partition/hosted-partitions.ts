@@ -14,12 +14,12 @@ import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
 import { PartitionRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
 
-/** The partitions of which this node has a replica. The catalog is always among them: every node folds it. */
+/** The runners of this node's partitions. Every node hosts the catalog. */
 export class HostedPartitions {
   readonly catalog: CatalogRunner;
-  /** Without the catalog, ascending. */
+  /** The data partitions, in ascending order. */
   readonly data: QueueRunner[] = [];
-  /** Of each time that this node began to lead a partition: what it counted stays counted. */
+  /** The counters of every leader's machine that this node has had. They are kept so that metrics never go down. */
   readonly totals: QueuePartition['totals'][] = [];
   readonly #runners = new Map<number, CatalogRunner | QueueRunner>();
   readonly #tools: RunnerTools;
@@ -47,7 +47,7 @@ export class HostedPartitions {
     return partition === catalogPartition ? undefined : (this.#runners.get(partition) as QueueRunner | undefined);
   }
 
-  /** Reads what the store has of a partition. It takes part in the replication when it hears of the partition's record. */
+  /** Recovers a partition from the store. Replication begins when its runner gets the partition's record. */
   async host(partition: number, identity: ReplicaIdentity, state: PartitionState | undefined): Promise<void> {
     if (this.#runners.has(partition)) return;
     const runner = partition === catalogPartition ? this.catalog : this.#dataRunner(partition);

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import type { RowBatch } from '../../core/replica/row-batch.ts';
+import type { RowBatch } from '../../core/log/row-batch.ts';
 import { batchOf, OneReplica, partition, settled } from '../test/one-replica.ts';
 
 const begin: IEntry = { epochStart: {}, timestamp: 1 };

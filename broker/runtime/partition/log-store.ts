@@ -1,10 +1,9 @@
 import { type AppendBatch, type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { PartitionLog, Write } from '../../core/log/partition-log.ts';
-import { bytesOf, endOf, type RowBatch, rowsBefore, rowsFrom } from '../../core/replica/row-batch.ts';
+import { bytesOf, endOf, type RowBatch, rowsBefore, rowsFrom, toBatches } from '../../core/log/row-batch.ts';
 import type { Journal, JournalOwner } from '../store/journal.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import type { FollowerReads } from './follower-reads.ts';
-import { toBatches } from './to-batches.ts';
 
 export interface StoreTools {
   readonly storage: StorageAdapter;

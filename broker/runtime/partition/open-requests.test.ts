@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { EpochHistory } from '../../core/log/epoch-history.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
-import { EpochHistory } from '../../core/replica/epoch-history.ts';
 import { OpenRequests } from './open-requests.ts';
 
 const said = (count: number): ReplyValue => ({ type: 'done', count });

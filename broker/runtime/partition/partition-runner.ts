@@ -7,6 +7,7 @@ import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
 import { type AppendedEntries, emptyLog, type PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
+import type { RowBatch } from '../../core/log/row-batch.ts';
 import type { PartitionEffect, PartitionInput, ReplyValue } from '../../core/partition/partition-input.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { Leading } from '../../core/replica/leading.ts';
@@ -14,7 +15,6 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
-import type { RowBatch } from '../../core/replica/row-batch.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
 import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
@@ -91,10 +91,6 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
   get tail(): PartitionLog['tail'] {
     return this.log.tail;
-  }
-
-  pruned(floor: number): void {
-    this.tellReplica({ type: 'pruned', floor });
   }
 
   /** Loads the newest checkpoint and starts the replica. Later entries are replayed once they are known to be committed. */

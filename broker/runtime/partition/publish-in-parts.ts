@@ -1,14 +1,14 @@
 import type { InputOf, PublishMessage, PublishOutcome, ReplyValue } from '../../core/partition/partition-input.ts';
 import type { QueueRunner, Requests } from './partition-runner.ts';
 
-/** Most bytes in one write of a large publish, unless a single message has more. */
+/** The most payload bytes in one part, unless a single message is larger. */
 const partBytesMax = 1024 * 1024;
 
 type Publish = Requests<InputOf<'publish'>>;
 
 /**
- * Publishes a large batch in parts, each when the one before is answered, so that what others write comes in between. The
- * order stays, and a retry finds each message that was stored.
+ * Publishes a large batch part by part, so that the writes of other clients get in between. The order is kept, and a
+ * retry finds every message that was stored.
  */
 export function publishInParts(runner: Pick<QueueRunner, 'request'>, input: Publish): Promise<ReplyValue> {
   const parts = partsOf(input.messages);
@@ -29,7 +29,7 @@ async function publishParts(
       copies = Math.min(copies, value.copies);
     } else {
       if (value.type !== 'refused' || outcomes.length === 0) return value;
-      // Nothing of the rest is handed in: a producer's later numbers would count as sent after a gap.
+      // Refuse the rest too. Otherwise the producer's sequence numbers would have a gap.
       const { refused, detail } = value;
       const refusal = detail === undefined ? { refused } : { refused, detail };
       while (outcomes.length < input.messages.length) outcomes.push(refusal);

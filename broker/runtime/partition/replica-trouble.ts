@@ -1,4 +1,4 @@
-/** A replica that must not go on with what its store holds. */
+/** The error with which a replica stops its node: its store has lost entries, or contradicts the cluster. */
 export class ReplicaTrouble extends Error {
   override readonly name = 'ReplicaTrouble';
   readonly kind: 'rotateStorage' | 'quarantine';

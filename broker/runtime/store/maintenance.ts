@@ -49,8 +49,6 @@ export interface MaintainedPartition {
   readonly log: PartitionLog<Fold>;
   /** This node decides what the partition's log says. */
   readonly isServing: boolean;
-  /** Entries below were deleted, all but those that are still needed. */
-  pruned(floor: number): void;
   tell(input: { readonly type: 'trim'; readonly below: number }): void;
 }
 
@@ -283,7 +281,6 @@ export class Maintenance {
       },
       stored: (floor) => {
         log.floor = floor;
-        maintained.pruned(floor);
       },
     });
   }

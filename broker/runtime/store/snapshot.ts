@@ -9,8 +9,8 @@ import {
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
+import type { LeaderEpochStart } from '../../core/log/epoch-history.ts';
 import type { StoredLog } from '../../core/log/partition-log.ts';
-import type { LeaderEpochStart } from '../../core/replica/epoch-history.ts';
 import { isRowRetained } from './prune.ts';
 import { addRows, noRows } from './stored-rows.ts';
 

@@ -1,4 +1,4 @@
-import { beginMove, cancelMove, electUnclean } from '../../core/controller/move-replicas.ts';
+import { beginMove } from '../../core/controller/move-replicas.ts';
 import type { ReplicaNode, ReplicaWorld } from './replica-node.ts';
 import type { Misfortune } from './replica-profile.ts';
 
@@ -6,8 +6,6 @@ import type { Misfortune } from './replica-profile.ts';
 export class Misfortunes {
   readonly #world: ReplicaWorld;
   readonly #nodes: ReadonlyMap<string, ReplicaNode>;
-  /** Where replicas were before an operator moved them. */
-  #old: readonly string[] | undefined;
 
   constructor(world: ReplicaWorld, nodes: ReadonlyMap<string, ReplicaNode>) {
     this.#world = world;
@@ -67,12 +65,8 @@ export class Misfortunes {
         return true;
       case 'move':
         return this.#move();
-      case 'cancel move':
-        return this.#cancelMove();
       case 'roll back':
         return this.#rollBack(node);
-      case 'lose members':
-        return this.#loseMembers();
     }
   }
 
@@ -110,16 +104,8 @@ export class Misfortunes {
     const target = Array.from({ length: this.#world.profile.copies }, () =>
       left.splice(this.#world.random.between(0, left.length - 1), 1),
     ).flat();
-    this.#old = versioned.record.replicas;
     this.#world.coordinator.propose(0, beginMove(versioned, target, `move ${this.#world.time.now}`), undefined);
     return true;
-  }
-
-  #cancelMove(): boolean {
-    const versioned = this.#world.coordinator.now.records.get(0)!;
-    if (this.#old === undefined) return false;
-    const proposal = cancelMove(versioned, this.#old, `cancel ${this.#world.time.now}`);
-    return proposal !== undefined && this.#world.coordinator.propose(0, proposal, undefined) === 'done';
   }
 
   /** Of a member only, while another leads: else nobody could tell. */
@@ -142,37 +128,5 @@ export class Misfortunes {
       node.start();
     });
     return true;
-  }
-
-  #loseMembers(): boolean {
-    const { record } = this.#world.coordinator.now.records.get(0)!;
-    if (record.inSync.length === record.replicas.length) return false;
-    for (const { node: name } of record.inSync) {
-      const node = this.#nodes.get(name)!;
-      node.crash(false);
-      node.disk.wipe(`${name}#${this.#world.fresh()}`);
-      this.#restartLater(node);
-    }
-    this.#world.time.plan(1_000, () => this.#electUnclean());
-    return true;
-  }
-
-  /** When no member has its store any more: whoever is there. */
-  #electUnclean(): void {
-    const { coordinator, random, time, checker, trace } = this.#world;
-    const versioned = coordinator.now.records.get(0)!;
-    const { replicas, inSync } = versioned.record;
-    if (inSync.some(({ node, storageId }) => this.#nodes.get(node)!.disk.state.storageId === storageId)) return;
-    const there = replicas.filter((name) => this.#nodes.get(name)!.machine !== undefined);
-    const chosen = there.length === 0 ? undefined : random.pick(there);
-    const live = new Map([...coordinator.now.nodes].map(([name, node]) => [name, { ...node, isSuspected: false }]));
-    const proposal = electUnclean(versioned, chosen ?? 'nobody', live, `unclean ${time.now}`);
-    if (proposal === undefined) {
-      time.plan(1_000, () => this.#electUnclean());
-      return;
-    }
-    const lost = checker.accept(chosen!, proposal.record.leaderEpoch, this.#nodes.get(chosen!)!.machine!.log.committed);
-    trace(() => `an operator has ${chosen} lead: ${lost} committed entries are lost`);
-    coordinator.propose(0, proposal, undefined);
   }
 }

@@ -1,6 +1,6 @@
+import { EpochHistory } from '../../core/log/epoch-history.ts';
 import type { StoredLog, Write } from '../../core/log/partition-log.ts';
-import { EpochHistory } from '../../core/replica/epoch-history.ts';
-import type { RowBatch } from '../../core/replica/row-batch.ts';
+import type { RowBatch } from '../../core/log/row-batch.ts';
 
 /** An entry by itself. `crc` tells it from every other one. */
 export interface ReplicaRow {

@@ -41,22 +41,15 @@ export class ReplicaChecker {
   readonly committed: ReplicaRow[] = [];
   readonly #leaders = new Map<number, string>();
   readonly #nodes: ReadonlyMap<string, CheckedNode>;
-  readonly #mayLose: boolean;
   checks = 0;
-  /** Committed entries that an operator gave up. */
-  lost = 0;
   #minInSync = 0;
-  /** What older leaders had committed counts no more. */
-  #uncleanSince = 0;
 
-  constructor(nodes: ReadonlyMap<string, CheckedNode>, mayLose = false) {
+  constructor(nodes: ReadonlyMap<string, CheckedNode>) {
     this.#nodes = nodes;
-    this.#mayLose = mayLose;
   }
 
   /** `process`: which life of the node. */
-  leads(node: string, process: string, leaderEpoch: number, highWatermark: number): void {
-    if (this.#mayLose) this.#extend(node, highWatermark);
+  leads(node: string, process: string, leaderEpoch: number): void {
     const name = `${node} ${process}`;
     const other = this.#leaders.get(leaderEpoch);
     if (other !== undefined && other !== name) {
@@ -83,8 +76,7 @@ export class ReplicaChecker {
     this.checks += 1;
   }
 
-  followerCommits(node: string, from: number, until: number, leaderEpoch: number): void {
-    if (leaderEpoch < this.#uncleanSince) return;
+  followerCommits(node: string, from: number, until: number): void {
     for (let offset = from; offset < until; offset++) {
       const row = this.#nodes.get(node)!.rowAt(offset);
       const known = this.committed[offset];
@@ -102,7 +94,7 @@ export class ReplicaChecker {
     if (record.inSync.length < record.minInSync) {
       throw new ReplicaViolation('too few in sync', `${record.inSync.length} of ${record.minInSync}`);
     }
-    if (record.minInSync < this.#minInSync && !this.#mayLose) {
+    if (record.minInSync < this.#minInSync) {
       throw new ReplicaViolation('too few in sync', `minInSync fell from ${this.#minInSync} to ${record.minInSync}`);
     }
     this.#minInSync = record.minInSync;
@@ -121,27 +113,8 @@ export class ReplicaChecker {
       if (missing !== undefined)
         throw new ReplicaViolation('incomplete candidate', `${node} has not ${describe(missing)}`);
     }
-    if (electable === 0 && !this.#mayLose) throw new ReplicaViolation('global loss', 'no member has the store it had');
+    if (electable === 0) throw new ReplicaViolation('global loss', 'no member has the store it had');
     this.checks += 1;
-  }
-
-  /** From now on only what this node has counts as committed. Returns how many entries that gives up. */
-  accept(node: string, leaderEpoch: number, highWatermark: number): number {
-    this.#uncleanSince = leaderEpoch;
-    const { rows } = this.#nodes.get(node)!.disk.state;
-    const missing = this.#missing((offset) => rows.get(offset));
-    const before = this.committed.length;
-    this.committed.length = missing?.offset ?? before;
-    const lost = before - this.committed.length;
-    this.lost += lost;
-    this.#extend(node, highWatermark);
-    return lost;
-  }
-
-  /** It may not have heard that some of it was given up, or have heard more of its last leader. */
-  #extend(node: string, highWatermark: number): void {
-    const { rows } = this.#nodes.get(node)!.disk.state;
-    for (let offset = this.committed.length; offset < highWatermark; offset++) this.committed.push(rows.get(offset)!);
   }
 
   #missing(rowAt: (offset: number) => ReplicaRow | undefined): ReplicaRow | undefined {

@@ -39,7 +39,7 @@ export class ReplicaCluster {
     this.coordinator = new ModelCoordinator(this.time, random.fork(), profile.coordinator, this.#birth(names), {
       changed: (_partition, before, after) => this.#changed(before!, after),
     });
-    this.checker = new ReplicaChecker(this.nodes, profile.mayLose);
+    this.checker = new ReplicaChecker(this.nodes);
     const world = this.#world(names, random.fork());
     for (const name of names) this.nodes.set(name, new ReplicaNode(name, `${name}#0`, world));
     this.misfortunes = new Misfortunes(world, this.nodes);
@@ -85,8 +85,7 @@ export class ReplicaCluster {
   }
 
   #confirmed(id: number, node: ReplicaNode, isLeader: boolean): void {
-    // What an operator gave up meanwhile is not missed.
-    const before = Math.min(this.#confirms.get(id)!, this.checker.committed.length);
+    const before = this.#confirms.get(id)!;
     this.#confirms.delete(id);
     if (!isLeader) return;
     const highWatermark = node.machine!.log.committed;

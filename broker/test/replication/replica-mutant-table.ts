@@ -256,14 +256,6 @@ export const replicaMutants: readonly Mutant[] = [
     killer: { test: `${core}/store-identity.test.ts` },
   },
   {
-    name: 'controller: an unclean election leaves no mark',
-    file: 'broker/core/controller/move-replicas.ts',
-    find: 'uncleanSince: leaderEpoch,',
-    replace: 'uncleanSince: undefined,',
-    breaks: 'Followers refuse, rightly, to drop what they hold for committed.',
-    killer: { replicas: ['quarantined'], profile: 'unclean' },
-  },
-  {
     name: 'controller: a move is called off however few are left',
     file: 'broker/core/controller/move-replicas.ts',
     find: 'if (record.target === undefined || inSync.length < record.minInSync || !keepsLeader) return undefined;',

@@ -213,7 +213,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const floor = Math.min(machine.log.committed, this.disk.state.end);
     if (floor <= machine.log.floor) return;
     this.disk.prune(floor);
-    this.#tell(this.#life!, { type: 'pruned', floor });
+    this.#when(this.#life!, () => {
+      machine.log.floor = floor;
+    });
   }
 
   receive(from: string, message: NodeMessage): void {
@@ -301,7 +303,6 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const { network, checker, trace, time, profile } = this.#world;
     switch (effect.type) {
       case 'write':
-        if (effect.write.type === 'truncate') life.committed = Math.min(life.committed, effect.write.end);
         life.writes.push(effect.write);
         return;
       case 'send':
@@ -330,7 +331,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
         return;
       case 'lead':
         trace(() => `${this.name} leads in ${effect.leaderEpoch} from ${life.machine!.log.writeEnd}`);
-        checker.leads(this.name, life.name, effect.leaderEpoch, life.machine!.log.committed);
+        checker.leads(this.name, life.name, effect.leaderEpoch);
         this.#tell(life, { type: 'append', batch: batchOf(this.#row(life.machine!.log.writeEnd, effect.leaderEpoch)) });
         return;
       case 'stepDown':
@@ -420,7 +421,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const from = life.committed;
     life.committed = highWatermark;
     if (leading === undefined) {
-      checker.followerCommits(this.name, from, highWatermark, log.leaderEpoch);
+      checker.followerCommits(this.name, from, highWatermark);
       return;
     }
     const { record } = coordinator.now.records.get(partition)!;

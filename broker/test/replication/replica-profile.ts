@@ -18,9 +18,7 @@ export type Misfortune =
   | 'prune'
   | 'drain'
   | 'move'
-  | 'cancel move'
-  | 'roll back'
-  | 'lose members';
+  | 'roll back';
 
 /** What one seed is about: how large the cluster is, and which faults it overdoes and leaves out. */
 export interface ReplicaProfile {
@@ -29,8 +27,6 @@ export interface ReplicaProfile {
   readonly minInSync: number;
   /** `alone`: the first node had the partition to itself until now; the others come to it. */
   readonly birth: 'whole' | 'alone';
-  /** An operator elects who is not in sync, and what is lost is lost. */
-  readonly mayLose: boolean;
   readonly durationMs: number;
   readonly writeEveryMs: number;
   readonly confirmEveryMs: number;
@@ -70,16 +66,13 @@ const calm: ReplicaProfile['misfortunes'] = {
   prune: 0,
   drain: 0,
   move: 0,
-  'cancel move': 0,
   'roll back': 0,
-  'lose members': 0,
 };
 
 /** Nothing happens by itself. */
 export const calmProfile: ReplicaProfile = {
   ...shapes[0]!,
   birth: 'whole',
-  mayLose: false,
   durationMs: 0,
   writeEveryMs: 0,
   confirmEveryMs: 0,
@@ -100,7 +93,6 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
   return {
     ...random.pick(shapes),
     birth: random.chance(0.15) ? 'alone' : 'whole',
-    mayLose: false,
     durationMs: random.pick([15_000, 30_000, 60_000]),
     writeEveryMs: random.pick([20, 100, 400]),
     confirmEveryMs: random.pick([30, 200]),
@@ -132,9 +124,7 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
       prune: swarm(),
       drain: swarm(),
       move: swarm(),
-      'cancel move': swarm(),
       'roll back': 0,
-      'lose members': 0,
     },
     network: {
       delayMs: random.pick([1, 20, 200]),
@@ -190,7 +180,7 @@ export const replicaProfiles = {
     copies: 3,
     minInSync: 2,
     misfortuneMs: 400,
-    misfortunes: { ...calm, move: 3, 'cancel move': 3, crash: 0.5, isolate: 0.5, wipe: 0.3, drain: 0.3 },
+    misfortunes: { ...calm, move: 3, crash: 0.5, isolate: 0.5, wipe: 0.3, drain: 0.3 },
   }),
   /** Sessions live on while nodes do not hear each other: only suspicion helps. */
   deaf: (profile: ReplicaProfile): ReplicaProfile => ({
@@ -211,16 +201,6 @@ export const replicaProfiles = {
     controller: { ...profile.controller, preferAfterMs: 900_000 },
     reportMs: undefined,
     network: { ...profile.network, lost: 0 },
-  }),
-  /** All members lose their disks, and an operator says that what is lost is lost. */
-  unclean: (profile: ReplicaProfile): ReplicaProfile => ({
-    ...profile,
-    nodes: 4,
-    copies: 4,
-    minInSync: 2,
-    birth: 'whole',
-    mayLose: true,
-    misfortunes: { ...calm, 'lose members': 1, isolate: 1, 'cut one way': 2 },
   }),
 };
 

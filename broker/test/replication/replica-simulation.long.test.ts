@@ -11,7 +11,6 @@ const seedsOf: Record<ReplicaProfileName, number> = {
   moves: 25,
   deaf: 25,
   'old disk': 25,
-  unclean: 25,
 };
 
 for (const [name, seeds] of Object.entries(seedsOf) as [ReplicaProfileName, number][]) {

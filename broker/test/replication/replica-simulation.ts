@@ -11,8 +11,6 @@ export interface ReplicaReport {
   readonly steps: number;
   readonly checks: number;
   readonly committed: number;
-  /** Of what was committed, given up by an operator. */
-  readonly lost: number;
   readonly elections: number;
   readonly faults: ReadonlyMap<string, number>;
   readonly violation: ReplicaViolation | undefined;
@@ -58,7 +56,6 @@ export class ReplicaSimulation {
       steps: this.#cluster.steps,
       checks: this.#cluster.checker.checks,
       committed: this.#cluster.checker.committed.length,
-      lost: this.#cluster.checker.lost,
       elections: this.#cluster.elections,
       faults: this.#faults,
       violation,

@@ -1,11 +1,11 @@
 import type { Fold } from '../../log/fold.ts';
 import { emptyLog, PartitionLog, type StoredLog } from '../../log/partition-log.ts';
+import type { RowBatch } from '../../log/row-batch.ts';
 import type { PartitionRecord } from '../partition-record.ts';
 import type { PeerMessage } from '../peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../replica-input.ts';
 import { ReplicaMachine } from '../replica-machine.ts';
 import { type ReplicaSettings, replicaSettings } from '../replica-settings.ts';
-import type { RowBatch } from '../row-batch.ts';
 
 export const member = (node: string) => ({ node, storageId: `${node}-store` });
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { toBatches } from './to-batches.ts';
+import { toBatches } from './row-batch.ts';
 
 const row = (offset: number, leaderEpoch = 1) => ({
   offset,

@@ -6,11 +6,11 @@ export interface LeaderEpochStart {
 }
 
 /**
- * Which leader epoch each entry of a log was appended in. Two logs with the same leader epoch at an offset are equal up to
- * there, so where two logs part is found without looking at their entries (KIP-101, KIP-279).
+ * The offsets at which the leader epochs of a log begin. Two logs with the same epoch at an offset are equal up to
+ * there, so their common prefix is found without reading entries (Kafka's KIP-101 and KIP-279).
  */
 export class EpochHistory {
-  /** Never changed in place: who holds it has the history as it was. */
+  /** The array is replaced on each change, so callers can keep it as a snapshot. */
   #starts: readonly LeaderEpochStart[] = [];
 
   constructor(starts: Iterable<LeaderEpochStart> = []) {
@@ -21,7 +21,7 @@ export class EpochHistory {
     return this.#starts;
   }
 
-  /** The entry at `offset` was appended in this leader epoch. Of an older one: begins nothing. */
+  /** Records the leader epoch of a new entry. Epochs must not decrease. */
   append(leaderEpoch: number, offset: number): void {
     const last = this.#starts.at(-1);
     if (last?.leaderEpoch === leaderEpoch) return;
@@ -32,18 +32,18 @@ export class EpochHistory {
     this.#starts = [...this.#starts, { leaderEpoch, startOffset: offset }];
   }
 
-  /** Of the entry at `offset`; 0 before the first one. */
+  /** The leader epoch of the entry at `offset`, or 0 before the first entry. */
   at(offset: number): number {
     return this.#startBefore(offset)?.leaderEpoch ?? 0;
   }
 
-  /** All entries of [from, until), which is not empty, were appended in this leader epoch. */
+  /** Whether all entries of the non-empty range [from, until) have this leader epoch. */
   isOf(leaderEpoch: number, from: number, until: number): boolean {
     const first = this.#startBefore(from);
     return first?.leaderEpoch === leaderEpoch && this.#startBefore(until - 1) === first;
   }
 
-  /** Nothing at or after `end` is left. */
+  /** Forgets the epochs that begin at or after `end`. */
   truncate(end: number): void {
     if ((this.#starts.at(-1)?.startOffset ?? -1) < end) return;
     this.#starts = this.#starts.filter(({ startOffset }) => startOffset < end);

@@ -3,9 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { defaultGroupOptions } from '../group/group-options.ts';
-import type { ReplyValue } from '../partition/partition-input.ts';
-import type { QueuePartition } from '../partition/queue-partition.ts';
-import { leadAlone, replayed } from '../partition/test/lead-alone.ts';
+import { TestLeader } from '../partition/test/test-leader.ts';
 import { placesOf } from '../routing/place.ts';
 import { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
@@ -15,7 +13,6 @@ const [partition, partitions] = [1, 2];
 
 /** What a leader knows. */
 interface Leader {
-  readonly machine: QueuePartition;
   readonly catalog: CatalogFold;
   catalogEnd: number;
   compared: number;
@@ -24,12 +21,10 @@ interface Leader {
 /** One partition, its leaders one after the other, and the catalog: each leader has a copy of its own, older or newer. */
 class Rig {
   readonly entries: IEntry[] = [{ epochStart: {} }];
-  readonly #rows: Uint8Array[] = [];
+  readonly #partition = new TestLeader({ isManual: true });
   readonly #recentMax: number;
   readonly #slice: number;
-  #uncommitted: Uint8Array[] = [];
   #leader: Leader;
-  #replies: ReplyValue[] = [];
 
   /** `recentMax`: changes that a copy of the catalog remembers; `slice`: those handed over at once. */
   constructor(recentMax: number, slice: number) {
@@ -39,7 +34,7 @@ class Rig {
   }
 
   get fold() {
-    return this.#leader.machine.log.fold;
+    return this.#partition.fold;
   }
 
   get newest(): CatalogFold {
@@ -54,8 +49,7 @@ class Rig {
 
   /** Another leader, whose copy of the catalog ends at `catalogEnd`. It has the first `kept` uncommitted entries. */
   failOver(catalogEnd: number, kept: number, wasRestored: boolean): void {
-    this.#rows.push(...this.#uncommitted.slice(0, kept));
-    this.#uncommitted = [];
+    this.#partition.restart(kept);
     this.#leader = this.#lead(Math.min(catalogEnd, this.entries.length), wasRestored);
     this.check();
   }
@@ -71,26 +65,21 @@ class Rig {
   /** One slice; false: there was nothing to hand over. One at a time: not before the last one is committed. */
   follow(): boolean {
     const since = Math.max(this.#leader.compared, this.fold.catalogApplied);
-    if (this.#leader.catalogEnd <= since + 1 || this.#uncommitted.length > 0) return false;
+    if (this.#leader.catalogEnd <= since + 1 || this.#partition.writes.length > 0) return false;
     const catalog = { fold: this.#leader.catalog, highWatermark: this.#leader.catalogEnd };
     const next = definitionChanges(catalog, { partition, partitions, fold: this.fold, since }, this.#slice);
     assert.ok(next.changes.length <= this.#slice && next.upTo >= since);
     this.obey(next);
-    if (this.#uncommitted.length === 0) this.#leader.compared = Math.max(since, next.upTo);
+    if (this.#partition.writes.length === 0) this.#leader.compared = Math.max(since, next.upTo);
     return true;
   }
 
   obey(changes: DefinitionChanges): void {
-    for (const effect of this.#leader.machine.step({ type: 'obey', id: 1, ...changes }, 1_000)) {
-      if (effect.type === 'append') this.#uncommitted.push(...effect.batch.entries);
-      else if (effect.type === 'reply') this.#replies.push(effect.value);
-    }
+    this.#partition.request({ type: 'obey', ...changes });
   }
 
   commit(): void {
-    this.#rows.push(...this.#uncommitted);
-    this.#uncommitted = [];
-    this.#leader.machine.step({ type: 'committed', end: this.#rows.length }, 1_000);
+    this.#partition.store();
     this.check();
   }
 
@@ -115,7 +104,7 @@ class Rig {
       assert.ok(id > fold.catalogApplied || isStanding, `${id} was removed`);
     }
     const removed = new Set<number>();
-    for (const entry of this.#rows.map((row) => Entry.decode(row))) {
+    for (const entry of this.#partition.rows.map((row) => Entry.decode(row))) {
       const defined = entry.groupDefined ?? entry.topicDefined;
       assert.not(defined && removed.has(defined.id ?? 0), 'what was removed does not come back');
       const gone = entry.groupRemoved ?? entry.topicRemoved;
@@ -135,12 +124,9 @@ class Rig {
   }
 
   #lead(catalogEnd: number, wasRestored: boolean): Leader {
-    const before = this.#leader?.machine.log.leaderEpoch ?? 0;
-    const store = ({ entries }: { readonly entries: readonly Uint8Array[] }) => this.#rows.push(...entries);
-    const { partition: machine } = leadAlone(1_000, { store, log: replayed(this.#rows, before) });
     const catalog = this.catalogAt(catalogEnd);
     if (wasRestored) catalog.restore(catalog.header(), new CheckpointParts(this.catalogAt(catalogEnd)).parts);
-    return { machine, catalog, catalogEnd, compared: 0 };
+    return { catalog, catalogEnd, compared: 0 };
   }
 }
 

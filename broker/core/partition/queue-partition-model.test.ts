@@ -1,28 +1,16 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry, type ISettled, Outcome } from '../../../proto/log-messages.ts';
+import { type ISettled, Outcome } from '../../../proto/log-messages.ts';
 import { NaivePartition } from '../../test/simulation/naive-partition.ts';
 import { countsOf, deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from '../../test/simulation/naive-queue.ts';
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
 import type { Grant } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-import { GroupFold } from '../group/group-fold.ts';
 import { defaultGroupOptions, type GroupOptions } from '../group/group-options.ts';
-import { unpackOffsets } from '../group/offset-pack.ts';
-import { type AppendedEntries, PartitionLog } from '../log/partition-log.ts';
-import type {
-  PartitionEffect,
-  PartitionInput,
-  Producer,
-  ReplyValue,
-  SettleAction,
-  SettleOutcome,
-} from './partition-input.ts';
-import type { QueuePartition } from './queue-partition.ts';
-import { leadAlone } from './test/lead-alone.ts';
-import { obeyOne } from './test/obey-one.ts';
+import type { Producer, SettleAction, SettleOutcome } from './partition-input.ts';
+import { applyOne, TestLeader } from './test/test-leader.ts';
 
 /*
  * A partition leader between impatient clients and a slow store: what is appended becomes durable later, or never; reads
@@ -96,40 +84,12 @@ const steps = fc.array(
 type Step = typeof steps extends fc.Arbitrary<(infer T)[]> ? T : never;
 type PublishStep = Extract<Step, { kind: 'publish' }>;
 
-interface Block {
-  readonly from: number;
-  readonly offsets: readonly number[];
-}
-
 interface Held {
   readonly claim: LeaseClaim;
   /** Until when its holder may believe in it. */
   until: number;
   /** The holder has done with it. */
   isOver: boolean;
-}
-
-/** What outlives the leader. */
-class Disk {
-  readonly rows: { readonly bytes: Uint8Array; readonly stream: number }[] = [];
-  readonly blocks = new Map<number, Block[]>();
-  readonly parts = new Map<number, Uint8Array>();
-  checkpoint:
-    | { readonly offset: number; readonly header: Uint8Array; readonly parts: Map<number, Uint8Array> }
-    | undefined;
-
-  scan(group: number, from: number, limit: number): Block | undefined {
-    for (const block of this.blocks.get(group) ?? []) {
-      const start = block.offsets.findIndex((offset) => offset >= from);
-      if (start < 0) continue;
-      const before = block.offsets[start - 1];
-      return {
-        from: before === undefined ? block.from : before + 1,
-        offsets: block.offsets.slice(start, start + Math.min(limit, 3)),
-      };
-    }
-    return undefined;
-  }
 }
 
 interface Item {
@@ -140,12 +100,16 @@ interface Item {
 
 class Rig {
   readonly model = new NaivePartition();
-  readonly #disk = new Disk();
-  #partition: QueuePartition;
+  readonly #leader = new TestLeader({
+    isManual: true,
+    deadMax: DEAD_MAX,
+    sliceMax: SLICE_MAX,
+    onStore: (offset, bytes) => this.model.applyBytes(offset, bytes),
+    onAppend: ({ settled }) => {
+      if (settled?.outcome === Outcome.DROPPED_OVERFLOW) this.#dropping(settled);
+    },
+  });
   readonly #ids: number[] = [];
-  #writes: AppendedEntries[] = [];
-  #reads: Extract<PartitionEffect, { type: 'scan' | 'rows' }>[] = [];
-  readonly #handlers = new Map<number, (value: ReplyValue) => void>();
   /** Every lease ever granted. */
   readonly #claims: Held[] = [];
   readonly #acked = new Set<number>();
@@ -158,12 +122,9 @@ class Rig {
   readonly #waiting: { readonly id: number; readonly group: number }[] = [];
   readonly #changes: { readonly input: () => DefinitionChange; readonly done: () => void }[] = [];
   #catalog = 0;
-  #lastId = 0;
-  #now = 1_000_000;
   #texts = 0;
 
   constructor() {
-    this.#partition = this.#lead(new PartitionLog(new GroupFold()));
     for (let index = 0; index < QUEUES; index++) this.#create(index);
     this.#storeAll();
   }
@@ -174,23 +135,23 @@ class Rig {
     else if (step.kind === 'repeat') this.#repeat(step.pick);
     else if (step.kind === 'receive') this.#receive(group, step.max, step.waitMs);
     else if (step.kind === 'settle') this.#settle(step.pick, step.count, step.action);
-    else if (step.kind === 'purge') this.#tell({ type: 'purge', id: this.#id(), group, scope: step.scope, by: 'x' });
+    else if (step.kind === 'purge') this.#leader.request({ type: 'purge', group, scope: step.scope, by: 'x' });
     else if (step.kind === 'redrive') this.#redrive(group, step.isAll, step.pick);
     else if (step.kind === 'delete') this.#delete(group, step.pick);
     else this.#doToNode(step);
   }
 
   #doToNode(step: Step): void {
-    if (step.kind === 'store') this.#storeNext();
-    else if (step.kind === 'refuse') this.#refuseWrites();
+    if (step.kind === 'store') this.#leader.storeOne();
+    else if (step.kind === 'refuse') this.#leader.refuse();
     else if (step.kind === 'read') this.#readNext(step.pick);
-    else if (step.kind === 'wait') this.#wait(step.ms);
-    else if (step.kind === 'checkpoint') this.#takeCheckpoint();
+    else if (step.kind === 'wait') this.#leader.tick(step.ms);
+    else if (step.kind === 'checkpoint') this.#leader.checkpoint();
     else if (step.kind === 'restart') this.#restart(step.isClean);
     else if (step.kind === 'recreate') this.#recreate(step.queue);
     else if (step.kind === 'limit') this.#limit(QUEUES - 1, step);
     else if (step.kind === 'cancel' && this.#waiting.length > 0) {
-      this.#tell({ type: 'cancelReceive', ...this.#waiting[step.pick % this.#waiting.length]! });
+      this.#leader.tell({ type: 'cancelReceive', ...this.#waiting[step.pick % this.#waiting.length]! });
     }
   }
 
@@ -202,14 +163,14 @@ class Rig {
       if (open.length === 0) return;
       for (const { id } of open) this.#receive(id, 100, 0, (grants) => this.#ackAll(id, grants));
       this.#settleDown();
-      this.#wait(500);
+      this.#leader.tick(500);
       this.#settleDown();
     }
     assert.unreachable(`messages stay behind: ${JSON.stringify(this.#liveQueues().map(countsOf))}`);
   }
 
   check(): void {
-    const { groups } = this.#partition.log.fold;
+    const { groups } = this.#leader.partition.log.fold;
     for (const queue of this.model.queues.values()) {
       if (queue.isRemoved) {
         assert.not(groups.has(queue.id));
@@ -236,8 +197,8 @@ class Rig {
   /** When all is stored and read it holds; only what is leased, and the newest, may go beyond. */
   #checkLimit({ id, live, liveBytes, definition }: DeliveryGroup): void {
     const { maxLength, maxBytes, dropOldest } = definition;
-    if (!dropOldest || this.#writes.length > 0 || this.#reads.length > 0) return;
-    const leases = [...(this.#partition.dispatcher(id)?.leases.values() ?? [])];
+    if (!dropOldest || this.#leader.writes.length > 0 || this.#leader.reads.length > 0) return;
+    const leases = [...(this.#leader.partition.dispatcher(id)?.leases.values() ?? [])];
     const newest = this.model.queues.get(id)!.messages.at(-1);
     const beyond = { count: leases.length + 1, bytes: leases.reduce((sum, { size }) => sum + size, newest?.size ?? 0) };
     if (maxLength > 0) assert.ok(live <= Math.max(maxLength, beyond.count), `${live} of ${maxLength}`);
@@ -264,13 +225,13 @@ class Rig {
   }
 
   #send(stream: number, items: readonly Item[], producer: Producer | undefined, isDelayed: boolean, ttlMs = 0): void {
-    const dueAt = isDelayed ? this.#now + 400 : 0;
+    const dueAt = isDelayed ? this.#leader.now + 400 : 0;
     const messages = items.map(({ text, sequence, dedupId }) => ({
       message: { stream, payload: new TextEncoder().encode(text), dueAt, dedupId },
       sequence,
       ttlMs,
     }));
-    this.#ask({ type: 'publish', id: this.#id(), messages, producer }, (value) => {
+    this.#leader.request({ type: 'publish', messages, producer }, (value) => {
       if (value.type !== 'published') return;
       for (const [index, outcome] of value.outcomes.entries()) {
         if ('offset' in outcome) this.#published(items[index]!, outcome.offset);
@@ -288,10 +249,10 @@ class Rig {
   }
 
   #receive(group: number, max: number, waitMs: number, then?: (grants: readonly Grant[]) => void): void {
-    const id = this.#id();
-    const input = { type: 'receive', id, group, max, waitMs, leaseMs: undefined, consumer: 'c', user: 'u' } as const;
+    const id = this.#leader.answers.length;
+    const input = { type: 'receive', group, max, waitMs, leaseMs: undefined, consumer: 'c', user: 'u' } as const;
     this.#waiting.push({ id, group });
-    this.#ask(input, (value) => {
+    this.#leader.request(input, (value) => {
       this.#waiting.splice(
         this.#waiting.findIndex((one) => one.id === id),
         1,
@@ -310,11 +271,11 @@ class Rig {
     assert.is(found.message.payload, text);
     assert.is(found.queue.id, group);
     assert.is(found.message.state, 'waiting', `${offset} is handed out`);
-    assert.ok(this.#now < deadlineOf(found.queue, found.message), `${offset} is handed out late`);
+    assert.ok(this.#leader.now < deadlineOf(found.queue, found.message), `${offset} is handed out late`);
     assert.is(attempt, found.message.attempts + 1, `attempt of ${offset}`);
     assert.not(this.#acked.has(offset), `${offset} was acked and is handed out`);
     const holder = this.#claims.find(({ claim, until, isOver }) => {
-      return claim.offset === offset && claim.leaderEpoch === lease.leaderEpoch && !isOver && until > this.#now;
+      return claim.offset === offset && claim.leaderEpoch === lease.leaderEpoch && !isOver && until > this.#leader.now;
     });
     assert.is(holder, undefined, `${offset} is leased twice`);
     const wasSpared = this.#spared.some((drop) => drop.group === group && isWithin(offset, drop.intervals!));
@@ -338,7 +299,7 @@ class Rig {
   #settleThese(group: number, chosen: Held[], action: SettleAction): void {
     const items = chosen.map(({ claim }) => ({ claim, action }));
     if (action.kind !== 'extend') for (const one of chosen) one.isOver = true;
-    this.#ask({ type: 'settle', id: this.#id(), group, items, by: 'u' }, (value) => {
+    this.#leader.request({ type: 'settle', group, items, by: 'u' }, (value) => {
       if (value.type !== 'settled') return;
       for (const [index, outcome] of value.outcomes.entries()) this.#settled(chosen[index]!, outcome);
     });
@@ -368,7 +329,7 @@ class Rig {
   #redrive(group: number, isAll: boolean, pick: number): void {
     const dead = this.model.queues.get(group)?.messages.filter(({ state }) => state === 'dead') ?? [];
     const offsets = isAll || dead.length === 0 ? undefined : [dead[pick % dead.length]!.offset];
-    this.#tell({ type: 'redrive', id: this.#id(), group, offsets, by: 'x' });
+    this.#leader.request({ type: 'redrive', group, offsets, by: 'x' });
   }
 
   #delete(group: number, pick: number): void {
@@ -378,7 +339,7 @@ class Rig {
     if (message === undefined) return;
     const { offset, size } = message;
     const from = (messages[messages.indexOf(message) - 1]?.offset ?? -1) + 1;
-    this.#tell({ type: 'deleteMessage', id: this.#id(), group, offset, from, size, by: 'x' });
+    this.#leader.request({ type: 'deleteMessage', group, offset, from, size, by: 'x' });
   }
 
   #recreate(index: number): void {
@@ -424,7 +385,7 @@ class Rig {
   #handOver(): void {
     const [first] = this.#changes;
     if (first === undefined) return;
-    this.#ask({ id: this.#id(), ...obeyOne(first.input()) }, (value) => {
+    this.#leader.request(applyOne(first.input()), (value) => {
       if (value.type === 'done') {
         this.#changes.shift();
         first.done();
@@ -435,110 +396,25 @@ class Rig {
 
   // ---- the node and its store
 
-  #storeNext(): void {
-    const batch = this.#writes.shift();
-    if (batch === undefined) return;
-    this.#write(batch);
-    this.#tell({ type: 'committed', end: this.#disk.rows.length });
-  }
-
-  #write(batch: AppendedEntries): void {
-    assert.is(batch.baseOffset, this.#disk.rows.length);
-    for (const [index, bytes] of batch.entries.entries()) {
-      this.model.applyBytes(batch.baseOffset + index, bytes);
-      this.#disk.rows.push({ bytes, stream: batch.streams[index]! });
-    }
-  }
-
-  #refuseWrites(): void {
-    const [first] = this.#writes;
-    if (first === undefined) return;
-    this.#writes = [];
-    this.#tell({ type: 'notStored', from: first.baseOffset, code: 'storage_full' });
-  }
-
   #readNext(pick: number): void {
-    const [read] = this.#reads.splice(pick % Math.max(1, this.#reads.length), 1);
-    if (read === undefined) return;
-    const { group, reader } = read;
-    if (read.type === 'scan') {
-      this.#tell({ type: 'scanned', group, run: this.#disk.scan(group, read.from, read.limit), reader });
-      return;
-    }
-    const limit = pick % 2 === 0 ? read.offsets.length : 1;
-    const rows = read.offsets.slice(0, limit).map((offset) => ({ offset, bytes: this.#disk.rows[offset]!.bytes }));
-    this.#tell({ type: 'rowsRead', group, rows, reader });
+    this.#leader.readOne(pick % Math.max(1, this.#leader.reads.length), pick % 2 === 0 ? undefined : 1);
   }
 
-  #wait(ms: number): void {
-    this.#now += ms;
-    this.#tell({ type: 'tick' });
-  }
-
-  #takeCheckpoint(): void {
-    const { log } = this.#partition;
-    const { fold } = log;
-    const { parts, blocks, checkpoint } = { ...this.#disk, checkpoint: this.#disk.checkpoint };
-    if (log.highWatermark <= (checkpoint?.offset ?? 0)) return;
-    const flushed = fold.beginFlush();
-    for (const { group, from, offsets } of flushed) {
-      blocks.set(group, [...(blocks.get(group) ?? []), { from, offsets: unpackOffsets(offsets) }]);
-    }
-    const storedUntil = new Map(flushed.map(({ group, lastOffset }) => [group, lastOffset + 1]));
-    for (const { group, state } of fold.takeDirtyParts(storedUntil)) {
-      if (state === undefined) parts.delete(group);
-      else parts.set(group, state);
-    }
-    this.#disk.checkpoint = {
-      offset: log.highWatermark,
-      header: log.checkpointHeader(),
-      parts: new Map(parts),
-    };
-    fold.endFlush(flushed);
-  }
-
-  /** Ends the leader; what was being written is kept or lost, and nobody hears of it. */
+  /** With `isClean`, waiting writes are stored first. Otherwise they are lost. */
   #restart(isClean: boolean): void {
-    if (isClean) for (const batch of this.#writes) this.#write(batch);
-    this.#writes = [];
-    this.#reads = [];
-    this.#handlers.clear();
     this.#waiting.length = 0;
     this.#lastFresh.clear();
-    const before = this.#replayed(0);
-    const log = this.#replayed(this.#disk.checkpoint?.offset ?? 0);
-    assert.is(log.fold.hash(), before.fold.hash(), 'checkpoint + suffix = full replay');
-    log.leaderEpoch = this.#partition.log.leaderEpoch;
-    this.#lead(log);
+    this.#leader.restart(isClean ? Number.POSITIVE_INFINITY : 0);
     this.#storeAll();
     this.#handOver();
   }
 
-  #lead(log: PartitionLog<GroupFold>): QueuePartition {
-    const store = (batch: AppendedEntries) => this.#write(batch);
-    const { partition, effects } = leadAlone(this.#now, { store, deadMax: DEAD_MAX, sliceMax: SLICE_MAX, log });
-    this.#partition = partition;
-    this.#perform(effects);
-    return partition;
-  }
-
-  #replayed(from: number): PartitionLog<GroupFold> {
-    const log = new PartitionLog(new GroupFold());
-    const { checkpoint, rows } = this.#disk;
-    if (from > 0 && checkpoint) {
-      const parts = [...checkpoint.parts].map(([group, state]) => ({ group, state }));
-      log.restoreCheckpoint(checkpoint.offset, checkpoint.header, parts);
-    }
-    for (let offset = from; offset < rows.length; offset++) log.replay(offset, rows[offset]!.bytes);
-    return log;
-  }
-
   #storeAll(): void {
-    while (this.#writes.length > 0) this.#storeNext();
+    while (this.#leader.writes.length > 0) this.#leader.storeOne();
   }
 
   #settleDown(): void {
-    while (this.#writes.length > 0 || this.#reads.length > 0) {
+    while (this.#leader.writes.length > 0 || this.#leader.reads.length > 0) {
       this.#storeAll();
       this.#readNext(0);
     }
@@ -548,44 +424,22 @@ class Rig {
     return [...this.model.queues.values()].filter(({ isRemoved }) => !isRemoved);
   }
 
-  #id(): number {
-    this.#lastId += 1;
-    return this.#lastId;
-  }
-
   #producer(index: number): Producer {
     return { id: `producer-${index}`, oneShot: false, fingerprint: 0 };
-  }
-
-  #ask(input: PartitionInput & { readonly id: number }, handler: (value: ReplyValue) => void): void {
-    this.#handlers.set(input.id, handler);
-    this.#tell(input);
-  }
-
-  #tell(input: PartitionInput): void {
-    this.#perform(this.#partition.step(input, this.#now));
-  }
-
-  #appended(batch: AppendedEntries): void {
-    this.#writes.push(batch);
-    for (const bytes of batch.entries) {
-      const { settled } = Entry.decode(bytes);
-      if (settled?.outcome === Outcome.DROPPED_OVERFLOW) this.#dropping(settled);
-    }
   }
 
   /** What goes is held by nobody, and the oldest that is not. */
   #dropping(settled: ISettled): void {
     this.#spared.push(settled);
     const { group, intervals, exceptions } = settled;
-    const dispatcher = this.#partition.dispatcher(group!);
+    const dispatcher = this.#leader.partition.dispatcher(group!);
     const queue = this.model.queues.get(group!)!;
     const isNamed = ({ offset }: NaiveMessage) => exceptions!.includes(offset) || isWithin(offset, intervals!);
     const named = queue.messages.filter(isNamed);
     for (const { offset } of named) {
       const holder = this.#claims.find(({ claim, until, isOver }) => {
-        const isCurrent = claim.leaderEpoch === this.#partition.log.leaderEpoch;
-        return claim.offset === offset && isCurrent && !isOver && until > this.#now;
+        const isCurrent = claim.leaderEpoch === this.#leader.partition.log.leaderEpoch;
+        return claim.offset === offset && isCurrent && !isOver && until > this.#leader.now;
       });
       assert.is(holder, undefined, `${offset} is leased and is dropped`);
     }
@@ -596,17 +450,6 @@ class Rig {
     const isLeft = (one: NaiveMessage) => one.state === 'waiting' && one.offset < newest && !isNamed(one);
     for (const one of queue.messages.slice(0, -1).filter(isLeft)) {
       assert.ok(dispatcher.isTaken(one.offset), `${one.offset} is older than what is dropped, and free`);
-    }
-  }
-
-  #perform(effects: readonly PartitionEffect[]): void {
-    for (const effect of effects) {
-      if (effect.type === 'append') this.#appended(effect.batch);
-      else if (effect.type === 'reply') {
-        const handler = this.#handlers.get(effect.id);
-        this.#handlers.delete(effect.id);
-        handler?.(effect.value);
-      } else if (effect.type === 'scan' || effect.type === 'rows') this.#reads.push(effect);
     }
   }
 }

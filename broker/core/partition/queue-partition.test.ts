@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ReplyValue } from './partition-input.ts';
-import { obeyOne } from './test/obey-one.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
+import { applyOne } from './test/test-leader.ts';
 
 const ack = { kind: 'ack' } as const;
 const release = { kind: 'release' } as const;
@@ -98,7 +98,7 @@ test('who comes before the definition of a group waits for that, and not for one
   leader.pass(600);
   assert.equal(leader.answers.slice(asked, asked + 2).flatMap(saidBy), ['nothing', 'received']);
   const definition = { ...leader.group.definition, id: 7, catalogOffset: 7 };
-  leader.ask(obeyOne({ type: 'define', definition }));
+  leader.ask(applyOne({ type: 'define', definition }));
   leader.ask({ type: 'publish', messages: [{ message: { stream: 7 }, sequence: 0 }], producer: undefined });
   assert.equal(saidBy(leader.answers[asked]), ['received']);
   assert.is(leader.leased.length, 1);
@@ -114,7 +114,7 @@ test('nothing of a request is taken that names what is not obeyed yet, or what w
   };
   const { id } = leader.group;
   assert.equal(saidBy(send(id, 7)), ['partition_unavailable']);
-  leader.ask(obeyOne({ type: 'define', definition: { ...leader.group.definition, id: 7, catalogOffset: 7 } }));
+  leader.ask(applyOne({ type: 'define', definition: { ...leader.group.definition, id: 7, catalogOffset: 7 } }));
   assert.equal(saidBy(send(id, 6)), ['queue_not_found']);
   assert.is(leader.group.accepted, 0);
   const said = send(id, 7, 0);

@@ -3,14 +3,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import type { Grant } from '../dispatch/group-dispatcher.ts';
-import type { GroupFold } from '../group/group-fold.ts';
 import { defaultGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { decodeGroupState, encodeGroupState } from '../group/group-state.ts';
-import type { AppendedEntries, PartitionLog } from '../log/partition-log.ts';
-import type { PartitionEffect, PartitionInput, ReplyValue, SettleAction } from './partition-input.ts';
-import type { QueuePartition } from './queue-partition.ts';
-import { leadAlone, replayed } from './test/lead-alone.ts';
-import { obeyOne } from './test/obey-one.ts';
+import type { ReplyValue, SettleAction } from './partition-input.ts';
+import { applyOne, TestLeader } from './test/test-leader.ts';
 
 const topic = {
   ...{ id: 1, name: 't', owner: 'o', partitions: 1, createdAt: 1, catalogOffset: 1 },
@@ -19,159 +15,69 @@ const topic = {
 const latest = Number.MAX_SAFE_INTEGER;
 const group = 2;
 
-type Asked = PartitionInput extends infer I ? (I extends { readonly id: number } ? Omit<I, 'id'> : never) : never;
-
-/** A leader with a topic and a subscription of half of it. The log is read two rows at a time; the store may be slow. */
-class SeekingLeader {
-  now = 1_000_000;
-  #partition: QueuePartition;
-  readonly #rows: Uint8Array[] = [];
-  readonly #replies = new Map<number, ReplyValue>();
-  #unstored: Uint8Array[][] = [];
-  #reads: PartitionEffect[] = [];
-  #isSlow = false;
-  #isPumping = false;
-  #id = 0;
+/** A test leader with a topic, and a subscription to half of its messages. The log is read two rows at a time. */
+class SeekingLeader extends TestLeader {
   /** Offsets of those that match, and when they were published. */
-  readonly published: { readonly offset: number; readonly at: number }[] = [];
+  published: { readonly offset: number; readonly at: number }[] = [];
 
   /** `earlier`: messages that are published before the subscription is made. */
   constructor(options: Partial<GroupOptions> = {}, { earlier = 1, ttlMs = 0 } = {}) {
-    this.#partition = this.#lead();
-    this.ask(obeyOne({ type: 'defineTopic', definition: topic }));
+    super({ logRowsMax: 2 });
+    this.request(applyOne({ type: 'defineTopic', definition: topic }));
     const shape = { name: 's', owner: 'o', createdAt: 1, filter: 't/x', fill: undefined, catalogOffset: 2 };
     for (let index = 0; index < earlier; index++) this.publish(0, ttlMs);
     const definition = { ...shape, ...defaultGroupOptions, leaseMs: 1_000, maxAttempts: 2, ...options, id: group };
-    this.ask(obeyOne({ type: 'define', definition }));
+    this.request(applyOne({ type: 'define', definition }));
   }
 
   get group() {
-    return this.#partition.log.fold.groups.get(group)!;
+    return this.partition.log.fold.groups.get(group)!;
   }
 
   get groupOfCheckpoint() {
-    const { garbage } = this.#partition.log.fold;
+    const { garbage } = this.partition.log.fold;
     return decodeGroupState(encodeGroupState(this.group, 0), () => garbage.shared).group;
   }
 
-  ask(input: Asked): number {
-    this.#id += 1;
-    this.#step({ ...input, id: this.#id } as PartitionInput);
-    return this.#id;
-  }
-
-  answer(id = this.#id): ReplyValue | undefined {
-    return this.#replies.get(id);
-  }
-
   publish(dueAt = 0, ttlMs = 0): void {
-    const offset = this.#partition.log.logEnd;
+    const offset = this.partition.log.logEnd;
     const messages = ['t/x', 't/y'].map((address) => {
       return { message: { stream: topic.id, address, payload: new Uint8Array(3), dueAt }, sequence: 0, ttlMs };
     });
-    this.ask({ type: 'publish', messages, producer: undefined });
-    if (this.#partition.log.logEnd > offset) this.published.push({ offset, at: this.now });
+    this.request({ type: 'publish', messages, producer: undefined });
+    if (this.partition.log.logEnd > offset) this.published.push({ offset, at: this.now });
   }
 
   receive(max: number): readonly Grant[] {
-    this.ask({ type: 'receive', group, max, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' });
-    const value = this.answer();
+    this.request({ type: 'receive', group, max, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' });
+    const value = this.answer;
     return value?.type === 'received' ? value.grants : [];
   }
 
   settle(grants: readonly Grant[], action: SettleAction): ReplyValue | undefined {
     const items = grants.map(({ lease }) => ({ claim: lease, action }));
-    this.ask({ type: 'settle', group, items, by: 'u' });
-    return this.answer();
+    this.request({ type: 'settle', group, items, by: 'u' });
+    return this.answer;
   }
 
   seek(from: number, time = 0): number {
-    return this.ask({ type: 'seek', group, from, time, by: 'u' });
+    return this.request({ type: 'seek', group, from, time, by: 'u' });
   }
 
-  tick(ms: number): void {
-    this.now += ms;
-    this.#step({ type: 'tick' });
+  slowDown(isSlow = true): void {
+    this.delaysWrites = isSlow;
+    this.delaysReads = isSlow;
   }
 
-  slowDown(): void {
-    this.#isSlow = true;
-  }
-
-  /** Stores and reads until nothing is left to do. */
   speedUp(): void {
-    this.#isSlow = false;
-    this.#pump();
+    this.slowDown(false);
+    this.work();
   }
 
-  storeOne(): void {
-    const entries = this.#unstored.shift();
-    if (entries === undefined) return;
-    this.#rows.push(...entries);
-    this.#step({ type: 'committed', end: this.#rows.length });
-  }
-
-  readOne(): void {
-    const effect = this.#reads.shift();
-    if (effect) this.#read(effect);
-  }
-
-  refuse(): void {
-    if (this.#unstored.length === 0) return;
-    this.#unstored = [];
-    const end = this.#rows.length;
-    while (this.published.length > 0 && this.published.at(-1)!.offset >= end) this.published.pop();
-    this.#step({ type: 'notStored', from: end, code: 'storage_full' });
-  }
-
-  /** What was being written is lost. */
-  restart(): void {
-    const { leaderEpoch } = this.#partition.log;
-    this.#unstored = [];
-    this.#reads = [];
-    while (this.published.length > 0 && this.published.at(-1)!.offset >= this.#rows.length) this.published.pop();
-    this.#partition = this.#lead(replayed(this.#rows, leaderEpoch));
-  }
-
-  #lead(log?: PartitionLog<GroupFold>): QueuePartition {
-    const store = ({ entries }: AppendedEntries) => this.#rows.push(...entries);
-    const { partition, effects } = leadAlone(this.now, { store, ...(log && { log }) });
-    this.#partition = partition;
-    this.#perform(effects);
-    return partition;
-  }
-
-  #step(input: PartitionInput): void {
-    this.#perform(this.#partition.step(input, this.now));
-  }
-
-  #perform(effects: readonly PartitionEffect[]): void {
-    for (const effect of effects) {
-      if (effect.type === 'reply') this.#replies.set(effect.id, effect.value);
-      else if (effect.type === 'append') this.#unstored.push([...effect.batch.entries]);
-      else if (effect.type !== 'accepted' && effect.type !== 'watchEnded') this.#reads.push(effect);
-    }
-    if (!this.#isSlow && !this.#isPumping) this.#pump();
-  }
-
-  #pump(): void {
-    this.#isPumping = true;
-    while (this.#unstored.length + this.#reads.length > 0) {
-      this.storeOne();
-      this.readOne();
-    }
-    this.#isPumping = false;
-  }
-
-  #read(effect: PartitionEffect): void {
-    const row = (offset: number) => ({ offset, bytes: this.#rows[offset]! });
-    if (effect.type === 'rows') {
-      this.#step({ ...effect, type: 'rowsRead', rows: effect.offsets.map(row) });
-    } else if (effect.type === 'readLog') {
-      const next = Math.min(effect.until, effect.from + 2);
-      const offsets = Array.from({ length: Math.max(0, next - effect.from) }, (_, index) => effect.from + index);
-      this.#step({ type: 'logRead', group: effect.group, rows: offsets.map(row), next });
-    }
+  /** Forgets published messages whose writes are about to be lost. */
+  forgetUnstored(): this {
+    this.published = this.published.filter(({ offset }) => offset < this.rows.length);
+    return this;
   }
 }
 
@@ -191,7 +97,7 @@ test('a subscription that is moved to the end passes over all that waits, leased
   const leader = withMessages(4);
   const leased = leader.receive(1);
   const id = leader.seek(latest);
-  assert.equal(leader.answer(id), { type: 'sought', dropped: 4, again: 0, seeking: false });
+  assert.equal(leader.answers[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
   assert.equal(counts(leader), { accepted: 4, live: 0, acked: 0, sought: 4, dead: 0 });
   assert.equal(leader.settle(leased, ack), { type: 'settled', outcomes: [{ refused: 'stale_lease' }] });
   leader.publish();
@@ -204,7 +110,7 @@ test('moved forwards it passes over what stands before, in the order of the log 
   leader.settle(leader.receive(2), { kind: 'nack', delayMs: 0, error: '' });
   leader.settle(leader.receive(1), { kind: 'nack', delayMs: 50_000, error: '' });
   const id = leader.seek(last!);
-  assert.equal(leader.answer(id), { type: 'sought', dropped: 4, again: 0, seeking: false });
+  assert.equal(leader.answers[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
   assert.equal([leader.group.stateOf(first!), leader.group.stateOf(second!)], ['dropped', 'dropped']);
   assert.equal(offsetsOf(leader.receive(9)).length, 2);
 });
@@ -215,7 +121,7 @@ test('moved back it delivers again what had ended, in order and before what foll
   const [before, ...own] = leader.published.map(({ offset }) => offset);
   const id = leader.seek(0);
   // The first was published before the subscription was made: now it is one of its own.
-  assert.equal(leader.answer(id), { type: 'sought', dropped: 0, again: 4, seeking: false });
+  assert.equal(leader.answers[id], { type: 'sought', dropped: 0, again: 4, seeking: false });
   assert.equal(counts(leader), { accepted: 9, live: 6, acked: 3, sought: 0, dead: 0 });
   const grants = leader.receive(4);
   assert.equal(offsetsOf(grants), [before, ...own.slice(0, 3)]);
@@ -233,7 +139,7 @@ test('a place may be a time; dead letters stay where they are', () => {
   leader.publish();
   leader.settle(leader.receive(1), ack);
   const id = leader.seek(0, leader.now);
-  assert.equal(leader.answer(id), { type: 'sought', dropped: 0, again: 1, seeking: false });
+  assert.equal(leader.answers[id], { type: 'sought', dropped: 0, again: 1, seeking: false });
   assert.equal(counts(leader), { accepted: 5, live: 2, acked: 2, sought: 0, dead: 1 });
   leader.seek(0);
   assert.equal(counts(leader).dead, 1);
@@ -251,7 +157,7 @@ test('a second seek is refused while one runs, and a restart goes on with the fi
   assert.ok(leader.group.seek);
   assert.equal(leader.groupOfCheckpoint.seek, leader.group.seek);
   const second = leader.seek(latest);
-  assert.equal(leader.answer(second), { type: 'refused', refused: 'seek_in_progress' });
+  assert.equal(leader.answers[second], { type: 'refused', refused: 'seek_in_progress' });
   leader.restart();
   leader.speedUp();
   assert.is(leader.group.seek, undefined);
@@ -261,19 +167,19 @@ test('a second seek is refused while one runs, and a restart goes on with the fi
 test('dead letters are not redriven while it is moved: how far it has come would say whether they are passed over', () => {
   const leader = withMessages(6);
   leader.settle(leader.receive(1), { kind: 'reject', reason: 'r' });
-  const redrive = () => leader.ask({ type: 'redrive', group, offsets: undefined, by: 'u' });
+  const redrive = () => leader.request({ type: 'redrive', group, offsets: undefined, by: 'u' });
   leader.slowDown();
   leader.seek(leader.published[4]!.offset);
   const early = redrive();
   leader.storeOne();
   assert.ok(leader.group.seek);
-  assert.equal(leader.answer(early), { type: 'refused', refused: 'seek_in_progress' });
+  assert.equal(leader.answers[early], { type: 'refused', refused: 'seek_in_progress' });
   const later = redrive();
-  assert.equal(leader.answer(later), { type: 'refused', refused: 'seek_in_progress' });
+  assert.equal(leader.answers[later], { type: 'refused', refused: 'seek_in_progress' });
   leader.speedUp();
   assert.is(leader.group.seek, undefined);
   const last = redrive();
-  assert.equal(leader.answer(last), { type: 'done', count: 1 });
+  assert.equal(leader.answers[last], { type: 'done', count: 1 });
   assert.equal(counts(leader).dead, 0);
   assert.is(leader.receive(9).length, 4);
 });
@@ -307,7 +213,7 @@ test('what was read for a seek that a purge ended is not taken for the next one'
   leader.slowDown();
   leader.seek(leader.published[4]!.offset);
   leader.storeOne();
-  leader.ask({ type: 'purge', group, scope: 'all', by: 'u' });
+  leader.request({ type: 'purge', group, scope: 'all', by: 'u' });
   leader.storeOne();
   leader.seek(0);
   leader.storeOne();
@@ -318,17 +224,17 @@ test('what was read for a seek that a purge ended is not taken for the next one'
 test('what a subscription was not given when it was filled is not passed over', () => {
   const leader = new SeekingLeader();
   const [other, filled] = [3, 4];
-  leader.ask(obeyOne({ type: 'defineTopic', definition: { ...topic, id: other, name: 'u', catalogOffset: 3 } }));
+  leader.request(applyOne({ type: 'defineTopic', definition: { ...topic, id: other, name: 'u', catalogOffset: 3 } }));
   leader.publish();
   const message = { stream: other, address: 'u/x', payload: new Uint8Array(3) };
-  leader.ask({ type: 'publish', messages: [{ message, sequence: 0 }], producer: undefined });
-  leader.ask({ type: 'purgeTopic', topic: other, by: 'u' });
+  leader.request({ type: 'publish', messages: [{ message, sequence: 0 }], producer: undefined });
+  leader.request({ type: 'purgeTopic', topic: other, by: 'u' });
   leader.publish();
   const shape = { ...defaultGroupOptions, id: filled, name: 'f', owner: 'o', createdAt: 1, filter: '*/x' };
-  leader.ask(obeyOne({ type: 'define', definition: { ...shape, fill: { from: 0, time: 0 }, catalogOffset: 4 } }));
+  leader.request(applyOne({ type: 'define', definition: { ...shape, fill: { from: 0, time: 0 }, catalogOffset: 4 } }));
   leader.publish();
-  leader.ask({ type: 'seek', group: filled, from: leader.published.at(-1)!.offset, time: 0, by: 'u' });
-  assert.equal(leader.answer(), { type: 'sought', dropped: 3, again: 0, seeking: false });
+  leader.request({ type: 'seek', group: filled, from: leader.published.at(-1)!.offset, time: 0, by: 'u' });
+  assert.equal(leader.answer, { type: 'sought', dropped: 3, again: 0, seeking: false });
 });
 
 test('what is published while messages of before the start come back hides none of them', () => {
@@ -344,7 +250,7 @@ test('what is published while messages of before the start come back hides none 
   assert.equal(counts(leader), { accepted: 5, live: 5, acked: 0, sought: 0, dead: 0 });
   leader.settle(leader.receive(9).slice(1, 2), { kind: 'reject', reason: 'r' });
   assert.is(leader.group.isRetained(leader.published[1]!.offset), true);
-  leader.ask({ type: 'purge', group, scope: 'all', by: 'u' });
+  leader.request({ type: 'purge', group, scope: 'all', by: 'u' });
   assert.equal(counts(leader), { accepted: 5, live: 0, acked: 0, sought: 0, dead: 0 });
 });
 
@@ -375,7 +281,7 @@ test('a purge ends a seek', () => {
   leader.slowDown();
   leader.seek(0);
   leader.storeOne();
-  leader.ask({ type: 'purge', group, scope: 'waiting', by: 'u' });
+  leader.request({ type: 'purge', group, scope: 'waiting', by: 'u' });
   leader.speedUp();
   assert.is(leader.group.seek, undefined);
   assert.is(leader.group.live, 0);
@@ -386,12 +292,12 @@ test('whoever waits for a seek that a purge ended hears so, though another begin
   leader.slowDown();
   const first = leader.seek(0);
   leader.storeOne();
-  leader.ask({ type: 'purge', group, scope: 'waiting', by: 'u' });
+  leader.request({ type: 'purge', group, scope: 'waiting', by: 'u' });
   const second = leader.seek(latest);
   leader.storeOne();
   leader.speedUp();
   const ended = { type: 'sought', dropped: 0, again: 0, seeking: false };
-  assert.equal([leader.answer(first), leader.answer(second)], [ended, ended]);
+  assert.equal([leader.answers[first], leader.answers[second]], [ended, ended]);
 });
 
 test('whoever waits for a seek of which a slice was not stored hears when a purge ends it', () => {
@@ -401,10 +307,10 @@ test('whoever waits for a seek of which a slice was not stored hears when a purg
   leader.storeOne();
   leader.readOne();
   leader.refuse();
-  leader.ask({ type: 'purge', group, scope: 'waiting', by: 'u' });
+  leader.request({ type: 'purge', group, scope: 'waiting', by: 'u' });
   leader.speedUp();
   leader.tick(2_000);
-  assert.equal(leader.answer(waits), { type: 'sought', dropped: 0, again: 0, seeking: false });
+  assert.equal(leader.answers[waits], { type: 'sought', dropped: 0, again: 0, seeking: false });
 });
 
 const step = fc.oneof(
@@ -442,9 +348,9 @@ function actOnNode(leader: SeekingLeader, one: Step): void {
   else if (one.kind === 'read') leader.readOne();
   else if (one.kind === 'slow') leader.slowDown();
   else if (one.kind === 'fast') leader.speedUp();
-  else if (one.kind === 'purge') leader.ask({ type: 'purge', group, scope: 'waiting', by: 'u' });
-  else if (one.kind === 'refuse') leader.refuse();
-  else leader.restart();
+  else if (one.kind === 'purge') leader.request({ type: 'purge', group, scope: 'waiting', by: 'u' });
+  else if (one.kind === 'refuse') leader.forgetUnstored().refuse();
+  else leader.forgetUnstored().restart();
 }
 
 /** accepted = live + dead + acked + expired + dropped, of one that nobody has left behind. */

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log-messages.ts';
-import { obeyOne } from './test/obey-one.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
+import { applyOne } from './test/test-leader.ts';
 
 const sliceMax = 3;
 const count = 10;
@@ -77,7 +77,7 @@ for (const { what, prepare, begin, movedBy, isDone } of works) {
 test('a queue with many due messages does not hold up those of another one', () => {
   const leader = new OneQueueLeader({ sliceMax: 4 });
   const definition = { ...leader.group.definition, id: 2, name: 'other', catalogOffset: 2 };
-  leader.ask(obeyOne({ type: 'define', definition }));
+  leader.ask(applyOne({ type: 'define', definition }));
   leader.send(...many({ dueAt: leader.now + 500 }));
   const message = { stream: 2, payload: new Uint8Array(1), dueAt: leader.now + 501 };
   leader.ask({ type: 'publish', messages: [{ message, sequence: 0 }], producer: undefined });

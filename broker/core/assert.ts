@@ -1,4 +1,4 @@
-/** A broken invariant: a bug, never an operating error. On in production; the node stops rather than go on wrongly. */
+/** A broken invariant: a bug, never an operating error. Checked in production too, where it stops the node. */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError';
 }

@@ -1,13 +1,13 @@
 import { type ErrorCode, errorCatalogue } from '../../proto/error-catalogue.ts';
 
 interface BrokerErrorOptions {
-  /** What is special about this case; a full sentence that may be shown to the caller. */
+  /** A full sentence about this case. The caller may see it. */
   readonly detail?: string;
   readonly retryAfterMs?: number;
   readonly cause?: unknown;
 }
 
-/** An operating error with a code of the catalogue. Broken invariants are `assert`, never this. */
+/** An operating error with a code from the error catalogue. For broken invariants, use `assert`. */
 export class BrokerError extends Error {
   readonly code: ErrorCode;
   readonly detail: string | undefined;

@@ -1,6 +1,6 @@
 /**
- * Things with a deadline, in buckets of `bucketMs`: adding and removing cost one set operation, however many there are.
- * A deadline is met up to one bucket late, never early.
+ * Items with a deadline, in buckets of `bucketMs`. Adding and removing take constant time. An item becomes due up to
+ * one bucket late, never early.
  */
 export class Deadlines<T> {
   readonly #buckets = new Map<number, Set<T>>();
@@ -13,7 +13,7 @@ export class Deadlines<T> {
 
   /** When `takeDue` should be called next, ms; Infinity when nothing waits. May be earlier than needed. */
   get next(): number {
-    return this.#earliest === Number.POSITIVE_INFINITY ? this.#earliest : this.#earliest * this.#bucketMs;
+    return this.#earliest * this.#bucketMs;
   }
 
   add(item: T, deadline: number): void {
@@ -27,7 +27,7 @@ export class Deadlines<T> {
     if (key < this.#earliest) this.#earliest = key;
   }
 
-  /** `deadline` is the one it was added with. */
+  /** Pass the same `deadline` as to `add`. */
   remove(item: T, deadline: number): void {
     const key = this.#key(deadline);
     const bucket = this.#buckets.get(key);
@@ -36,7 +36,7 @@ export class Deadlines<T> {
     if (bucket.size === 0) this.#buckets.delete(key);
   }
 
-  /** Everything, whether due or not. */
+  /** Removes and returns all items, due or not. */
   takeAll(): T[] {
     return this.takeDue(Number.POSITIVE_INFINITY);
   }

@@ -1,10 +1,10 @@
-/** Scheduled messages of a group by the time they are due, then by offset: a binary heap in packed columns, 16 bytes a message. */
+/** A binary heap of scheduled messages, ordered by due date and then offset. Each takes 16 bytes. */
 export class DueHeap {
   #dueAt = new Float64Array(4);
   #offset = new Float64Array(4);
   #count = 0;
 
-  /** When the first is due, ms; Infinity when none is. */
+  /** The earliest due date in ms, or Infinity if the heap is empty. */
   get next(): number {
     return this.#count === 0 ? Number.POSITIVE_INFINITY : this.#dueAt[0]!;
   }
@@ -22,7 +22,7 @@ export class DueHeap {
     }
   }
 
-  /** The offset of the first that is due by `now`. */
+  /** Removes the earliest message if it is due, and returns its offset. */
   take(now: number): number | undefined {
     if (this.next > now) return undefined;
     const taken = this.#offset[0]!;

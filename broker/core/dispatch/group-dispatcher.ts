@@ -7,27 +7,25 @@ import type { MatchRun } from '../group/recent-matches.ts';
 import type { LeaseClaim } from './lease-token.ts';
 import { type Candidate, MatchWindow } from './match-window.ts';
 
-/** The user who holds leases of a group, or a token for a program of this user. */
+/** The holder of leases in a group. `token` is the id of a service token, if one was used. Older nodes omit it. */
 export interface LeaseHolder {
   readonly group: number;
   readonly user: string;
   readonly token?: string | undefined;
 }
 
-/** One delivery to one consumer. The leader's own: no entry until it ends. */
+/** One delivery to one consumer. It exists in the leader's memory, and only its end is logged. */
 export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly consumer: string;
-  /** The message sits in the group's returned set. */
-  readonly isReturned: boolean;
   deadline: number;
-  /** An entry that ends this lease was appended: how it ends, and where that entry stands. */
+  /** Set while the entry that ends this lease is uncommitted. */
   settling: { readonly action: string; readonly entryOffset: number } | undefined;
 }
 
 export interface Waiter extends LeaseHolder {
   readonly id: number;
   readonly max: number;
-  /** Undefined: as the group says. */
+  /** Undefined means the group's default. */
   readonly leaseMs: number | undefined;
   deadline: number;
   readonly consumer: string;
@@ -37,17 +35,17 @@ export interface Grant {
   readonly lease: Lease;
   readonly message: IMessage;
   readonly publishedAt: number;
-  /** Consumers were lost with it again and again: nothing is to be handled beside it, or a crash costs others an attempt. */
+  /** The message's leases ran out repeatedly. Handle it alone, or another crash costs other messages an attempt. */
   readonly isAlone?: true;
 }
 
-/** A message that ends, as the entry that ends it names it. */
+/** The facts that an entry needs to end a message. */
 export interface EndingMessage {
   readonly offset: number;
-  /** The group's match before it plus one. */
+  /** The group's previous match plus one. */
   readonly from: number;
   readonly size: number;
-  /** It left the order of the log. */
+  /** The message is in an exception set, not in log order. */
   readonly isReturned: boolean;
 }
 
@@ -56,22 +54,22 @@ export interface ReadRow {
   readonly bytes: Uint8Array;
 }
 
-/** What a dispatcher asks of the partition it belongs to. */
+/** The services that a partition's leader provides to its dispatchers. */
 export interface DispatchHost {
   readonly leaderEpoch: number;
-  /** Nothing is granted: another leader is to come. */
+  /** A planned leader change is under way, so no leases are granted. */
   readonly isHandingOver: boolean;
   nextNonce(): number;
-  /** How many of its last deliveries in a row ended because the lease ran out. */
+  /** The number of consecutive times that the message's lease ran out. */
   timesLost(message: Pick<Lease, 'group' | 'offset'>): number;
-  /** The next matches ≥ `from`, out of stored index blocks; answered with `scanned`. */
+  /** Requests matches from stored index blocks. The result arrives through `scanned`. */
   scan(group: number, from: number, limit: number): void;
-  /** Rows of these ascending offsets, all in the order of the log or not; answered with `rowsRead`. */
+  /** Requests the rows at these ascending offsets. The result arrives through `rowsRead`. */
   rows(group: number, offsets: readonly number[], inOrder: boolean): void;
   granted(waiter: Waiter, grants: readonly Grant[]): void;
-  /** The time of these is over: they end. */
+  /** Ends messages whose time to live is over. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): void;
-  /** A look at the head is over: the first that is left expires at `deadline`. */
+  /** Reports that a head check has finished. The first remaining message expires at `deadline`. */
   looked(dispatcher: GroupDispatcher, deadline: number): void;
 }
 
@@ -81,33 +79,33 @@ interface Taken {
   readonly publishedAt: number;
 }
 
-/** A look at what comes first: whether its time is over. First at what was returned, then in the order of the log. */
+/** A running check whether a group's oldest messages have expired: first the returned ones, then those in log order. */
 interface Look {
   at: 'returned' | 'order';
   deadline: number;
 }
 
-/** Messages read by one step of a look. */
+/** The number of messages that one step of a head check reads. */
 const lookMax = 100;
 
 const scanLimit = 1_000;
 
 /**
- * Hands the waiting messages of one group to its waiting receivers, in fair turns: first come, first served, and what is
- * there is shared out among those who wait. Exists only while a group has receivers or leases.
+ * Delivers one group's messages to its waiting consumers. Consumers are served in order of arrival, and share the
+ * available messages evenly. A dispatcher exists only while its group has consumers or leases.
  *
- * Below `position` every match has ended, is leased, is in an exception set or is in `handedBack`. It asks for messages only
- * when receivers want them, so what it holds is bounded by what was asked for.
+ * Every match below `#position` has ended, is leased, is in an exception set or is in `#handedBack`. Messages are read
+ * only on demand, which bounds the memory use.
  */
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
   readonly leases = new Map<number, Lease>();
-  /** Expired, says an entry that is appended and not committed. */
+  /** Offsets of unleased messages that an uncommitted entry ends. */
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();
-  /** An operation on the whole group was appended and is not committed: nothing is handed out until then. */
+  /** An operation on the whole group is uncommitted. Delivery waits for it. */
   held = false;
-  /** A purge was appended when the log ended here: older tokens that this leader does not know are void. */
+  /** The offset of the last purge or seek. Tokens of earlier leaders for messages below it are stale. */
   purgedBelow = 0;
   /** The offset that an uncommitted entry deletes. */
   deleting: number | undefined;
@@ -116,10 +114,10 @@ export class GroupDispatcher {
   #returnedFrom = 0;
   #handedBack: Candidate[] = [];
   #window = new MatchWindow();
-  /** Where the stored matches ended when the scan was asked for; what was stored since it may not have seen. */
+  /** The end of the stored matches when the scan was requested. The scan may miss blocks stored since. */
   #scanEnd = 0;
   #reading: readonly Candidate[] | 'scan' | undefined;
-  /** The scan that is under way was asked for from another position. */
+  /** The running scan was requested before a reset, so its result must be ignored. */
   #scanIsVoid = false;
   #look: Look | undefined;
 
@@ -133,7 +131,7 @@ export class GroupDispatcher {
     return this.isUnused && this.#handedBack.length === 0;
   }
 
-  /** Nothing is lost with it but where it has read to. */
+  /** Whether dropping this dispatcher would lose only its read position. */
   get isUnused(): boolean {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     return isEmpty && this.#reading === undefined && this.#look === undefined;
@@ -151,7 +149,7 @@ export class GroupDispatcher {
     return this.group.live - this.group.scheduled.count - this.leases.size;
   }
 
-  /** Reads for the receivers that wait, as far as there is something to read. One read at a time. */
+  /** Starts a read if consumers wait and messages are ready. Only one read runs at a time. */
   pump(host: DispatchHost): void {
     if (this.#reading !== undefined || this.held) return;
     const mayGrant = !host.isHandingOver && !this.group.definition.paused;
@@ -162,7 +160,7 @@ export class GroupDispatcher {
     if (this.#reading === undefined && isLooking) this.#lookOn(this.#look!, host);
   }
 
-  /** Ends what comes first as far as its time is over, though nobody may want it. */
+  /** Expires overdue messages at the head of the group, even if no consumer waits. */
   look(host: DispatchHost): void {
     this.#look ??= { at: 'returned', deadline: Number.POSITIVE_INFINITY };
     this.pump(host);
@@ -208,7 +206,7 @@ export class GroupDispatcher {
     else this.#endLook(look, host);
   }
 
-  /** Where one is left whose time is not over, those after it have time too. */
+  /** Stops at the first message that has not expired, because later messages expire later. */
   #lookedAt(look: Look, fresh: readonly Taken[], host: DispatchHost): void {
     const [first] = fresh;
     if (first === undefined) return;
@@ -225,19 +223,14 @@ export class GroupDispatcher {
   scanned(run: MatchRun | undefined, host: DispatchHost): void {
     assert(this.#reading === 'scan', 'a scan that was not asked for');
     this.#reading = undefined;
-    const isVoid = this.#scanIsVoid;
-    this.#scanIsVoid = false;
-    if (isVoid) this.pump(host);
-    else this.#takeScan(run, host);
-  }
-
-  #takeScan(run: MatchRun | undefined, host: DispatchHost): void {
-    if (run !== undefined) this.#window.add(run);
-    else this.#nothingStored(this.#scanEnd);
+    if (this.#scanIsVoid) this.#scanIsVoid = false;
+    else if (run !== undefined) this.#window.add(run);
+    else if (this.#window.left > 0) this.#window.nothingBelow(this.#scanEnd);
+    else this.#position = Math.max(this.#position, this.#scanEnd);
     this.pump(host);
   }
 
-  /** `rows` may be fewer than asked for, never with a gap. */
+  /** Delivers the rows that were read. They may be only a prefix of the requested rows. */
   rowsRead(rows: readonly ReadRow[], host: DispatchHost, now: number): void {
     const picked = this.#reading;
     assert(picked !== undefined && picked !== 'scan', 'rows that were not asked for');
@@ -250,19 +243,19 @@ export class GroupDispatcher {
     this.pump(host);
   }
 
-  /** The lease ends without an attempt being counted. */
+  /** Ends a lease without counting an attempt. */
   release(lease: Lease): void {
     this.leases.delete(lease.offset);
     this.#putBack(lease);
   }
 
-  /** The entry that was to end it was not stored. */
+  /** Makes a message available again after the entry that ended it was dropped. */
   goesOn(message: EndingMessage): void {
     this.ending.delete(message.offset);
     this.#putBack(message);
   }
 
-  /** The group was moved: what was looked at may be another thing now. */
+  /** Forgets all read positions, which a seek has made invalid. */
   beginAnew(): void {
     this.#position = this.group.cursor;
     this.#returnedFrom = 0;
@@ -271,7 +264,7 @@ export class GroupDispatcher {
     this.#scanIsVoid = this.#reading === 'scan';
   }
 
-  /** A message came back into the returned set. */
+  /** Notes that a message entered the returned set. */
   returned(offset: number): void {
     this.#returnedFrom = Math.min(this.#returnedFrom, offset);
   }
@@ -282,7 +275,7 @@ export class GroupDispatcher {
     return Math.min(wanted, limits.receiveMax, limits.leasedMax - this.leases.size);
   }
 
-  /** Whatever leaves the order of the log may have to go into the returned set. What is there already always may. */
+  /** How many messages may be leased from log order. Each may end up in the returned set, whose size is limited. */
   #roomInOrder(): number {
     return Math.max(0, limits.returnedMax - this.group.returned.count - this.leases.size);
   }
@@ -327,17 +320,12 @@ export class GroupDispatcher {
     host.scan(this.group.id, this.#window.left > 0 ? this.#window.end : this.#position, scanLimit);
   }
 
-  /** Better to look for more first than to read the little that is left. */
+  /** Whether to scan the index for more matches first, instead of reading the few that are known. */
   #isShort(wanted: number): boolean {
     return this.#window.left < wanted && this.#window.end < this.#fold.matches.storedUntil(this.group.id);
   }
 
-  #nothingStored(below: number): void {
-    if (this.#window.left > 0) this.#window.nothingBelow(below);
-    else this.#position = Math.max(this.#position, below);
-  }
-
-  /** What may still be handed out. A message that ended while it was read may have lost its row; one that is free must have it. */
+  /** Pairs the still available messages with their rows. Only a message that ended during the read may have lost its row. */
   #match(picked: readonly Candidate[], rows: readonly ReadRow[]): Taken[] {
     const taken: Taken[] = [];
     const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
@@ -363,7 +351,7 @@ export class GroupDispatcher {
     return { candidate, message, publishedAt: timestamp };
   }
 
-  /** Whose time is over is not handed out. The rest. */
+  /** Expires the overdue messages and returns the others. */
   #endOverdue(taken: readonly Taken[], host: DispatchHost, now: number): readonly Taken[] {
     if (this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty) return taken;
     const isOver = ({ candidate, publishedAt }: Taken) => this.group.deadlineOf(candidate.offset, publishedAt) <= now;
@@ -396,7 +384,7 @@ export class GroupDispatcher {
     return this.leases.has(offset) || this.ending.has(offset);
   }
 
-  /** While the group is moved only what was already moved is handed out. */
+  /** Whether a running seek has already processed the offset. Only such messages are delivered during a seek. */
   #isMoved(offset: number): boolean {
     const { seek, returned } = this.group;
     return seek === undefined || (offset < seek.next && returned.has(offset));
@@ -407,7 +395,10 @@ export class GroupDispatcher {
     return this.group.isWaitingInOrder(offset) || this.group.returned.has(offset);
   }
 
-  /** A token of an earlier leader epoch may give back what nobody took: that comes up, or is being read, by itself. */
+  /**
+   * Makes a message available again. A token of an earlier leader may release a message that this dispatcher has not
+   * reached or is reading. That needs no action.
+   */
   #putBack({ offset, from }: Candidate): void {
     if (this.group.returned.has(offset)) {
       this.returned(offset);
@@ -422,7 +413,7 @@ export class GroupDispatcher {
     return Array.isArray(this.#reading) && this.#reading.some((candidate) => candidate.offset === offset);
   }
 
-  /** How many of `taken` were handed out. */
+  /** Shares the messages among the waiting consumers, and returns how many were delivered. */
   #share(taken: readonly Taken[], host: DispatchHost, now: number): number {
     if (this.held || host.isHandingOver || this.group.definition.paused) return 0;
     let given = 0;
@@ -461,7 +452,7 @@ export class GroupDispatcher {
     return { lease, message, publishedAt, isAlone: true };
   }
 
-  /** After one crash a message is handed out as others are: mostly it was a machine that stopped. Its last attempt is safer. */
+  /** One lost lease usually means that a machine stopped. So a message is isolated only after two, or for its last attempt. */
   #isAlone(lease: Lease, host: DispatchHost): boolean {
     const times = host.timesLost(lease);
     return times > 1 || (times === 1 && lease.attempt >= this.group.definition.maxAttempts);

@@ -1,31 +1,31 @@
 import type { MatchRun } from '../group/recent-matches.ts';
 
-/** A match, and where its interval begins: at the match before it plus one. */
+/** A match, with the start of its interval: the previous match plus one. */
 export interface Candidate {
   readonly offset: number;
   readonly from: number;
 }
 
-/** The next matches of a group in the order of the log, pieces of its index. */
+/** A buffer of a group's next matches in log order, read from its index. */
 export class MatchWindow {
-  /** Not joined: a match that ended long ago may be missing between two pieces, and each says where it begins. */
+  /** The runs stay separate, each with its own `from`: a match that ended long ago may be missing between two runs. */
   readonly #runs: MatchRun[] = [];
-  /** In the first run. */
+  /** The position in the first run. */
   #index = 0;
   #left = 0;
   #end = 0;
 
-  /** How many can be taken. */
+  /** The number of buffered matches. */
   get left(): number {
     return this.#left;
   }
 
-  /** No match below it comes after those that are here. */
+  /** The offset at which the next scan must continue. */
   get end(): number {
     return this.#end;
   }
 
-  /** What comes next in the index; never empty. */
+  /** Appends the next run of the index. It must not be empty. */
   add(run: MatchRun): void {
     this.#runs.push(run);
     this.#left += run.offsets.length;

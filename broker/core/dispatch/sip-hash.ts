@@ -22,7 +22,7 @@ export function sipHash(key: SipKey, words: ArrayLike<number>): readonly [low: n
   let v3h = k1h ^ 0x74656462;
   const rounds = words.length + 4;
   for (let i = 0; i < rounds; i++) {
-    // Two rounds a word, the word going in before and after; then four to finish.
+    // Two rounds per word, with the word mixed in before and after. Then four final rounds.
     const isFirst = (i & 1) === 0;
     if (i < words.length && isFirst) {
       v3l ^= words[i]!;
@@ -66,7 +66,10 @@ export function sipHash(key: SipKey, words: ArrayLike<number>): readonly [low: n
   return [(v0l ^ v1l ^ v2l ^ v3l) >>> 0, (v0h ^ v1h ^ v2h ^ v3h) >>> 0];
 }
 
-/** Of a sum of 32 bits, from its highest bits: a comparison of numbers beyond 2³¹ costs four times as much as all the rest. */
+/**
+ * The carry of a 32-bit addition, from the top bits. Comparing numbers above 2³¹ would cost four times the rest of the
+ * hash.
+ */
 function carry(a: number, b: number, sum: number): number {
   return ((a & b) | ((a | b) & ~sum)) >>> 31;
 }

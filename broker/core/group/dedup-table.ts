@@ -4,16 +4,16 @@ interface Known {
   readonly stream: number;
   readonly id: string;
   readonly offset: number;
-  /** When the window of this id ends, ms. */
+  /** The end of this id's dedup window, in ms. */
   readonly until: number;
 }
 
 /**
- * Which dedup ids stand at which offsets, for as long as their windows last. Bounded (the one that came first goes first);
- * part of the fold, so every replica forgets the same.
+ * Maps dedup ids to offsets while their windows last. A full table evicts the oldest id. It is part of the fold, so all
+ * replicas evict the same ids.
  */
 export class DedupTable {
-  readonly #known = new Map<string, Known>(); // in the order in which they came
+  readonly #known = new Map<string, Known>(); // oldest first
   readonly #max: number;
 
   constructor(max: number) {
@@ -24,13 +24,13 @@ export class DedupTable {
     return this.#known.size;
   }
 
-  /** The offset of the message that came first, while its window lasts. */
+  /** The offset of the first message with this id, if its window is still open. */
   find(stream: number, id: string, now: number): number | undefined {
     const known = this.#known.get(keyOf(stream, id));
     return known !== undefined && known.until > now ? known.offset : undefined;
   }
 
-  /** A message was accepted at `at`; those whose windows had ended by then are forgotten. */
+  /** Records a message accepted at the date `at`, and evicts ids whose windows had ended by then. */
   record({ stream, id, offset, until }: Known, at: number): void {
     const key = keyOf(stream, id);
     this.#known.delete(key);
@@ -38,7 +38,7 @@ export class DedupTable {
     this.forget((oldest) => this.#known.size > this.#max || oldest.until <= at);
   }
 
-  /** From the oldest on, as long as `isOver`. */
+  /** Evicts the oldest ids for as long as `isOver` holds. */
   forget(isOver: (oldest: Known) => boolean): void {
     for (const [key, known] of this.#known) {
       if (!isOver(known)) return;

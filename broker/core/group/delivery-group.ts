@@ -9,15 +9,17 @@ import {
   Outcome,
 } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
-import { EndedIntervals } from './ended-intervals.ts';
 import { type Exception, ExceptionSet } from './exception-set.ts';
 import { ExpirySet } from './expiry-set.ts';
 import type { FoldSize } from './fold-size.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupSets } from './group-sets.ts';
-import { IntervalSet } from './interval-set.ts';
+import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
-/** A subscription is being moved: what of it is delivered begins at `from` and `time`; the log is read to `next`, of `until`. */
+/**
+ * A running seek. Its target is the offset `from` and the date `time`. It has read the log up to `next`, and ends at
+ * `until`.
+ */
 export interface Seek {
   readonly from: number;
   readonly time: number;
@@ -25,7 +27,7 @@ export interface Seek {
   readonly until: number;
 }
 
-/** The queue is to be removed, as it was defined at this catalog offset, and takes no messages; since when, ms. */
+/** Marks a queue that accepts no messages until its removal: the catalog offset of its definition, and the date in ms. */
 export interface Seal {
   readonly definedAt: number;
   readonly at: number;
@@ -33,17 +35,17 @@ export interface Seal {
 
 export type FoldedState = 'waiting' | 'scheduled' | 'dead' | 'acked' | 'expired' | 'dropped';
 
-/** Told what no longer needs its row in the log, so that rows kept below the floor can be deleted. */
+/** Learns which rows a group no longer needs, so that rows below the floor can be deleted. */
 export interface EndObserver {
   /** Every match of the group in [from, to) has ended. */
   intervalEnded(group: number, from: number, to: number): void;
   messageEnded(offset: number): void;
   /**
-   * The group left [from, to) behind, and what it still holds there is known one by one: given back, or dead. Until then
-   * what it was never given, because it was filled or moved, could not be told from that.
+   * The messages in [from, to) moved to an exception set. Other rows in that range can now be deleted. Before, rows
+   * that a fill or seek had skipped looked like waiting messages.
    */
   leftBehind(from: number, to: number): void;
-  /** Dead letters that the entry at `entryOffset` explains: it is kept while there are any. */
+  /** Counts the dead letters whose reason is in the entry at `entryOffset`. The entry is kept while there are any. */
   deadLetters(entryOffset: number, change: number): void;
 }
 
@@ -53,7 +55,7 @@ const noExceptions = new ExceptionSet();
 const noEnded = new EndedIntervals();
 const noExpiries = new ExpirySet();
 
-/** Reasons of `dropped`, in the order in which they are counted. */
+/** The outcomes that `DeliveryGroup.dropped` counts, by index. */
 const droppedReasons: readonly number[] = [
   Outcome.DROPPED_OVERFLOW,
   Outcome.DROPPED_PURGED,
@@ -63,12 +65,17 @@ const droppedReasons: readonly number[] = [
 ];
 
 /**
- * What the log says of one group (a queue or a subscription): who waits, who ended how. Part of the fold.
+ * The committed state of one group (a queue or subscription): which messages wait, and how the others ended. Part of
+ * the fold. A *match* is the offset of a message that belongs to the group.
  *
- * A message is *live* until it ends or is dead. Live messages are either in the order of the log, at or above `cursor` and
- * outside `settled`, or in an exception set: `returned` (ready again, with its attempts) or `scheduled` (until it is due).
- * Invariants: every match below `cursor` has ended or is in an exception set; the interval of every message in an exception
- * set is settled; live ≥ returned + scheduled; what has a deadline of its own (`expiries`) is live; accepted = live + dead + acked + expired + dropped.
+ * A message is *live* until it ends or becomes a dead letter. A live message is either *in log order* (at or above
+ * `cursor`, outside `settled`) or in an exception set: `returned` (ready again) or `scheduled` (not due yet). Entries
+ * name a message by its interval [previous match + 1, offset + 1), so intervals merge across the offsets of other
+ * groups.
+ *
+ * Invariants: Every match below `cursor` has ended or is in an exception set. The interval of every message in an
+ * exception set is settled. Every message in `expiries` is live. live ≥ returned + scheduled. accepted = live + dead +
+ * acked + expired + dropped.
  */
 export class DeliveryGroup {
   definition: GroupDefinition;
@@ -81,25 +88,25 @@ export class DeliveryGroup {
   cursor = 0;
   /** The last match plus one: where the interval of the next match begins. */
   nextMatchFrom = 0;
-  /** Of a subscription: earlier messages are its own only while they are there, after a seek. */
+  /** The first offset of a subscription. Earlier messages belong to it only if a seek brought them back. */
   start = 0;
-  /** While it is being filled: the log was read to here, and what is published does not reach it. */
+  /** The next offset that a running fill reads. While this is set, new messages do not reach the subscription directly. */
   fillFrom: number | undefined;
   seek: Seek | undefined;
   seal: Seal | undefined;
-  /** Where the last seek began: leases of earlier messages may be older than it. */
+  /** The offset of the last seek. A lease token for an earlier message may predate that seek. */
   movedAt = 0;
-  /** Where the last redrive stands: leases of earlier messages that were returned may be older than it. */
+  /** The offset of the last redrive. A redrive resets the attempts, so an older lease token would look valid without this. */
   redrivenAt = 0;
-  /** Leases that the leader leaves to the next one; some may have ended since. */
+  /** Leases that the current leader wrote down for its successor. Some may have ended since. */
   left: readonly ILeaseState[] = [];
-  /** Those that the leader before has left to this one. */
+  /** Leases that the previous leader wrote down for the current one. */
   inherited: readonly ILeaseState[] = [];
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;
   readonly #observer: EndObserver;
 
-  /** `settled`, `sets`: of one that was stored. */
+  /** Pass `settled` and `sets` when restoring from a checkpoint. */
   constructor(
     definition: GroupDefinition,
     observer: EndObserver,
@@ -121,7 +128,7 @@ export class DeliveryGroup {
     return this.definition.filter !== '';
   }
 
-  /** Most have next to nothing, and there may be a hundred thousand. */
+  /** Adds this group's memory use to `size`. Must be cheap: there may be 100,000 groups, most of them empty. */
   addSize(size: FoldSize): void {
     if (!this.settled.isEmpty) {
       size.intervals += this.settled.size;
@@ -155,21 +162,21 @@ export class DeliveryGroup {
   }
 
   /**
-   * In the order of the log and not settled. Says nothing about messages in exception sets. The interval of the first match
-   * may reach back to before the start, where a seek looks.
+   * Whether the offset is in log order and not settled. False for messages in exception sets. `start` is checked
+   * because the first match's interval may reach back before it, into offsets that a seek reads.
    */
   isWaitingInOrder(offset: number): boolean {
     return offset >= Math.max(this.cursor, this.start) && offset < this.nextMatchFrom && !this.settled.has(offset);
   }
 
-  /** Deliveries of a live message that ended without success; undefined when it is not live. `offset` is a match. */
+  /** The failed deliveries of the message at this match, or undefined if it is not live. */
   attemptsOfLive(offset: number): number | undefined {
     if (this.live === 0) return undefined;
     if (this.isWaitingInOrder(offset)) return 0;
     return this.returned.get(offset)?.attempts ?? this.scheduled.get(offset)?.attempts;
   }
 
-  /** `offset` is a match of this group. */
+  /** The state of a message. `offset` must be a match of this group. */
   stateOf(offset: number): FoldedState {
     if (this.scheduled.has(offset)) return 'scheduled';
     if (this.dead.has(offset)) return 'dead';
@@ -179,7 +186,7 @@ export class DeliveryGroup {
     return outcome === Outcome.EXPIRED ? 'expired' : 'dropped';
   }
 
-  /** When a live message expires, ms; `publishedAt` is when it was. A deadline of its own goes before the group's. */
+  /** The date at which a live message expires, in ms. Its own deadline overrides the group's time to live. */
   deadlineOf(offset: number, publishedAt: number): number {
     const own = this.#sets.expiries?.deadlineOf(offset);
     if (own !== undefined) return own;
@@ -187,25 +194,31 @@ export class DeliveryGroup {
     return ttlMs === 0 ? Number.POSITIVE_INFINITY : publishedAt + ttlMs;
   }
 
-  /** Its row is needed: it is live or a dead letter. */
+  /** A message's own deadline, capped by the group's time to live. 0 if it has none: the group's deadline needs no memory. */
+  ownDeadline(expiresAt: number, publishedAt: number): number {
+    const { ttlMs } = this.definition;
+    return expiresAt === 0 || ttlMs === 0 ? expiresAt : Math.min(expiresAt, publishedAt + ttlMs);
+  }
+
+  /** Whether the message is live or a dead letter, so that its row must stay. */
   isRetained(offset: number): boolean {
     const state = this.stateOf(offset);
     return state === 'waiting' || state === 'scheduled' || state === 'dead';
   }
 
-  /** Void where a newer definition came first. Of two seals the newer one stands: the removal of the other is void. */
+  /** Applies a seal, unless the queue has a newer definition or a newer seal. */
   sealWith(seal: Seal): void {
     const isOlder = seal.definedAt <= (this.seal?.definedAt ?? -1);
     if (!isOlder && seal.definedAt >= this.definition.catalogOffset) this.seal = seal;
   }
 
-  /** A newer definition than the remover knew makes the removal void. */
+  /** Replaces the definition. A definition that is newer than the seal cancels the seal. */
   define(definition: GroupDefinition): void {
     this.definition = definition;
     if (this.seal && definition.catalogOffset > this.seal.definedAt) this.seal = undefined;
   }
 
-  /** `dueAt`, `expiresAt`: 0 = at once, never. */
+  /** Adds a message. `dueAt` 0 means ready now, and `expiresAt` 0 means no deadline of its own. */
   accept(offset: number, size: number, dueAt: number, expiresAt: number): void {
     const from = this.nextMatchFrom;
     this.accepted += 1;
@@ -219,7 +232,7 @@ export class DeliveryGroup {
     this.#settleInterval(from, offset + 1);
   }
 
-  /** `entryOffset`: where the entry stands; a dead letter's reason is read there. */
+  /** Ends the messages that the entry names. Dead letters remember `entryOffset`, where their reason can be read. */
   settle(entry: ISettled, entryOffset: number): void {
     const outcome = entry.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
     const intervals = entry.intervals ?? [];
@@ -250,32 +263,27 @@ export class DeliveryGroup {
       if (this.returned.has(offset)) this.#sets.remove('returned', offset);
       const at = message.dueAt ?? 0;
       const details = { attempts: message.attempts ?? 0, size: message.size ?? 0, at };
-      if (at > 0) this.#sets.add('scheduled', offset, details);
-      else this.#sets.add('returned', offset, { attempts: details.attempts, size: details.size, at: 0 });
+      this.#sets.add(at > 0 ? 'scheduled' : 'returned', offset, details);
     }
   }
 
-  /** Scheduled messages whose time has come are ready. */
+  /** Makes scheduled messages ready. */
   due(offsets: readonly number[]): void {
-    this.#sets.moveToReturned('scheduled', offsets);
+    this.#sets.makeReady(offsets);
   }
 
-  /** They have the deadline `expiresAt` from now on; 0 = none of their own. `entryOffset`: where the entry stands. */
+  /** Makes dead letters ready again, with the new deadline `expiresAt` (0 for none). */
   redrive(offsets: readonly number[], expiresAt: number, entryOffset: number): void {
     this.redrivenAt = entryOffset;
-    // Whoever had one of them has it no more: its attempts begin anew, and it would look like the one that was left.
+    // The attempts restart at 0, so an old handed-over lease would look valid again.
     const redriven = new Set(offsets);
     this.left = this.left.filter(({ offset }) => !redriven.has(offset ?? 0));
     for (const offset of offsets) {
-      const { size } = this.#removeDead(offset);
-      this.#sets.add('returned', offset, { attempts: 0, size: size, at: 0 });
-      if (expiresAt > 0) this.#sets.setDeadline({ offset, from: offset, size, at: expiresAt });
-      this.live += 1;
-      this.liveBytes += size;
+      this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt);
     }
   }
 
-  /** Also ends a seek. */
+  /** Drops all live messages and ends a running seek. */
   purgeWaiting(): void {
     this.#dropWaiting(Outcome.DROPPED_PURGED);
     this.seek = undefined;
@@ -292,7 +300,7 @@ export class DeliveryGroup {
     this.#removeLive(this.live, this.liveBytes);
   }
 
-  /** The entry at `entryOffset` moves it. Where everything of before is passed over that is done at once. */
+  /** Starts a seek. A seek to the end needs no slices and finishes at once. */
   beginSeek({ from, time }: ISeekBegun, entryOffset: number): void {
     const begin = from ?? 0;
     this.movedAt = entryOffset;
@@ -306,19 +314,19 @@ export class DeliveryGroup {
     this.seek = { from: begin, time: time ?? 0, next, until: entryOffset };
   }
 
-  /** One slice. `deadlines`: of those that are delivered again, 0 = none of its own. */
-  sought(entry: ISought, entryOffset: number, deadlineOf: (message: IFilledMessage) => number): void {
+  /** Applies one slice of a seek. */
+  sought(entry: ISought, entryOffset: number): void {
     assert(this.seek !== undefined, `subscription ${this.id} is not being moved`);
     const { intervals, exceptions, count, bytes } = entry;
     const outcome = Outcome.DROPPED_SEEK;
     if (count) this.settle({ intervals, exceptions, count, bytes, outcome } as ISettled, entryOffset);
-    for (const message of entry.again ?? []) this.#comeBack(message, deadlineOf(message));
+    for (const message of entry.again ?? []) this.#comeBack(message);
     const found = entry.from ? { from: entry.from - 1, time: 0 } : {};
     this.seek = entry.done ? undefined : { ...this.seek, ...found, next: entry.until ?? 0 };
   }
 
-  /** It had ended, or came before the start, and is one more message, out of order. */
-  #comeBack(message: IFilledMessage, expiresAt: number): void {
+  /** Accepts a message that a seek delivers again. It counts as a new message. */
+  #comeBack(message: IFilledMessage): void {
     const [offset, size, dueAt] = [message.offset ?? 0, message.size ?? 0, message.dueAt ?? 0];
     this.accepted += 1;
     this.#sets.forgetEnd(offset);
@@ -328,18 +336,22 @@ export class DeliveryGroup {
       this.nextMatchFrom = offset + 1;
       this.#settleInterval(from, offset + 1);
     }
+    this.#revive(offset, size, dueAt, this.ownDeadline(message.expiresAt ?? 0, message.publishedAt ?? 0));
+  }
+
+  /** Makes a message live again, in an exception set and with no attempts. */
+  #revive(offset: number, size: number, dueAt: number, expiresAt: number): void {
     this.live += 1;
     this.liveBytes += size;
     if (expiresAt > 0) this.#sets.setDeadline({ offset, from: offset, size, at: expiresAt });
-    if (dueAt === 0) this.#sets.add('returned', offset, { attempts: 0, size: size, at: 0 });
-    else this.#sets.add('scheduled', offset, { attempts: 0, size, at: dueAt });
+    this.#sets.add(dueAt > 0 ? 'scheduled' : 'returned', offset, { attempts: 0, size, at: dueAt });
   }
 
   leave({ leases, isFirst }: ILeases): void {
     this.left = [...(isFirst ? [] : this.left), ...(leases ?? [])];
   }
 
-  /** Another leader begins. Whether anything is left or inherited. */
+  /** Passes the handed-over leases to a new leader. Returns whether there are any. */
   takeOverLeases(): boolean {
     this.inherited = this.left;
     this.left = [];
@@ -355,7 +367,7 @@ export class DeliveryGroup {
     this.#sets.dead = undefined;
   }
 
-  /** The group is removed: nothing of it is needed any more. */
+  /** Tells the observer that the group was removed and needs none of its rows. */
   end(): void {
     for (const set of [this.returned, this.scheduled]) {
       for (const { offset } of set) this.#observer.messageEnded(offset);
@@ -367,7 +379,7 @@ export class DeliveryGroup {
     if (this.live > 0) for (const [from, to] of this.#gaps()) this.#observer.intervalEnded(this.id, from, to);
   }
 
-  /** Forgets how messages below ended: the history that could ask is gone. */
+  /** Forgets the outcomes of messages below the offset, because their history was trimmed. */
   trim(below: number): void {
     this.#sets.trimEnds(below);
   }
@@ -382,7 +394,7 @@ export class DeliveryGroup {
     }
   }
 
-  /** Marks [from, to) as left behind. The part below the cursor is marked already. */
+  /** Adds [from, to) to `settled` and advances the cursor. The part below the cursor is settled already. */
   #settleInterval(from: number, to: number): void {
     const start = Math.max(from, this.cursor);
     if (start >= to) return;
@@ -394,7 +406,7 @@ export class DeliveryGroup {
     const start = Math.max(from, this.cursor);
     assert(start < to, `[${from}, ${to}) of group ${this.id} has ended already`);
     this.#settleInterval(start, to);
-    // What a seek brought back from before the start may lie in the interval of the first match, and lives on.
+    // The first match's interval may cover messages that a seek brought back from before `start`. They stay live.
     this.#sets.forgetDeadlines(Math.max(start, this.start), to);
     if (outcome === Outcome.DEAD) this.#observer.leftBehind(start, to);
     else this.#recordEnd(start, to, outcome);
@@ -413,11 +425,8 @@ export class DeliveryGroup {
 
   #endException(offset: number, outcome: number): { wasDead: boolean; size: number } {
     const wasDead = this.dead.has(offset);
-    const { size } = wasDead
-      ? this.#removeDead(offset)
-      : this.returned.has(offset)
-        ? this.#sets.remove('returned', offset)
-        : this.#sets.remove('scheduled', offset);
+    const kind = this.returned.has(offset) ? 'returned' : 'scheduled';
+    const { size } = wasDead ? this.#removeDead(offset) : this.#sets.remove(kind, offset);
     this.#sets.forgetDeadlines(offset, offset + 1);
     if (outcome !== Outcome.DEAD) this.#endMessage(offset, outcome);
     return { wasDead, size };
@@ -442,7 +451,7 @@ export class DeliveryGroup {
     this.cursor = this.nextMatchFrom;
   }
 
-  /** The parts of [cursor, nextMatchFrom) that are not settled: all live messages in order lie there. */
+  /** The unsettled parts of [cursor, nextMatchFrom). They contain all live messages that are in log order. */
   *#gaps(): Generator<readonly [from: number, to: number]> {
     let from = this.cursor;
     for (const [start, end] of this.settled) {

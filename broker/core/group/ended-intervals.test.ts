@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EndedIntervals } from './ended-intervals.ts';
+import { EndedIntervals } from './interval-set.ts';
 
 const SPACE = 100;
 const steps = fc.array(
@@ -42,7 +42,7 @@ test('it knows the outcome of every offset, as few intervals as can be', () => {
           ended.trim(step.below);
           outcomes.fill(undefined, 0, step.below);
         } else if (outcomes.slice(step.from, step.from + step.length).some((one) => one !== undefined)) {
-          assert.throws(() => ended.add(step.from, step.from + step.length, step.outcome), /has ended already/);
+          assert.throws(() => ended.add(step.from, step.from + step.length, step.outcome), /is in the set already/);
         } else {
           ended.add(step.from, step.from + step.length, step.outcome);
           outcomes.fill(step.outcome, step.from, step.from + step.length);

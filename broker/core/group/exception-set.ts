@@ -3,11 +3,11 @@ import { PackedRows } from './packed-rows.ts';
 import { VarintReader, VarintWriter } from './varint.ts';
 
 export interface ExceptionDetails {
-  /** Deliveries so far that ended without success. */
+  /** The number of failed deliveries. */
   readonly attempts: number;
   /** Bytes of the message. */
   readonly size: number;
-  /** Scheduled: when it is due (ms). Dead: offset of the entry that says why. Otherwise 0. */
+  /** A scheduled message's due date in ms, or the offset of the entry with a dead letter's reason. Otherwise 0. */
   readonly at: number;
 }
 
@@ -19,19 +19,15 @@ type Columns = readonly [offset: Float64Array, attempts: Uint16Array, size: Uint
 
 const EMPTY: Columns = [new Float64Array(0), new Uint16Array(0), new Uint32Array(0), new Float64Array(0)];
 
-/** Messages of a group that left the order of the log (returned, scheduled or dead), by offset: 22 bytes each. */
+/** A group's returned, scheduled or dead messages, sorted by offset. Each takes 22 bytes. */
 export class ExceptionSet extends PackedRows<Columns> {
   #bytes = 0;
 
-  protected override emptyColumns(): Columns {
-    return EMPTY;
+  constructor() {
+    super(EMPTY);
   }
 
-  get count(): number {
-    return this.rows;
-  }
-
-  /** Sum of the sizes. */
+  /** The total size of the messages. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -42,7 +38,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.#set(index, offset, details);
   }
 
-  /** Adds many at once, in ascending order. */
+  /** Adds many messages in one pass. Their offsets must ascend. */
   addAll(exceptions: readonly Exception[]): void {
     const places = exceptions.map((exception, i) => {
       assert(i === 0 || exception.offset > exceptions[i - 1]!.offset, 'exceptions that do not ascend');
@@ -54,21 +50,21 @@ export class ExceptionSet extends PackedRows<Columns> {
     });
   }
 
-  /** What was removed; the offset must be in the set. */
+  /** Removes a message and returns it. The offset must be in the set. */
   remove(offset: number): Exception {
     const index = this.indexFrom(offset);
-    assert(this.#isAt(index, offset), `offset ${offset} is not in the set`);
+    assert(this.isAt(index, offset), `offset ${offset} is not in the set`);
     const removed = this.at(index);
-    this.removeRow(index);
+    this.removeRange(index, index + 1);
     this.#bytes -= removed.size;
     return removed;
   }
 
-  /** Removes many at once, in ascending order; all must be in the set. */
+  /** Removes many messages in one pass. The offsets must ascend and be in the set. */
   removeAll(offsets: readonly number[]): Exception[] {
     const places = offsets.map((offset) => this.indexFrom(offset));
     const removed = places.map((place, i) => {
-      assert(this.#isAt(place, offsets[i]!), `offset ${offsets[i]} is not in the set`);
+      assert(this.isAt(place, offsets[i]!), `offset ${offsets[i]} is not in the set`);
       return this.at(place);
     });
     this.removeEach(places);
@@ -78,14 +74,14 @@ export class ExceptionSet extends PackedRows<Columns> {
 
   get(offset: number): Exception | undefined {
     const index = this.indexFrom(offset);
-    return this.#isAt(index, offset) ? this.at(index) : undefined;
+    return this.isAt(index, offset) ? this.at(index) : undefined;
   }
 
   has(offset: number): boolean {
-    return this.#isAt(this.indexFrom(offset), offset);
+    return this.isAt(this.indexFrom(offset), offset);
   }
 
-  /** By place in the order of offsets, 0 … count - 1. */
+  /** The message at this index, from 0 to count - 1. */
   at(index: number): Exception {
     const row = this.head + index;
     assert(index >= 0 && index < this.rows, `no element ${index} of ${this.rows}`);
@@ -98,21 +94,16 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.columns[0][this.head + index]!;
   }
 
-  /** All of them, ascending. */
+  /** A copy of all offsets, ascending. */
   offsets(): Float64Array {
     return this.columns[0].slice(this.head, this.head + this.rows);
-  }
-
-  /** Index of the first element with an offset ≥ `offset`; `count` when there is none. */
-  indexFrom(offset: number): number {
-    return this.firstRowAtLeast(this.columns[0], offset);
   }
 
   firstOffset(): number | undefined {
     return this.rows === 0 ? undefined : this.columns[0][this.head]!;
   }
 
-  /** Elements with an offset ≥ `offset`. The set must not change while it runs. */
+  /** Iterates over the messages from `offset` on. The set must not change meanwhile. */
   *from(offset: number): Generator<Exception> {
     for (let index = this.indexFrom(offset); index < this.rows; index++) yield this.at(index);
   }
@@ -124,7 +115,7 @@ export class ExceptionSet extends PackedRows<Columns> {
   /** Empties the set and says how much was in it. */
   clear(): { readonly count: number; readonly bytes: number } {
     const cleared = { count: this.rows, bytes: this.#bytes };
-    this.removeAllRows();
+    this.removeAllRows(EMPTY);
     this.#bytes = 0;
     return cleared;
   }
@@ -155,7 +146,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     return set;
   }
 
-  /** Where the row of a new exception belongs. */
+  /** Validates a new message and returns the index at which it belongs. */
   #placeOf(offset: number, { attempts, size, at }: ExceptionDetails): number {
     assert(Number.isSafeInteger(offset) && offset >= 0, `no offset: ${offset}`);
     assert(
@@ -164,7 +155,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     );
     assert(isInteger(at, Number.MAX_SAFE_INTEGER), `'at' out of range: ${at}`);
     const index = this.indexFrom(offset);
-    assert(!this.#isAt(index, offset), `offset ${offset} is in the set already`);
+    assert(!this.isAt(index, offset), `offset ${offset} is in the set already`);
     return index;
   }
 
@@ -175,10 +166,6 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.columns[2][row] = size;
     this.columns[3][row] = at;
     this.#bytes += size;
-  }
-
-  #isAt(index: number, offset: number): boolean {
-    return index < this.rows && this.columns[0][this.head + index] === offset;
   }
 }
 

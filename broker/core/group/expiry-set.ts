@@ -2,13 +2,13 @@ import { assert } from '../assert.ts';
 import { PackedRows } from './packed-rows.ts';
 import { VarintReader, VarintWriter } from './varint.ts';
 
-/** A live message with a deadline of its own, and what an entry that ends it must say. */
+/** A live message with its own deadline. It holds all that the expiring entry needs, so expiry reads no rows. */
 export interface Expiry {
   readonly offset: number;
-  /** The group's match before it plus one. */
+  /** The group's previous match plus one. */
   readonly from: number;
   readonly size: number;
-  /** Its deadline, ms. */
+  /** The deadline, in ms. */
   readonly at: number;
 }
 
@@ -16,17 +16,13 @@ type Columns = readonly [offset: Float64Array, gap: Uint32Array, size: Uint32Arr
 
 const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0), new Uint32Array(0), new Float64Array(0)];
 
-/** The live messages of a group that have a deadline of their own, by offset: 24 bytes each. */
+/** A group's live messages that have their own deadline, sorted by offset. Each takes 24 bytes. */
 export class ExpirySet extends PackedRows<Columns> {
-  /** None of the deadlines is earlier. */
+  /** A lower bound of all deadlines. */
   #nextAt = Number.POSITIVE_INFINITY;
 
-  protected override emptyColumns(): Columns {
-    return EMPTY;
-  }
-
-  get count(): number {
-    return this.rows;
+  constructor() {
+    super(EMPTY);
   }
 
   get nextAt(): number {
@@ -34,29 +30,29 @@ export class ExpirySet extends PackedRows<Columns> {
   }
 
   add({ offset, from, size, at }: Expiry): void {
-    const index = this.#indexFrom(offset);
-    assert(!this.#isAt(index, offset), `offset ${offset} has a deadline already`);
+    const index = this.indexFrom(offset);
+    assert(!this.isAt(index, offset), `offset ${offset} has a deadline already`);
     this.insertRow(index);
     const row = this.head + index;
     this.columns[0][row] = offset;
-    // An interval cut short costs a merge, nothing else.
+    // Capping the gap is harmless: the shorter interval just does not merge with its neighbour.
     this.columns[1][row] = Math.min(offset - from, 0xffffffff);
     this.columns[2][row] = size;
     this.columns[3][row] = at;
     if (at < this.#nextAt || this.rows === 1) this.#nextAt = at;
   }
 
-  /** Forgets the deadlines of what lies in [from, to). */
+  /** Removes the deadlines of the offsets in [from, to). */
   remove(from: number, to: number): void {
-    this.removeRange(this.#indexFrom(from), this.#indexFrom(to));
+    this.removeRange(this.indexFrom(from), this.indexFrom(to));
   }
 
   deadlineOf(offset: number): number | undefined {
-    const index = this.#indexFrom(offset);
-    return this.#isAt(index, offset) ? this.columns[3][this.head + index]! : undefined;
+    const index = this.indexFrom(offset);
+    return this.isAt(index, offset) ? this.columns[3][this.head + index]! : undefined;
   }
 
-  /** Up to `max` whose deadline has come and that `isFree`, by offset. */
+  /** Up to `max` expired messages for which `isFree` holds, sorted by offset. */
   due(now: number, max: number, isFree: (offset: number) => boolean): Expiry[] {
     const due: Expiry[] = [];
     const ats = this.columns[3];
@@ -95,14 +91,6 @@ export class ExpirySet extends PackedRows<Columns> {
       set.add({ offset, from: offset - reader.read(), size: reader.read(), at: reader.read() });
     }
     return set;
-  }
-
-  #indexFrom(offset: number): number {
-    return this.firstRowAtLeast(this.columns[0], offset);
-  }
-
-  #isAt(index: number, offset: number): boolean {
-    return index < this.rows && this.columns[0][this.head + index] === offset;
   }
 
   #at(index: number): Expiry {

@@ -1,15 +1,13 @@
-import type { GroupFold } from './group-fold.ts';
-
-/** What the fold of partitions keeps in memory, as numbers of things. */
+/** The memory use of folds, for metrics. */
 export interface FoldSize {
   groups: number;
-  /** Of messages that ended out of their order, and of how they ended. */
+  /** Intervals of messages that were settled out of order, plus intervals of outcomes. */
   intervals: number;
-  /** Messages that were returned, are scheduled or dead. */
+  /** Returned, scheduled and dead messages. */
   exceptions: number;
-  /** Messages with one of their own. */
+  /** Messages with their own deadline. */
   deadlines: number;
-  /** Producers, keys and dedup ids by which a second send is recognised. */
+  /** Producers, idempotency keys and dedup ids that are remembered to detect duplicates. */
   senders: number;
   /** Memory of intervals, exceptions and deadlines. */
   packedBytes: number;
@@ -19,8 +17,12 @@ export const noFold: Readonly<FoldSize> = {
   ...{ groups: 0, intervals: 0, exceptions: 0, deadlines: 0, senders: 0, packedBytes: 0 },
 };
 
-/** Adds that of one partition. A step for each group. */
-export function addFoldSize(size: FoldSize, { groups, producers, oneShots, dedup }: GroupFold): void {
+type MeasuredFold = Record<'producers' | 'oneShots' | 'dedup', { readonly size: number }> & {
+  readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
+};
+
+/** Adds one partition's fold to `size`. Visits every group. */
+export function addFoldSize(size: FoldSize, { groups, producers, oneShots, dedup }: MeasuredFold): void {
   size.groups += groups.size;
   size.senders += producers.size + oneShots.size + dedup.size;
   for (const group of groups.values()) group.addSize(size);

@@ -7,34 +7,34 @@ export interface GarbageInterval {
   readonly to: number;
 }
 
-/** A queue, a subscription or a topic that is gone; its index blocks are still stored. */
+/** A removed queue, subscription or topic whose index blocks are still stored. */
 export interface RemovedGroup {
   readonly group: number;
   readonly hasRows: boolean;
 }
 
 /**
- * Rows below the floor that nothing needs any more. Rows above it are the floor's business when it moves. Not part of the
- * fold: it depends on the local floor. Everything noted before a checkpoint is deleted before that checkpoint is complete,
- * so a restart, which replays what came after, forgets nothing.
+ * Collects rows below the floor that can be deleted. Rows above the floor are handled when the floor advances. This is
+ * not part of the fold, because each replica has its own floor. Everything collected before a checkpoint is deleted
+ * before that checkpoint completes, so a restart loses nothing.
  */
 export class Garbage implements EndObserver {
-  /** Rows below are kept only while they are needed. */
+  /** Rows below this offset are kept only while they are needed. */
   floor = 0;
   readonly #intervals = new Map<number, IntervalSet>();
   readonly #offsets: number[] = [];
   readonly #removedGroups: RemovedGroup[] = [];
-  /** Entries that explain dead letters → how many. */
+  /** The number of dead letters whose reason is in the entry at each offset. */
   readonly #reasons = new Map<number, number>();
   /**
-   * What ends in a subscription, or is trimmed from a topic, may still be needed by others: such rows are found by looking
-   * at them all, now and then. This counts the offsets below the floor that ended since somebody looked; what was before a
-   * start is not known, so that the first look comes after it.
+   * The number of offsets below the floor that ended in subscriptions or topics since the last sweep. Others may still
+   * need these rows. There are no reference counts: an occasional sweep checks all shared rows. The count starts
+   * infinite because a restart loses it, which forces a first sweep.
    */
   sharedEnded = Number.POSITIVE_INFINITY;
-  /** So many of them there were when somebody looked last. */
+  /** The number of shared rows that the last sweep kept. */
   sharedRows = 0;
-  /** For subscriptions. */
+  /** The observer for subscriptions, whose rows are shared. */
   readonly shared: EndObserver = {
     intervalEnded: (_group, from, to) => this.sharedRangeEnded(from, to),
     messageEnded: (offset) => this.sharedRangeEnded(offset, offset + 1),
@@ -45,11 +45,8 @@ export class Garbage implements EndObserver {
   intervalEnded(group: number, from: number, to: number): void {
     const end = Math.min(to, this.floor);
     if (from >= end) return;
-    let intervals = this.#intervals.get(group);
-    if (intervals === undefined) {
-      intervals = new IntervalSet();
-      this.#intervals.set(group, intervals);
-    }
+    const intervals = this.#intervals.get(group) ?? new IntervalSet();
+    this.#intervals.set(group, intervals);
     intervals.add(from, end);
   }
 
@@ -57,7 +54,7 @@ export class Garbage implements EndObserver {
     if (offset < this.floor) this.#offsets.push(offset);
   }
 
-  /** A queue was given every row that is its own. */
+  /** Does nothing, because a queue never skips any of its rows. */
   leftBehind(): void {}
 
   deadLetters(entryOffset: number, change: number): void {
@@ -73,18 +70,18 @@ export class Garbage implements EndObserver {
     this.sharedEnded += Math.max(0, Math.min(to, this.floor) - from);
   }
 
-  /** Its rows were its own: they go with it. */
+  /** Marks a queue's rows and index for deletion. */
   queueRemoved(group: number): void {
     this.#intervals.delete(group);
     this.#removedGroups.push({ group, hasRows: true });
   }
 
-  /** Of a subscription or a topic only the index goes with it. */
+  /** Marks the index of a subscription or topic for deletion. Its rows are shared, and stay. */
   sharerRemoved(group: number): void {
     this.#removedGroups.push({ group, hasRows: false });
   }
 
-  /** The entry at this offset says why some dead letter is dead. */
+  /** Whether the entry at this offset holds the reason of a dead letter. */
   isReason(offset: number): boolean {
     return this.#reasons.has(offset);
   }
@@ -99,15 +96,11 @@ export class Garbage implements EndObserver {
   }
 
   takeInterval(): GarbageInterval | undefined {
-    const next = this.#intervals.entries().next();
-    if (next.done) return undefined;
-    const [group, intervals] = next.value;
-    const first = intervals[Symbol.iterator]().next();
-    if (first.done) {
-      this.#intervals.delete(group);
-      return this.takeInterval();
-    }
-    const [from, to] = first.value;
+    const [next] = this.#intervals;
+    if (next === undefined) return undefined;
+    const [group, intervals] = next;
+    const [first] = intervals;
+    const [from, to] = first!;
     intervals.takeUntil(from);
     if (intervals.isEmpty) this.#intervals.delete(group);
     return { group, from, to };

@@ -7,9 +7,9 @@ export interface GroupDefinition extends GroupOptions {
   readonly owner: string;
   readonly createdAt: number;
   readonly catalogOffset: number;
-  /** Of a subscription, canonical; empty for a queue. */
+  /** A subscription's filter in canonical form. Empty for a queue. */
   readonly filter: string;
-  /** What it gets from before its definition: from this offset on what was published at or after `time`. */
+  /** Set if the subscription starts in the past. It gets messages from offset `from` on, published at or after `time`. */
   readonly fill: { readonly from: number; readonly time: number } | undefined;
 }
 

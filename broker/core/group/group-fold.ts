@@ -28,32 +28,32 @@ import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { ProducerTable } from './producer-table.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
 
-/** Raised when the fold's arithmetic changes; a new one is switched on by an entry, never by a start. */
+/** Raise this when the fold's arithmetic changes. A log entry must switch the new version on, never a restart. */
 const foldVersion = 1;
 
-/** What is known of a data partition: its groups and topics, which sequences it has seen, how far the catalog was applied. */
+/** The state of a data partition, computed from its committed entries: groups, topics, producers and catalog progress. */
 export class GroupFold implements Fold {
   readonly groups = new Map<number, DeliveryGroup>();
   readonly topics = new Map<number, TopicStream>();
-  /** Subscriptions that are being filled. */
+  /** Subscriptions that start in the past and are still getting their earlier messages. */
   readonly filling = new Set<DeliveryGroup>();
-  /** Subscriptions that are being moved. */
+  /** Subscriptions with a running seek. */
   readonly seeking = new Set<DeliveryGroup>();
-  /** Queues that are to be removed because they are empty. */
+  /** Empty queues that accept no messages because their removal is under way. */
   readonly sealed = new Set<DeliveryGroup>();
-  /** All groups with leases that a leader has left to the next one, and perhaps some without. */
+  /** All groups with handed-over leases. May also contain groups without any. */
   readonly leasing = new Set<DeliveryGroup>();
-  /** The groups that the message folded last belongs to. */
+  /** The groups that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
   readonly producers = new ProducerTable(limits.producersMax);
   readonly oneShots = new ProducerTable(limits.oneShotKeysMax);
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   readonly garbage = new Garbage();
-  /** Where the messages of each group and topic are in the log. */
+  /** The message offsets of each group and topic. */
   readonly matches = new KnownMatches();
-  /** All that the catalog says at this offset and before, and concerns the partition, is applied. */
+  /** The partition has applied all its catalog changes up to and including this catalog offset. */
   catalogApplied = 0;
-  /** Ids above that which are removed already: of slices of which the end was lost with a leader. */
+  /** Removed ids above `catalogApplied`. They occur when a leader change cuts off a slice of catalog changes. */
   readonly #removedEarly = new Set<number>();
   trimmed = 0;
   readonly #subscriptions = new FilterTrie<DeliveryGroup>();
@@ -89,31 +89,31 @@ export class GroupFold implements Fold {
     else assert(false, `entry ${offset} is of a kind this program does not know`);
   }
 
-  /** For an id that is not here: it was removed, and never comes back. Otherwise it may be still to come. */
+  /** Whether an absent id was removed for good. If not, its definition may still arrive. */
   hasRemoved(id: number): boolean {
     return id <= this.catalogApplied || this.#removedEarly.has(id);
   }
 
-  /** Messages of all groups that have not ended. */
+  /** The number of live messages in all groups. */
   get liveTotal(): number {
     let total = 0;
     for (const group of this.groups.values()) total += group.live;
     return total;
   }
 
-  /** The subscriptions that get what is published at this address from now on. */
+  /** The subscriptions whose filter matches the address. */
   subscriptionsOf(address: string): DeliveryGroup[] {
     return this.#subscriptions.matches(address.split('/'));
   }
 
-  /** Subscriptions and topics share rows: who needs one depends on its address. */
+  /** Whether the partition has topics or subscriptions. They share rows, and a row's address decides who needs it. */
   get sharesRows(): boolean {
     return this.topics.size > 0 || this.#subscriptions.size > 0;
   }
 
   /**
-   * A row below the floor is kept while this says so. `stream` 0: not a message. `address`: of a message of a topic, empty
-   * for one of a queue; without it the answer may be `undefined`: it depends on the address.
+   * Whether a row below the floor is still needed. `stream` is 0 for an entry that is not a message. `address` is empty
+   * for a queue's message. Returns undefined if the answer depends on an address that was not passed.
    */
   isRetained(offset: number, stream: number, address?: string): boolean | undefined {
     if (stream === 0) return this.garbage.isReason(offset);
@@ -125,17 +125,17 @@ export class GroupFold implements Fold {
     return address === undefined ? undefined : this.subscriptionsOf(address).some((group) => group.isRetained(offset));
   }
 
-  /** Stored matches below are not read any more. */
+  /** The lowest offset that a group or topic still reads from its index. */
   firstNeeded(id: number): number | undefined {
     return this.groups.get(id)?.cursor ?? this.topics.get(id)?.trimmed;
   }
 
-  /** The index blocks of a checkpoint: matches that are not known to be settled. Readable here until `endFlush`. */
+  /** Returns the index blocks for a checkpoint, without matches known to be settled. They stay readable until `endFlush`. */
   beginFlush(): MatchBlock[] {
     return this.matches.beginFlush((id) => (this.groups.get(id)?.live === 0 ? undefined : this.firstNeeded(id)));
   }
 
-  /** The blocks are in the store. */
+  /** Call this once the blocks are stored. */
   endFlush(blocks: readonly MatchBlock[]): void {
     this.matches.endFlush(blocks.filter(({ group }) => this.firstNeeded(group) !== undefined));
   }
@@ -214,9 +214,7 @@ export class GroupFold implements Fold {
 
   #add(group: DeliveryGroup): void {
     this.groups.set(group.id, group);
-    if (group.fillFrom !== undefined) this.filling.add(group);
-    this.#noteSeek(group);
-    this.#noteSeal(group);
+    this.#classify(group);
     if (group.left.length + group.inherited.length > 0) this.leasing.add(group);
     if (group.isSubscription) this.#subscriptions.add(group.definition.filter.split('/'), group);
   }
@@ -234,7 +232,7 @@ export class GroupFold implements Fold {
     for (const group of this.reached) {
       this.#dirty.add(group.id);
       this.matches.add(group.id, group.nextMatchFrom, offset);
-      group.accept(offset, size, message.dueAt ?? 0, ownDeadline(message.expiresAt ?? 0, timestamp, group));
+      group.accept(offset, size, message.dueAt ?? 0, group.ownDeadline(message.expiresAt ?? 0, timestamp));
     }
   }
 
@@ -243,7 +241,7 @@ export class GroupFold implements Fold {
     this.dedup.record({ stream: stream ?? 0, id: dedupId!, offset, until }, timestamp);
   }
 
-  /** Of a queue or a topic: how long a dedup id is remembered there, ms. */
+  /** How long a queue or topic remembers a dedup id, in ms. */
   dedupWindowOf(stream: number): number {
     return this.groups.get(stream)?.definition.dedupWindowMs ?? limits.dedupWindowMsDefault;
   }
@@ -291,7 +289,7 @@ export class GroupFold implements Fold {
   #purge(id: number | null | undefined, scope: number): void {
     const group = this.#group(id);
     if (scope !== PurgeScope.PURGE_DEAD) group.purgeWaiting();
-    this.#noteSeek(group);
+    this.#classify(group);
     if (scope !== PurgeScope.PURGE_WAITING) group.purgeDead();
   }
 
@@ -311,10 +309,10 @@ export class GroupFold implements Fold {
     const known = this.groups.get(definition.id);
     if (known !== undefined) {
       known.define(definition);
-      this.#noteSeal(known);
+      this.#classify(known);
     } else {
       const group = new DeliveryGroup(definition, this.#observerOf(definition));
-      // Of one that is filled it is the first message of its own.
+      // A fill lowers `start` to the first message that it finds.
       group.start = definition.fill ? Number.MAX_SAFE_INTEGER : offset + 1;
       group.fillFrom = definition.fill?.from;
       this.#add(group);
@@ -325,12 +323,15 @@ export class GroupFold implements Fold {
   #seal(sealed: IGroupSealed, timestamp: number): void {
     const group = this.#group(sealed.group);
     group.sealWith({ definedAt: sealed.definedAt ?? 0, at: timestamp });
-    this.#noteSeal(group);
+    this.#classify(group);
   }
 
-  #noteSeal(group: DeliveryGroup): void {
-    if (group.seal === undefined) this.sealed.delete(group);
-    else this.sealed.add(group);
+  /** Updates the group's membership in `filling`, `seeking` and `sealed`. */
+  #classify(group: DeliveryGroup): void {
+    const include = (set: Set<DeliveryGroup>, isMember: boolean) => (isMember ? set.add(group) : set.delete(group));
+    include(this.filling, group.fillFrom !== undefined);
+    include(this.seeking, group.seek !== undefined);
+    include(this.sealed, group.seal !== undefined);
   }
 
   #fill(offset: number, { group: id, messages, until, done }: IFilled): void {
@@ -341,7 +342,7 @@ export class GroupFold implements Fold {
       const match = message.offset ?? 0;
       group.start = Math.min(group.start, match);
       this.matches.add(group.id, group.nextMatchFrom, match);
-      group.accept(match, size ?? 0, dueAt ?? 0, ownDeadline(expiresAt ?? 0, publishedAt ?? 0, group));
+      group.accept(match, size ?? 0, dueAt ?? 0, group.ownDeadline(expiresAt ?? 0, publishedAt ?? 0));
     }
     group.fillFrom = done ? undefined : (until ?? 0);
     if (!done) return;
@@ -352,17 +353,8 @@ export class GroupFold implements Fold {
   #seek(offset: number, { seekBegun, sought }: IEntry): void {
     const group = this.#group(seekBegun?.group ?? sought?.group);
     if (seekBegun) group.beginSeek(seekBegun, offset);
-    else {
-      group.sought(sought!, offset, ({ expiresAt, publishedAt }) =>
-        ownDeadline(expiresAt ?? 0, publishedAt ?? 0, group),
-      );
-    }
-    this.#noteSeek(group);
-  }
-
-  #noteSeek(group: DeliveryGroup): void {
-    if (group.seek === undefined) this.seeking.delete(group);
-    else this.seeking.add(group);
+    else group.sought(sought!, offset);
+    this.#classify(group);
   }
 
   #defineTopic(defined: ITopicDefined): void {
@@ -405,10 +397,7 @@ export class GroupFold implements Fold {
       this.#subscriptions.remove(group.definition.filter.split('/'), group);
     } else this.garbage.queueRemoved(id);
     this.groups.delete(id);
-    this.filling.delete(group);
-    this.seeking.delete(group);
-    this.sealed.delete(group);
-    this.leasing.delete(group);
+    for (const set of [this.filling, this.seeking, this.sealed, this.leasing]) set.delete(group);
     this.matches.remove(id);
     this.#dirty.add(id);
   }
@@ -424,12 +413,7 @@ export class GroupFold implements Fold {
   }
 }
 
-/** The smaller of the message's own and the group's; 0 when it has none of its own: the group's needs no place in memory. */
-function ownDeadline(expiresAt: number, timestamp: number, { definition: { ttlMs } }: DeliveryGroup): number {
-  return expiresAt === 0 || ttlMs === 0 ? expiresAt : Math.min(expiresAt, timestamp + ttlMs);
-}
-
-/** What a message counts as: the bytes a client gave. */
+/** The size of a message for limits and statistics: payload, key and headers. */
 export function messageSize(message: IMessage): number {
   let size = (message.payload?.length ?? 0) + (message.key?.length ?? 0);
   for (const header of message.headers ?? []) size += (header.name?.length ?? 0) + (header.value?.length ?? 0);

@@ -1,14 +1,14 @@
 import { assert } from '../assert.ts';
-import { EndedIntervals } from './ended-intervals.ts';
 import { type Exception, type ExceptionDetails, ExceptionSet } from './exception-set.ts';
 import { type Expiry, ExpirySet } from './expiry-set.ts';
 import type { FoldSize } from './fold-size.ts';
+import { EndedIntervals } from './interval-set.ts';
 
 type ExceptionKind = 'returned' | 'scheduled' | 'dead';
 
 /**
- * What a group knows of single messages: those that are out of the order of the log, how messages ended that were not acked,
- * and deadlines. Most groups have none of it: a set is there only while something is in it, so that an idle group stays small.
+ * A group's per-message state: exception sets, outcomes other than acked, and deadlines. Each set exists only while it
+ * has members, so an idle group stays small.
  */
 export class GroupSets {
   returned: ExceptionSet | undefined;
@@ -30,13 +30,12 @@ export class GroupSets {
     return removed;
   }
 
-  /** Scheduled messages or dead letters that are ready again. `offsets` ascend. */
-  moveToReturned(kind: 'scheduled', offsets: readonly number[]): void {
-    const set = this[kind];
+  /** Moves scheduled messages to `returned`. `offsets` must ascend. */
+  makeReady(offsets: readonly number[]): void {
     if (offsets.length === 0) return;
-    assert(set !== undefined, `offset ${offsets[0]} is not ${kind}`);
-    const moved = set.removeAll(offsets);
-    if (set.count === 0) this[kind] = undefined;
+    assert(this.scheduled !== undefined, `offset ${offsets[0]} is not scheduled`);
+    const moved = this.scheduled.removeAll(offsets);
+    if (this.scheduled.isEmpty) this.scheduled = undefined;
     this.returned ??= new ExceptionSet();
     this.returned.addAll(moved.map((exception) => ({ ...exception, at: 0 })));
   }
@@ -51,7 +50,6 @@ export class GroupSets {
     if (this.ended?.size === 0) this.ended = undefined;
   }
 
-  /** Of messages below. */
   trimEnds(below: number): void {
     this.ended?.trim(below);
     if (this.ended?.size === 0) this.ended = undefined;
@@ -62,25 +60,16 @@ export class GroupSets {
     this.expiries.add(expiry);
   }
 
-  /** Of messages in [from, to). */
   forgetDeadlines(from: number, to: number): void {
     this.expiries?.remove(from, to);
     if (this.expiries?.count === 0) this.expiries = undefined;
   }
 
   addSize(size: FoldSize): void {
-    for (const set of [this.returned, this.scheduled, this.dead]) {
-      if (set === undefined) continue;
-      size.exceptions += set.count;
-      size.packedBytes += set.memoryBytes;
-    }
-    if (this.ended !== undefined) {
-      size.intervals += this.ended.size;
-      size.packedBytes += this.ended.memoryBytes;
-    }
-    if (this.expiries !== undefined) {
-      size.deadlines += this.expiries.count;
-      size.packedBytes += this.expiries.memoryBytes;
-    }
+    const { returned, scheduled, dead, ended, expiries } = this;
+    for (const set of [returned, scheduled, dead]) size.exceptions += set?.count ?? 0;
+    size.intervals += ended?.count ?? 0;
+    size.deadlines += expiries?.count ?? 0;
+    for (const set of [returned, scheduled, dead, ended, expiries]) size.packedBytes += set?.memoryBytes ?? 0;
   }
 }

@@ -1,38 +1,28 @@
 import { GroupState } from '../../../proto/log-messages.ts';
 import { DeliveryGroup, type EndObserver, type Seek } from './delivery-group.ts';
-import { EndedIntervals } from './ended-intervals.ts';
 import { ExceptionSet } from './exception-set.ts';
 import { ExpirySet } from './expiry-set.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { GroupSets } from './group-sets.ts';
-import { IntervalSet } from './interval-set.ts';
+import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
-/** A group as a checkpoint or a snapshot holds it (`GroupState`). `storedUntil`: its matches below are in stored index blocks. */
+/** Encodes a group for a checkpoint or snapshot. Its matches below `storedUntil` are in stored index blocks. */
 export function encodeGroupState(group: DeliveryGroup, storedUntil: number): Uint8Array {
   return GroupState.encode({
     definition: encodeDefinition(group.definition),
-    accepted: group.accepted,
-    acked: group.acked,
-    expired: group.expired,
-    dropped: [...group.dropped],
-    live: group.live,
-    liveBytes: group.liveBytes,
-    cursor: group.cursor,
-    nextMatchFrom: group.nextMatchFrom,
+    ...plainFields(group),
     settled: group.settled.encode(),
     returned: group.returned.encode(),
     scheduled: group.scheduled.encode(),
     dead: group.dead.encode(),
     ended: group.ended.encode(),
     storedUntil,
-    start: group.start,
     fillFrom: group.fillFrom === undefined ? 0 : group.fillFrom + 1,
     expiries: group.expiries.encode(),
     seekFrom: group.seek?.from ?? 0,
     seekTime: group.seek?.time ?? 0,
     seekNext: group.seek === undefined ? 0 : group.seek.next + 1,
     seekUntil: group.movedAt,
-    redrivenAt: group.redrivenAt,
     left: [...group.left],
     inherited: [...group.inherited],
     sealDefinedAt: group.seal?.definedAt ?? null,
@@ -47,21 +37,10 @@ export function decodeGroupState(
   const state = GroupState.decode(bytes);
   const definition = decodeDefinition(state.definition ?? {});
   const group = new DeliveryGroup(definition, observerOf(definition), IntervalSet.decode(state.settled), setsOf(state));
-  group.accepted = state.accepted;
-  group.acked = state.acked;
-  group.expired = state.expired;
-  state.dropped.forEach((count, index) => {
-    group.dropped[index] = count;
-  });
-  group.live = state.live;
-  group.liveBytes = state.liveBytes;
-  group.cursor = state.cursor;
-  group.nextMatchFrom = state.nextMatchFrom;
-  group.start = state.start;
+  Object.assign(group, plainFields(state));
   group.fillFrom = state.fillFrom === 0 ? undefined : state.fillFrom - 1;
   group.seek = seekOf(state);
   group.movedAt = state.seekUntil;
-  group.redrivenAt = state.redrivenAt;
   group.left = state.left;
   group.inherited = state.inherited;
   if (state.sealDefinedAt > 0) group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
@@ -70,11 +49,17 @@ export function decodeGroupState(
 
 type State = ReturnType<typeof GroupState.decode>;
 
+/** The fields that have the same name and form in a group and in its checkpoint. */
+function plainFields(source: DeliveryGroup | State) {
+  const { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt } = source;
+  return { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt };
+}
+
 function setsOf({ returned, scheduled, dead, ended, expiries }: State): GroupSets {
   const sets = new GroupSets();
-  sets.returned = decodeExceptions(returned);
-  sets.scheduled = decodeExceptions(scheduled);
-  sets.dead = decodeExceptions(dead);
+  if (returned.length > 0) sets.returned = ExceptionSet.decode(returned);
+  if (scheduled.length > 0) sets.scheduled = ExceptionSet.decode(scheduled);
+  if (dead.length > 0) sets.dead = ExceptionSet.decode(dead);
   if (ended.length > 0) sets.ended = EndedIntervals.decode(ended);
   if (expiries.length > 0) sets.expiries = ExpirySet.decode(expiries);
   return sets;
@@ -82,8 +67,4 @@ function setsOf({ returned, scheduled, dead, ended, expiries }: State): GroupSet
 
 function seekOf({ seekFrom, seekTime, seekNext, seekUntil }: State): Seek | undefined {
   return seekNext === 0 ? undefined : { from: seekFrom, time: seekTime, next: seekNext - 1, until: seekUntil };
-}
-
-function decodeExceptions(bytes: Uint8Array): ExceptionSet | undefined {
-  return bytes.length === 0 ? undefined : ExceptionSet.decode(bytes);
 }

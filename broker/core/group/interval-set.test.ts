@@ -45,13 +45,10 @@ test('it holds exactly the offsets added, as merged intervals', () => {
       );
       assert.is(set.size, expected.length);
       assert.is(set.isEmpty, expected.length === 0);
-      assert.is(set.firstStart(), expected.length === 0 ? Number.POSITIVE_INFINITY : base + expected[0]![0]);
       settled.forEach((value, offset) => {
         const around = expected.find(([from, to]) => from <= offset && offset < to);
-        const next = expected.find(([from]) => from > offset);
         assert.is(set.has(base + offset), value);
         assert.is(set.endOfIntervalAt(base + offset), around === undefined ? undefined : base + around[1]);
-        assert.is(set.nextStartAfter(base + offset), next === undefined ? Number.POSITIVE_INFINITY : base + next[0]);
       });
     }),
   );

@@ -2,125 +2,172 @@ import { assert } from '../assert.ts';
 import { PackedRows } from './packed-rows.ts';
 import { VarintReader, VarintWriter } from './varint.ts';
 
-type Bounds = readonly [from: Float64Array, to: Float64Array];
+type Columns = readonly [from: Float64Array, to: Float64Array, ...outcome: Uint8Array[]];
 
-const EMPTY: Bounds = [new Float64Array(0), new Float64Array(0)];
+const PLAIN: Columns = [new Float64Array(0), new Float64Array(0)];
+const WITH_OUTCOME: Columns = [...PLAIN, new Uint8Array(0)];
 
-/** Sorted, disjoint, half-open intervals [from, to) of offsets; touching ones are merged. */
-export class IntervalSet extends PackedRows<Bounds> {
-  protected override emptyColumns(): Bounds {
-    return EMPTY;
-  }
-
-  /** How many intervals. */
+/** Sorted, disjoint, half-open intervals [from, to) of offsets. Neighbours are merged if their outcomes are equal. */
+abstract class Intervals extends PackedRows<Columns> {
   get size(): number {
     return this.rows;
   }
 
-  /** Must not overlap an interval of the set: settling twice is a bug. */
-  add(from: number, to: number): void {
-    assert(
-      Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to,
-      `no interval: [${from}, ${to})`,
-    );
-    const index = this.firstRowAtLeast(this.columns[1], from);
-    const touchesLeft = index < this.rows && this.#to(index) === from;
-    const next = touchesLeft ? index + 1 : index;
-    const nextFrom = next < this.rows ? this.#from(next) : Number.POSITIVE_INFINITY;
+  /** The interval must not overlap the set, because a message ends only once. */
+  add(from: number, to: number, outcome = 0): void {
+    const isInterval = Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to;
+    assert(isInterval, `no interval: [${from}, ${to})`);
+    const index = this.firstEndingAfter(from);
+    const nextFrom = index < this.rows ? this.from(index) : Number.POSITIVE_INFINITY;
     assert(nextFrom >= to, `interval [${from}, ${to}) is in the set already, in part or whole`);
-    const touchesRight = nextFrom === to;
-    if (touchesLeft && touchesRight) {
-      this.columns[0][this.head + next] = this.#from(index);
-      this.removeRow(index);
-    } else if (touchesLeft) {
-      this.columns[1][this.head + index] = to;
-    } else if (touchesRight) {
-      this.columns[0][this.head + next] = from;
+    const joinsLeft = index > 0 && this.to(index - 1) === from && this.outcome(index - 1) === outcome;
+    const joinsRight = nextFrom === to && this.outcome(index) === outcome;
+    if (joinsRight) {
+      this.columns[0][this.head + index] = joinsLeft ? this.from(index - 1) : from;
+      if (joinsLeft) this.removeRange(index - 1, index);
+    } else if (joinsLeft) {
+      this.columns[1][this.head + index - 1] = to;
     } else {
       this.insertRow(index);
       this.columns[0][this.head + index] = from;
       this.columns[1][this.head + index] = to;
+      if (this.#hasOutcomes) this.columns[2]![this.head + index] = outcome;
     }
   }
 
   has(offset: number): boolean {
-    return this.endOfIntervalAt(offset) !== undefined;
-  }
-
-  /** End of the interval that contains the offset. */
-  endOfIntervalAt(offset: number): number | undefined {
-    const index = this.firstRowAtLeast(this.columns[1], offset + 1);
-    return index < this.rows && this.#from(index) <= offset ? this.#to(index) : undefined;
-  }
-
-  /** End of the last interval that ends at the offset or before; 0 when there is none. */
-  endBefore(offset: number): number {
-    const index = this.firstRowAtLeast(this.columns[1], offset + 1) - 1;
-    return index < 0 ? 0 : this.#to(index);
-  }
-
-  /** Infinity when the set is empty. */
-  firstStart(): number {
-    return this.rows === 0 ? Number.POSITIVE_INFINITY : this.#from(0);
-  }
-
-  /** Start of the first interval that begins after the offset; Infinity when there is none. */
-  nextStartAfter(offset: number): number {
-    const index = this.firstRowAtLeast(this.columns[0], offset + 1);
-    return index < this.rows ? this.#from(index) : Number.POSITIVE_INFINITY;
-  }
-
-  /** Removes the intervals the cursor has reached and returns where it stands behind them. */
-  takeUntil(cursor: number): number {
-    let taken = 0;
-    let reached = cursor;
-    while (taken < this.rows && this.#from(taken) <= reached) {
-      const to = this.#to(taken);
-      assert(to > reached, `interval [${this.#from(taken)}, ${to}) lies below the cursor ${reached}`);
-      reached = to;
-      taken += 1;
-    }
-    if (taken > 0) this.removeFirstRows(taken);
-    return reached;
-  }
-
-  clear(): void {
-    this.removeAllRows();
-  }
-
-  *[Symbol.iterator](): Generator<readonly [from: number, to: number]> {
-    for (let index = 0; index < this.rows; index++) yield [this.#from(index), this.#to(index)];
+    return this.indexOf(offset) >= 0;
   }
 
   /** Equal sets give equal bytes. */
   encode(): Uint8Array {
-    const writer = new VarintWriter(this.rows * 4);
-    let previous = 0;
+    const writer = new VarintWriter(this.rows * 5);
     for (let index = 0; index < this.rows; index++) {
-      writer.write(this.#from(index) - previous);
-      writer.write(this.#to(index) - this.#from(index));
-      previous = this.#to(index);
+      writer.write(this.from(index) - (index === 0 ? 0 : this.to(index - 1)));
+      writer.write(this.to(index) - this.from(index));
+      if (this.#hasOutcomes) writer.write(this.outcome(index));
     }
     return writer.finish();
   }
 
-  static decode(bytes: Uint8Array): IntervalSet {
-    const set = new IntervalSet();
+  protected load(bytes: Uint8Array): this {
     const reader = new VarintReader(bytes);
-    let previous = 0;
+    let to = 0;
     while (!reader.done) {
-      const from = previous + reader.read();
-      previous = from + reader.read();
-      set.add(from, previous);
+      const from = to + reader.read();
+      to = from + reader.read();
+      this.add(from, to, this.#hasOutcomes ? reader.read() : 0);
     }
-    return set;
+    return this;
   }
 
-  #from(index: number): number {
+  /** The index of the interval that contains the offset, or -1. */
+  protected indexOf(offset: number): number {
+    const index = this.firstEndingAfter(offset);
+    return index < this.rows && this.from(index) <= offset ? index : -1;
+  }
+
+  protected firstEndingAfter(offset: number): number {
+    return this.firstRowAtLeast(this.columns[1], offset + 1);
+  }
+
+  protected from(index: number): number {
     return this.columns[0][this.head + index]!;
   }
 
-  #to(index: number): number {
+  protected to(index: number): number {
     return this.columns[1][this.head + index]!;
+  }
+
+  protected outcome(index: number): number {
+    return this.#hasOutcomes ? this.columns[2]![this.head + index]! : 0;
+  }
+
+  get #hasOutcomes(): boolean {
+    return this.columns.length > 2;
+  }
+}
+
+/** A set of offsets, stored as intervals without outcomes. */
+export class IntervalSet extends Intervals {
+  constructor() {
+    super(PLAIN);
+  }
+
+  static decode(bytes: Uint8Array): IntervalSet {
+    return new IntervalSet().load(bytes);
+  }
+
+  endOfIntervalAt(offset: number): number | undefined {
+    const index = this.indexOf(offset);
+    return index < 0 ? undefined : this.to(index);
+  }
+
+  /** The end of the last interval that ends at or before the offset, or 0. */
+  endBefore(offset: number): number {
+    const index = this.firstEndingAfter(offset) - 1;
+    return index < 0 ? 0 : this.to(index);
+  }
+
+  /** Removes the intervals that the cursor has reached, and returns the cursor's position after them. */
+  takeUntil(cursor: number): number {
+    let taken = 0;
+    let reached = cursor;
+    for (; taken < this.rows && this.from(taken) <= reached; taken++) {
+      const to = this.to(taken);
+      assert(to > reached, `interval [${this.from(taken)}, ${to}) lies below the cursor ${reached}`);
+      reached = to;
+    }
+    this.removeRange(0, taken);
+    return reached;
+  }
+
+  clear(): void {
+    this.removeAllRows(PLAIN);
+  }
+
+  *[Symbol.iterator](): Generator<readonly [from: number, to: number]> {
+    for (let index = 0; index < this.rows; index++) yield [this.from(index), this.to(index)];
+  }
+}
+
+/** The `Outcome` of a group's expired and dropped messages, while the history is kept. Other ended messages were acked. */
+export class EndedIntervals extends Intervals {
+  constructor() {
+    super(WITH_OUTCOME);
+  }
+
+  static decode(bytes: Uint8Array): EndedIntervals {
+    return new EndedIntervals().load(bytes);
+  }
+
+  override add(from: number, to: number, outcome: number): void {
+    assert(Number.isInteger(outcome) && outcome > 0 && outcome <= 0xff, `no outcome: ${outcome}`);
+    super.add(from, to, outcome);
+  }
+
+  /** Forgets the outcome of one message, because a seek delivers it again. */
+  remove(offset: number): void {
+    const index = this.indexOf(offset);
+    if (index < 0) return;
+    const [from, to, outcome] = [this.from(index), this.to(index), this.outcome(index)];
+    this.removeRange(index, index + 1);
+    if (from < offset) this.add(from, offset, outcome);
+    if (offset + 1 < to) this.add(offset + 1, to, outcome);
+  }
+
+  outcomeAt(offset: number): number | undefined {
+    const index = this.indexOf(offset);
+    return index < 0 ? undefined : this.outcome(index);
+  }
+
+  /** Forgets everything below the offset. */
+  trim(below: number): void {
+    this.removeRange(0, this.firstEndingAfter(below));
+    if (this.rows > 0 && this.from(0) < below) this.columns[0][this.head] = below;
+  }
+
+  *[Symbol.iterator](): Generator<{ readonly from: number; readonly to: number; readonly outcome: number }> {
+    for (let i = 0; i < this.rows; i++) yield { from: this.from(i), to: this.to(i), outcome: this.outcome(i) };
   }
 }

@@ -1,10 +1,10 @@
 import { packOffsets } from './offset-pack.ts';
 import { type MatchRun, RecentMatches } from './recent-matches.ts';
 
-/** Of one index block: a scan unpacks whole blocks, and wants a thousand matches of a million. */
+/** Matches per index block. Small, because a scan unpacks whole blocks and needs only a thousand matches. */
 const blockMatchesMax = 2_048;
 
-/** A group's matches that a checkpoint hands to the store. */
+/** An index block: packed matches of one group, which a checkpoint writes to the store. */
 export interface MatchBlock {
   readonly group: number;
   readonly lane: number;
@@ -14,13 +14,16 @@ export interface MatchBlock {
   readonly offsets: Uint8Array;
 }
 
-/** Where the messages of each group and topic of a partition are: the newest here, the others in index blocks in the store. */
+/**
+ * The index of a partition: the message offsets of each group and topic. There is no index row per message. The newest
+ * offsets are in memory, and each checkpoint stores them as index blocks.
+ */
 export class KnownMatches {
   readonly #recent = new RecentMatches();
-  /** Matches below are in stored index blocks. A group without an entry has none there. */
+  /** For each group with stored index blocks, the offset at which they end. */
   readonly #storedUntil = new Map<number, number>();
 
-  /** `from`: the match before this one plus one. */
+  /** Adds a match. `from` is the previous match plus one. */
   add(group: number, from: number, offset: number): void {
     this.#recent.add(group, from, offset);
   }
@@ -39,7 +42,7 @@ export class KnownMatches {
     this.#storedUntil.set(group, until);
   }
 
-  /** No index blocks of the group are left in the store. */
+  /** Call this when the group's last index block was deleted from the store. */
   forgetStored(group: number): void {
     this.#storedUntil.delete(group);
   }
@@ -53,7 +56,7 @@ export class KnownMatches {
     this.#storedUntil.delete(group);
   }
 
-  /** Blocks with what was added since the last flush. `firstNeeded`: of a group; undefined: nothing of it is. */
+  /** Packs the matches added since the last flush. Skips matches below `firstNeeded`, or all if that is undefined. */
   beginFlush(firstNeeded: (group: number) => number | undefined): MatchBlock[] {
     const blocks: MatchBlock[] = [];
     for (const [group, run] of this.#recent.beginFlush()) {

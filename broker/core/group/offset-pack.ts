@@ -1,7 +1,7 @@
 import { assert } from '../assert.ts';
 import { VarintReader, VarintWriter } from './varint.ts';
 
-/** Ascending offsets as varint deltas: what an index block holds. */
+/** Packs ascending offsets as varint deltas, the format of an index block. */
 export function packOffsets(offsets: ArrayLike<number>): Uint8Array {
   const writer = new VarintWriter(offsets.length * 2);
   let previous = -1;

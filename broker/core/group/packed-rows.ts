@@ -3,56 +3,43 @@ export type Column = Float64Array | Uint32Array | Uint16Array | Uint8Array;
 const INITIAL_CAPACITY = 4;
 
 /**
- * Rows kept in order as columns of typed arrays: a few bytes a row, no object per row. Inserting and removing move the
- * shorter side, so both ends are amortised O(1). The owner finds the place; row i is at `head + i` of each column.
+ * Sorted rows, stored as one typed array per column, with no object per row. Inserts and removals move the shorter
+ * side, so both ends take amortised O(1). Row i is at `head + i` in each column.
  */
 export abstract class PackedRows<Columns extends readonly Column[]> {
   protected columns: Columns;
   protected head = 0;
   protected rows = 0;
 
-  constructor() {
-    this.columns = this.emptyColumns();
+  /** `empty` holds columns of length 0. All instances share them, so an empty set owns no array. */
+  constructor(empty: Columns) {
+    this.columns = empty;
   }
 
-  /** Columns of length 0, shared by all instances: an empty set owns no array. */
-  protected abstract emptyColumns(): Columns;
+  get count(): number {
+    return this.rows;
+  }
 
   get isEmpty(): boolean {
     return this.rows === 0;
   }
 
-  /** With the room for more rows. */
+  /** The allocated bytes, including spare capacity. */
   get memoryBytes(): number {
     let bytes = 0;
     for (const column of this.columns) bytes += column.byteLength;
     return bytes;
   }
 
-  /** Opens row `index` (0 … rows) with undefined content; the caller fills it. */
+  /** Inserts an uninitialised row at `index` (0 to `rows`). The caller fills it. */
   protected insertRow(index: number): void {
     const nearFront = index < this.rows / 2;
     const capacity = this.columns[0]!.length;
     if (nearFront ? this.head === 0 : this.head + this.rows === capacity) this.#makeSlack(nearFront);
-    const { head, rows } = this;
-    for (const column of this.columns) {
-      if (nearFront) column.copyWithin(head - 1, head, head + index);
-      else column.copyWithin(head + index + 1, head + index, head + rows);
-    }
+    if (nearFront) this.#shift(0, index, -1);
+    else this.#shift(index, this.rows, 1);
     if (nearFront) this.head -= 1;
     this.rows += 1;
-  }
-
-  protected removeRow(index: number): void {
-    const { head, rows } = this;
-    const nearFront = index < rows / 2;
-    for (const column of this.columns) {
-      if (nearFront) column.copyWithin(head + 1, head, head + index);
-      else column.copyWithin(head + index, head + index + 1, head + rows);
-    }
-    if (nearFront) this.head += 1;
-    this.rows -= 1;
-    this.#shrink();
   }
 
   /** Removes the rows [from, to). */
@@ -66,7 +53,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     this.#shrink();
   }
 
-  /** Removes these rows, given in ascending order, in one pass: one by one, each would move the others. */
+  /** Removes the rows at these ascending indices in one pass. Single removals would each move the other rows. */
   protected removeEach(indices: readonly number[]): void {
     const count = indices.length;
     if (count === 0) return;
@@ -81,7 +68,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     this.#shrink();
   }
 
-  /** Opens a row before each of these, given in ascending order, in one pass. The new row i is at `indices[i] + i`, undefined. */
+  /** Inserts an uninitialised row before each of these ascending indices. The i-th new row is at `indices[i] + i`. */
   protected insertEach(indices: readonly number[]): void {
     const count = indices.length;
     if (this.head + this.rows + count > this.columns[0]!.length) {
@@ -91,23 +78,26 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     this.rows += count;
   }
 
-  /** Moves the rows [from, to) by so many places. */
+  /** Moves the rows [from, to) by `by` positions. */
   #shift(from: number, to: number, by: number): void {
     if (from === to) return;
     const start = this.head + from;
     for (const column of this.columns) column.copyWithin(start + by, start, this.head + to);
   }
 
-  protected removeFirstRows(count: number): void {
-    this.head += count;
-    this.rows -= count;
-    this.#shrink();
-  }
-
-  protected removeAllRows(): void {
-    this.columns = this.emptyColumns();
+  protected removeAllRows(empty: Columns): void {
+    this.columns = empty;
     this.head = 0;
     this.rows = 0;
+  }
+
+  /** The index of the first row whose key (the first column) is at least `key`; `count` if there is none. */
+  indexFrom(key: number): number {
+    return this.firstRowAtLeast(this.columns[0]!, key);
+  }
+
+  protected isAt(index: number, key: number): boolean {
+    return index < this.rows && this.columns[0]![this.head + index] === key;
   }
 
   /** The first row whose value in the given ascending column is ≥ `value`; `rows` when there is none. */

@@ -21,9 +21,8 @@ export type SequenceVerdict =
   | { readonly kind: 'unknown' };
 
 /**
- * Which sequence numbers of which producers are in the log, and at which offset: what makes a retry find its first try.
- * Bounded in producers (the one that wrote longest ago goes first) and in runs a producer; part of the fold, so every
- * replica forgets the same.
+ * Maps each producer's sequence numbers to offsets, so that a retry finds its first try. The number of producers and of
+ * runs per producer is limited, and the least recent go first. It is part of the fold, so all replicas evict the same.
  */
 export class ProducerTable {
   readonly #producers = new Map<string, Producer>(); // in the order of their last write
@@ -38,25 +37,17 @@ export class ProducerTable {
     return this.#producers.size;
   }
 
-  has(producer: string): boolean {
-    return this.#producers.has(producer);
-  }
-
-  lastSequence(producer: string): number | undefined {
-    return this.#producers.get(producer)?.lastSequence;
-  }
-
   fingerprint(producer: string): number | undefined {
     return this.#producers.get(producer)?.fingerprint;
   }
 
-  /** `unknown`: a producer that was forgotten, or never seen and not at its beginning. */
+  /** Classifies a sequence number. `unknown` means that the producer is not in the table and does not start at 0. */
   judge(producer: string, sequence: number): SequenceVerdict {
     const known = this.#producers.get(producer);
     if (known === undefined) return { kind: sequence === 0 ? 'new' : 'unknown' };
     if (sequence > known.lastSequence) return { kind: 'new' };
-    const offset = offsetOf(known.runs, sequence);
-    return offset === undefined ? { kind: 'stale' } : { kind: 'duplicate', offset };
+    const run = known.runs.findLast((one) => sequence >= one.firstSequence && sequence <= one.lastSequence);
+    return run ? { kind: 'duplicate', offset: run.firstOffset + sequence - run.firstSequence } : { kind: 'stale' };
   }
 
   record(producer: string, sequence: number, offset: number, fingerprint: number): void {
@@ -65,13 +56,13 @@ export class ProducerTable {
       const runs = [{ firstSequence: sequence, lastSequence: sequence, firstOffset: offset }];
       this.#newest = { lastSequence: sequence, fingerprint, runs };
       this.#producers.set(producer, this.#newest);
-      this.#forgetOldest();
+      if (this.#producers.size > this.#max) this.#producers.delete(this.#producers.keys().next().value!);
       return;
     }
     known.lastSequence = sequence;
     extendRuns(known.runs, sequence, offset);
     if (known === this.#newest) return;
-    this.#producers.delete(producer); // to the end of the order
+    this.#producers.delete(producer); // moves it to the end of the map
     this.#producers.set(producer, known);
     this.#newest = known;
   }
@@ -101,12 +92,6 @@ export class ProducerTable {
       });
     }
   }
-
-  #forgetOldest(): void {
-    if (this.#producers.size <= this.#max) return;
-    const oldest = this.#producers.keys().next();
-    if (!oldest.done) this.#producers.delete(oldest.value);
-  }
 }
 
 function extendRuns(runs: Run[], sequence: number, offset: number): void {
@@ -121,14 +106,4 @@ function extendRuns(runs: Run[], sequence: number, offset: number): void {
   }
   runs.push({ firstSequence: sequence, lastSequence: sequence, firstOffset: offset });
   if (runs.length > limits.runsPerProducerMax) runs.shift();
-}
-
-function offsetOf(runs: readonly Run[], sequence: number): number | undefined {
-  for (let i = runs.length - 1; i >= 0; i--) {
-    const run = runs[i]!;
-    if (sequence >= run.firstSequence && sequence <= run.lastSequence) {
-      return run.firstOffset + (sequence - run.firstSequence);
-    }
-  }
-  return undefined;
 }

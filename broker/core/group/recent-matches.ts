@@ -1,4 +1,4 @@
-/** Ascending matches of one group, none missing between them; `from` is the match before the first plus one. */
+/** Consecutive matches of one group, ascending. `from` is the match before the first one, plus one. */
 export interface MatchRun {
   readonly from: number;
   readonly offsets: readonly number[];
@@ -10,8 +10,8 @@ interface OwnRun {
 }
 
 /**
- * Where the matches of each group since the last checkpoint are: the newest index block, in memory, rebuilt by replay.
- * While a checkpoint is being written its matches stay readable here, until the store has them.
+ * Each group's matches since the last checkpoint. Kept in memory and rebuilt by replay. While a checkpoint is being
+ * written, its matches stay readable here.
  */
 export class RecentMatches {
   #newest = new Map<number, OwnRun>();
@@ -23,7 +23,7 @@ export class RecentMatches {
     else run.offsets.push(offset);
   }
 
-  /** Up to `limit` matches ≥ `from`, if none of them can be in the store. */
+  /** Up to `limit` matches at or after `from`. Does not look at stored index blocks. */
   after(group: number, from: number, limit: number): MatchRun | undefined {
     return slice(this.#flushing.get(group), from, limit) ?? slice(this.#newest.get(group), from, limit);
   }
@@ -33,7 +33,7 @@ export class RecentMatches {
     this.#flushing.delete(group);
   }
 
-  /** Everything known now is about to be written. */
+  /** Returns all matches for a checkpoint. They stay readable until `endFlush`. */
   beginFlush(): ReadonlyMap<number, MatchRun> {
     for (const [group, run] of this.#newest) {
       const older = this.#flushing.get(group);

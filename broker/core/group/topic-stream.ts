@@ -7,7 +7,7 @@ export interface TopicDefinition extends OptionValues<typeof changeableTopicOpti
   readonly id: number;
   readonly name: string;
   readonly owner: string;
-  /** How many partitions its messages are spread over. */
+  /** The number of partitions of the topic. */
   readonly partitions: number;
   readonly createdAt: number;
   readonly catalogOffset: number;
@@ -26,29 +26,20 @@ export function decodeTopicDefinition(defined: ITopicDefined): TopicDefinition {
 }
 
 export function encodeTopicDefinition(definition: TopicDefinition): ITopicDefined {
-  const { id, name, owner, createdAt, catalogOffset, partitions } = definition;
-  return {
-    id,
-    name,
-    owner,
-    createdAt,
-    catalogOffset,
-    partitions,
-    options: decodeOptions(changeableTopicOptions, definition),
-  };
+  return { ...definition, options: decodeOptions(changeableTopicOptions, definition) };
 }
 
-/** Samples of the span: so exactly it is trimmed, never too much. */
+/** Retention is tracked in this many steps. A topic may keep one step too much, but never too little. */
 const samples = 64;
 
-/** The messages of one topic in one partition: what is kept of them for reading. Part of the fold. */
+/** The retained messages of one topic in one partition. Part of the fold. */
 export class TopicStream {
   #definition: TopicDefinition;
   accepted = 0;
   acceptedBytes = 0;
-  /** The last message plus one. */
+  /** The offset of the last message, plus one. */
   nextMatchFrom = 0;
-  /** Messages below cannot be read from the topic any more. */
+  /** Messages below this offset can no longer be read from the topic. */
   trimmed = 0;
   readonly #span = new HistorySpan();
   #newestAt = 0;
@@ -71,17 +62,15 @@ export class TopicStream {
     return this.#definition.id;
   }
 
-  /** Something of it can be read. */
   get hasMessages(): boolean {
     return this.nextMatchFrom > this.trimmed;
   }
 
-  /** Messages that can be read. */
+  /** The number of retained messages. */
   get kept(): number {
     return this.#span.count;
   }
 
-  /** Bytes of the messages that can be read. */
   get keptBytes(): number {
     return this.#span.bytes;
   }
@@ -94,7 +83,7 @@ export class TopicStream {
     this.#span.add(offset, size, at);
   }
 
-  /** Where the retention begins now; undefined while nothing has to go. */
+  /** The offset below which messages exceed the retention, or undefined if none do. */
   trimBelow(now: number): number | undefined {
     if (!this.hasMessages) return undefined;
     const { retentionMs, retentionBytes } = this.#definition;

@@ -19,7 +19,7 @@ export class VarintWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** A copy of exactly what was written. */
+  /** Returns a copy of the written bytes. */
   finish(): Uint8Array {
     return this.#bytes.slice(0, this.#length);
   }

@@ -1,7 +1,10 @@
 import { parseFilter, withoutMark } from './filter.ts';
 import { FilterTrie } from './filter-trie.ts';
 
-/** Whether a filter matches an address; undefined when it is no filter. That a topic is private hides nothing: who asks may read it. */
+/**
+ * Compiles a filter into a test, or returns undefined if it is invalid. Private topics match too: the caller checks
+ * rights.
+ */
 export function addressTest(filter: string): ((address: string) => boolean) | undefined {
   const levels = parseFilter(filter);
   if (levels === undefined) return undefined;

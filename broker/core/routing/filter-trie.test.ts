@@ -69,7 +69,7 @@ test('what is not there is removed without harm', () => {
   trie.remove(['a', 'b'], 1);
   trie.remove(['a'], 2);
   assert.equal(trie.matches(['a']), [1]);
-  trie.clear();
+  trie.remove(['a'], 1);
   assert.equal(trie.matches(['a']), []);
 });
 

@@ -4,18 +4,18 @@ interface TrieNode<Value> {
   readonly literals: Map<string, TrieNode<Value>>;
   one: TrieNode<Value> | undefined;
   any: TrieNode<Value> | undefined;
-  /** Reached by `#`: stays reached, whatever comes. */
+  /** The node stands for `#`, so it also matches all further levels. */
   readonly isAny: boolean;
-  /** Whose filter ends here. */
+  /** The values whose filter ends at this node. */
   readonly values: Set<Value>;
 }
 
 /**
- * Filters, and for an address the values of those that match. All ways through the trie are walked side by side, level by
- * level: a look-up costs at most levels × reached nodes, however many `#` a hostile filter has.
+ * Finds the filters that match an address. All paths through the trie advance together, level by level. A lookup costs
+ * at most levels × reached nodes, however many `#` a hostile filter has.
  */
 export class FilterTrie<Value> {
-  #root = newNode<Value>(false);
+  readonly #root = newNode<Value>(false);
   #size = 0;
 
   get size(): number {
@@ -44,12 +44,7 @@ export class FilterTrie<Value> {
     }
   }
 
-  clear(): void {
-    this.#root = newNode(false);
-    this.#size = 0;
-  }
-
-  /** In no order, each value once per filter it was added with. */
+  /** The values of all matching filters, unordered. A value appears once for each of its matching filters. */
   matches(address: Levels): Value[] {
     let reached = new Set<TrieNode<Value>>();
     const [first = ''] = address;
@@ -67,13 +62,13 @@ export class FilterTrie<Value> {
       reached = next;
     }
     const values: Value[] = [];
-    // One by one: as many as there may be subscriptions are too many arguments for one call.
+    // No spread: there may be more subscriptions than a call can take arguments.
     for (const node of reached) for (const value of node.values) values.push(value);
     return values;
   }
 }
 
-/** `#` may stand for nothing: whoever is at a node is behind its `#` too. */
+/** Adds a node and its `#` child, because `#` also matches zero levels. */
 function reach<Value>(reached: Set<TrieNode<Value>>, node: TrieNode<Value> | undefined): void {
   for (let next = node; next !== undefined; next = next.any) reached.add(next);
 }

@@ -1,13 +1,14 @@
 import { limits } from '../../../proto/limits.ts';
 
-/** Exactly one level. In text `+` says the same. */
+/** The wildcard for exactly one level. Users may also write `+`. */
 export const oneLevel = '*';
-/** Any number of levels, also none. */
+/** The wildcard for zero or more levels. */
 export const anyLevels = '#';
 
 /**
- * Stands before the address of a message whose topic is private: only a filter that names the topic matches it, none that
- * begins with a wildcard. No topic's name can begin with it.
+ * Prefix of the logged address of a private topic's message. No topic name can begin with it, and a filter that begins
+ * with a wildcard does not match it. The mark is in the log so that a replay gives the same result whatever the catalog
+ * says by then. That is why a topic's privacy cannot change.
  */
 const privateMark = '$';
 
@@ -15,23 +16,23 @@ export function markPrivate(address: string): string {
   return privateMark + address;
 }
 
-/** As its publisher wrote it. */
+/** The address as its publisher wrote it. */
 export function withoutMark(address: string): string {
   return address.startsWith(privateMark) ? address.slice(privateMark.length) : address;
 }
 
-/** A filter's levels, wildcards among them, or an address's; never empty. */
+/** The levels of a filter or an address. Never empty. */
 export type Levels = readonly string[];
 
-/** Anything printable but spaces, the separator and the wildcards. A lone surrogate is no character. */
+/** A valid level: printable characters except spaces, slashes, wildcards and lone surrogates. */
 const level = /^[^\s/*+#\p{C}]+$/u;
 
-/** Levels of a topic's path or a whole address; undefined when it is none: an empty level, a wildcard, too many or too long. */
+/** Splits a path or address into levels. Undefined if it has an empty level or a wildcard, or exceeds the limits. */
 export function parseAddress(text: string): Levels | undefined {
   return parseLevels(text, (part) => level.test(part));
 }
 
-/** A filter in its canonical form: filters that match the same addresses by order of wildcards only are equal. */
+/** Parses a filter into canonical form, in which filters that differ only in the order of adjacent wildcards are equal. */
 export function parseFilter(text: string): Levels | undefined {
   const levels = parseLevels(
     text,
@@ -44,7 +45,7 @@ export function formatLevels(levels: Levels): string {
   return levels.join('/');
 }
 
-/** The topic that a filter is about; undefined when its first level is a wildcard: every topic, existing or to come. */
+/** The topic that a filter names. Undefined if it begins with a wildcard and so covers all present and future topics. */
 export function topicOfFilter(filter: Levels): string | undefined {
   const [first] = filter;
   return first === oneLevel || first === anyLevels ? undefined : first;
@@ -56,7 +57,10 @@ function parseLevels(text: string, isLevel: (part: string) => boolean): Levels |
   return levels.length <= limits.addressLevelsMax && levels.every(isLevel) ? levels : undefined;
 }
 
-/** In a run of wildcards the single levels come first and one `#` last: it says the same, and a trie has fewer ways through. */
+/**
+ * Rewrites each run of wildcards as its `*`s followed by at most one `#`. It matches the same with fewer paths in the
+ * trie.
+ */
 function canonical(levels: Levels): Levels {
   const result: string[] = [];
   let hasAny = false;

@@ -4,7 +4,7 @@ export function formatMessageId(partition: number, offset: number): string {
   return `${partition}-${offset}`;
 }
 
-/** A message id routes itself: it names its partition and its place there. */
+/** Splits an id into partition and offset, so a message can be found without a lookup. */
 export function parseMessageId(id: string): { readonly partition: number; readonly offset: number } {
   const match = /^(0|[1-9]\d{0,6})-(0|[1-9]\d{0,15})$/.exec(id);
   const offset = Number(match?.[2]);

@@ -3,8 +3,8 @@ import type { GroupRecord, TopicRecord } from '../catalog/catalog-record.ts';
 import { topicOfFilter } from './filter.ts';
 
 /**
- * The partitions that must know of a definition, in a cluster of `partitions` data partitions: of a subscription those of
- * its topic, or all of them when its filter begins with a wildcard, so that later topics are covered.
+ * The partitions that need a definition. A subscription lives in the partitions of its topic. If its filter begins with
+ * a wildcard, it lives in all partitions, which also covers future topics.
  */
 export function placesOf(
   record: GroupRecord | TopicRecord,

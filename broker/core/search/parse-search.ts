@@ -5,35 +5,36 @@ import { BrokerError } from '../broker-error.ts';
 import { addressTest } from '../routing/address-test.ts';
 import { withoutMark } from '../routing/filter.ts';
 
-/** What a search looks at. */
 export interface SearchedMessage {
   readonly id: string;
-  /** When it was published, ms. */
+  /** The publish date, in ms. */
   readonly timestamp: number;
   readonly message: IMessage;
-  /** Of a dead letter: why it died, and what its last consumer said. */
+  /** A dead letter's reason and its last consumer's error text. */
   readonly cause: string;
 }
 
 export type Search = (searched: SearchedMessage) => boolean;
 
-/** One word of a search as it was written. */
+/** One term of a search, as typed. */
 interface Term {
-  /** Where it begins, from 0. */
+  /** The term's position in the search text, from 0. */
   readonly at: number;
   readonly isInverse: boolean;
   readonly field: string | undefined;
   readonly value: string;
-  /** Between quotation marks nothing has a meaning of its own. */
+  /** In a quoted value, no character is special. */
   readonly isQuoted: boolean;
 }
 
 const term = /(!?)(?:([a-z]+(?:\.[^\s:"]*)?):)?(?:"((?:[^"\\]|\\.)+)"(?!\S)|([^\s"]\S*))?/iy;
 
 /**
- * A message is found when all terms fit, of those with `!` before them none: `text` or `"two words"` anywhere in it, whatever the case,
- * `key:order-42`, `key:order-*`, `address:orders/#`, `header.type:invoice`, `after:2h`, `before:2030-01-31T12:00Z`.
- * @throws BrokerError `invalid_search`, which says where
+ * Compiles a search. A message must match every term, and `!` negates a term. Terms: `text` or `"two words"` (anywhere,
+ * ignoring case), `key:order-42`, `key:order-*`, `address:orders/#`, `header.type:invoice`, `after:2h`,
+ * `before:2030-01-31T12:00Z`.
+ *
+ * @throws BrokerError `invalid_search`, with the position
  */
 export function parseSearch(text: string, now: number): Search {
   const terms = termsOf(text);
@@ -42,7 +43,7 @@ export function parseSearch(text: string, now: number): Search {
     .map((each) => ({ ...each, value: each.value.toLowerCase() }));
   const fields = terms.flatMap((each) => {
     if (each.field === undefined) return [];
-    const fits = fitting(each, each.field, now);
+    const fits = fieldTest(each, each.field, now);
     return each.isInverse ? (searched: SearchedMessage) => !fits(searched) : fits;
   });
   return (searched) => {
@@ -55,7 +56,7 @@ export function parseSearch(text: string, now: number): Search {
 
 const decoder = new TextDecoder();
 
-/** All that words are looked for in, in small letters. */
+/** The searchable text of a message, in lower case. */
 function textOf({ cause, id, message }: SearchedMessage): string {
   const { address, headers, key, payload } = message;
   const named = (headers ?? []).flatMap(({ name, value }) => [name, value]);
@@ -84,50 +85,34 @@ function whatIsMissing(next: string | undefined): string {
     : 'something to look for is missing.';
 }
 
-/** `at` counts from 0, people from 1. */
+/** Builds the error. `at` counts from 0, and the message counts from 1. */
 function wrong(at: number, what: string): BrokerError {
   return new BrokerError('invalid_search', { detail: `At character ${at + 1}: ${what}` });
 }
 
-function fitting(each: Term, field: string, now: number): Search {
-  switch (field) {
-    case 'key':
-      return keyed(valueTest(each));
-    case 'address':
-      return addressed(each);
-    case 'after': {
-      const time = timeIn(each, now);
-      return ({ timestamp }) => timestamp >= time;
-    }
-    case 'before': {
-      const time = timeIn(each, now);
-      return ({ timestamp }) => timestamp < time;
-    }
-    default:
-      if (/^header\../.test(field)) return headed(field.slice('header.'.length), valueTest(each));
-      throw wrong(
-        each.at,
-        `there is no ${field}, only key, address, header.NAME, after and before. Text with a colon stands between quotation marks.`,
-      );
+function fieldTest(each: Term, field: string, now: number): Search {
+  const fits = valueTest(each);
+  if (field === 'key') return ({ message }) => fits(message.key ?? '');
+  if (field === 'address') return addressed(each);
+  if (field === 'after' || field === 'before') {
+    const time = timeIn(each, now);
+    return ({ timestamp }) => (field === 'after' ? timestamp >= time : timestamp < time);
   }
+  const header = /^header\.(.+)/.exec(field)?.[1];
+  if (header === undefined) {
+    const known = 'key, address, header.NAME, after and before';
+    throw wrong(each.at, `there is no ${field}, only ${known}. Put text with a colon in quotation marks.`);
+  }
+  // Header names ignore case, as in HTTP.
+  return ({ message }) =>
+    (message.headers ?? []).some(({ name, value }) => name?.toLowerCase() === header && fits(value ?? ''));
 }
 
-/** As in grants: all of it, or how it begins and `*`. */
+/** Matches the whole value, or a prefix if the value ends in `*`. */
 function valueTest({ isQuoted, value }: Term): (text: string) => boolean {
   const beginning = value.slice(0, -1);
   return !isQuoted && value.endsWith('*') ? (text) => text.startsWith(beginning) : (text) => text === value;
 }
-
-const keyed =
-  (fits: (text: string) => boolean): Search =>
-  ({ message }) =>
-    fits(message.key ?? '');
-
-/** Names of headers are the same in any case, as in HTTP. */
-const headed =
-  (wanted: string, fits: (text: string) => boolean): Search =>
-  ({ message }) =>
-    (message.headers ?? []).some(({ name, value }) => name?.toLowerCase() === wanted && fits(value ?? ''));
 
 function addressed({ at, value }: Term): Search {
   const fits = addressTest(value);

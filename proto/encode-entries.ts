@@ -5,14 +5,14 @@ const slabBytes = 64 * 1024;
 let slab = Buffer.alloc(0);
 let used = 0;
 
-/** The bytes of each entry, all in one buffer. They may be kept for long. */
+/** Encodes entries into one shared buffer. The results are safe to keep for a long time. */
 export function encodeEntries(entries: readonly IEntry[]): Uint8Array[] {
   return encodeEach(entries, Entry.encode, allocate);
 }
 
 /**
- * Node's own small buffers are cut from larger ones that everybody writes to: each entry that is kept would keep one of those
- * (measured: 2 KiB of memory for an entry of 60 bytes). These hold nothing but entries, in the order in which they go.
+ * Allocates from slabs that hold only entries, which are freed in order. With Node's shared pool, each kept entry would
+ * pin unrelated data (measured: 2 KiB for an entry of 60 bytes).
  */
 function allocate(size: number): Buffer {
   if (size > slabBytes / 4) return Buffer.allocUnsafeSlow(size);

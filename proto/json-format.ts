@@ -1,11 +1,11 @@
 import { tokensOf } from './json-text.ts';
 
-/*
- * JSON text as people and other programs want to read it. Only white space changes: JavaScript would round long numbers, drop repeated names
- * and write other escapes.
+/**
+ * Formats JSON text by changing only white space. Parsing it would round long numbers, drop repeated names and change
+ * escapes.
  */
 
-/** On one line. In valid JSON text a line break stands only between values, where a space means the same. */
+/** Replaces line breaks with spaces. In valid JSON they occur only between tokens, so the meaning stays. */
 export function onOneLine(json: string): string {
   return json.replace(/[\r\n]/g, ' ');
 }
@@ -18,7 +18,7 @@ export function compactJson(json: string): string {
 const isOpening = (token: string | undefined): boolean => token === '{' || token === '[';
 const isClosing = (token: string | undefined): boolean => token === '}' || token === ']';
 
-/** How many levels of lists and objects with something in them there are. */
+/** The nesting depth of non-empty arrays and objects. */
 export function jsonHeight(json: string): number {
   let [depth, height] = [0, 0];
   for (const token of tokensOf(Buffer.from(json))) {
@@ -29,7 +29,7 @@ export function jsonHeight(json: string): number {
   return height;
 }
 
-/** Over several lines. A list or object below `depth` levels is shown by its size alone: `{…3}`. */
+/** Indents JSON text. An array or object deeper than `depth` is shown as its size: `{…3}`. */
 export function prettyJson(json: string, depth = Number.POSITIVE_INFINITY): string {
   const tokens = [...tokensOf(Buffer.from(json))];
   const lineBreak = (level: number): string => `\n${'  '.repeat(level)}`;
@@ -51,7 +51,7 @@ export function prettyJson(json: string, depth = Number.POSITIVE_INFINITY): stri
   return text;
 }
 
-/** Where the list or object ends that begins at `start`, and how many items or fields it has. */
+/** The end and the number of members of the array or object that begins at `start`. */
 function measure(tokens: readonly string[], start: number): { readonly end: number; readonly size: number } {
   let [end, size, depth] = [start, 1, 0];
   for (; end < tokens.length; end++) {

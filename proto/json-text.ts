@@ -1,4 +1,4 @@
-/** A part of a text: from `start` up to `end`, which is not part of it. */
+/** A range of bytes from `start` to `end` (exclusive). */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -17,7 +17,7 @@ const space = 0x20;
 /** Up to this length a loop finds the end of a string sooner than `indexOf` does. */
 const shortString = 24;
 
-/** The place of the quote that ends the string whose first character is at `start`; the end of the text when there is none. */
+/** The position of the closing quote of the string whose content begins at `start`, or the end of the text. */
 function endOfString(json: Uint8Array, start: number): number {
   let at = start;
   for (const far = start + shortString; at < far; at++) {
@@ -34,7 +34,7 @@ function endOfString(json: Uint8Array, start: number): number {
   }
 }
 
-/** The next place that is no white space. */
+/** The first position from `start` on that is not white space. */
 function afterSpace(json: Uint8Array, start: number): number {
   let at = start;
   while (json[at]! <= space) at += 1;
@@ -42,8 +42,8 @@ function afterSpace(json: Uint8Array, start: number): number {
 }
 
 /**
- * Where the value ends that begins at `start`; -1 when lists and objects in it are nested deeper than `depthMax`. Any bytes will do: of
- * text that is not valid JSON the answer means nothing, but each byte is read at most once.
+ * The end of the value that begins at `start`, or -1 if it is nested deeper than `depthMax`. Safe for any input:
+ * invalid JSON gives a meaningless result, but no byte is read twice.
  */
 function endOfValue(json: Uint8Array, start: number, depthMax: number): number {
   const first = json[start]!;
@@ -102,7 +102,7 @@ class ValueFinder {
     this.#depthMax = depthMax;
   }
 
-  /** Reads the value at `start`, which is `level` steps down the path; gives back its end, -1 when it is nested too deeply. */
+  /** Reads the value at `start`, which is `level` steps down the path. Returns its end, or -1 if it is nested too deeply. */
   read(start: number, level: number): number {
     const at = afterSpace(this.#json, start);
     const step = this.#path[level];
@@ -169,9 +169,12 @@ function isName(json: Uint8Array, start: number, end: number, name: string): boo
 }
 
 /**
- * Where the values at `path` are, in order: names of fields, and `*` for each item of a list. An item that has no such value counts as
- * `undefined`, so that places in the list stay the same. Gives back `undefined` when the text is nested deeper than `depthMax`. The text
- * need not be valid, but only of valid text the answer means something.
+ * Finds the byte ranges of the values at `path`. Payloads are passed on as these bytes and never re-serialised, because
+ * JavaScript rounds long numbers and drops repeated names.
+ *
+ * `path` holds field names, and `*` for each array item. An item without the value yields `undefined`, so indices stay
+ * aligned. Returns `undefined` if the text is nested deeper than `depthMax`. Invalid JSON is safe, but gives a
+ * meaningless result.
  */
 export function findValues(
   json: Uint8Array,

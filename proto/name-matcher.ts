@@ -1,11 +1,11 @@
-/** In names nothing else can stand: what has more in it is an expression. */
+/** The characters of names. A text with any other character is an expression. */
 const ofNames = /^[\w.-]*$/;
-/** What an expression may have here beside the characters of names: no repetition but `.*`, so that no name takes long. */
+/** The allowed expressions. `.*` is the only repetition, so matching cannot take long. */
 const simple = /^(?:[\w.@-]|\.\*|\\\.|\||\^|\$)*$/;
 
 /**
- * Finds names in a list that is too long for a client: by a text, whatever the case, or by an expression of texts, `.`, `.*`, `^`,
- * `$` and `|`; `!` before it means all others. Undefined for any other expression.
+ * Compiles a filter for names, ignoring case: a substring, or an expression of text, `.`, `.*`, `^`, `$` and `|`. A
+ * leading `!` negates it. Returns undefined for any other expression.
  */
 export function nameMatcher(written: string): ((name: string) => boolean) | undefined {
   const isInverse = written.startsWith('!');
@@ -26,7 +26,7 @@ function anyOf(ways: readonly Finds[]): Finds {
   return (name) => ways.some((finds) => finds(name));
 }
 
-/** The pieces between `.*`, each as early as it can stand: that is right, and looks at a name once. */
+/** Matches the pieces between `.*` from left to right, each at its earliest position. This needs no backtracking. */
 function inOrder(way: string): Finds {
   const expressions = way.split('.*').map((piece) => new RegExp(piece, 'gi'));
   return (name) => {

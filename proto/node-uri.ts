@@ -1,4 +1,4 @@
-/** How the certificate of a node names it, among its alternative names: `URI:chasqui://node/NAME`. */
+/** The subject alternative name that identifies a node in its certificate. */
 export function nodeUri(node: string): string {
   return `chasqui://node/${encodeURIComponent(node)}`;
 }

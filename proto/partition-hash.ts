@@ -19,13 +19,13 @@ export function partitionOfQueue(name: string, partitions: number): number {
   return 1 + (hashText(name) % partitions);
 }
 
-/** The partitions that hold the messages of a topic: `count` of them, side by side from the place of its name. */
+/** The `count` consecutive partitions of a topic, starting at the hash of its name. */
 export function partitionsOfTopic(name: string, count: number, partitions: number): number[] {
   const first = hashText(name) % partitions;
   return Array.from({ length: Math.min(count, partitions) }, (_, index) => 1 + ((first + index) % partitions));
 }
 
-/** Where a message of the topic goes: order is kept among messages of one key. */
+/** The partition for a topic's message. Messages with the same key share a partition, which keeps them in order. */
 export function partitionOfTopicMessage(name: string, count: number, key: string, partitions: number): number {
   const index = count === 1 ? 0 : hashText(key) % Math.min(count, partitions);
   return 1 + ((hashText(name) + index) % partitions);

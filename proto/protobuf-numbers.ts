@@ -7,10 +7,10 @@ protobuf.configure();
 const readAny: () => unknown = protobuf.Reader.prototype.uint64;
 const writeAny = protobuf.Writer.prototype.uint64;
 const writeMany = protobuf.Writer.prototype.uint64s;
-/** Of 7 bits each: what is longer may be no safe integer. */
+/** Varints of up to seven bytes are always safe integers. Longer ones use the library's code. */
 const groupsMax = 7;
 
-// All without an object for the halves of each number.
+// These replacements avoid the object that protobufjs allocates for the two halves of each 64-bit number.
 
 function readNumber(this: protobuf.Reader): number {
   const { buf, pos } = this;
@@ -33,7 +33,7 @@ function writeNumber(this: protobuf.Writer, value: number): protobuf.Writer {
   if (isShort(value)) return this.uint32(value);
   if (!(value > 0 && value <= Number.MAX_SAFE_INTEGER)) return writeAny.call(this, value);
   const [a, b, c, d] = [value & 0x7f, value & 0x3f80, value & 0x1fc000, value & 0xfe00000];
-  // Four groups at once, each with the bit that says that more follows.
+  // Writes the first four varint bytes at once, each with its continuation bit.
   return this.fixed32(a | (b << 1) | (c << 2) | (d << 3) | 0x80808080).uint32(value / 2 ** 28);
 }
 
@@ -41,7 +41,7 @@ function writeNumbers(this: protobuf.Writer, values: readonly number[]): protobu
   return (values.every(isShort) ? this.uint32s : writeMany).call(this, values as number[]);
 }
 
-/** Of 32 bits. */
+/** Whether the value is an unsigned 32-bit integer. */
 function isShort(value: number): boolean {
   return value >>> 0 === value;
 }

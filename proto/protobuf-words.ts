@@ -1,11 +1,12 @@
-// Most strings of a log come again and again: content types, users, producers. protobufjs joins each of them anew from pieces.
+// Caches decoded strings. Most strings in a log repeat (content types, users, producers), and protobufjs would rebuild
+// each.
 import protobuf from 'protobufjs/minimal.js';
 
-/** Longer ones seldom repeat. */
+/** Longer strings rarely repeat, and are not cached. */
 const wordLengthMax = 64;
 const placesMax = 256;
 
-/** The last word that came for each place, ASCII only: its characters are its bytes. */
+/** The last string seen in each hash slot. ASCII only, so that characters can be compared with bytes. */
 const words = new Array<string>(placesMax).fill('');
 
 const readAnew = protobuf.Reader.prototype.stringVerify;

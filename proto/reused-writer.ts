@@ -1,13 +1,13 @@
 import protobuf from 'protobufjs/minimal.js';
 
-/** The writer's buffer is used again and again, unless something large made it grow beyond this. */
+/** The writer's buffer is reused unless it has grown beyond this size. */
 const keptBytesMax = 1024 * 1024;
 
 type Allocate = (size: number) => Uint8Array;
 
 let writer = protobuf.Writer.create();
 
-/** What is written, as bytes of its own: one allocation, and no growing of buffers. `write` encodes nothing else by this. */
+/** Runs `write` on the shared writer and returns a copy, with one allocation. `write` must not call this function. */
 export function encodeReusing(
   write: (writer: protobuf.Writer) => void,
   allocate: Allocate = Buffer.allocUnsafe,
@@ -21,10 +21,7 @@ export function encodeReusing(
   return bytes;
 }
 
-/**
- * The bytes of each item, all in one buffer: one allocation a batch instead of three an item
- * (measured: a third of the time that encoding took).
- */
+/** Encodes items into one buffer: one allocation per batch instead of three per item, which took a third of the time. */
 export function encodeEach<T>(
   items: readonly T[],
   encode: (item: T, writer: protobuf.Writer) => unknown,

@@ -3,7 +3,7 @@ const part = /(\d+(?:\.\d+)?)(ms|s|m|h|d)/g;
 const whole = /^(?:\d+(?:\.\d+)?(?:ms|s|m|h|d))+$/;
 const instant = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d))?$/;
 
-/** `30s`, `5m`, `1h30m`, `250ms`, `2d` or `0` in whole milliseconds; undefined when it is none, infinite when it is too long. */
+/** Parses `30s`, `1h30m`, `250ms`, `2d` or `0` into milliseconds. Undefined if invalid, Infinity if too long. */
 export function durationOf(typed: string): number | undefined {
   if (typed === '0') return 0;
   if (!whole.test(typed)) return undefined;
@@ -12,7 +12,7 @@ export function durationOf(typed: string): number | undefined {
   return Number.isSafeInteger(Math.round(ms)) ? Math.round(ms) : Number.POSITIVE_INFINITY;
 }
 
-/** A time as people type it, in ms: with a zone, a day (UTC), or a duration for so long ago. Undefined when it is none of them. */
+/** Parses a date-time with a zone, a day (UTC), or a duration meaning "that long ago", into ms. Undefined if invalid. */
 export function timeOf(typed: string, now: number): number | undefined {
   const ms = new Date(instant.test(typed) ? typed : now - (durationOf(typed) ?? Number.NaN)).getTime();
   return Number.isNaN(ms) ? undefined : ms;

@@ -1,20 +1,20 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { exact, Instant, PageQuery, QueueName } from './shared.ts';
+import { exact, Instant, oneOf, optionalInteger, optionalString, PageQuery, QueueName } from './shared.ts';
 import { Username } from './users.ts';
 
-/** Of queues, topics and subscriptions. */
+/** Selects queues, topics and subscriptions by name. */
 export const Pattern = Type.String({
   pattern: limits.grantPattern,
-  description: 'A name, or how names begin and `*`',
+  description: 'A name, or a prefix followed by `*`',
   examples: ['orders.*'],
 });
-const Rights = Type.Array(Type.Union([Type.Literal('publish'), Type.Literal('consume'), Type.Literal('admin')]), {
+const Rights = Type.Array(oneOf(['publish', 'consume', 'admin']), {
   minItems: 1,
   maxItems: 3,
   uniqueItems: true,
   description:
-    'publish: send; consume: receive, settle, read; admin: create, change, purge, delete. Each shows that it is there',
+    'publish: send; consume: receive, settle, read; admin: create, change, purge, delete. Any right makes the resource visible',
 });
 
 export const GrantParams = exact({ username: Username, pattern: Pattern });
@@ -26,13 +26,13 @@ export const Grant = exact(
 );
 export type Grant = Static<typeof Grant>;
 export const GrantPage = exact(
-  { grants: Type.Array(Type.Ref('Grant')), cursor: Type.Optional(Type.String()) },
+  { grants: Type.Array(Type.Ref('Grant')), cursor: optionalString() },
   { $id: 'GrantPage' },
 );
 export type GrantPage = { grants: Grant[]; cursor?: string };
 export const ListGrantsQuery = exact({
   username: Type.Optional(Username),
-  name: Type.Optional({ ...QueueName, description: 'Only grants that hold for what has this name' }),
+  name: Type.Optional({ ...QueueName, description: 'Only grants that apply to this name' }),
   ...PageQuery,
 });
 export type ListGrantsQuery = Static<typeof ListGrantsQuery>;
@@ -50,22 +50,19 @@ export type ServiceToken = Static<typeof ServiceToken>;
 export const ServiceTokenList = exact({ tokens: Type.Array(Type.Ref('ServiceToken')) }, { $id: 'ServiceTokenList' });
 export type ServiceTokenList = { tokens: ServiceToken[] };
 export const NewServiceToken = exact(
-  { ...serviceToken, token: Type.String({ description: 'Goes into the Authorization header; never shown again' }) },
+  {
+    ...serviceToken,
+    token: Type.String({ description: 'Send it in the Authorization header. It is shown only once' }),
+  },
   { $id: 'NewServiceToken' },
 );
 export type NewServiceToken = Static<typeof NewServiceToken>;
 export const CreateServiceToken = exact(
   {
-    name: Type.String({ pattern: limits.namePattern, description: 'What it is for' }),
+    name: Type.String({ pattern: limits.namePattern, description: 'The purpose of the token' }),
     pattern: Type.Optional({ ...Pattern, default: '*' }),
     rights: Rights,
-    lifetimeMs: Type.Optional(
-      Type.Integer({
-        minimum: 60_000,
-        maximum: limits.serviceTokenMsMax,
-        description: '90 days unless told',
-      }),
-    ),
+    lifetimeMs: optionalInteger({ minimum: 60_000, maximum: limits.serviceTokenMsMax, description: 'Default 90 days' }),
   },
   { $id: 'CreateServiceToken' },
 );

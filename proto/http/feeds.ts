@@ -1,8 +1,17 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { Counter, exact, Instant, MessageFields, PayloadText, QueueName } from './shared.ts';
+import {
+  Counter,
+  exact,
+  Instant,
+  MessageFields,
+  optionalInteger,
+  optionalString,
+  PayloadText,
+  QueueName,
+} from './shared.ts';
 
-/** A place for each node of the largest cluster, and those with the longest names. */
+/** Long enough for one position per node, in the largest cluster with the longest node names. */
 export const feedCursorMax = 12_000;
 
 /** `GET /v1/feed` */
@@ -10,13 +19,15 @@ export const FeedQuery = exact({
   queue: Type.Optional(QueueName),
   subscription: Type.Optional(QueueName),
   topic: Type.Optional(QueueName),
-  filter: Type.Optional(
-    Type.String({ maxLength: limits.addressBytesMax, description: 'Of the addresses of topics: orders/*, orders/#' }),
-  ),
-  cursor: Type.Optional(
-    Type.String({ maxLength: feedCursorMax, description: 'Of the last answer; without it: from now on' }),
-  ),
-  waitMs: Type.Optional(Type.Integer({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' })),
+  filter: optionalString({
+    maxLength: limits.addressBytesMax,
+    description: 'A filter for topic addresses, such as orders/* or orders/#',
+  }),
+  cursor: optionalString({
+    maxLength: feedCursorMax,
+    description: 'The cursor of the last response. Without it, the feed starts now',
+  }),
+  waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),
   payloadText: PayloadText,
 });
 export type FeedQuery = Static<typeof FeedQuery>;
@@ -24,7 +35,7 @@ export type FeedQuery = Static<typeof FeedQuery>;
 export const FeedMessage = exact(
   {
     ...MessageFields,
-    queue: Type.Optional(Type.String({ description: 'Where it was sent to, when that is a queue' })),
+    queue: optionalString({ description: 'The queue of the message, if it was sent to one' }),
     dueAt: Type.Optional(Instant),
   },
   { $id: 'FeedMessage' },
@@ -37,11 +48,11 @@ export const FeedPage = exact(
     cursor: Type.String(),
     dropped: {
       ...Counter,
-      description: 'Came since the last poll and are not here: they came faster than they were fetched',
+      description: 'Messages that were skipped since the last poll, because they arrived faster than they were fetched',
     },
     gap: Type.Optional(
       Type.Literal(true, {
-        description: 'The node does not know the cursor any more: how many are missing before `messages` is not known',
+        description: 'The cursor has expired. An unknown number of messages is missing before `messages`',
       }),
     ),
   },

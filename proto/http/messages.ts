@@ -7,6 +7,10 @@ import {
   Instant,
   Looked,
   MessageFields,
+  oneOf,
+  optionalBoolean,
+  optionalInteger,
+  optionalString,
   optionInputs,
   PageQuery,
   PayloadText,
@@ -16,21 +20,17 @@ import {
 
 const outgoing = {
   payload: Type.Optional(Type.Unknown({ description: 'Any JSON value; or payloadBase64 for bytes' })),
-  payloadBase64: Type.Optional(Type.String({ description: 'Bytes; exactly one of payload and payloadBase64' })),
+  payloadBase64: optionalString({ description: 'Bytes; exactly one of payload and payloadBase64' }),
   ...optionInputs(messageOptions),
   deliverAt: Type.Optional(Instant),
-  sequence: Type.Optional(
-    Type.Integer({
-      minimum: 0,
-      maximum: Number.MAX_SAFE_INTEGER,
-      description: 'With producerId: per partition, consecutive from 0',
-    }),
-  ),
+  sequence: optionalInteger({
+    minimum: 0,
+    maximum: Number.MAX_SAFE_INTEGER,
+    description: 'With producerId: per partition, consecutive from 0',
+  }),
 };
 const batch = {
-  producerId: Type.Optional(
-    Type.String({ minLength: 16, maxLength: limits.producerIdLengthMax, pattern: '^[A-Za-z0-9_-]+$' }),
-  ),
+  producerId: optionalString({ minLength: 16, maxLength: limits.producerIdLengthMax, pattern: '^[A-Za-z0-9_-]+$' }),
 };
 
 /** `POST /v1/queues/{queue}/messages` */
@@ -38,19 +38,18 @@ export const SendToQueue = exact(
   { messages: Type.Array(exact(outgoing), { minItems: 1, maxItems: limits.batchMessagesMax }), ...batch },
   { $id: 'SendToQueue' },
 );
-/** Of a message to a topic. */
+/** The extra fields of a message to a topic. */
 const place = {
-  path: Type.Optional(
-    Type.String({ maxLength: limits.addressBytesMax, description: 'Levels between slashes, such as eu/created' }),
-  ),
-  partition: Type.Optional(
-    Type.Integer({
-      minimum: 1,
-      maximum: limits.partitionsMax,
-      description:
-        'Which one `sequence` counts in, as the sender computed it. Where the topic would put the message elsewhere, having been made anew, it is refused there with topic_not_found: ask for the topic again',
-    }),
-  ),
+  path: optionalString({
+    maxLength: limits.addressBytesMax,
+    description: 'Levels between slashes, such as eu/created',
+  }),
+  partition: optionalInteger({
+    minimum: 1,
+    maximum: limits.partitionsMax,
+    description:
+      'The partition that the sender numbered `sequence` for. If the topic was recreated and the message now belongs elsewhere, it is refused with topic_not_found. Fetch the topic again then',
+  }),
 };
 /** `POST /v1/topics/{topic}/messages` */
 export const PublishToTopic = exact(
@@ -60,7 +59,10 @@ export const PublishToTopic = exact(
   },
   { $id: 'PublishToTopic' },
 );
-/** `POST /v1/messages`: one batch to any number of queues and topics, so that a client with many needs one call, not many. */
+/**
+ * `POST /v1/messages`: one batch for any number of queues and topics. With 10,000 queues, a call per queue would be a
+ * request per message, and HTTP would limit the throughput.
+ */
 export const SendMessages = exact(
   {
     messages: Type.Array(
@@ -79,35 +81,40 @@ export type SendMessages = Static<typeof SendMessages>;
 export type OutgoingJson = SendMessages['messages'][number];
 
 export const Receipt = exact(
-  { id: Type.String(), partition: Counter, offset: Counter, copies: Counter, duplicate: Type.Optional(Type.Boolean()) },
+  { id: Type.String(), partition: Counter, offset: Counter, copies: Counter, duplicate: optionalBoolean() },
   { $id: 'Receipt' },
 );
 export type Receipt = Static<typeof Receipt>;
 export const Refused = exact({ error: Type.Ref('ItemError') }, { $id: 'Refused' });
 export type Refused = { error: { code: string; detail?: string; retryAfterMs?: number } };
-/** 201: all accepted; 207: some. When none was, the answer is a Problem whose `results` say why, one by one. */
+/** Status 201 if all messages were accepted, 207 if some were. If none was, the response is a Problem with `results`. */
 export const SendResults = exact(
   { results: Type.Array(Type.Union([Type.Ref('Receipt'), Type.Ref('Refused')])) },
   { $id: 'SendResults' },
 );
 export type SendResults = { results: (Receipt | Refused)[] };
 
+/** The fields that a receive call and an event stream share. */
+export const consumerFields = {
+  leaseMs: optionalInteger({
+    minimum: limits.leaseMsMin,
+    maximum: limits.leaseMsMax,
+    description: "default: the queue's",
+  }),
+  consumer: optionalString({
+    minLength: 1,
+    maxLength: limits.consumerLengthMax,
+    description: 'The name shown in lists of consumers; default: the user name',
+  }),
+  payloadText: PayloadText,
+};
+
 /** `POST /v1/queues/{queue}/receive` */
 export const ReceiveRequest = exact(
   {
-    max: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.receiveMax, description: 'default 1' })),
-    waitMs: Type.Optional(Type.Integer({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' })),
-    leaseMs: Type.Optional(
-      Type.Integer({ minimum: limits.leaseMsMin, maximum: limits.leaseMsMax, description: "default: the queue's" }),
-    ),
-    consumer: Type.Optional(
-      Type.String({
-        minLength: 1,
-        maxLength: limits.consumerLengthMax,
-        description: 'A name to be seen under; default: the user',
-      }),
-    ),
-    payloadText: PayloadText,
+    max: optionalInteger({ minimum: 1, maximum: limits.receiveMax, description: 'default 1' }),
+    waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),
+    ...consumerFields,
   },
   { $id: 'ReceiveRequest' },
 );
@@ -118,12 +125,10 @@ export const Delivery = exact(
     lease: Type.String(),
     attempt: Type.Integer({ minimum: 1 }),
     leaseUntil: Instant,
-    alone: Type.Optional(
-      Type.Boolean({
-        description:
-          'true: its consumers were lost again and again. Handle nothing beside it, or the next crash costs other messages an attempt, too',
-      }),
-    ),
+    alone: optionalBoolean({
+      description:
+        'true: the leases of this message ran out repeatedly. Handle it alone, or another crash costs other messages an attempt too',
+    }),
   },
   { $id: 'Delivery' },
 );
@@ -142,14 +147,12 @@ export const SettleRequest = exact(
     nack: leases(
       exact({
         lease,
-        delayMs: Type.Optional(Type.Integer({ minimum: 0, maximum: limits.delayMsMax })),
+        delayMs: optionalInteger({ minimum: 0, maximum: limits.delayMsMax }),
         error: Type.Optional(reason),
-        temporary: Type.Optional(
-          Type.Boolean({
-            description:
-              'true: the consumer cannot handle it now, and the message is not the reason. No attempt is counted. It comes again at once; if this happens again, after a pause that doubles each time, from 1 s to 1 min',
-          }),
-        ),
+        temporary: optionalBoolean({
+          description:
+            'true: the failure is not caused by the message, so no attempt is counted. The message returns at once. After further temporary nacks it returns after a pause that doubles from 1 s to 1 min',
+        }),
       }),
     ),
     reject: leases(exact({ lease, reason: Type.Optional(reason) })),
@@ -161,36 +164,23 @@ export const SettleRequest = exact(
 export type SettleRequest = Static<typeof SettleRequest>;
 export const Settled = exact(
   {
-    outcome: Type.Union([
-      Type.Literal('acked'),
-      Type.Literal('returned'),
-      Type.Literal('dead'),
-      Type.Literal('released'),
-      Type.Literal('extended'),
-    ]),
+    outcome: oneOf(['acked', 'returned', 'dead', 'released', 'extended']),
     leaseUntil: Type.Optional(Instant),
-    delayMs: Type.Optional(
-      Type.Integer({ minimum: 1, description: 'Of a temporary nack: the pause before the message comes again' }),
-    ),
+    delayMs: optionalInteger({ minimum: 1, description: 'After a temporary nack: the pause before the next delivery' }),
   },
   { $id: 'Settled' },
 );
 export type Settled = Static<typeof Settled>;
 export const SettleRefused = exact({ lease: Type.String(), error: Type.Ref('ItemError') }, { $id: 'SettleRefused' });
 export type SettleRefused = { lease: string; error: { code: string; detail?: string } };
-/** One result per lease, in the order ack, nack, reject, extend, release. Always 200: a lost lease spoils nothing for the others. */
+/** One result per lease, in the order ack, nack, reject, extend, release. The status is 200 even if some leases are stale. */
 export const SettleResults = exact(
   { results: Type.Array(Type.Union([Type.Ref('Settled'), Type.Ref('SettleRefused')])) },
   { $id: 'SettleResults' },
 );
 export type SettleResults = { results: (Settled | SettleRefused)[] };
 
-export const BrowseState = Type.Union([
-  Type.Literal('ready'),
-  Type.Literal('leased'),
-  Type.Literal('scheduled'),
-  Type.Literal('dead'),
-]);
+export const BrowseState = oneOf(['ready', 'leased', 'scheduled', 'dead']);
 export type BrowseState = Static<typeof BrowseState>;
 export const BrowseQuery = exact({
   state: Type.Optional(BrowseState),
@@ -206,15 +196,15 @@ export const BrowsedMessage = exact(
     attempts: Counter,
     dueAt: Type.Optional(Instant),
     leaseUntil: Type.Optional(Instant),
-    consumer: Type.Optional(Type.String()),
-    reason: Type.Optional(Type.String()),
-    error: Type.Optional(Type.String()),
+    consumer: optionalString(),
+    reason: optionalString(),
+    error: optionalString(),
   },
   { $id: 'BrowsedMessage' },
 );
 export type BrowsedMessage = Static<typeof BrowsedMessage>;
 export const BrowsePage = exact(
-  { messages: Type.Array(Type.Ref('BrowsedMessage')), looked: Looked, cursor: Type.Optional(Type.String()) },
+  { messages: Type.Array(Type.Ref('BrowsedMessage')), looked: Looked, cursor: optionalString() },
   { $id: 'BrowsePage' },
 );
 export type BrowsePage = { messages: BrowsedMessage[]; looked?: number; cursor?: string };
@@ -227,33 +217,24 @@ export const RedriveRequest = exact(
 export const RedriveResult = exact({ redriven: Counter }, { $id: 'RedriveResult' });
 export type RedriveResult = Static<typeof RedriveResult>;
 
-/** What the log says happened to a message in one group. */
+/** One event in a message's history in one group. */
 const event = exact({
   at: Instant,
-  type: Type.Union(
-    [
-      Type.Literal('returned'),
-      Type.Literal('due'),
-      Type.Literal('redriven'),
-      Type.Literal('again'),
-      Type.Literal('acked'),
-      Type.Literal('dead'),
-      Type.Literal('expired'),
-      Type.Literal('dropped'),
-    ],
-    { description: 'returned: a delivery ended without success; again: a seek delivers it once more' },
+  type: oneOf(
+    ['returned', 'due', 'redriven', 'again', 'acked', 'dead', 'expired', 'dropped'],
+    'returned: a delivery ended without success; again: a seek delivers it once more',
   ),
-  by: Type.Optional(Type.String({ description: 'Who did it; absent: the node' })),
+  by: optionalString({ description: 'The user who caused the event; absent if the node did' }),
   attempts: Type.Optional(Counter),
-  reason: Type.Optional(Type.String()),
-  error: Type.Optional(Type.String({ description: 'What the consumer said' })),
+  reason: optionalString(),
+  error: optionalString({ description: 'The error text from the consumer' }),
   dueAt: Type.Optional(Instant),
 });
 
 export const MessageStatusQuery = exact({
-  history: Type.Optional(
-    Type.Boolean({ description: 'true: also the `events` of each group, for which the node reads the log' }),
-  ),
+  history: optionalBoolean({
+    description: 'true: include the `events` of each group. The node reads the log for them',
+  }),
   payloadText: PayloadText,
 });
 export type MessageStatusQuery = Static<typeof MessageStatusQuery>;
@@ -262,27 +243,21 @@ export const MessageStatus = exact(
     ...MessageFields,
     groups: Type.Array(
       exact({
-        kind: Type.Union([Type.Literal('queue'), Type.Literal('subscription')]),
+        kind: oneOf(['queue', 'subscription']),
         name: Type.String(),
         state: Type.Union([BrowseState, Type.Literal('acked'), Type.Literal('expired'), Type.Literal('dropped')]),
-        reason: Type.Optional(Type.String()),
+        reason: optionalString(),
         attempts: Counter,
         dueAt: Type.Optional(Instant),
-        expiresAt: Type.Optional(
-          Type.String({
-            format: 'date-time',
-            description: 'While it waits: when it does no more, by its time to live',
-          }),
-        ),
+        expiresAt: optionalString({ format: 'date-time', description: 'When the waiting message expires' }),
         leaseUntil: Type.Optional(Instant),
-        consumer: Type.Optional(Type.String({ description: 'Who has it leased' })),
-        events: Type.Optional(Type.Array(event, { description: 'With `history=true`: what happened to it, in order' })),
-        eventsMissing: Type.Optional(
-          Type.Boolean({
-            description:
-              'There may be more events than these: the log does not reach back so far, or is too long to look through',
-          }),
+        consumer: optionalString({ description: 'The consumer that holds the lease' }),
+        events: Type.Optional(
+          Type.Array(event, { description: 'With `history=true`: the history of the message, oldest first' }),
         ),
+        eventsMissing: optionalBoolean({
+          description: 'Events may be missing, because the log was trimmed or is too long to search',
+        }),
       }),
     ),
   },

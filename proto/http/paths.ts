@@ -1,4 +1,4 @@
-/** Paths, so that server and SDK cannot drift. Apart from the schemas: the SDK loads no schema library. */
+/** Server and SDK share these paths. They are separate from the schemas because the SDK loads no schema library. */
 const segment = encodeURIComponent;
 
 export const userPaths = {
@@ -17,7 +17,7 @@ export const accessPaths = {
   token: (id: string) => `/v1/tokens/${segment(id)}`,
 } as const;
 
-/** Of what delivers messages, queues and subscriptions alike: all of them, one, and what one has. */
+/** The paths that queues and subscriptions have in common, below `root`. */
 function groupPaths(root: string) {
   const one = (name: string) => `${root}/${segment(name)}`;
   return {
@@ -50,7 +50,7 @@ export const topicPaths = {
   messages: (name: string) => `/v1/topics/${segment(name)}/messages`,
 } as const;
 
-/** Of messages wherever they are. */
+/** Message paths that name no queue or topic. */
 export const messagePaths = {
   all: '/v1/messages',
   one: (id: string) => `/v1/messages/${segment(id)}`,

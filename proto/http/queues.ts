@@ -1,7 +1,20 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
-import { Counter, exact, Instant, ListPlace, ListQuery, optionInputs, optionOutputs, QueueName } from './shared.ts';
+import {
+  Counter,
+  exact,
+  Instant,
+  ListPlace,
+  ListQuery,
+  oneOf,
+  optionalBoolean,
+  optionalInteger,
+  optionalString,
+  optionInputs,
+  optionOutputs,
+  QueueName,
+} from './shared.ts';
 
 export const QueueOptionsPatch = exact(optionInputs(groupOptions), { $id: 'QueueOptionsPatch' });
 export type QueueOptionsPatch = Static<typeof QueueOptionsPatch>;
@@ -22,7 +35,7 @@ export const Counts = exact(
   { $id: 'Counts', description: 'accepted is the sum of all the others, exactly.' },
 );
 
-/** What a queue and a subscription show of themselves. */
+/** The response fields that queues and subscriptions share. */
 export const groupView = {
   name: Type.String(),
   id: Counter,
@@ -32,12 +45,11 @@ export const groupView = {
   bytes: Counter,
   rates: exact({ inPerSecond: Type.Number(), outPerSecond: Type.Number() }),
   consumers: Counter,
-  paused: Type.Boolean({ description: 'Nothing is handed out; what is leased may be settled' }),
+  paused: Type.Boolean({ description: 'Delivery is paused. Existing leases can still be settled' }),
   pending: Type.Boolean(),
   oldestAt: Type.Optional({
     ...Instant,
-    description:
-      'When the oldest message that has not ended was published. Told of one that is asked for, and in lists with `oldest=true`',
+    description: 'When the oldest unsettled message was published. Lists include it only with `oldest=true`',
   }),
 };
 
@@ -47,38 +59,21 @@ export const Queue = exact(
 );
 export type Queue = Static<typeof Queue>;
 
-/** Of a list of queues or subscriptions. */
+/** The query fields that lists of queues and of subscriptions share. */
 export const listGroupsQuery = {
-  oldest: Type.Optional(
-    Type.Boolean({ description: 'true: also tells `oldestAt` of each, for which the node may have to read messages' }),
-  ),
+  oldest: optionalBoolean({ description: 'true: include `oldestAt`. The node may have to read messages for it' }),
 };
 
 export const ListQueuesQuery = exact({
-  owner: Type.Optional(Type.String({ maxLength: limits.usernameLengthMax, description: '`me` or a user name' })),
-  prefix: Type.Optional(Type.String({ maxLength: limits.nameLengthMax })),
+  owner: optionalString({ maxLength: limits.usernameLengthMax, description: '`me` or a user name' }),
+  prefix: optionalString({ maxLength: limits.nameLengthMax }),
   sort: Type.Optional(
-    Type.Union(
-      [
-        Type.Literal('name'),
-        Type.Literal('depth'),
-        Type.Literal('bytes'),
-        Type.Literal('ready'),
-        Type.Literal('leased'),
-        Type.Literal('scheduled'),
-        Type.Literal('dead'),
-        Type.Literal('consumers'),
-        Type.Literal('rate'),
-        Type.Literal('in'),
-        Type.Literal('out'),
-      ],
-      {
-        description:
-          'By name, by the messages that have not ended (depth) or their bytes, by those in one state, by consumers, or by messages a second: all (rate), in, or out',
-      },
+    oneOf(
+      ['name', 'depth', 'bytes', 'ready', 'leased', 'scheduled', 'dead', 'consumers', 'rate', 'in', 'out'],
+      'depth and bytes: unsettled messages. ready, leased, scheduled, dead: messages in that state. in, out, and rate for both: messages per second',
     ),
   ),
-  order: Type.Optional(Type.Union([Type.Literal('asc'), Type.Literal('desc')])),
+  order: Type.Optional(oneOf(['asc', 'desc'])),
   ...listGroupsQuery,
   ...ListQuery,
 });
@@ -86,13 +81,11 @@ export type ListQueuesQuery = Static<typeof ListQueuesQuery>;
 export const QueuePage = exact({ queues: Type.Array(Type.Ref('Queue')), ...ListPlace }, { $id: 'QueuePage' });
 export type QueuePage = { queues: Queue[] } & ListPlace;
 
-export const DeleteQueueQuery = exact({ ifEmpty: Type.Optional(Type.Boolean()) });
+export const DeleteQueueQuery = exact({ ifEmpty: optionalBoolean() });
 export const PurgeRequest = exact(
   {
     scope: Type.Optional(
-      Type.Union([Type.Literal('waiting'), Type.Literal('dead'), Type.Literal('all')], {
-        description: 'waiting (default): ready, leased and scheduled; dead: dead letters',
-      }),
+      oneOf(['waiting', 'dead', 'all'], 'waiting (default): ready, leased and scheduled; dead: dead letters'),
     ),
   },
   { $id: 'PurgeRequest' },
@@ -116,13 +109,13 @@ export const ConsumerList = exact({ consumers: Type.Array(Type.Ref('Consumer')) 
 export type ConsumerList = { consumers: Consumer[] };
 
 export const StatsQuery = exact({
-  scope: Type.Optional(Type.Union([Type.Literal('top'), Type.Literal('names')])),
+  scope: Type.Optional(oneOf(['top', 'names'])),
   names: Type.Optional(
     Type.Array(QueueName, { maxItems: limits.pageLimitMax, description: 'repeatable; with scope=names' }),
   ),
-  limit: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.pageLimitMax })),
-  cursor: Type.Optional(Type.String({ maxLength: 512 })),
-  waitMs: Type.Optional(Type.Integer({ minimum: 0, maximum: limits.waitMsMax })),
+  limit: optionalInteger({ minimum: 1, maximum: limits.pageLimitMax }),
+  cursor: optionalString({ maxLength: 512 }),
+  waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax }),
 });
 export type StatsQuery = Static<typeof StatsQuery>;
 export const Stats = exact(
@@ -137,9 +130,7 @@ export const Stats = exact(
       outPerSecond: Type.Number(),
       redeliveredPerSecond: Type.Number({ description: 'Deliveries of messages that had been delivered before' }),
       rssBytes: Counter,
-      programs: Type.Optional(
-        Type.Integer({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
-      ),
+      programs: optionalInteger({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
     }),
     queues: Type.Array(Type.Ref('Queue')),
   },

@@ -1,4 +1,14 @@
-import { type Static, type TOptional, type TProperties, type TSchema, type TUnsafe, Type } from 'typebox';
+import {
+  type Static,
+  type TNumberOptions,
+  type TOptional,
+  type TProperties,
+  type TSchema,
+  type TSchemaOptions,
+  type TStringOptions,
+  type TUnsafe,
+  Type,
+} from 'typebox';
 import { limits } from '../limits.ts';
 import {
   type AlwaysSet,
@@ -9,9 +19,13 @@ import {
   optionHelp,
 } from '../options.ts';
 
-/** An object that refuses fields it does not name: true of every body, query and answer. */
+/** An object schema that refuses unknown fields. Every body, query and response uses it. */
 export const exact = <P extends TProperties>(properties: P, options: { $id?: string; description?: string } = {}) =>
   Type.Object(properties, { additionalProperties: false, ...options });
+
+export const optionalString = (options?: TStringOptions) => Type.Optional(Type.String(options));
+export const optionalInteger = (options?: TNumberOptions) => Type.Optional(Type.Integer(options));
+export const optionalBoolean = (options?: TSchemaOptions) => Type.Optional(Type.Boolean(options));
 
 type SchemaOf<S extends OptionSpec> = TUnsafe<OptionValue<S>>;
 
@@ -66,14 +80,14 @@ export const Counter = Type.Integer({ minimum: 0 });
 export const Problem = exact(
   {
     type: Type.String({ description: 'about:blank' }),
-    title: Type.String({ description: 'The sentence of the code' }),
+    title: Type.String({ description: 'The standard message for the code' }),
     status: Type.Integer(),
     code: Type.String({ description: 'Stable; see the error catalogue' }),
-    detail: Type.Optional(Type.String({ description: 'What is special about this case' })),
-    retryAfterMs: Type.Optional(Type.Integer()),
-    requestId: Type.Optional(Type.String()),
+    detail: optionalString({ description: 'Details about this case' }),
+    retryAfterMs: optionalInteger(),
+    requestId: optionalString(),
     issues: Type.Optional(Type.Array(exact({ path: Type.String(), message: Type.String() }))),
-    /** Where each message has its own outcome and none was accepted. */
+    /** The outcome of each message of a batch in which none was accepted. */
     results: Type.Optional(Type.Array(Type.Unknown())),
   },
   { $id: 'Problem' },
@@ -81,49 +95,39 @@ export const Problem = exact(
 export type Problem = Static<typeof Problem>;
 
 export const ItemError = exact(
-  { code: Type.String(), detail: Type.Optional(Type.String()), retryAfterMs: Type.Optional(Type.Integer()) },
+  { code: Type.String(), detail: optionalString(), retryAfterMs: optionalInteger() },
   { $id: 'ItemError', description: 'Why this one item was refused; the codes are those of the error catalogue.' },
 );
 export type ItemError = Static<typeof ItemError>;
 
 export const PageQuery = {
-  limit: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.pageLimitMax })),
-  cursor: Type.Optional(Type.String({ maxLength: 512 })),
+  limit: optionalInteger({ minimum: 1, maximum: limits.pageLimitMax }),
+  cursor: optionalString({ maxLength: 512 }),
 };
 
-/** Of a list of things that have names. */
+/** The query fields of every list of named things. */
 export const ListQuery = {
-  match: Type.Optional(
-    Type.String({
-      maxLength: limits.nameLengthMax,
-      description:
-        'Only names with this text in them, whatever the case, or an expression of texts, `.`, `.*`, `^`, `$` and `|`; `!` before it: all others',
-      examples: ['^eu.*paid'],
-    }),
-  ),
+  match: optionalString({
+    maxLength: limits.nameLengthMax,
+    description:
+      'Only names that contain this text, ignoring case, or match an expression of text, `.`, `.*`, `^`, `$` and `|`. A leading `!` negates it',
+    examples: ['^eu.*paid'],
+  }),
   part: Type.Optional(
-    Type.Union([Type.Literal('first'), Type.Literal('last')], {
-      description: 'In place of a cursor: this page, with `start` and `total`',
-    }),
+    oneOf(['first', 'last'], 'Instead of a cursor: the first or last page, with `start` and `total`'),
   ),
-  around: Type.Optional(
-    Type.String({
-      maxLength: limits.nameLengthMax,
-      description: 'In place of a cursor: the page that has this name in its middle, with `start` and `total`',
-    }),
-  ),
+  around: optionalString({
+    maxLength: limits.nameLengthMax,
+    description: 'Instead of a cursor: the page centred on this name, with `start` and `total`',
+  }),
   ...PageQuery,
 };
 
-/** Of a page that was asked for as a part. */
+/** The response fields that give a page's position in its list. */
 export const ListPlace = {
-  cursor: Type.Optional(Type.String()),
-  start: Type.Optional(
-    Type.Integer({ minimum: 0, description: 'How many stand before the first; with `part` and `around`' }),
-  ),
-  total: Type.Optional(
-    Type.Integer({ minimum: 0, description: 'How many there are in all pages; with `part` and `around`' }),
-  ),
+  cursor: optionalString(),
+  start: optionalInteger({ minimum: 0, description: 'The number of items before this page; with `part` and `around`' }),
+  total: optionalInteger({ minimum: 0, description: 'The number of items in all pages; with `part` and `around`' }),
 };
 export interface ListPlace {
   cursor?: string;
@@ -131,35 +135,34 @@ export interface ListPlace {
   total?: number;
 }
 
-/** What messages are looked for by: one language for the broker's queues, subscriptions, dead letters and topics. */
+/** A message search. Queues, subscriptions, dead letters and topics share this syntax. */
 export const SearchQuery = Type.String({
   maxLength: limits.searchLengthMax,
   description:
-    'Only messages in which all of this is found: `words` or `"two words"` anywhere, in any case; `key:order-42`, `key:order-*`, `address:orders/#`, `header.NAME:value`, `after:2h`, `before:2030-01-31T12:00:00Z`. `!` before one: without it. One call looks at so many messages only: a page may have few, or none, and still a `cursor`: then go on with it',
+    'Only messages that match every term: `words` or `"two words"` (anywhere, ignoring case), `key:order-42`, `key:order-*`, `address:orders/#`, `header.NAME:value`, `after:2h`, `before:2030-01-31T12:00:00Z`. `!` negates a term. One call examines a limited number of messages, so a page may be empty and still have a `cursor` to continue with',
   examples: ['key:order-* "card declined" !test'],
 });
-export const Looked = Type.Optional(
-  Type.Integer({ minimum: 0, description: 'With `search`: how many messages were looked at for this page' }),
-);
+export const Looked = optionalInteger({
+  minimum: 0,
+  description: 'With `search`: the number of messages examined for this page',
+});
 
 /** Query or body field of every call that answers with messages. */
-export const PayloadText = Type.Optional(
-  Type.Boolean({
-    description:
-      'true: text comes as `payloadText` instead of `payloadBase64`, which is then for bytes that are not UTF-8',
-  }),
-);
+export const PayloadText = optionalBoolean({
+  description:
+    'true: text comes as `payloadText` instead of `payloadBase64`, which is then for bytes that are not UTF-8',
+});
 
-/** Fields of every message that comes out: exactly one of `payload` (JSON), `payloadBase64` (anything else) and, when it is asked for, `payloadText`. */
+/** The fields of every message in a response. Exactly one of `payload`, `payloadBase64` and `payloadText` is present. */
 export const MessageFields = {
   id: Type.String({ description: '<partition>-<offset>' }),
   publishedAt: Instant,
   publishedBy: Type.String(),
   contentType: Type.String(),
-  key: Type.Optional(Type.String()),
-  address: Type.Optional(Type.String({ description: 'Topic and path, of a message of a topic' })),
+  key: optionalString(),
+  address: optionalString({ description: 'The topic and path, for messages of topics' }),
   headers: Type.Optional(Type.Record(Type.String(), Type.String())),
   payload: Type.Optional(Type.Unknown()),
-  payloadBase64: Type.Optional(Type.String()),
-  payloadText: Type.Optional(Type.String({ description: 'With `payloadText=true`' })),
+  payloadBase64: optionalString(),
+  payloadText: optionalString({ description: 'With `payloadText=true`' }),
 };

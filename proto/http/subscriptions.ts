@@ -14,7 +14,7 @@ export const SubscriptionStart = Type.Union(
   ],
   {
     description:
-      'latest (default): what is accepted after the answer; earliest: also all that topics keep; a time, or an offset of each partition. Never changes',
+      'latest (default): messages accepted after the response. earliest: also all retained messages. Or a time, or an offset for each partition. Cannot be changed',
   },
 );
 export type SubscriptionStart = Static<typeof SubscriptionStart>;
@@ -42,7 +42,7 @@ export const Subscription = exact(
     filter: Type.String(),
     start: SubscriptionStart,
     filling: Type.Boolean(),
-    seeking: Type.Boolean({ description: 'A seek is not done yet' }),
+    seeking: Type.Boolean({ description: 'A seek is still running' }),
     partitions: Type.Array(Counter),
   },
   { $id: 'Subscription' },
@@ -62,7 +62,7 @@ export const SeekResult = exact(
   {
     dropped: Counter,
     again: Type.Integer({ minimum: 0, description: 'Messages that had ended and are delivered again' }),
-    seeking: Type.Boolean({ description: 'There was no room for more: it goes on by itself when there is' }),
+    seeking: Type.Boolean({ description: 'The seek is not finished. It continues as consumers settle messages' }),
   },
   { $id: 'SeekResult' },
 );

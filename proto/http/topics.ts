@@ -9,6 +9,8 @@ import {
   ListQuery,
   Looked,
   MessageFields,
+  oneOf,
+  optionalString,
   optionInputs,
   optionOutputs,
   PageQuery,
@@ -31,8 +33,8 @@ export const Topic = exact(
     partitions: Type.Array(Counter),
     options: exact(optionOutputs(topicOptions)),
     accepted: { ...Counter, description: 'Messages that were ever published' },
-    kept: { ...Counter, description: 'Messages that it keeps' },
-    bytes: { ...Counter, description: 'Of the messages that it keeps' },
+    kept: { ...Counter, description: 'The number of retained messages' },
+    bytes: { ...Counter, description: 'The size of the retained messages' },
     inPerSecond: Type.Number(),
     pending: Type.Boolean(),
   },
@@ -43,26 +45,28 @@ export const TopicPage = exact({ topics: Type.Array(Type.Ref('Topic')), ...ListP
 export type TopicPage = { topics: Topic[] } & ListPlace;
 
 export const listNamesQuery = {
-  owner: Type.Optional(Type.String({ maxLength: limits.usernameLengthMax, description: '`me` or a user name' })),
-  prefix: Type.Optional(Type.String({ maxLength: limits.nameLengthMax })),
+  owner: optionalString({ maxLength: limits.usernameLengthMax, description: '`me` or a user name' }),
+  prefix: optionalString({ maxLength: limits.nameLengthMax }),
   ...ListQuery,
 };
 export const ListNamesQuery = exact(listNamesQuery);
 export type ListNamesQuery = Static<typeof ListNamesQuery>;
 
 export const ReadTopicQuery = exact({
-  from: Type.Optional(
-    Type.String({ maxLength: 64, description: 'An offset or an instant (RFC 3339); default: the first message kept' }),
-  ),
+  from: optionalString({
+    maxLength: 64,
+    description: 'An offset or an instant (RFC 3339); default: the first message kept',
+  }),
   order: Type.Optional(
-    Type.Union([Type.Literal('oldest'), Type.Literal('newest')], {
-      description:
-        'newest: the messages that came last, the last first, in one page; goes with none of `from`, `search` and `cursor`',
-    }),
+    oneOf(
+      ['oldest', 'newest'],
+      'newest: one page of the latest messages, newest first. Cannot be combined with `from`, `search` or `cursor`',
+    ),
   ),
-  filter: Type.Optional(
-    Type.String({ maxLength: limits.addressBytesMax, description: 'Of whole addresses, such as `orders/*/created`' }),
-  ),
+  filter: optionalString({
+    maxLength: limits.addressBytesMax,
+    description: 'A filter for whole addresses, such as `orders/*/created`',
+  }),
   search: Type.Optional(SearchQuery),
   payloadText: PayloadText,
   ...PageQuery,
@@ -71,7 +75,7 @@ export type ReadTopicQuery = Static<typeof ReadTopicQuery>;
 export const TopicMessage = exact({ ...MessageFields, offset: Counter }, { $id: 'TopicMessage' });
 export type TopicMessage = Static<typeof TopicMessage>;
 export const TopicMessages = exact(
-  { messages: Type.Array(Type.Ref('TopicMessage')), looked: Looked, cursor: Type.Optional(Type.String()) },
+  { messages: Type.Array(Type.Ref('TopicMessage')), looked: Looked, cursor: optionalString() },
   { $id: 'TopicMessages' },
 );
 export type TopicMessages = { messages: TopicMessage[]; looked?: number; cursor?: string };

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { exact, Instant, ListPlace, ListQuery } from './shared.ts';
+import { exact, Instant, ListPlace, ListQuery, optionalBoolean, optionalString } from './shared.ts';
 
 export const Username = Type.String({ pattern: limits.usernamePattern, examples: ['ann'] });
 
@@ -16,7 +16,7 @@ export type Credentials = Static<typeof Credentials>;
 const user = {
   username: Type.String(),
   admin: Type.Boolean(),
-  disabled: Type.Boolean({ description: 'Nobody gets in by this name' }),
+  disabled: Type.Boolean({ description: 'The user cannot log in or use tokens' }),
   createdAt: Instant,
 };
 export const User = exact(user, { $id: 'User' });
@@ -35,7 +35,7 @@ export const Tokens = exact(
   {
     accessToken: Type.String(),
     /** Absent only while the catalog cannot commit. */
-    refreshToken: Type.Optional(Type.String()),
+    refreshToken: optionalString(),
     expiresAt: Instant,
   },
   { $id: 'Tokens' },
@@ -45,9 +45,7 @@ export type Tokens = Static<typeof Tokens>;
 export const RefreshRequest = exact({ refreshToken: Type.String({ maxLength: 512 }) }, { $id: 'RefreshRequest' });
 export const PasswordChange = exact(
   {
-    currentPassword: Type.Optional(
-      Type.String({ maxLength: limits.passwordBytesMax, description: 'An admin may leave it out' }),
-    ),
+    currentPassword: optionalString({ maxLength: limits.passwordBytesMax, description: 'An admin may leave it out' }),
     newPassword: Type.String({ maxLength: limits.passwordBytesMax }),
   },
   { $id: 'PasswordChange' },
@@ -57,17 +55,17 @@ export type PasswordChange = Static<typeof PasswordChange>;
 export const UserPage = exact({ users: Type.Array(Type.Ref('User')), ...ListPlace }, { $id: 'UserPage' });
 export type UserPage = { users: User[] } & ListPlace;
 
-export const ListUsersQuery = exact({ prefix: Type.Optional(Type.String({ maxLength: 64 })), ...ListQuery });
+export const ListUsersQuery = exact({ prefix: optionalString({ maxLength: 64 }), ...ListQuery });
 export type ListUsersQuery = Static<typeof ListUsersQuery>;
 
 export const UserParams = exact({ name: Username });
 
 export const UserPatch = exact(
   {
-    admin: Type.Optional(Type.Boolean()),
-    disabled: Type.Optional(Type.Boolean()),
-    password: Type.Optional(Type.String({ maxLength: limits.passwordBytesMax })),
+    admin: optionalBoolean(),
+    disabled: optionalBoolean(),
+    password: optionalString({ maxLength: limits.passwordBytesMax }),
   },
-  { $id: 'UserPatch', description: 'What is named is changed' },
+  { $id: 'UserPatch', description: 'Only the given fields change' },
 );
 export type UserPatch = Static<typeof UserPatch>;

@@ -1,4 +1,4 @@
-# Rules for Prometheus: what needs somebody, and what to look at first.
+# Alert rules for Prometheus. Each runbook names the section of the manual that says what to do.
 groups:
   - name: chasqui
     rules:
@@ -6,42 +6,50 @@ groups:
         expr: up{job="chasqui"} == 0 or chasqui_ready == 0
         for: 1m
         annotations:
-          summary: '{{ $labels.instance }} does not serve. Its log says why; others lead what it led.'
+          summary: '{{ $labels.instance }} is down or not ready. Its log says why.'
+          runbook: docs/troubleshooting.md#node-down
       - alert: ChasquiRefusesSends
         expr: sum by (lack) (chasqui_partitions_refusing_sends) > 0
         for: 30s
         annotations:
-          summary: 'Sends to {{ $value }} partitions are refused: they lack {{ $labels.lack }}. `chasqui cluster status` and `chasqui cluster events` show why.'
+          summary: '{{ $value }} partitions refuse sends. Missing: {{ $labels.lack }}.'
+          runbook: docs/troubleshooting.md#sends-are-refused
       - alert: ChasquiQueueNotConsumed
-        # Ready messages, no consumer at any scrape, and no ack: a worker that only looks in now and then counts as a consumer.
+        # Ready messages, no consumer at any scrape, and no ack: a worker that only polls now and then counts as a consumer.
         expr: |
           sum by (kind, name) (chasqui_queue_messages{state="ready", kind!="private"}) > 0
             unless sum by (kind, name) (chasqui_queue_consumers) > 0
             unless sum by (kind, name) (increase(chasqui_queue_messages_acked_total[5m])) > 0
         for: 10m
         annotations:
-          summary: 'Nobody has consumed the {{ $labels.kind }} {{ $labels.name }} for 10 minutes. {{ $value }} messages are ready.'
+          summary: 'The {{ $labels.kind }} {{ $labels.name }} has had no consumers for 10 minutes. {{ $value }} messages are ready.'
+          runbook: docs/troubleshooting.md#messages-are-not-consumed
       - alert: ChasquiLacksCopies
         expr: sum(chasqui_partitions_lacking_copies) > 0
         for: 5m
         annotations:
-          summary: '{{ $value }} partitions lack a copy. `chasqui cluster status` shows which, and what is behind.'
+          summary: '{{ $value }} partitions are missing a copy.'
+          runbook: docs/troubleshooting.md#copies-are-missing
       - alert: ChasquiHasNoCoordinator
         expr: min(chasqui_coordinator_reachable) == 0
         for: 1m
         annotations:
-          summary: 'A node does not reach ZooKeeper. Everything goes on, but nothing is repaired when something fails.'
+          summary: 'A node cannot reach ZooKeeper. Messages still flow, but a failed node is not replaced.'
+          runbook: docs/troubleshooting.md#zookeeper-is-unreachable
       - alert: ChasquiDiskFillsUp
         expr: chasqui_storage_free_bytes < 1e9
         for: 5m
         annotations:
-          summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B left. Without room sends are refused.'
+          summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left. A full disk refuses sends.'
+          runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: ChasquiDeadLetters
         expr: sum(increase(chasqui_messages_failed_total{outcome="dead"}[15m])) > 0
         annotations:
-          summary: '{{ $value | humanize }} messages died within a quarter of an hour. `chasqui queue browse QUEUE --state dead` tells why.'
+          summary: '{{ $value | humanize }} messages became dead letters in the last 15 minutes.'
+          runbook: docs/troubleshooting.md#dead-letters-pile-up
       - alert: ChasquiDiskIsSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(chasqui_journal_write_seconds_bucket[5m]))) > 0.25
         for: 10m
         annotations:
-          summary: 'One write in a hundred takes {{ $value | humanizeDuration }} on {{ $labels.instance }}: every confirmation waits for it.'
+          summary: 'The p99 of writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Every confirmation waits for a write.'
+          runbook: docs/troubleshooting.md#the-store-is-slow-or-away

@@ -8,7 +8,7 @@ import { processIsAlive } from './rig/process-is-alive.ts';
 import { withTemporaryFolder } from './rig/temporary-folder.ts';
 import { waitUntil } from './rig/wait-until.ts';
 
-/** As npm does while it downloads: a Ctrl-C is not heard. */
+/** A fake npm that ignores Ctrl-C, as the real one does during a download. */
 const stubborn = `
   process.on('SIGINT', () => {});
   require('node:fs').appendFileSync('begun', process.pid + '\\n');

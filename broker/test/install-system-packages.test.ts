@@ -8,7 +8,7 @@ import { withTemporaryFolder } from './rig/temporary-folder.ts';
 
 const terminalTest = 'tui/terminal.serial.test.ts';
 
-/** A machine whose PATH is one empty folder and whose apt-get only remembers what it was asked. */
+/** Runs `body` with an empty PATH and an apt-get that only records its arguments. */
 async function withBareMachine(
   body: (machine: {
     readonly folder: string;
@@ -44,7 +44,7 @@ async function withBareMachine(
   });
 }
 
-test('what the selected files need is installed after one update, and no service starts', () =>
+test('the packages that the selected files need are installed after one update, and no service starts', () =>
   withBareMachine(({ policyFile, asked, said, install }) => {
     install([terminalTest]);
     assert.equal(asked, ['update, services off', 'install --yes --no-install-recommends tmux, services off']);
@@ -52,13 +52,13 @@ test('what the selected files need is installed after one update, and no service
     assert.not(existsSync(policyFile));
   }));
 
-test('a test of ZooKeeper brings the runtime it needs, too', () =>
+test('a ZooKeeper test also installs Java', () =>
   withBareMachine(({ asked, install }) => {
     install(['broker/cluster/zookeeper/zookeeper-session.serial.test.ts']);
     assert.match(asked.at(-1)!, /default-jre-headless/);
   }));
 
-test('what Debian does not have comes from conda-forge, into a folder of its own', () => {
+test('a package that Debian lacks is installed from conda-forge into its own folder', () => {
   const commands = installCommands(systemPackages.filter((entry) => /mysql|tmux/.test(entry.package)));
   assert.equal(commands, [
     'apt-get install tmux',
@@ -77,7 +77,7 @@ test('nothing is installed unasked: one line says what is skipped, and how to ge
     assert.equal(asked, []);
   }));
 
-test('a failed update ends it in one line, and a policy of the machine is left alone', () =>
+test('a failed update is reported in one line, and an existing service policy is kept', () =>
   withBareMachine(({ policyFile, asked, said, install }) => {
     writeFileSync(policyFile, 'its own');
     install([terminalTest], true, false);

@@ -10,7 +10,7 @@ import { waitUntil } from './rig/wait-until.ts';
 
 interface Repository {
   readonly folder: string;
-  /** Adds `proto/NAME` and what the compiler would make of it. */
+  /** Adds `proto/NAME` and its compiled file. */
   add(name: string, program: string): void;
   addSourceOnly(name: string): void;
   run(args?: string[], env?: Record<string, string>): { lines: string[]; status: number | null; stderr: string };
@@ -74,7 +74,7 @@ test('a failed file shows its whole output and turns the run red', () =>
     assert.is(status, 1);
   }));
 
-test('what failed is named once more at the end, after all that passed since', () =>
+test('failures are repeated at the end of the output', () =>
   withRepository(({ add, run }) => {
     add('a.test.ts', failing);
     add('b.serial.test.ts', passing);

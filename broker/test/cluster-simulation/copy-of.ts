@@ -1,6 +1,6 @@
 /**
- * What arrives at another node: equal, and nothing of it shared. Only plain data can travel; anything else is a fault of
- * whoever sends it. Far faster than `structuredClone`.
+ * Deep-copies a value as if it had crossed the network. Throws on anything but plain data. Much faster than
+ * `structuredClone`.
  */
 export function copyOf<T>(value: T): T {
   if (typeof value === 'function' || typeof value === 'symbol') throw new TypeError(`A ${typeof value} cannot travel.`);
@@ -17,13 +17,13 @@ function copyOfObject(value: object): unknown {
   if (prototype !== Object.prototype && prototype !== null && !isDecoded(value)) {
     throw new TypeError(`An object of the class ${value.constructor?.name} cannot travel.`);
   }
-  // Of what was decoded the fields that were left out are in the prototype.
+  // A decoded protobuf message keeps the defaults of its omitted fields in the prototype.
   const copy: Record<string, unknown> = Object.create(prototype);
   for (const key of Object.keys(value)) copy[key] = copyOf((value as Record<string, unknown>)[key]);
   return copy;
 }
 
-/** It came out of the log, and can be encoded again. */
+/** Whether the value is a decoded protobuf message. */
 function isDecoded(value: object): boolean {
   return typeof (value.constructor as { readonly encode?: unknown }).encode === 'function';
 }

@@ -4,19 +4,19 @@ import { openapiChecker } from './openapi-checker.ts';
 export interface Answer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** Parsed when it is JSON; `undefined` when there is none. */
+  /** The body, parsed if it is JSON; undefined if it is empty. */
   // biome-ignore lint/suspicious/noExplicitAny: tests look into it as they expect it
   readonly body: any;
   readonly text: string;
 }
 
 export interface CallOptions {
-  /** Sent as JSON. */
+  /** A body to send as JSON. */
   readonly json?: unknown;
-  /** Sent as it is, as `application/json` unless `headers` say otherwise. */
+  /** A body to send unchanged. Its type is `application/json` unless `headers` set another. */
   readonly raw?: string | Buffer;
   readonly headers?: Readonly<Record<string, string>>;
-  /** `null`: none. */
+  /** Overrides the caller's token; `null` sends none. */
   readonly token?: string | null;
 }
 
@@ -30,7 +30,7 @@ const parse = (contentType: string | undefined, text: string): unknown => {
 /** All apps have the same document. Building and compiling it takes longer than most tests. */
 let sharedCheck: ReturnType<typeof openapiChecker> | undefined;
 
-/** Calls an app without a socket, `token` being the caller's unless a call says otherwise. Every answer is held against the OpenAPI document. */
+/** Returns a function that calls the app without a socket. It checks every response against the OpenAPI document. */
 export function callerOf(app: ReturnType<typeof buildApp>, token: string | null): Call {
   sharedCheck ??= openapiChecker(app.swagger());
   const check = sharedCheck;

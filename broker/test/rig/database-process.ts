@@ -2,15 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { waitUntil } from './wait-until.ts';
 
-/** Database servers refuse to run as root, or ought to: "nobody" is on every system. */
+/** The user that database servers run as. They refuse root, and "nobody" exists on every system. */
 export const serverUser = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
 /** One process of a database server. Its data outlives it. */
 export class DatabaseProcess {
   readonly #command: readonly [string, ...string[]];
-  /** Rejects while it serves nobody. */
+  /** Probes the server. Rejects until the server accepts clients. */
   readonly #greet: () => Promise<unknown>;
-  /** Asks it to end, as politely as its tests need. */
   readonly #stopSignal: NodeJS.Signals;
   #child: ChildProcess | undefined;
   #output = '';
@@ -25,7 +24,7 @@ export class DatabaseProcess {
     this.#stopSignal = stopSignal;
   }
 
-  /** The last that it has logged. */
+  /** The end of the server's log. */
   get output(): string {
     return this.#output;
   }
@@ -34,7 +33,7 @@ export class DatabaseProcess {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** With more arguments than its command has, if given. Resolves when it serves. */
+  /** Starts the server with these extra arguments. Resolves when it accepts clients. */
   async start(...more: readonly string[]): Promise<void> {
     const [program, ...args] = this.#command;
     const child = spawn(program, [...args, ...more], { stdio: ['ignore', 'pipe', 'pipe'], ...serverUser });
@@ -52,7 +51,7 @@ export class DatabaseProcess {
     if (greeted === 'ended') throw new Error(`${program} ended at its start:\n${this.#output}`);
   }
 
-  /** Resolves when it has ended. */
+  /** Resolves when the process has exited. */
   async stop(signal = this.#stopSignal): Promise<void> {
     const child = this.#child;
     if (child === undefined || !this.runs) return;

@@ -4,7 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { waitUntil } from './wait-until.ts';
 
 export interface ReceivedEvent {
-  /** `message` when the stream does not say. */
+  /** The event type; `message` if the stream names none. */
   readonly event: string;
   readonly id: string | undefined;
   // biome-ignore lint/suspicious/noExplicitAny: tests look into it as they expect it
@@ -14,18 +14,18 @@ export interface ReceivedEvent {
 /** A reader of an event stream over a real connection. */
 export interface Follower {
   readonly headers: IncomingMessage['headers'];
-  /** All that came so far. */
+  /** The events received so far. */
   readonly events: readonly ReceivedEvent[];
-  /** Comments that came so far. */
+  /** Number of comments received so far. */
   readonly comments: number;
   /** The answer has ended, or the connection is gone. */
   readonly hasEnded: boolean;
-  /** When so many have come: all of them. */
+  /** Waits for `count` events and returns all events received. */
   until(count: number): Promise<readonly ReceivedEvent[]>;
-  /** Takes nothing more from the connection. */
+  /** Stops reading from the connection. */
   pause(): void;
   resume(): void;
-  /** The connection is cut. */
+  /** Cuts the connection. */
   vanish(): void;
 }
 
@@ -39,7 +39,7 @@ function parseEvent(block: string): ReceivedEvent {
   };
 }
 
-/** What is neither an event nor a comment of the stream is left out: how soon to come again. */
+/** Parses events and comments from the response. Ignores `retry` lines. */
 function read(answer: IncomingMessage, events: ReceivedEvent[], onComment: () => void): void {
   let text = '';
   answer.setEncoding('utf8');

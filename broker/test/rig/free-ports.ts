@@ -2,14 +2,13 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 
-/** Below those that systems hand out by themselves (from 32768 on Linux, from 49152 elsewhere). */
+/** The port range is below the ephemeral ports (from 32768 on Linux, from 49152 elsewhere). */
 const lowest = 10_000;
 const beyond = 32_768;
 
 /**
- * Ports of loopback that nobody listens on, for servers that stop and come back to the same one, and for programs that cannot
- * choose one themselves. The system would soon give a port it chose to somebody else: to a server of another test, which
- * then answers instead of a stopped one.
+ * Finds free loopback ports for servers that restart on the same port or cannot choose one. An ephemeral port would not
+ * do: the system could give it to another test's server while this one is stopped.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const held = new Map<number, Server>();
@@ -28,6 +27,6 @@ async function listen(port: number): Promise<Server | undefined> {
     await once(server, 'listening');
     return server;
   } catch {
-    return undefined; // Somebody has it.
+    return undefined; // The port is in use.
   }
 }

@@ -5,14 +5,14 @@ import { withTemporaryFolder } from './temporary-folder.ts';
 import { missingPackage } from './test-unless.ts';
 
 /**
- * A disk that Linux lets nobody write any more once it has met an error, as it does with those of most machines. No remount can do
- * that to a program that has its files open.
+ * A disk that Linux makes read-only after an error, as on most machines. A plain remount cannot do that while files are
+ * open.
  */
 export interface GuardedDisk {
   readonly folder: string;
-  /** From now on it can only be read. */
+  /** Triggers a file system error, which makes the disk read-only. */
   meetError(): void;
-  /** Checks it and mounts it for writing. Nobody may use it meanwhile. */
+  /** Runs fsck and mounts the disk for writing. The disk must not be in use. */
   repair(): void;
 }
 
@@ -30,7 +30,7 @@ export function withGuardedDisk(body: (disk: GuardedDisk) => Promise<void>): Pro
     };
     const repair = () => {
       run('umount', folder);
-      spawnSync('e2fsck', ['-fy', image]); // Its exit code says what it has mended.
+      spawnSync('e2fsck', ['-fy', image]); // The exit code is ignored: it only reports the repairs.
       mountImage(image, folder);
     };
     try {
@@ -51,7 +51,7 @@ function mountImage(image: string, folder: string): void {
   run('mount', '-o', 'loop,errors=remount-ro', image, folder);
 }
 
-/** Why there is no such disk on this machine; `undefined` when there can be. */
+/** Returns the reason why this machine cannot create such a disk, or undefined if it can. */
 export async function missingGuardedDisk(): Promise<string | undefined> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root for a disk in a file';
   const missing = missingPackage('e2fsprogs');

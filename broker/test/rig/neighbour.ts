@@ -4,15 +4,15 @@ import { Worker } from 'node:worker_threads';
 export interface NeighbourPlan {
   readonly nodes: readonly string[];
   readonly token: string;
-  /** A queue of its own, which exists. */
+  /** An existing queue that only the neighbour uses. */
   readonly queue: string;
   readonly everyMs: number;
 }
 
 export interface TimedSend {
-  /** When it was due, ms since 1970. */
+  /** Scheduled time of the send, in ms since 1970. */
   readonly at: number;
-  /** From then until it was answered. */
+  /** Latency from the scheduled time to the response. */
   readonly ms: number;
   readonly isConfirmed: boolean;
 }
@@ -26,8 +26,8 @@ export interface SendFigures {
 const program = new URL(`./neighbour-thread${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`, import.meta.url);
 
 /**
- * A user with little work of their own beside one with much: sends one small message every so many ms and measures how long
- * each takes. It has a thread of its own, so that work in the caller's thread does not count.
+ * A light user beside a heavy workload. Sends one small message at a fixed interval and measures the latency. Runs in
+ * its own thread, so work in the caller's thread does not count.
  */
 export class Neighbour {
   readonly #thread: Worker;
@@ -36,14 +36,14 @@ export class Neighbour {
     this.#thread = thread;
   }
 
-  /** Resolves when it sends. */
+  /** Resolves when the neighbour has started sending. */
   static async start(plan: NeighbourPlan): Promise<Neighbour> {
     const thread = new Worker(program, { workerData: plan });
     await once(thread, 'message');
     return new Neighbour(thread);
   }
 
-  /** All its sends, once the last one is answered. */
+  /** Waits for the last response and returns all sends. */
   async stop(): Promise<readonly TimedSend[]> {
     this.#thread.postMessage('stop');
     const [sends] = (await once(this.#thread, 'message')) as [TimedSend[]];
@@ -58,7 +58,10 @@ export interface Interruption {
   readonly to: number;
 }
 
-/** Sends that no interruption held up, directly or because they waited for a send that it held up. `sends`: as they were due. */
+/**
+ * Returns the sends that no interruption delayed, directly or through an earlier send. `sends` must be in scheduled
+ * order.
+ */
 export function undisturbed(sends: readonly TimedSend[], interruptions: readonly Interruption[]): TimedSend[] {
   let disturbedUntil = Number.NEGATIVE_INFINITY;
   return sends.filter(({ at, ms }) => {
@@ -69,10 +72,10 @@ export function undisturbed(sends: readonly TimedSend[], interruptions: readonly
   });
 }
 
-/** Holds on a machine with many times more work than cores. */
+/** The latency limit is generous enough for a heavily overloaded machine. */
 const p99MsMax = 5_000;
 
-/** Why a neighbour waited for others; undefined when it did not. */
+/** Returns a complaint if the neighbour's latency was too high. */
 export function slownessOf({ p99 }: SendFigures): string | undefined {
   if (p99 <= p99MsMax) return undefined;
   return `one in a hundred sends of the neighbour took ${Math.round(p99)} ms or more, not ${p99MsMax} at most`;
@@ -83,7 +86,7 @@ export function describeSends({ p50, p99, max }: SendFigures): string {
   return `neighbour: p50 ${Math.round(p50)} ms, p99 ${Math.round(p99)} ms, longest ${Math.round(max)} ms`;
 }
 
-/** How long sends took, ms. @throws when one was refused. */
+/** Returns latency percentiles in ms. Throws if a send was refused. */
 export function sendFigures(sends: readonly TimedSend[]): SendFigures {
   const refused = sends.filter(({ isConfirmed }) => !isConfirmed).length;
   if (refused > 0 || sends.length === 0) throw new Error(`${refused} of ${sends.length} sends were refused`);

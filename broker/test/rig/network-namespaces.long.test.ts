@@ -23,7 +23,7 @@ async function firstWordOf({ stdout }: ReturnType<typeof run>): Promise<string> 
   return (text as string).trim();
 }
 
-/** Echo servers in `a` and `b`, and what one hears that asks from there. */
+/** Runs echo servers in the namespaces `a` and `b`, and gives `body` a function that calls them. */
 function withEchoes(
   body: (ask: (from: string, to: string) => Promise<string>, network: NetworkNamespaces) => Promise<void>,
 ) {
@@ -38,7 +38,7 @@ function withEchoes(
   });
 }
 
-test('programs in namespaces reach each other, until what one sends does not arrive: then both hear silence', () =>
+test('programs in namespaces reach each other, and a one-way cut makes calls in both directions time out', () =>
   withEchoes(async (ask, network) => {
     assert.is(await ask('a', 'b'), 'answer');
     network.cut('a', 'b');

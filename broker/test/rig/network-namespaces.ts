@@ -3,27 +3,27 @@ import { execFileSync, spawnSync } from 'node:child_process';
 interface Place {
   readonly name: string;
   readonly namespace: string;
-  /** The end of its cable on the bridge. */
+  /** Name of the veth interface on the bridge's side. */
   readonly cable: string;
   readonly address: string;
 }
 
-/** Nobody has it: what is sent there is dropped by all, and nobody is told. */
+/** An unused MAC address. Frames sent to it are dropped silently. */
 const nowhere = '02:00:00:00:ff:ff';
 
 /**
- * A network namespace for each of several programs, on one bridge. Any of them can be made not to reach another, one way or
- * both, without anybody noticing but by silence: it sends to a wrong hardware address.
+ * Network namespaces on one bridge. A link can be cut silently, in one direction or both: the sender gets a wrong MAC
+ * address for its peer.
  */
 export class NetworkNamespaces {
   readonly #bridge: string;
   readonly #places: ReadonlyMap<string, Place>;
   readonly #subnet: string;
-  /** How many hold each one-way cut, so that cuts may overlap. */
+  /** Reference count of each one-way cut. Cuts may overlap. */
   readonly #cuts = new Map<string, number>();
 
   constructor(names: readonly string[]) {
-    // Of this process alone: runs beside each other do not meet.
+    // Names depend on the process id, so parallel runs do not collide.
     const run = process.pid % 65_536;
     this.#subnet = `10.${200 + ((run >> 8) % 50)}.${run & 255}`;
     this.#bridge = `cqb${process.pid}`;
@@ -49,7 +49,7 @@ export class NetworkNamespaces {
     }
   }
 
-  /** When the programs in them have ended. What is not there is no error. */
+  /** Removes the namespaces that exist. Call it after their programs have exited. */
   close(): void {
     for (const { namespace, cable } of this.#places.values()) {
       spawnSync('ip', ['link', 'del', cable]);
@@ -62,12 +62,12 @@ export class NetworkNamespaces {
     return this.#place(name).address;
   }
 
-  /** What a command begins with to run there, under the process id that it is given. */
+  /** Returns the prefix that runs a command in the namespace. The command keeps the spawned process id. */
   commandIn(name: string): readonly string[] {
     return ['nsenter', `--net=/run/netns/${this.#place(name).namespace}`, '--'];
   }
 
-  /** Nothing that `from` sends reaches `to` any more. Holds until it is mended as often as it was cut. */
+  /** Drops all packets from `from` to `to`. Each cut needs its own `mend`. */
   cut(from: string, to: string): void {
     this.#change(from, to, 1);
   }
@@ -97,7 +97,7 @@ function ip(...args: readonly string[]): void {
   execFileSync('ip', args, { stdio: ['ignore', 'ignore', 'pipe'] });
 }
 
-/** Namespaces for as long as `body` runs. */
+/** Creates the namespaces, runs `body` and removes them. */
 export async function withNetworkNamespaces<T>(
   names: readonly string[],
   body: (network: NetworkNamespaces) => Promise<T>,
@@ -111,7 +111,7 @@ export async function withNetworkNamespaces<T>(
   }
 }
 
-/** Why there are no network namespaces on this machine; `undefined` when there can be. */
+/** Returns the reason why this machine cannot create network namespaces, or undefined if it can. */
 export function missingNetworkNamespaces(): string | undefined {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root for network namespaces';
   const network = new NetworkNamespaces(['a']);

@@ -1,10 +1,10 @@
 import { type NodeSettings, startNode } from '../../main.ts';
 import { SlowCommits } from './slow-commits.ts';
 
-// A node as a process of its own, for tests that kill it: `node node-program.js SETTINGS-AS-JSON [COMMIT-DELAY-MS]`.
-// What the command `serve` adds (options, messages) is tested with the command itself.
+// Runs a node in its own process, for tests that kill it: `node node-program.js SETTINGS-AS-JSON [COMMIT-DELAY-MS]`.
+// The options and messages of `serve` are tested with that command.
 const stop = Promise.withResolvers<void>();
-// Before it serves: whoever sees that it does may stop it at once.
+// The handlers come first: a test may stop the node as soon as it serves.
 for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stop.resolve());
 
 const settings = JSON.parse(process.argv[2]!) as NodeSettings;

@@ -41,14 +41,14 @@ const notFound = {
   body: { code: 'queue_not_found', status: 404, title: errorCatalogue.queue_not_found.sentence },
 };
 
-test('an answer that is as the document says passes', () => {
+test('a response that matches the document passes', () => {
   check({ ...json, body: { n: 1 } });
   check({ ...json, path: '/things/all', body: [] });
   check(notFound);
   check({ ...json, method: 'DELETE', status: 204, contentType: undefined, body: undefined });
 });
 
-test('a field too many, one too few, a wrong type: each is found', () => {
+test('an extra field, a missing field and a wrong type are each reported', () => {
   assert.throws(() => check({ ...json, body: { n: 1, more: 2 } }), /does not fit/);
   assert.throws(() => check({ ...json, body: {} }), /does not fit/);
   assert.throws(() => check({ ...json, body: { n: '1' } }), /does not fit/);
@@ -60,7 +60,7 @@ test('a status, a path or a content type that the document does not have is foun
   assert.throws(() => check({ ...json, contentType: 'text/html', body: 'x' }), /no text\/html/);
 });
 
-test('a body where there is none is found', () => {
+test('a body that the document does not declare is reported', () => {
   assert.throws(() => check({ ...json, method: 'DELETE', status: 204, body: {} }), /no body/);
 });
 
@@ -72,7 +72,7 @@ test('a code that is not listed, not in the catalogue, or has another status is 
   assert.throws(() => check({ ...notFound, body: { ...notFound.body, title: 'Oops' } }), /sentence/);
 });
 
-test('a path without a route may say so', () => {
+test('an unknown path may answer route_not_found', () => {
   const body = { code: 'route_not_found', status: 404, title: errorCatalogue.route_not_found.sentence };
   check({ ...notFound, path: '/other', body });
 });

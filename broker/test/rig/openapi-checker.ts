@@ -3,12 +3,12 @@ import { type ErrorCode, errorCatalogue, isErrorCode } from '../../../proto/erro
 
 export interface Exchange {
   readonly method: string;
-  /** With its query string. */
+  /** The path with its query string. */
   readonly path: string;
   readonly status: number;
-  /** Without parameters: `application/json`. */
+  /** The media type without parameters, such as `application/json`. */
   readonly contentType: string | undefined;
-  /** Parsed; `undefined` when there is none. */
+  /** The parsed body; undefined if it is empty. */
   readonly body: unknown;
 }
 
@@ -31,7 +31,7 @@ const options = {
   useDefaults: false,
   coerceTypes: false,
 };
-/** What any path may answer before a route is found. */
+/** Error codes that any path may return before a route is found. */
 const routeless: ReadonlySet<ErrorCode> = new Set([
   'route_not_found',
   'method_not_allowed',
@@ -46,11 +46,11 @@ export const pointer = (...steps: string[]): string =>
 const toPattern = (template: string): RegExp =>
   new RegExp(`^${template.replaceAll(/[.*+?^$()|[\]\\]/g, '\\$&').replaceAll(/\{[^}]+\}/g, '[^/]*')}$`);
 
-/** The answer the document declares for this exchange, and where its schema stands. */
+/** Finds the response that the document declares for this exchange, and the pointer to its schema. */
 function findAnswer(paths: OpenApiDocument['paths'], { method, path, status, contentType }: Exchange) {
   // A literal path wins over one with parameters, as in the router.
   const templates = Object.keys(paths).sort((a, b) => a.split('{').length - b.split('{').length);
-  // As clients send it: they take `..` for a step up.
+  // Clients resolve `..` before they send the path.
   const { pathname } = new URL(`http://node${path}`);
   const template = templates.find((one) => toPattern(one).test(pathname));
   const verb = method.toLowerCase();
@@ -60,7 +60,7 @@ function findAnswer(paths: OpenApiDocument['paths'], { method, path, status, con
   return { answer, schema: pointer(...steps) };
 }
 
-/** Compares a body with a schema of the document; throws. */
+/** Returns a function that throws unless a body matches a schema of the document. */
 export function bodyChecker(document: object): (schema: string, body: unknown, where: string) => void {
   const compile = AjvCompiler()({ [documentId]: { ...document, $id: documentId } }, { customOptions: options });
   const validators = new Map<string, ReturnType<typeof compile>>();
@@ -73,7 +73,7 @@ export function bodyChecker(document: object): (schema: string, body: unknown, w
   };
 }
 
-/** What does not fit before the body is looked at, as the end of a sentence. */
+/** Describes a mismatch of status, error code or content type, if there is one. */
 function headFault(
   answer: Answer | undefined,
   code: ErrorCode | undefined,
@@ -88,8 +88,8 @@ function headFault(
 }
 
 /**
- * Holds answers against the OpenAPI document of the node that gave them: the status is one the operation declares, the body
- * fits its schema, and a problem carries a code that is listed for this status and agrees with the catalogue. The check throws.
+ * Returns a function that throws unless a response matches the OpenAPI document. The status must be declared and the
+ * body must match its schema. An error code must be listed for the status and agree with the catalogue.
  */
 export function openapiChecker(document: object): (exchange: Exchange) => void {
   const { paths } = document as OpenApiDocument;

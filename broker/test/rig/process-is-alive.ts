@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Whether the process runs. One that has ended and that its parent has not asked about (a zombie) does not. */
+/** Whether the process is running. A zombie counts as dead. */
 export function processIsAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -11,6 +11,6 @@ export function processIsAlive(pid: number): boolean {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
     return !stat.slice(stat.lastIndexOf(')') + 2).startsWith('Z');
   } catch {
-    return process.platform !== 'linux'; // No /proc there; on Linux it ended in between.
+    return process.platform !== 'linux'; // Other systems have no /proc. On Linux the process just exited.
   }
 }

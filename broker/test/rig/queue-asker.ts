@@ -12,7 +12,7 @@ export interface Delivery {
   readonly lease: string;
 }
 
-/** What a node is asked about one queue, without the patience of the SDK: a refusal is seen at once. */
+/** Makes REST calls about one queue without the SDK's retries, so a refusal shows at once. */
 export class QueueAsker {
   readonly #node: NodeProcess;
   readonly #queue: string;
@@ -39,7 +39,7 @@ export class QueueAsker {
     return this.ask('POST', queuePaths.messages(this.#queue), { messages: [{ payload: text }] });
   }
 
-  /** Those that are ready, as they are in the queue. */
+  /** Lists the ready messages in queue order. */
   browse(): Promise<Answer> {
     return this.ask('GET', `${queuePaths.messages(this.#queue)}?state=ready&limit=100`);
   }
@@ -52,7 +52,7 @@ export class QueueAsker {
     return this.ask('POST', queuePaths.settle(this.#queue), { ack: deliveries.map(({ lease }) => lease) });
   }
 
-  /** The ids of all that the queue gives out, sorted. */
+  /** Receives all messages and returns their sorted ids. */
   async drain(): Promise<string[]> {
     const ids: string[] = [];
     for (let some = await this.receive(100); some.length > 0; some = await this.receive(100)) {

@@ -7,7 +7,7 @@ const quiet = ['gpu', 'quic', 'background-networking', 'component-update', 'sync
   (feature) => `--disable-${feature}`,
 );
 
-/** The text of a page as a person sees it, once its programs have run, in a browser that reaches nothing but this machine. */
+/** Returns the visible text of a page after its scripts have run. The browser can reach only this machine. */
 export function renderedPage(url: string): Promise<string> {
   return withTemporaryFolder(async (folder) => {
     const options = [

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-/** As much of JSON Schema as the OpenAPI document uses. */
+/** The subset of JSON Schema that the OpenAPI document uses. */
 interface Schema {
   readonly $ref?: string;
   readonly type?: string;
@@ -38,7 +38,7 @@ export interface HostileRequest {
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Sent as it is. */
+  /** The request body, sent unchanged. */
   readonly raw: string | undefined;
 }
 
@@ -74,7 +74,7 @@ const texts: Readonly<Record<string, fc.Arbitrary<string>>> = {
   'date-time': fc.integer({ min: 0, max: 4e12 }).map((ms) => new Date(ms).toISOString()),
 };
 
-/** fast-check cannot follow a look-ahead: it is left out and its effect filtered. */
+/** fast-check does not support look-aheads. They are removed from the pattern and applied as a filter. */
 const matching = (pattern: string): fc.Arbitrary<string> =>
   fc
     .stringMatching(new RegExp(pattern.replaceAll(/\(\?![^)]*\)/g, '')))
@@ -122,7 +122,7 @@ function objectOf({ properties = {}, required = [] }: Schema, inner: (schema: Sc
   return fc.record(fields, { requiredKeys: [...required] });
 }
 
-/** The same value with one field of it, or of something in it, exchanged or added. */
+/** Replaces or adds one field of the value, at any depth. */
 function spoiled(value: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
   return fc
     .tuple(value, nastyText, nastyValue, fc.nat())
@@ -194,11 +194,11 @@ function requestOf(
     });
 }
 
-/** Its answer has no end, so nobody can wait for it. */
+/** Whether the operation responds with an endless stream. */
 const isEndless = ({ responses }: Operation): boolean =>
   responses?.['200']?.content?.['text/event-stream'] !== undefined;
 
-/** Requests to every operation of an OpenAPI document that ends: some as they should be, most spoiled in one place. */
+/** Generates requests for all operations except endless streams. Some are valid; most have one invalid part. */
 export function requestArbitrary(document: object): fc.Arbitrary<HostileRequest> {
   const api = document as OpenApiDocument;
   const operations = Object.entries(api.paths).flatMap(([template, methods]) =>

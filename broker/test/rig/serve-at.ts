@@ -8,7 +8,7 @@ export interface Serving {
   readonly process: Spawned;
 }
 
-/** `chasqui serve` on this store, on a port of its own. Rejects with what it says when it does not start. */
+/** Runs `chasqui serve` on this store and a free port. Rejects with its output if it does not start. */
 export async function serveAt(data: string, store: string, ...more: readonly string[]): Promise<Serving> {
   const place = [`--data=${data}`, '--listen=http://127.0.0.1:0', '--log-level=error'];
   const process = spawnChasqui(['serve', ...place, `--store=${store}`, ...more]);

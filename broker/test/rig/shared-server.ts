@@ -1,4 +1,4 @@
-/** One server for all tests of a file: begun for the first that asks. */
+/** One server for all tests of a file. It starts on first use. */
 export class SharedServer<Server> {
   readonly #withServer: (body: (server: Server) => Promise<void>) => Promise<void>;
   readonly #started = Promise.withResolvers<Server>();
@@ -20,7 +20,7 @@ export class SharedServer<Server> {
     return this.#started.promise;
   }
 
-  /** After the last test. */
+  /** Stops the server. Call it after the last test. */
   async end(): Promise<void> {
     this.#done.resolve();
     await this.#running;

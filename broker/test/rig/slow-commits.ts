@@ -4,8 +4,8 @@ import { KnexStorageAdapter } from '../../../storage-adapters/knex-storage-adapt
 import type { AppendBatch } from '../../../storage-adapters/storage-adapter.ts';
 
 /**
- * A SQLite store that lets each append wait before anything of it reaches the disk: whoever answers before the commit can be
- * caught by a kill, which on a fast disk is over before the answer has left the process.
+ * A SQLite store that delays each append. A kill can then expose a node that answers before the commit. On a fast disk
+ * the commit would finish before the answer leaves the process.
  */
 export class SlowCommits extends KnexStorageAdapter {
   readonly #delayMs: number;
@@ -16,7 +16,7 @@ export class SlowCommits extends KnexStorageAdapter {
     this.#delayMs = delayMs;
   }
 
-  /** One after the other: they commit in the order of the calls. */
+  /** Appends are queued, so they commit in call order. */
   override append(batches: readonly AppendBatch[]): Promise<void> {
     const appended = this.#last.then(() => pause(this.#delayMs)).then(() => super.append(batches));
     this.#last = appended.catch(() => undefined);

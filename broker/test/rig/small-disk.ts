@@ -5,7 +5,7 @@ import { withTemporaryFolder } from './temporary-folder.ts';
 
 const mount = (...args: string[]) => spawnSync('mount', args).status === 0;
 
-/** A folder on a disk of its own, of `size` as mount(8) writes it: `6m`. */
+/** Runs `body` with a folder on its own disk. `size` is written as for mount(8): `6m`. */
 export async function withSmallDisk(size: string, body: (folder: string) => Promise<void>): Promise<void> {
   await withTemporaryFolder(async (folder) => {
     mountDisk(folder, size);
@@ -22,7 +22,7 @@ export function mountDisk(folder: string, size: string): void {
   assert.ok(mount('-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', folder));
 }
 
-/** `keeps`: what was on the disk is in the folder afterwards. */
+/** With `keeps`, the disk's files are copied into the folder. */
 export function unmountDisk(folder: string, keeps: boolean): void {
   const copy = `${folder}.kept`;
   if (keeps) cpSync(folder, copy, { recursive: true });
@@ -37,12 +37,12 @@ export function resizeDisk(folder: string, size: string): void {
   assert.ok(mount('-o', `remount,size=${size}`, folder));
 }
 
-/** From now on it can only be read. */
+/** Makes the disk read-only. */
 export function protectDisk(folder: string): void {
   assert.ok(mount('-o', 'remount,ro', folder));
 }
 
-/** Why there is no small disk on this machine; `undefined` when there can be. */
+/** Returns the reason why this machine cannot mount a small disk, or undefined if it can. */
 export async function missingSmallDisk(): Promise<string | undefined> {
   const reason = 'needs root for a small tmpfs';
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return reason;

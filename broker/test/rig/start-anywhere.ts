@@ -1,10 +1,10 @@
 import type { DatabaseProcess } from './database-process.ts';
 import { freePorts } from './free-ports.ts';
 
-/** How often a port is chosen anew because somebody else was faster. */
+/** Maximum number of attempts: another process may take the port first. */
 const startsMax = 3;
 
-/** Starts a server on a port of loopback that nobody else has. */
+/** Starts a server on a free loopback port. */
 export async function startAnywhere<Server extends { readonly process: DatabaseProcess }>(
   on: (port: number) => Server,
 ): Promise<Server> {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** An empty folder of the test's own, removed afterwards whatever happened. */
+/** Runs `body` with an empty folder and always removes it afterwards. */
 export async function withTemporaryFolder<T>(body: (folder: string) => T | Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'chasqui-'));
   try {

@@ -9,8 +9,8 @@ export interface SkippableTest {
 }
 
 /**
- * uvu's `test`, unless there is a reason why this machine cannot run the file: then nothing runs and every test counts as
- * skipped, with that reason. Where `CI=true` the runner takes a skip for a failure.
+ * Returns uvu's `test`. Given a reason, it returns one that skips every test with that reason. With `CI=true` the
+ * runner counts skips as failures.
  */
 export function testUnless(reason: string | undefined): SkippableTest {
   if (reason === undefined) return Object.assign((name: string, body: TestBody) => test(name, body), { run: test.run });
@@ -25,7 +25,7 @@ export function testUnless(reason: string | undefined): SkippableTest {
   return Object.assign(skip, { run });
 }
 
-/** Why a test that needs these packages cannot run here; `undefined` when it can. */
+/** Returns a reason to skip tests if one of these packages is missing. */
 export function missingPackage(...names: readonly string[]): string | undefined {
   const missing = systemPackages.filter((entry) => names.includes(entry.package) && !isThere(entry));
   if (missing.length === 0) return undefined;

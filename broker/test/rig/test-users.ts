@@ -4,13 +4,13 @@ import { userPaths } from '../../../proto/http/paths.ts';
 
 const credentials = { username: 'ana', password: 'correct horse battery' };
 
-/** Access token of the user `ana`, who is registered first. */
+/** Registers the user `ana` and returns her access token. */
 export async function registerUser(address: string): Promise<string> {
   await ask(address, userPaths.users, credentials);
   return tokenOf(await ask(address, userPaths.sessions, credentials));
 }
 
-/** Access token of the admin of the machine, by the refresh token that a node with `localAdmin` leaves in its data folder. */
+/** Returns an admin's access token. Uses the refresh token that a node with `localAdmin` writes to its data folder. */
 export async function adminToken(address: string, data: string): Promise<string> {
   const refreshToken = readFileSync(join(data, 'admin.token'), 'utf8').trim();
   return tokenOf(await ask(address, userPaths.refresh, { refreshToken }));

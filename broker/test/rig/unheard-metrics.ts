@@ -1,6 +1,6 @@
 import type { ListenerContext } from '../../listeners/listener.ts';
 
-/** For listeners whose figures nobody looks at. */
+/** Metrics that discard everything. */
 export const unheardMetrics: ListenerContext['metrics'] = {
   answered: () => {},
   refused: () => {},

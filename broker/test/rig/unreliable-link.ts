@@ -2,15 +2,15 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
 /**
- * `blackHole`: nothing arrives in either direction, no connection breaks, and new ones are taken: a link that is gone, or a
- * server that stands still. `refuse`: new connections are closed at once. `hold`: answers wait until they may pass.
+ * `blackHole` accepts connections and drops all data, like a dead link or a frozen server. `refuse` closes new
+ * connections at once. `hold` buffers responses until they may pass.
  */
 export type LinkState = 'pass' | 'blackHole' | 'refuse' | 'hold';
 
-/** A TCP proxy for protocols of frames: loses whole links, cuts an answer in the middle, puts another one in its place. */
+/** A TCP proxy for framed protocols. It can drop the link, truncate a response or replace one. */
 export class UnreliableLink {
   #state: LinkState = 'pass';
-  /** Answers that wait. */
+  /** Responses buffered in the state `hold`. */
   #held: (() => void)[] = [];
   /** Connections that were made so far. */
   connections = 0;
@@ -61,22 +61,22 @@ export class UnreliableLink {
     for (const socket of this.#open) socket.destroy();
   }
 
-  /** Of the next answer that is longer than this only so many bytes arrive; then the connection breaks. */
+  /** Truncates the next response that is longer than `bytes`, then breaks the connection. */
   cutNextAnswerAfter(bytes: number): void {
     this.#cutAfter = bytes;
   }
 
-  /** What comes back after the first request that fits is lost, and the connection with it: the server did the work. */
+  /** Forwards the first matching request, then drops its response and the connection. */
   loseAnswerTo(fits: (request: Buffer) => boolean): void {
     this.#loseAnswerTo = fits;
   }
 
-  /** The first answer for which it gives something has that put in its place. */
+  /** Replaces the first response for which `rewrite` returns a buffer. */
   rewriteOneAnswer(rewrite: (answer: Buffer) => Buffer | undefined): void {
     this.#rewrite = rewrite;
   }
 
-  /** Ends of connections that are open. */
+  /** Number of open sockets, counting both sides of the proxy. */
   get openSockets(): number {
     return this.#open.size;
   }
@@ -90,7 +90,7 @@ export class UnreliableLink {
     const server = connect(this.#targetPort, '127.0.0.1');
     for (const socket of [client, server]) {
       this.#open.add(socket);
-      socket.on('error', () => {}); // What matters is that it closes.
+      socket.on('error', () => {}); // Only the close event matters.
       socket.on('close', () => this.#open.delete(socket));
     }
     client.on('data', (bytes: Buffer) => {
@@ -125,7 +125,7 @@ export class UnreliableLink {
   }
 }
 
-/** Puts a link before a port of loopback for as long as `body` runs. */
+/** Runs `body` with a link in front of a loopback port. */
 export async function withLink<T>(targetPort: number, body: (link: UnreliableLink) => Promise<T>): Promise<T> {
   const link = new UnreliableLink(targetPort);
   await link.listen();

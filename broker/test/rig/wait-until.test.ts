@@ -2,14 +2,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from './wait-until.ts';
 
-test('it gives the first value that is neither undefined nor false, 0 included', async () => {
+test('waitUntil returns the first value that is neither undefined nor false, including 0', async () => {
   let asked = 0;
   const value = await waitUntil('asked three times', () => (++asked < 3 ? undefined : 0), { everyMs: 1 });
   assert.is(value, 0);
   assert.is(asked, 3);
 });
 
-test('a condition that throws is asked again', async () => {
+test('a condition that throws is retried', async () => {
   let asked = 0;
   const condition = () => {
     asked += 1;
@@ -19,7 +19,7 @@ test('a condition that throws is asked again', async () => {
   assert.is(await waitUntil('it is there', condition, { everyMs: 1 }), 'there');
 });
 
-test('it gives up at the deadline, saying what it waited for and why it failed last', async () => {
+test('waitUntil fails at the deadline and names the condition and its last error', async () => {
   const condition = () => {
     throw new Error('refused');
   };

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-/** Long enough for a busy machine: a test that passes never waits for it. */
+/** The default timeout in tests. It is long enough for a busy machine, and a passing test never waits for it. */
 export const patienceMs = 300_000;
 
 interface WaitOptions {

@@ -10,13 +10,13 @@ import { unheardMetrics } from './unheard-metrics.ts';
 
 export interface BrokerEdge extends RuntimeRig {
   readonly app: ReturnType<typeof buildApp>;
-  /** What was logged, as `level message`. */
+  /** Log lines, as `level message`. */
   readonly logged: readonly string[];
-  /** The fields of its audit trail. */
+  /** The fields of each audit line. */
   readonly audited: readonly object[];
-  /** As nobody. */
+  /** Calls without a token. */
   readonly call: Call;
-  /** Registers the user when there is none, be it `admin`, logs in, and calls as them from then on. */
+  /** Creates the user (or the admin) if needed, logs in and returns a caller with that user's token. */
   as(username: string): Promise<Call>;
 }
 
@@ -37,8 +37,8 @@ function recordingLog(lines: string[], audited: object[]): ListenerContext['log'
 }
 
 /**
- * The HTTP edge over a real node without sockets: real router, runtime and auth over a store in memory, with a clock that
- * stands still and a cheap stand-in for the password hash.
+ * Runs the HTTP app without sockets over a real router, runtime and auth. The store is in memory, the clock is manual
+ * and the password hash is a cheap substitute.
  */
 export function withBrokerEdge(
   body: (edge: BrokerEdge) => Promise<void>,

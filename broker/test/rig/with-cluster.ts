@@ -43,7 +43,7 @@ export class ClusterRig {
     return node;
   }
 
-  /** Ends with the answer, whatever it is. */
+  /** Resolves with the response, whatever its status. */
   async call(node: string, method: string, path: string, body?: object): Promise<Answer> {
     const response = await fetch(`${this.nodes.get(node)!.address}${path}`, {
       method,
@@ -59,7 +59,7 @@ export class ClusterRig {
     return (await this.call(node, 'GET', '/v1/cluster')).body;
   }
 
-  /** Until every partition has a leader and all its copies, says this node. */
+  /** Waits until this node reports a leader and all replicas for every partition. */
   async settled(node: string): Promise<Cluster> {
     return waitUntil('all copies are in sync', async () => {
       const map = await this.map(node);
@@ -84,7 +84,7 @@ export class ClusterRig {
   }
 }
 
-/** No node yet: `body` starts them. */
+/** Runs `body` with ZooKeeper only. `body` starts the nodes. */
 export function withEmptyCluster<T>(body: (rig: ClusterRig) => Promise<T>): Promise<T> {
   return withZooKeeper({ tickMs: 500 }, (ensemble) =>
     withTemporaryFolder(async (folder) => {
@@ -101,7 +101,7 @@ export function withEmptyCluster<T>(body: (rig: ClusterRig) => Promise<T>): Prom
   );
 }
 
-/** Three nodes that serve, and a user who is logged in. */
+/** Runs `body` with three serving nodes and a logged-in user. */
 export function withCluster<T>(body: (rig: ClusterRig) => Promise<T>): Promise<T> {
   return withEmptyCluster(async (rig) => {
     await Promise.all(['n1', 'n2', 'n3'].map((name) => rig.start(name)));

@@ -16,16 +16,15 @@ export const alice: Identity = {
 
 export interface Edge {
   readonly app: ReturnType<typeof buildApp>;
-  /** What was logged, level first. */
   readonly logged: readonly (readonly [level: string, fields: Record<string, unknown>, message: string])[];
   /** Ends alice's session. */
   endSession(): void;
-  /** How many wait for the end of a session. */
+  /** Number of listeners that wait for a session to end. */
   sessionListeners(): number;
   readonly call: Call;
 }
 
-/** What a test's router does; the calls of a group are those of its queues. */
+/** The router methods that a test provides. Group calls apply to queues. */
 export type RouterScript = Partial<Router> & Partial<GroupCalls>;
 
 export interface EdgeScript {
@@ -45,7 +44,7 @@ function scripted<T extends object>(methods: Partial<T>): T {
   }) as T;
 }
 
-/** A router that does what the test says and nothing else. */
+/** Returns a router that throws on any method that the script lacks. */
 export function scriptedRouter(script: RouterScript = {}): Router {
   const sound = { notReadyReason: () => undefined, warning: () => undefined };
   return scripted<Router>({ ...sound, queues: scripted<GroupCalls>(script), ...script });
@@ -64,7 +63,7 @@ function verify(token: string): Identity {
 
 const verifyAnew = async (token: string) => verify(token);
 
-/** The HTTP edge without a socket, against a router and an auth that do what the test says and nothing else. */
+/** Runs the HTTP app without a socket, over a scripted router and auth. */
 export async function withHttpEdge(script: EdgeScript, body: (edge: Edge) => Promise<void>): Promise<void> {
   const logged: [string, Record<string, unknown>, string][] = [];
   const sessionEnds = new Set<() => void>();

@@ -7,13 +7,12 @@ import { DatabaseProcess, serverUser } from './database-process.ts';
 import { startAnywhere } from './start-anywhere.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 
-/** Packages without which none of this runs. */
 export const mariadbPackages = ['mariadb-server-core'] as const;
 export const mysqlPackages = ['mysql-server=8.4'] as const;
 
 interface Program {
   readonly path: string;
-  /** Makes the tables of the system in an empty folder. */
+  /** Creates the system tables in an empty folder. */
   readonly initialize: (folder: string) => void;
   readonly args: readonly string[];
 }
@@ -47,17 +46,17 @@ export class MysqlRig {
     );
   }
 
-  /** As `--store` takes it. */
+  /** Returns the URL for `--store`. */
   url(database: string, host = `127.0.0.1:${this.port}`): string {
     return `mysql://${user}:${encodeURIComponent(password)}@${host}/${database}`;
   }
 
-  /** The same, for who is in another network namespace. */
+  /** Returns a URL over the Unix socket, for nodes in another network namespace. */
   socketUrl(database: string): string {
     return `${this.url(database)}?socket=${this.#socket}`;
   }
 
-  /** An empty database; its name. */
+  /** Creates an empty database and returns its name. */
   async createDatabase(options = ''): Promise<string> {
     this.#databases += 1;
     const name = `store${this.#databases}`;
@@ -65,7 +64,7 @@ export class MysqlRig {
     return name;
   }
 
-  /** Whom a node uses: it owns what is in databases, and nothing of the server. */
+  /** Creates the user for nodes. It has all rights on the stores and none on the server. */
   async createUser(): Promise<void> {
     for (const host of ['127.0.0.1', 'localhost']) {
       await this.#askAsRoot(`create user ${user}@'${host}' identified by '${password}'`);
@@ -73,7 +72,7 @@ export class MysqlRig {
     }
   }
 
-  /** Changes a bit wherever the column has exactly these bytes; how often. */
+  /** Flips a bit wherever the column contains these bytes. Returns the number of changed rows. */
   async flipBit(
     database: string,
     { table, name }: { table: string; name: string },
@@ -86,10 +85,10 @@ export class MysqlRig {
     return (answer as { affectedRows: number }).affectedRows;
   }
 
-  /** As an administrator may, without a word to whom they belong. */
+  /** Kills all sessions on the database without warning. */
   async endSessions(database: string): Promise<void> {
     const sessions = await this.#askAsRoot(`select id from information_schema.processlist where db = '${database}'`);
-    for (const { id } of sessions as { id: number }[]) await this.#askAsRoot(`kill ${id}`).catch(() => {}); // Gone by itself.
+    for (const { id } of sessions as { id: number }[]) await this.#askAsRoot(`kill ${id}`).catch(() => {}); // Already ended.
   }
 
   /** Simulates a planned switch-over: sessions stay, and can only read until it is over. */
@@ -97,24 +96,24 @@ export class MysqlRig {
     await this.#askAsRoot(`set global read_only = ${isReadOnly ? 1 : 0}`);
   }
 
-  /** Ends what waits for a lock, and not its session. */
+  /** Cancels the statements that wait for a lock. Their sessions stay open. */
   async cancelWaiting(): Promise<void> {
     const sql = "select trx_mysql_thread_id as id from information_schema.innodb_trx where trx_state = 'LOCK WAIT'";
     for (const { id } of (await this.#askAsRoot(sql)) as { id: number }[]) await this.#askAsRoot(`kill query ${id}`);
   }
 
-  /** What a transaction waits for a lock with; another one for each try. */
+  /** Returns the id of a transaction that waits for a lock. Each retry has a new id. */
   async waitingTransaction(): Promise<unknown> {
     const sql = "select trx_id as id from information_schema.innodb_trx where trx_state = 'LOCK WAIT'";
     return ((await this.#askAsRoot(sql)) as { id: number }[])[0]?.id;
   }
 
-  /** What each of the statements answers. */
+  /** Runs the statements as root and returns their results. */
   async ask(database: string, sql: string): Promise<unknown[]> {
     return this.#askAsRoot(sql, database);
   }
 
-  /** An administrator's. */
+  /** Opens a session as root. */
   async openSession(database?: string) {
     const where = { host: '127.0.0.1', port: this.port, user: 'root', ...(database !== undefined && { database }) };
     const connection = await mysql.createConnection({ ...where, multipleStatements: true });
@@ -138,7 +137,7 @@ export class MysqlRig {
   }
 }
 
-/** With which it survives the end of a process, but no power cut: several times as fast. */
+/** Options that make the server several times faster. Data then survives a crash, but not a power cut. */
 export const hastyMysql = ['--innodb-flush-log-at-trx-commit=2'];
 
 type Body<T> = (server: MysqlRig) => Promise<T>;
@@ -151,7 +150,7 @@ export function withMysql<T>(body: Body<T>, args: readonly string[] = []): Promi
   return withServer(mysqld, body, args);
 }
 
-/** For as long as `body` runs; what the server said is shown when it fails. */
+/** Runs `body` with a server. Prints the server's log if `body` fails. */
 function withServer<T>(program: Program, body: Body<T>, args: readonly string[]): Promise<T> {
   return withTemporaryFolder(async (folder) => {
     if (serverUser.uid !== undefined) chownSync(folder, serverUser.uid, serverUser.gid);
@@ -169,7 +168,7 @@ function withServer<T>(program: Program, body: Body<T>, args: readonly string[])
   });
 }
 
-/** What `mariadb-install-db` does, which needs a package more, but for the texts of the help. */
+/** Does the work of `mariadb-install-db`, which would need another package. Omits the help tables. */
 function initializeMariadb(folder: string): void {
   const data = join(folder, 'data');
   const files = ['mysql_system_tables', 'mysql_performance_tables', 'mysql_system_tables_data'];

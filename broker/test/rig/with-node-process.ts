@@ -19,11 +19,10 @@ interface ProcessChanges extends Partial<NodeSettings> {
 /** A real node in a process of its own. */
 export class NodeProcess {
   readonly data: string;
-  /** Access token of an ordinary user; it stays good over restarts. */
+  /** Access token of an ordinary user. It stays valid across restarts. */
   token = '';
-  /** Access token of the admin. */
   adminToken = '';
-  /** What its next process finds in its environment, beside what is in ours. */
+  /** Extra environment variables for the next start. */
   environment: Readonly<Record<string, string>> = {};
   #settings: NodeSettings;
   readonly #commitDelayMs: number;
@@ -50,12 +49,12 @@ export class NodeProcess {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** All that it has logged. */
+  /** The node's log, across restarts. */
   get output(): string {
     return this.#output;
   }
 
-  /** `changes`: for this process only. */
+  /** Starts the process. `changes` apply to this start only. */
   async start(changes: Partial<NodeSettings> = {}): Promise<void> {
     const program = fileURLToPath(new URL('node-program.js', import.meta.url));
     const args = [
@@ -90,21 +89,21 @@ export class NodeProcess {
     return { code: child.exitCode, signal: child.signalCode };
   }
 
-  /** Starts it again, at the same address on the same data. */
+  /** Starts the node again with the same address and data. */
   async restart(changes?: Partial<NodeSettings>): Promise<void> {
     if (this.runs) throw new Error('the node still runs: kill it first');
     await this.start(changes);
   }
 
-  /** Where it says that it is, once it says that it is ready. */
+  /** Returns the address in node.json once the node is ready. */
   async #readyAddress(): Promise<string | undefined> {
     const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as { address: string; pid: number };
-    if (note.pid !== this.#child?.pid) return undefined; // Left behind by one that was killed.
+    if (note.pid !== this.#child?.pid) return undefined; // A killed process left this file.
     return (await fetch(`${note.address}/readyz`)).ok ? note.address : undefined;
   }
 }
 
-/** A node for as long as `body` runs. Fails when it does not end by itself, with exit code 0, at SIGTERM. */
+/** Runs `body` with a node process. Fails unless the node then exits with code 0 on SIGTERM. */
 export async function withNodeProcess<T>(changes: ProcessChanges, body: (node: NodeProcess) => Promise<T>): Promise<T> {
   return withTemporaryFolder(async (data) => {
     const { commitDelayMs = 0, ...settings } = changes;

@@ -9,13 +9,12 @@ export interface TestNode {
   readonly address: string;
   /** Access token of an ordinary user. */
   readonly token: string;
-  /** Access token of the admin. */
   readonly adminToken: string;
   readonly data: string;
   readonly running: RunningNode;
 }
 
-/** What a node of a test is unless the test says otherwise: small, silent, on a free port, with its store in `data`. */
+/** Default settings of a test node: few partitions, no log, a free port and a store in `data`. */
 export function testNodeSettings(data: string, changes: Partial<NodeSettings> = {}): NodeSettings {
   return {
     node: 'node1',
@@ -31,7 +30,7 @@ export function testNodeSettings(data: string, changes: Partial<NodeSettings> = 
   };
 }
 
-/** A real node in this process, for as long as `body` runs. Fails when it does not let go of its address afterwards. */
+/** Runs `body` with a real node in this process. Fails if the closed node does not release its address. */
 export async function withNode<T>(changes: Partial<NodeSettings>, body: (node: TestNode) => Promise<T>): Promise<T> {
   return withTemporaryFolder(async (data) => {
     const running = await startNode(testNodeSettings(data, changes));

@@ -14,7 +14,7 @@ interface Pooler {
   readonly process: DatabaseProcess;
 }
 
-/** PgBouncer on loopback, before a server of the test's own, for as long as `body` runs. */
+/** Runs `body` with PgBouncer on loopback, in front of the test's server. */
 export function withPgbouncer(
   server: PostgresRig,
   mode: 'session' | 'transaction',

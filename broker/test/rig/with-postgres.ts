@@ -6,7 +6,6 @@ import { DatabaseProcess, serverUser } from './database-process.ts';
 import { startAnywhere } from './start-anywhere.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 
-/** Debian packages without which none of this runs. */
 export const postgresPackages = ['postgresql'] as const;
 
 const user = 'chasqui';
@@ -32,17 +31,17 @@ export class PostgresRig {
     );
   }
 
-  /** As `--store` takes it. */
+  /** Returns the URL for `--store`. */
   url(database: string, host = `127.0.0.1:${this.port}`): string {
     return `postgres://${user}:${encodeURIComponent(password)}@${host}/${database}`;
   }
 
-  /** The same, for who is in another network namespace. */
+  /** Returns a URL over the Unix socket, for nodes in another network namespace. */
   socketUrl(database: string): string {
     return `${this.url(database)}?socket=${this.#folder}`;
   }
 
-  /** An empty database; its name. */
+  /** Creates an empty database and returns its name. */
   async createDatabase(options = ''): Promise<string> {
     this.#databases += 1;
     const name = `store${this.#databases}`;
@@ -50,7 +49,7 @@ export class PostgresRig {
     return name;
   }
 
-  /** Changes a bit wherever the column has exactly these bytes; how often. */
+  /** Flips a bit wherever the column contains these bytes. Returns the number of changed rows. */
   async flipBit(
     database: string,
     { table, name }: { table: string; name: string },
@@ -62,7 +61,7 @@ export class PostgresRig {
     return (await this.ask(database, sql, [Buffer.from(bytes)])).length;
   }
 
-  /** As an administrator may, without a word to whom they belong. */
+  /** Kills all sessions on the database without warning. */
   async endSessions(database: string): Promise<void> {
     await this.ask('postgres', 'select pg_terminate_backend(pid) from pg_stat_activity where datname = $1', [database]);
   }
@@ -75,13 +74,13 @@ export class PostgresRig {
     await this.ask('postgres', `select pg_terminate_backend(pid) from pg_stat_activity where ${others}`);
   }
 
-  /** Ends what waits for a lock, and not its session. */
+  /** Cancels the statements that wait for a lock. Their sessions stay open. */
   async cancelWaiting(database: string): Promise<void> {
     const waiting = "datname = $1 and wait_event_type = 'Lock'";
     await this.ask('postgres', `select pg_cancel_backend(pid) from pg_stat_activity where ${waiting}`, [database]);
   }
 
-  /** What a transaction waits for a lock with; another one for each try. */
+  /** Identifies a transaction that waits for a lock. Each retry gives a new value. */
   async waitingTransaction(database: string): Promise<unknown> {
     const sql = `select xact_start::text as "transaction" from pg_stat_activity
       where datname = $1 and wait_event_type = 'Lock'`;
@@ -97,7 +96,7 @@ export class PostgresRig {
     }
   }
 
-  /** In a deadlock it is always the other who has to give way. */
+  /** Opens a session that is never the victim of a deadlock. */
   async openSession(database: string) {
     const client = new pg.Client({ connectionString: this.url(database), options: '-c deadlock_timeout=1h' });
     client.on('error', () => {}); // Some tests end its session.
@@ -109,10 +108,10 @@ export class PostgresRig {
   }
 }
 
-/** With which it survives the end of a process, but no power cut: several times as fast. */
+/** Options that make the server several times faster. Data then survives a crash, but not a power cut. */
 export const hastyPostgres = ['-c', 'fsync=off'];
 
-/** For as long as `body` runs; what the server said is shown when it fails. */
+/** Runs `body` with a server. Prints the server's log if `body` fails. */
 export async function withPostgres<T>(
   body: (server: PostgresRig) => Promise<T>,
   args: readonly string[] = [],

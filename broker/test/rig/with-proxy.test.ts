@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from './wait-until.ts';
 import { type FaultProxy, withProxy } from './with-proxy.ts';
 
-/** A server that counts what reaches it, behind a proxy. */
+/** Runs a server that counts its requests, behind a proxy. */
 async function withServer(body: (proxy: FaultProxy, handled: () => number) => Promise<void>): Promise<void> {
   let handled = 0;
   const server = createServer((_, response) => {
@@ -25,7 +25,7 @@ async function withServer(body: (proxy: FaultProxy, handled: () => number) => Pr
   }
 }
 
-/** Each request on a connection of its own, so that one test's cut is not another request's stale socket. */
+/** Sends a request on a new connection, so an earlier cut leaves no stale socket. */
 const ask = async (proxy: FaultProxy, signal: AbortSignal | null = null) =>
   (await fetch(proxy.address, { headers: { connection: 'close' }, signal })).text();
 
@@ -72,7 +72,7 @@ test('a swallowed request leaves the caller waiting, and the server does nothing
     assert.is(handled(), 1);
   }));
 
-test('a request that is held up arrives when it is let go', () =>
+test('a held request arrives when it is released', () =>
   withServer(async (proxy, handled) => {
     proxy.requests = 'hold';
     const waiting = ask(proxy);
@@ -82,7 +82,7 @@ test('a request that is held up arrives when it is let go', () =>
     assert.is(await waiting, 'done');
   }));
 
-test('resetAll breaks what is open', () =>
+test('resetAll breaks open connections', () =>
   withServer(async (proxy, handled) => {
     proxy.responses = 'swallow';
     const waiting = failure(ask(proxy));
@@ -91,7 +91,7 @@ test('resetAll breaks what is open', () =>
     assert.ok(await waiting);
   }));
 
-test('cutAll breaks what is open, and a refusing proxy takes no more', () =>
+test('cutAll breaks open connections, and a refusing proxy accepts no new ones', () =>
   withServer(async (proxy, handled) => {
     proxy.responses = 'swallow';
     const waiting = failure(ask(proxy));

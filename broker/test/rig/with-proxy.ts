@@ -3,31 +3,30 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
- * What becomes of the bytes that come back. `swallow`: the caller waits in vain, the connection stays open.
- * `cut`: the connection breaks at the first of them: the server did the work and the caller does not know.
+ * The proxy's treatment of responses. `swallow` drops them and keeps the connection open. `cut` breaks the connection
+ * at the first byte, after the server did the work.
  */
 export type Fate = 'pass' | 'swallow' | 'cut';
 
-/** What becomes of the bytes that go there. `hold`: they stay where they are, and whoever sends them is held up. */
+/** The proxy's treatment of requests. `hold` stops reading, which blocks the sender. */
 export type RequestFate = 'pass' | 'swallow' | 'hold';
 
-/** A TCP proxy that can lose, cut and delay what comes back, and lose or hold up what goes there. */
+/** A TCP proxy that can drop, cut and delay responses, and drop or hold requests. */
 export class FaultProxy {
-  /** The fate of responses from now on. */
   responses: Fate = 'pass';
   #requests: RequestFate = 'pass';
-  /** Milliseconds that every chunk of a response is late. */
+  /** Delay of every response chunk. */
   delayMs = 0;
   /** New connections are closed at once. */
   refusing = false;
   /** Connections made so far. */
   connections = 0;
   #next: Fate | undefined;
-  /** Chunks that still pass before a connection breaks at one. */
+  /** Number of chunks that pass before the next cut. */
   #untilCut = Number.POSITIVE_INFINITY;
   readonly #open = new Set<Socket>();
   readonly #clients = new Set<Socket>();
-  /** Where new connections go. */
+  /** The server that new connections go to. */
   target: URL;
   readonly #server = createServer({ noDelay: true }, (client) => this.#relay(client));
 
@@ -40,17 +39,16 @@ export class FaultProxy {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** The fate of the next chunk that comes back; after it `responses` holds again. */
+  /** Overrides `responses` for the next chunk only. */
   once(fate: Fate): void {
     this.#next = fate;
   }
 
-  /** Breaks a connection when so many chunks have come back. */
+  /** Breaks a connection after this many response chunks. */
   cutAfter(chunks: number): void {
     this.#untilCut = chunks;
   }
 
-  /** The fate of requests from now on. */
   set requests(fate: RequestFate) {
     this.#requests = fate;
     for (const client of this.#clients) {
@@ -64,7 +62,7 @@ export class FaultProxy {
     for (const socket of this.#open) socket.destroy();
   }
 
-  /** Breaks every open connection as the system of a process that died does. */
+  /** Sends a TCP reset on every open connection, as after a crash. */
   resetAll(): void {
     for (const socket of this.#open) socket.resetAndDestroy();
   }
@@ -89,7 +87,7 @@ export class FaultProxy {
     const upstream = connect({ host: this.target.hostname, port: Number(this.target.port), noDelay: true });
     for (const socket of [client, upstream]) {
       this.#open.add(socket);
-      socket.on('error', () => {}); // What matters is that it closes.
+      socket.on('error', () => {}); // Only the close event matters.
       socket.on('close', () => this.#open.delete(socket));
     }
     // A connection that has lost bytes loses all that follow: no network leaves holes in a stream.
@@ -127,7 +125,7 @@ export class FaultProxy {
   }
 }
 
-/** Puts a proxy before `target` (`http://HOST:PORT`) for as long as `body` runs. */
+/** Runs `body` with a proxy in front of `target` (`http://HOST:PORT`). */
 export async function withProxy<T>(target: string, body: (proxy: FaultProxy) => Promise<T>): Promise<T> {
   const proxy = new FaultProxy(target);
   await proxy.listen();

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { withTemporaryFolder } from './temporary-folder.ts';
 
 /**
- * A copy of this repository as git sees it (what is not committed yet included), with what `npm install` and the build
- * made: the state of a clone after its first start. The dependencies are shared, so nothing may install into the copy.
+ * Runs `body` with a built copy of this repository, including uncommitted files. The copy shares node_modules, so
+ * nothing may be installed into it.
  */
 export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Promise<T> {
   return withTemporaryFolder(async (temporary) => {
@@ -25,7 +25,10 @@ export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Pro
   });
 }
 
-/** Would replace the dependencies of the repository itself otherwise. Without npm the script only looks. */
+/**
+ * Fails if the copy would install dependencies, which would replace the repository's own. Without npm the script only
+ * checks.
+ */
 function requireInstalled(folder: string): void {
   const env = { ...process.env };
   delete env.npm_execpath;

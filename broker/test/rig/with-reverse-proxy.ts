@@ -9,14 +9,14 @@ import { waitUntil } from './wait-until.ts';
 
 interface ProxyProgram {
   readonly command: string;
-  /** Its whole settings: `port` is where it listens, `folder` where it may write. */
+  /** Returns the configuration file. The proxy listens on `port` and may write to `folder`. */
   readonly settings: (port: number, folder: string) => string;
   readonly args: (file: string) => readonly string[];
 }
 
 const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
 
-/** nginx, with what stands in its `server` block beside the address. */
+/** nginx with these lines in its `server` block. */
 export const nginx = (server: string): ProxyProgram => ({
   command: '/usr/sbin/nginx',
   settings: (port, folder) => `
@@ -30,14 +30,14 @@ export const nginx = (server: string): ProxyProgram => ({
   args: (file) => ['-e', 'stderr', '-c', file],
 });
 
-/** HAProxy, with settings in which `ADDRESS` stands for where it listens. */
+/** HAProxy with this configuration. `ADDRESS` is replaced by the listen address. */
 export const haproxy = (settings: string): ProxyProgram => ({
   command: '/usr/sbin/haproxy',
   settings: (port) => `${settings.replace('ADDRESS', `127.0.0.1:${port}`)}\n`,
   args: (file) => ['-db', '-f', file],
 });
 
-/** Runs a proxy for as long as `body` runs, which is given its address. */
+/** Starts a proxy and runs `body` with its URL. */
 export function withReverseProxy<T>(program: ProxyProgram, body: (url: string) => Promise<T>): Promise<T> {
   return withTemporaryFolder(async (folder) => {
     const [port] = (await freePorts(1)) as [number];

@@ -5,7 +5,7 @@ import { withZooKeeper, zookeeperPackages } from './with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-test('a server alone answers, also after it was killed', () =>
+test('a standalone server answers, also after a kill and a restart', () =>
   withZooKeeper({}, async ({ servers }) => {
     const server = servers[0]!;
     assert.is(await server.mode(), 'standalone');
@@ -13,7 +13,7 @@ test('a server alone answers, also after it was killed', () =>
     assert.is(await server.ask('ruok'), 'imok');
   }));
 
-test('of three servers another one leads when the leader is killed or paused, and all end with the test', async () => {
+test('an ensemble elects a new leader when its leader is killed or paused, and stops with the test', async () => {
   const pids: number[] = [];
   await withZooKeeper({ servers: 3 }, async (ensemble) => {
     for (const { pid } of ensemble.servers) pids.push(pid);

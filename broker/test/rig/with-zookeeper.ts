@@ -6,19 +6,17 @@ import { waitUntil } from './wait-until.ts';
 import { ZooKeeperServer } from './zookeeper-server.ts';
 
 interface EnsembleOptions {
-  /** One is a server alone. */
+  /** Number of servers; 1 means standalone. */
   readonly servers?: number;
-  /** ZooKeeper's unit of time: a session lasts 2 to 100 of them (its own rule is 20). */
+  /** ZooKeeper's tick. A session may last 2 to 100 ticks here; ZooKeeper's default maximum is 20. */
   readonly tickMs?: number;
 }
 
-/** Debian packages without which none of this runs. */
 export const zookeeperPackages = ['default-jre-headless', 'zookeeper'] as const;
 
-/** How often ports are chosen anew because somebody else was faster. */
+/** Maximum number of attempts: another process may take a port first. */
 const startsMax = 3;
 
-/** Servers of ZooKeeper that belong together. */
 export class ZooKeeperEnsemble {
   readonly servers: readonly ZooKeeperServer[];
 
@@ -26,12 +24,12 @@ export class ZooKeeperEnsemble {
     this.servers = servers;
   }
 
-  /** As `--coordinator` takes it. */
+  /** Returns the URL for `--coordinator`. */
   url(path = ''): string {
     return `zookeeper://${this.servers.map(({ address }) => address).join(',')}${path}`;
   }
 
-  /** Until every server that runs serves. */
+  /** Waits until every running server accepts clients. */
   async ready(): Promise<void> {
     await Promise.all(this.servers.filter(({ runs }) => runs).map((server) => server.ready()));
   }
@@ -44,13 +42,13 @@ export class ZooKeeperEnsemble {
     });
   }
 
-  /** All of them, or what is left of them. */
+  /** Kills all servers that still run. */
   async kill(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.kill()));
   }
 }
 
-/** Servers of ZooKeeper that answer, for as long as `body` runs; what they said is shown when it fails. */
+/** Runs `body` with a ready ensemble. Prints the servers' logs if `body` fails. */
 export async function withZooKeeper<T>(
   { servers = 1, tickMs = 100 }: EnsembleOptions,
   body: (ensemble: ZooKeeperEnsemble) => Promise<T>,
@@ -68,10 +66,10 @@ export async function withZooKeeper<T>(
   });
 }
 
-/** `withZooKeeper` of servers that are there. */
+/** Runs `body` with an ensemble that may be shared. */
 export type WithServers = <T>(body: (ensemble: ZooKeeperEnsemble) => Promise<T>) => Promise<T>;
 
-/** As `withZooKeeper`, but with the same servers for so many bodies: begun for the first one, ended after the last. */
+/** Shares one ensemble among `bodies` calls. It starts for the first call and stops after the last. */
 export function sharedZooKeeper(options: EnsembleOptions, bodies: number): WithServers {
   const started = Promise.withResolvers<ZooKeeperEnsemble>();
   const done = Promise.withResolvers<void>();
@@ -95,7 +93,7 @@ export function sharedZooKeeper(options: EnsembleOptions, bodies: number): WithS
   };
 }
 
-/** On loopback; whoever starts it ends it. */
+/** Starts an ensemble on loopback. The caller must kill it. */
 export async function startEnsemble(folder: string, count: number, tickMs: number): Promise<ZooKeeperEnsemble> {
   for (let attempt = 1; ; attempt++) {
     const ensemble = await placeEnsemble(join(folder, `${attempt}`), count, tickMs);
@@ -122,7 +120,7 @@ async function placeEnsemble(folder: string, count: number, tickMs: number): Pro
   );
 }
 
-/** One in each of these network namespaces. */
+/** Places one server in each of these network namespaces. */
 export function ensembleInNamespaces(
   folder: string,
   network: NetworkNamespaces,
@@ -145,7 +143,7 @@ function ensembleSettings(tickMs: number, members: readonly string[]): string[] 
     `maxSessionTimeout=${100 * tickMs}`,
     'admin.enableServer=false',
     '4lw.commands.whitelist=*',
-    // Enough for a machine that is busy with something else.
+    // The limits are generous enough for a busy machine.
     `initLimit=${Math.ceil(10_000 / tickMs)}`,
     `syncLimit=${Math.ceil(2_000 / tickMs)}`,
     ...(members.length === 1 ? [] : members),

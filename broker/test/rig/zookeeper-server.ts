@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { waitUntil } from './wait-until.ts';
 
-/** Beside each other; what the second one needs is named in the first one's manifest. */
+/** The manifest of zookeeper.jar names all other dependencies. */
 const classPath = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-simple.jar'].join(':');
 
 const javaOptions = [
@@ -17,19 +17,19 @@ const javaOptions = [
 ];
 
 export interface ServerPlace {
-  /** Empty, or with what an earlier process of the same server left. */
+  /** The server's folder. It may contain data of an earlier run. */
   readonly folder: string;
   readonly id: number;
   readonly clientPort: number;
-  /** Lines about the whole ensemble. */
+  /** Lines of zoo.cfg that all servers share. */
   readonly settings: readonly string[];
-  /** Where it listens; loopback, unless it is in a network namespace. */
+  /** The listen address; loopback by default. */
   readonly host?: string;
-  /** What its command begins with. */
+  /** A prefix for the java command. */
   readonly command?: readonly string[];
 }
 
-/** What a server says of itself when it serves. */
+/** The mode that a serving server reports. */
 export type ServerMode = 'standalone' | 'leader' | 'follower';
 
 /** One process of ZooKeeper, on loopback or in a network namespace. Its data outlives the process. */
@@ -69,12 +69,12 @@ export class ZooKeeperServer {
     return this.#child.pid;
   }
 
-  /** All that it has logged: warnings and errors. */
+  /** The server's warnings and errors. */
   get output(): string {
     return this.#output;
   }
 
-  /** Resolves at once; `ready` says when it serves. */
+  /** Spawns the process. Use `ready` to wait until it serves. */
   start(): void {
     if (this.runs) throw new Error(`ZooKeeper server ${this.id} runs already`);
     const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
@@ -90,7 +90,7 @@ export class ZooKeeperServer {
     }
   }
 
-  /** Until it serves clients, which in an ensemble takes a quorum. Fails when the process has ended. */
+  /** Waits until the server accepts clients, which needs a quorum. Fails if the process exits. */
   async ready(): Promise<ServerMode> {
     const mode = await waitUntil(
       `ZooKeeper server ${this.id} serves`,
@@ -101,13 +101,13 @@ export class ZooKeeperServer {
     return mode;
   }
 
-  /** Undefined while it serves nobody. */
+  /** Returns undefined while the server accepts no clients. */
   async mode(): Promise<ServerMode | undefined> {
     const answer = await this.ask('srvr').catch(() => '');
     return /^Mode: (\w+)$/m.exec(answer)?.[1] as ServerMode | undefined;
   }
 
-  /** One of ZooKeeper's four-letter words. */
+  /** Sends one of ZooKeeper's four-letter commands and returns the reply. */
   async ask(word: string): Promise<string> {
     const socket = connect(this.clientPort, this.#host);
     socket.setTimeout(2_000, () => socket.destroy(new Error(`no answer to ${word}`)));
@@ -121,7 +121,7 @@ export class ZooKeeperServer {
     }
   }
 
-  /** Sends a signal and waits until the process has ended; a paused one as well. */
+  /** Sends a signal and waits until the process exits, even if it is paused. */
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     const child = this.#child;
     if (child === undefined || !this.runs) return;
@@ -131,12 +131,12 @@ export class ZooKeeperServer {
     await exit;
   }
 
-  /** Without waiting for its end. */
+  /** Kills the process without waiting. */
   killNow(): void {
     this.#child?.kill('SIGKILL');
   }
 
-  /** It answers nobody, and its connections stay open. */
+  /** Freezes the process. Its connections stay open. */
   pause(): void {
     process.kill(this.pid, 'SIGSTOP');
   }

@@ -5,8 +5,8 @@ import { processIsAlive } from '../rig/process-is-alive.ts';
 export const testRunMark = 'CHASQUI_TEST_RUN';
 
 /**
- * Process ids that a test file left behind: marked by `testRunMark=mark` in their environment (Linux), otherwise the
- * members of its process group. Zombies do not count: they hold nothing and wait for their parent.
+ * Returns the ids of processes that a test file left running. On Linux they are found by `testRunMark`, elsewhere by
+ * the process group. Zombies do not count: they hold no resources.
  */
 export function leftoverProcesses(group: number, mark: string): number[] {
   if (!existsSync('/proc/self/environ')) return groupIsAlive(group) ? [-group] : [];
@@ -17,13 +17,12 @@ export function leftoverProcesses(group: number, mark: string): number[] {
     .filter((pid) => pid !== process.pid && carriesMark(pid, marked) && processIsAlive(pid));
 }
 
-/** Ends them for good; one that is gone already is what we want. */
 export function killProcesses(pids: readonly number[]): void {
   for (const pid of pids) {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It ended in between.
+      // The process has already exited.
     }
   }
 }
@@ -32,7 +31,7 @@ function carriesMark(pid: number, marked: Buffer): boolean {
   try {
     return readFileSync(`/proc/${pid}/environ`).includes(marked);
   } catch {
-    return false; // It ended in between, or belongs to someone else.
+    return false; // The process has exited, or belongs to another user.
   }
 }
 

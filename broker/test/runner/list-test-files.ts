@@ -1,22 +1,21 @@
 import { globSync } from 'node:fs';
 
 export interface TestFile {
-  /** Relative to the repository, with `/`. */
+  /** The path relative to the repository, with `/` as separator. */
   readonly source: string;
   readonly program: string;
   readonly kind: TestKind;
 }
 
 /**
- * `long`: with processes of their own, or of many seeds; they may take minutes. `serial`: they measure, or build what others use,
- * and each runs alone.
+ * `long` files start processes or run many seeds, and may take minutes. `serial` files measure speed, so each runs
+ * alone.
  */
 export type TestKind = 'ordinary' | 'long' | 'serial';
 
-/** The folders that hold sources. */
 export const sourceFolders = ['tui', 'broker', 'storage-adapters', 'proto', 'migrations', 'examples'] as const;
 
-/** Lists sources, not what lies in `dist/`: output of a deleted test is harmless then. */
+/** Lists test files by their sources, because `dist/` may still contain deleted tests. */
 export function listTestFiles(root: string): TestFile[] {
   const patterns = sourceFolders.map((folder) => `${folder}/**/*.test.{ts,tsx}`);
   return globSync(patterns, { cwd: root })

@@ -1,16 +1,16 @@
 import type { TestFile } from './list-test-files.ts';
 
 export interface Selection {
-  /** A file runs when its path contains one of these; all do when there is none. */
+  /** A file runs if its path contains one of these fragments. An empty list selects all files. */
   readonly fragments: readonly string[];
   readonly ordinary: boolean;
-  /** Those that take long, alone or not. */
+  /** Whether long and serial files run. */
   readonly long: boolean;
 }
 
 export const usage = 'npm test -- [PATH-FRAGMENT …] [--long-only | --no-long]';
 
-/** `undefined` for arguments that mean nothing. */
+/** Returns undefined for invalid arguments. */
 export function parseArguments(args: readonly string[]): Selection | undefined {
   const options = args.filter((arg) => arg.startsWith('-'));
   if (options.some((option) => option !== '--long-only' && option !== '--no-long')) return undefined;

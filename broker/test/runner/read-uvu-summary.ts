@@ -15,7 +15,7 @@ export interface Skip {
 const summaryBlock = /^ {2}Total: +(\d+)\n {2}Passed: +(\d+)\n {2}Skipped: +(\d+)$/gm;
 const skippedLine = /^SKIPPED (\d+) \((.+)\)$/gm;
 
-/** What a test file printed about itself; `undefined` when uvu never came to its summary: the file proves nothing then. */
+/** Parses the output of a test file. Returns undefined if uvu printed no summary. */
 export function readUvuSummary(output: string): UvuSummary | undefined {
   const text = stripVTControlCharacters(output);
   let total = 0;

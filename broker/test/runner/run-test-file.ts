@@ -14,7 +14,7 @@ export interface FileResult {
   readonly skips: readonly Skip[];
   readonly seconds: number;
   readonly output: string;
-  /** Why the file as a whole counts as failed; a file that does not end properly is never green. */
+  /** The reason why the file failed. A file that does not exit cleanly always fails. */
   readonly failure: string | undefined;
 }
 
@@ -45,7 +45,7 @@ export async function runTestFile(program: string, options: RunOptions): Promise
     return { passed: 0, failed: 1, skips: [], seconds: 0, output: '', failure };
   }
   const folder = mkdtempSync(join(tmpdir(), 'chasqui-test-'));
-  chmodSync(folder, 0o711); // A database server refuses to run as root: another user must get at what is its own in here.
+  chmodSync(folder, 0o711); // Database servers run as another user, who must reach a folder inside.
   try {
     const ended = await runToItsEnd(program, folder, options);
     return judge(ended, options.limitMs, (performance.now() - startedAt) / 1000);
@@ -74,7 +74,7 @@ async function runToItsEnd(program: string, folder: string, options: RunOptions)
     const [exitCode, signalName] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
     const leftovers = timedOut ? 0 : await waitForLeftovers(child.pid!, mark, options.graceMs ?? 2_000);
     killAll();
-    await Promise.race([closed, pause(1_000, undefined, { ref: false })]); // Whoever still holds the pipe got away from us.
+    await Promise.race([closed, pause(1_000, undefined, { ref: false })]); // An escaped process may hold the pipe.
     child.stdout?.destroy();
     child.stderr?.destroy();
     return { output: output(), exitCode, signalName, timedOut, leftovers };
@@ -84,7 +84,7 @@ async function runToItsEnd(program: string, folder: string, options: RunOptions)
   }
 }
 
-/** How many processes are still there after the grace. */
+/** Returns the number of processes that still run after the grace period. */
 async function waitForLeftovers(group: number, mark: string, graceMs: number): Promise<number> {
   const deadline = performance.now() + graceMs;
   for (;;) {
@@ -94,7 +94,10 @@ async function waitForLeftovers(group: number, mark: string, graceMs: number): P
   }
 }
 
-/** No test may meet the user's own contexts, tokens, settings or terminal; and Ink draws nothing where it believes in a CI. */
+/**
+ * Hides the user's contexts, tokens, settings and terminal from tests. Also hides `CI`, because Ink draws nothing when
+ * it is set.
+ */
 function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   const withheld =
     /^(CHASQUI_(?!TEST_)|XDG_|FORCE_COLOR$|NO_COLOR$|NODE_OPTIONS$|TMUX|CI$|CI_|CONTINUOUS_INTEGRATION$)/;

@@ -13,7 +13,7 @@ export interface Totals {
 
 const linesAgain = 40;
 
-/** Where every tool is installed (`CI=true`) a skip hides something: it counts as failed. */
+/** Adds up the results. With `CI=true` every tool is installed, so a skip counts as a failure. */
 export function sumUp(results: readonly FileResult[], options: { readonly skipIsFailure: boolean }): Totals {
   const sum = (pick: (result: FileResult) => number) => results.reduce((total, result) => total + pick(result), 0);
   const skipped = sum((result) => result.skips.reduce((total, skip) => total + skip.count, 0));
@@ -22,7 +22,7 @@ export function sumUp(results: readonly FileResult[], options: { readonly skipIs
   return options.skipIsFailure ? { passed, failed: failed + skipped, skipped: 0 } : { passed, failed, skipped };
 }
 
-/** One line; for a failed file its whole output as well. */
+/** Returns one line, followed by the whole output if the file failed. */
 export function describeResult(result: NamedResult): string {
   const counts = [`${result.passed} passed`];
   const skipped = result.skips.reduce((total, skip) => total + skip.count, 0);
@@ -32,7 +32,7 @@ export function describeResult(result: NamedResult): string {
   return result.failure === undefined ? line : `${line}\n      ${result.failure}\n${indent(result.output)}`;
 }
 
-/** Once more at the end, where a long run is read first; only the last lines of each. */
+/** Repeats the last lines of each failure, for the end of a long run. */
 export function describeFailures(results: readonly NamedResult[]): string[] {
   const failed = results.filter((result) => result.failed > 0);
   if (failed.length === 0 || failed.at(-1) === results.at(-1)) return [];
@@ -43,7 +43,7 @@ export function describeFailures(results: readonly NamedResult[]): string[] {
   ];
 }
 
-/** Each reason once, however many files gave it. */
+/** Returns one line for each distinct reason. */
 export function describeSkips(results: readonly FileResult[]): string[] {
   const counts = new Map<string, number>();
   for (const { count, reason } of results.flatMap((result) => result.skips)) {

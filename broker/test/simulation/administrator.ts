@@ -8,11 +8,11 @@ type Chore = 'create' | 'remove' | 'update' | 'purge' | 'redrive' | 'delete' | '
 
 export interface AdministratorHabits extends Habits {
   readonly chores: Readonly<Record<Chore, number>>;
-  /** Probability that it does two things to a queue at once. */
+  /** Probability of two concurrent operations on one queue. */
   readonly hurries: number;
 }
 
-/** Creates, alters, purges, redrives, deletes and looks, as an owner would, only faster. */
+/** A client that creates, updates, purges, redrives, deletes and inspects queues. */
 export class Administrator implements Inhabitant {
   readonly name: string;
   readonly #world: World;
@@ -102,7 +102,7 @@ export class Administrator implements Inhabitant {
     });
   }
 
-  /** The law holds in every answer, whatever is under way. */
+  /** Gets a queue and checks that its counts add up, even during other operations. */
   async #look(queue: string): Promise<void> {
     const { actor } = this.#world;
     await this.#attempt(`looks at ${queue}`, ['queue_not_found'], async (router) => {

@@ -11,7 +11,10 @@ export function aimAtQueues({ queues, partitions }: World): TakeAim {
   };
 }
 
-/** A producer with numbers knows where they count only in topics of one partition. */
+/**
+ * Picks random topic addresses. The partition, which sequenced producers need, is right only for topics with one
+ * partition.
+ */
 export function aimAtTopics({ topics, partitions }: World, plans: readonly TopicPlan[]): TakeAim {
   return (random) => {
     const { name } = random.pick(plans);
@@ -22,5 +25,5 @@ export function aimAtTopics({ topics, partitions }: World, plans: readonly Topic
   };
 }
 
-/** Few, so that filters match. */
+/** The levels of topic paths. There are few, so filters often match. */
 export const levels = ['a', 'b', 'c'] as const;

@@ -1,33 +1,33 @@
-/** Everything that clients can be harmed by is a class of anomaly; a run without fault of the broker has none. */
+/** The kinds of misbehaviour that the simulator detects. A correct broker shows none. */
 export type AnomalyClass =
   | 'lost' // a confirmed message is not in the log, or was never delivered although nothing ended it
-  | 'phantom' // in the log, or delivered, and never sent; or refused and in the log all the same
+  | 'phantom' // stored or delivered, although it was never sent or was refused
   | 'resurrected' // delivered after its ack was confirmed
   | 'leased twice' // two leases at once
   | 'out of order'
-  | 'early' // before it was due
-  | 'late' // after its deadline
-  | 'starved' // a receiver waited in vain while there was something for it
+  | 'early' // delivered before it was due
+  | 'late' // delivered after its deadline
+  | 'starved' // a consumer got nothing although a message was ready
   | 'doubled' // one send, two messages
-  | 'settled wrongly' // told one thing, the log says another
-  | 'miscounted' // counts, listings or states that are not those of the log
+  | 'settled wrongly' // the result of a settlement differs from the log
+  | 'miscounted' // counts, listings or states differ from the log
   | 'unfaithful log' // an entry that a correct leader could not have written
   | 'leaked' // kept, in memory or on disk, although nothing needs it
   | 'fold differs' // checkpoint + suffix, full replay and the running node disagree
   | 'missed' // a subscription lacks a message that its filter and its start give it
-  | 'misdirected' // a subscription has a message that is none of its own
-  | 'misplaced' // a definition is not in all of its partitions as it was made, or in others as well
-  | 'unpaused' // handed out after a pause was confirmed
-  | 'misread' // reading a topic shows other messages than those that were published and not trimmed
-  | 'trimmed early' // within the retention
+  | 'misdirected' // a subscription has a message that it should not get
+  | 'misplaced' // a definition is missing, different or in a wrong partition
+  | 'unpaused' // delivered after a pause was confirmed
+  | 'misread' // a topic read differs from the retained messages
+  | 'trimmed early' // removed within the retention
   | 'overstayed' // readable long after the retention
   | 'overfull' // a subscription at rest holds more than its limits allow
-  | 'overheard' // shown to somebody to whom it was not granted
-  | 'shut out' // refused to somebody to whom it was granted
-  | 'diverged' // two copies disagree about what is committed
+  | 'overheard' // shown to a user without the right
+  | 'shut out' // refused to a user with the right
+  | 'diverged' // two replicas disagree about a committed entry
   | 'two leaders' // in one leader epoch
-  | 'incomplete copy' // counted as in sync, and lacks what is committed
-  | 'fell back' // a version, a leader epoch or a high watermark
+  | 'incomplete copy' // an in-sync replica lacks a committed entry
+  | 'fell back' // a version, a leader epoch or a high watermark decreased
   | 'too few in sync'
   | 'unexpected error'
   | 'stuck'

@@ -59,7 +59,7 @@ export function drawClusterProfile(random: Random): Profile {
   return profile.guests.length === 0 ? profile : withPrivateTopics(profile, random);
 }
 
-/** Some of its topics are private; queues are made so while they are in use. */
+/** Makes some topics private. Queues become private later, while they are in use. */
 function withPrivateTopics(profile: Profile, random: Random): Profile {
   const { topics } = profile;
   if (topics === undefined) return profile;

@@ -7,20 +7,22 @@ type Deed = 'ack' | 'nack' | 'reject' | 'extend' | 'release' | 'forget';
 
 export interface ConsumerHabits extends Habits {
   readonly deeds: Readonly<Record<Deed, number>>;
-  /** Probability that it goes away during a receive. */
+  /** Probability that the consumer disconnects during a receive. */
   readonly vanishes: number;
-  /** Probability that it settles twice. */
+  /** Probability that the consumer settles a lease twice. */
   readonly repeats: number;
 }
 
-/** Receives from any queue, or any subscription, works for a while, then does with each message what its habits say. */
+/**
+ * A client that receives from random queues or subscriptions, waits, and settles each message according to its habits.
+ */
 export class Consumer implements Inhabitant {
   readonly name: string;
   readonly #world: World;
   readonly #kind: GroupKind;
   readonly #random: Random;
   readonly #habits: ConsumerHabits;
-  /** Leases it should have done with, of this boot of the node or an earlier one. */
+  /** Stale leases, from this boot of the node or an earlier one. */
   readonly #old: string[] = [];
 
   constructor(name: string, world: World, kind: GroupKind, random: Random, habits: ConsumerHabits) {
@@ -56,7 +58,7 @@ export class Consumer implements Inhabitant {
         this.#kind.calls(router).receive(actor, queue, request, controller.signal),
       );
       ledger.delivered(queue, deliveries, { askedAt, now: time.now, leaseMs: request.leaseMs });
-      // One that was removed and made anew has nothing for those who wait in the one before.
+      // A recreated queue owes nothing to consumers that waited on the deleted one.
       const isSame = register.removals(queue) === removals;
       const waited = isSame && request.waitMs > 0 && !controller.signal.aborted;
       if (waited && deliveries.length === 0) ledger.waitedInVain(queue, wait.missed());
@@ -72,8 +74,8 @@ export class Consumer implements Inhabitant {
   }
 
   /**
-   * What came after its time was over is none of a receiver's: the partitions of a subscription end its wait each by itself,
-   * and the answer is that of the last one, which may still be reading.
+   * Tracks the ready messages that a waiting consumer missed. Messages that arrive after `waitMs` do not count: each
+   * partition ends the wait separately, and the last one may still be reading.
    */
   #watchWait(queue: string, waitMs: number): { readonly missed: () => string[]; readonly end: () => void } {
     let atItsEnd: ReadonlySet<string> | undefined;
@@ -83,7 +85,7 @@ export class Consumer implements Inhabitant {
     return { missed: () => [...this.#world.readyNow(queue)].filter((id) => atItsEnd?.has(id) ?? true), end };
   }
 
-  /** During a receive; returns how it stays. */
+  /** May schedule a disconnect during the receive. Returns a function that cancels it. */
   #mayVanish(queue: string, controller: AbortController): () => void {
     if (!this.#random.chance(this.#habits.vanishes)) return () => undefined;
     return this.#world.time.plan(this.#random.between(0, 1_000), () => {

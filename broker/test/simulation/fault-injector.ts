@@ -13,11 +13,11 @@ export interface FaultTargets {
   readonly streams: ModelNetwork<StreamMessage>;
   readonly coordinator: ModelCoordinator;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
-  /** All partitions have their copies. */
+  /** Whether every partition has been assigned its replicas. */
   isBorn(): boolean;
 }
 
-/** What befalls nodes, disks, network and coordinator; most of it ends by itself after a while. */
+/** Injects faults into nodes, disks, the network and the coordinator. Most faults end by themselves. */
 export class FaultInjector {
   readonly #world: FaultTargets;
   readonly #random: Random;
@@ -27,7 +27,7 @@ export class FaultInjector {
     this.#random = random;
   }
 
-  /** Resolves with whether it could happen. */
+  /** Resolves with false if the fault is not possible now. */
   async inject(kind: Fault, node: SimulatedNode): Promise<boolean> {
     const { coordinator } = this.#world;
     switch (kind) {
@@ -96,7 +96,9 @@ export class FaultInjector {
     return true;
   }
 
-  /** Fewer than `minInSync` stores of members may be lost: more is more than the protocol promises to bear. */
+  /**
+   * Whether this node may lose its store. The protocol tolerates fewer than `minInSync` lost stores in an in-sync set.
+   */
   #mayLose(node: SimulatedNode): boolean {
     const { coordinator, nodes } = this.#world;
     const isLost = (member: Member) => {
@@ -106,7 +108,7 @@ export class FaultInjector {
     return (
       this.#world.isBorn() &&
       [...coordinator.now.records.values()].every(({ record: { inSync, replicas, minInSync } }) => {
-        // This one may be about to become a member, and so may a replica whose damage nobody has noticed yet.
+        // This node may be about to join the in-sync set. So may a replica with undetected damage.
         const coming = replicas.filter((name) => !inSync.some((member) => member.node === name));
         const damaged = coming.filter((name) => name !== node.name && nodes.get(name)!.disk.hasLost);
         return inSync.filter(isLost).length + damaged.length + 1 <= minInSync - 1;

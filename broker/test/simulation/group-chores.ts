@@ -6,7 +6,7 @@ import { attempt, type World } from './world.ts';
 const states = ['ready', 'leased', 'scheduled', 'dead'] as const;
 const scopes = ['waiting', 'dead', 'all'] as const;
 
-/** What an owner does with the messages of a queue or a subscription, all at once or one by one. */
+/** An owner's operations on the messages of a queue or subscription. */
 export class GroupChores {
   readonly #who: string;
   readonly #world: World;
@@ -65,7 +65,7 @@ export class GroupChores {
     });
   }
 
-  /** The law holds in every answer, whatever is under way. */
+  /** Checks that `accepted` equals the sum of all states, even during other operations. */
   checkLaw(name: string, counts: GroupCounts): void {
     const { accepted, ready, leased, scheduled, acked, dead, expired, dropped } = counts;
     const sum = ready + leased + scheduled + acked + dead + expired + dropped;

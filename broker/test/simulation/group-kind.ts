@@ -2,11 +2,11 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { GroupCalls, Router } from '../../router/router.ts';
 import type { NameRegister } from './world.ts';
 
-/** Queues, or subscriptions: what clients do with the messages of either is the same. */
+/** The differences between queues and subscriptions, for clients that use both alike. */
 export interface GroupKind {
   readonly register: NameRegister;
   readonly calls: (router: Router) => GroupCalls;
-  /** There is none of this name. */
+  /** The error code for an unknown name. */
   readonly missing: ErrorCode;
 }
 

@@ -4,11 +4,10 @@ import type { Anomaly, AnomalyClass } from './anomaly.ts';
 import type { NaivePartition } from './naive-partition.ts';
 import { deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from './naive-queue.ts';
 
-/** Of the numbers of a lease token. */
+/** Positions of fields in a lease token. */
 const groupField = 1;
 const leaderEpochField = 6;
 
-/* What clients were told, held against what the log says. */
 
 type SendState = 'under way' | 'unknown' | 'confirmed' | 'refused';
 
@@ -17,7 +16,7 @@ interface Asked {
   readonly target: string;
   readonly dueAt: number;
   readonly dedupId: string | undefined;
-  /** When, ms. */
+  /** Time of the send, in ms. */
   readonly at: number;
 }
 
@@ -27,7 +26,7 @@ interface Send extends Asked {
   id: string | undefined;
 }
 
-/** What a queue or a subscription has of a message. */
+/** A message and the queue or subscription that holds it. */
 export interface Found {
   readonly queue: NaiveQueue;
   readonly message: NaiveMessage;
@@ -38,80 +37,82 @@ interface Lease {
   readonly queue: NaiveQueue;
   readonly message: NaiveMessage;
   readonly attempt: number;
-  /** In which life of the leader. */
+  /** The leader epoch of the lease, or the boot number of a standalone node. */
   readonly term: number;
-  /** It may be as old as this, ms. */
+  /** Earliest time at which the lease may have been granted, in ms. */
   readonly leasedAt: number;
-  /** Moves of its subscription that came before it was told. */
+  /** Number of seeks of the subscription before the delivery. */
   readonly moves: number;
   until: number;
   isOver: boolean;
 }
 
-/** A pause that was confirmed: by which definition. */
+/** A confirmed pause, with the catalog offset of its definition. */
 interface Pause {
   readonly definedAt: number;
   readonly confirmedAt: number;
-  /** The same on the clock, ms. */
+  /** Time of the confirmation, in ms. */
   readonly at: number;
 }
 
-/** A message in the log, of a queue or a topic. */
+/** A queue or topic message in the log. */
 interface Stored {
   readonly target: string;
   readonly payload: string;
   readonly dedupId: string;
-  /** Until when another one with its dedup id is the same, ms. */
+  /** End of the deduplication window, in ms. */
   readonly dedupUntil: number;
 }
 
-/** What a queue or a subscription did with a message, as its clients know it. */
+/** The clients' knowledge of one message in one queue or subscription. */
 interface MessageRecord {
   wasDelivered: boolean;
   ackAsked: boolean;
   ackConfirmed: boolean;
-  /** In which life of the leader, at least, and when. */
+  /** Earliest term and tick in which an ack was confirmed. */
   ackedIn: number;
   ackedAt: number;
   rejectAsked: boolean;
   leases: Lease[];
 }
 
-/** What is different where there are several nodes. */
+/** Tolerances that apply only to a cluster. */
 export interface LedgerRules {
-  /** By how much the clocks of a leader and of the world may differ, ms. */
+  /** Largest difference between a leader's clock and the true time. */
   readonly skewMs: number;
-  /** The leader epoch in which a partition is led; leases of earlier ones may be lost. */
+  /** Returns a partition's current leader epoch. Leases of earlier epochs may be lost. */
   readonly leaderEpoch: (partition: number) => number;
 }
 
 export class Ledger {
   readonly anomalies: Anomaly[] = [];
-  /** Counts up with every call and answer: "before" among events. */
+  /** A logical clock that orders calls and answers. */
   clock = 0;
   checks = 0;
   readonly #partitions: ReadonlyMap<number, NaivePartition>;
   readonly #rules: LedgerRules | undefined;
   #bootedAt = 0;
-  /** Before it any message may have been leased to somebody who never heard of that. */
+  /** Messages sent before this tick may have had a lease that no consumer saw. */
   #allUnseenUntil = 0;
   readonly #sends = new Map<string, Send>();
   readonly #messages = new Map<NaiveMessage, MessageRecord>();
   readonly #leases = new Map<string, Lease>();
-  /** Queues of which a receiver of this boot never heard what it was given. */
+  /** Queues for which the answer to a receive was lost during this boot. */
   readonly #forgotten = new Set<string>();
-  /** Queue name → the boot before which a message may have been leased to such a one: no attempt is counted for that. */
+  /**
+   * Queue name → tick of the boot before which a message may have had an unseen lease. Such a lease counts no attempt.
+   */
   readonly #unseenUntil = new Map<string, number>();
-  /** Queues of which a receive was called off. */
+  /** Queues for which a receive was cancelled. */
   readonly #calledOff = new Set<string>();
   readonly #pauses = new Map<NaiveQueue, Pause>();
-  /** When the end of a group was confirmed. */
+  /** Group → tick at which its deletion was confirmed. */
   readonly #endConfirmed = new Map<NaiveQueue, number>();
   readonly #firstDeliveries = new Map<NaiveQueue, { offset: number; answeredAt: number }[]>();
   readonly #removalAsked = new Set<string>();
   readonly #purgeAsked = new Set<string>();
   readonly #seekAsked = new Set<string>();
-  /** Of which queue or subscription, and which message. */
+  /** Messages that a client tried to delete, as `group/id`. */
   readonly #deleteAsked = new Set<string>();
   #boot = 0;
 
@@ -129,7 +130,7 @@ export class Ledger {
     return this.clock;
   }
 
-  /** The node's leases ended with it; its tokens may live on. */
+  /** Records a start of a standalone node. Its earlier leases are gone, but their tokens may still be used. */
   nodeStarted(boot: number): void {
     this.#boot = boot;
     this.#bootedAt = this.tick();
@@ -137,7 +138,7 @@ export class Ledger {
     this.#forgotten.clear();
   }
 
-  /** Of any partition: the leases of the one before are forgotten. */
+  /** Records a leader change in any partition. The old leader's leases may be forgotten. */
   leaderChanged(): void {
     this.#allUnseenUntil = this.tick();
   }
@@ -174,7 +175,7 @@ export class Ledger {
     else if (stored.target !== send.target) this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
   }
 
-  /** The receipt is that of an earlier message with the same dedup id, in its window. */
+  /** Whether the receipt belongs to an earlier message with the same dedup id, within its window. */
   #isAnotherOnes({ target, dedupId, at }: Send, text: string, id: string): boolean {
     const stored = this.#stored(id);
     if (stored === undefined || dedupId === undefined || stored.payload === text) return false;
@@ -196,20 +197,20 @@ export class Ledger {
     return { target: found.queue.name, payload, dedupId, dedupUntil: publishedAt + found.queue.mostWindow };
   }
 
-  /** A receive that nobody will hear the answer of: what it was given comes back later, as a second attempt or after a restart. */
+  /** Records a receive whose answer was lost. Its messages return as a second attempt or after a restart. */
   receiveForgotten(queue: string, askedAt: number): void {
     this.#forgotten.add(queue);
-    // It may be known only after the restart.
+    // The client may notice the loss only after the restart.
     if (askedAt < this.#bootedAt) this.#unseenUntil.set(queue, this.#bootedAt);
   }
 
-  /** A receiver waited, and got nothing. `ready`: what it should have got. */
+  /** Records an empty receive. `ready` lists the messages that it should have returned. */
   waitedInVain(queue: string, ready: readonly string[]): void {
     this.checks += 1;
     if (ready.length > 0) this.report('starved', `a receiver of ${queue} waited in vain for ${ready.join()}`);
   }
 
-  /** One answer of a receive, which asked for leases of `leaseMs`, or of what the queue says. */
+  /** Checks the answer to a receive. Without `leaseMs`, the queue's lease time applies. */
   delivered(
     queue: string,
     deliveries: readonly Delivery[],
@@ -232,7 +233,7 @@ export class Ledger {
     }
   }
 
-  /** Whether it must stand in order: a first delivery of a message that nobody else can have been given. */
+  /** Checks one delivery. Returns whether it must be in order: a first delivery that no other consumer can have had. */
   #deliveredOne(queue: string, delivery: Delivery, askedAt: number, now: number, leasedAt: number): boolean {
     this.checks += 1;
     const { id, attempt, lease } = delivery;
@@ -248,7 +249,8 @@ export class Ledger {
     if (found.queue.name !== queue) this.report('phantom', `${id} of ${found.queue.name} was delivered from ${queue}`);
     this.#checkDue(found.message, send, id, now);
     const record = this.#record(found.message);
-    // What was long on its way may be over when it comes, or void by a move, and somebody else has it, or has done with it.
+    // A delayed answer may carry a lease that has expired or that a seek ended. Another consumer may then hold or have
+    // settled the message.
     const isLive = delivery.leaseUntil > now + this.#skewMs && !isVoid(found.queue, leasedAt);
     if (isLive && this.#isResurrected(record, lease, askedAt)) {
       this.report('resurrected', `${id} was acked and is delivered as attempt ${attempt}`);
@@ -262,24 +264,26 @@ export class Ledger {
     record.wasDelivered = true;
     const wasUnseen = attempt > 1 || found.message.deaths > 0 || send.startedAt < this.#unseenBefore(queue);
     if (wasUnseen || send.dueAt > 0 || mayComeLate(found.queue)) return false;
-    // A move counts no attempt for the leases that it ends, and what it delivers again is out of order.
+    // A seek counts no attempt for the leases that it ends, and redelivers out of order.
     if (found.message.offset < found.queue.movedAt) return false;
     this.#checkOrder(found.queue, id, askedAt);
     return true;
   }
 
-  /** The answer of a subscription waits for all of its partitions, and that of any group for its way: it may have been leased earlier. */
+  /** Returns the earliest possible start of the lease. An answer may wait for other partitions or for the network. */
   #leasedSince(queue: NaiveQueue, { leaseUntil }: Delivery, now: number, leaseMs = queue.mostLeaseMs): number {
     const isAtOnce = queue.filter === '' && this.#rules === undefined;
     return isAtOnce ? now : Math.min(now, leaseUntil - leaseMs);
   }
 
-  /** An answer of a leader that was replaced since may be older than the ack that its successor took. */
+  /**
+   * Whether the delivery follows a confirmed ack. An old leader's answer may predate an ack that its successor
+   * accepted.
+   */
   #isResurrected({ ackConfirmed, ackedIn, ackedAt }: MessageRecord, lease: string, askedAt: number): boolean {
     return ackConfirmed && (this.#termOf(lease) >= ackedIn || ackedAt < askedAt);
   }
 
-  /** Its receiver does not wait any more. */
   receiveCalledOff(queue: string): void {
     this.#calledOff.add(queue);
   }
@@ -292,7 +296,7 @@ export class Ledger {
     return this.#rules?.skewMs ?? 0;
   }
 
-  /** In which life of the leader it was given; with one node, in which life of that. */
+  /** Returns the leader epoch of the lease, or the boot number of a standalone node. */
   #termOf(lease: string): number {
     return this.#rules === undefined ? this.#boot : Number(lease.split('.')[leaderEpochField]);
   }
@@ -301,7 +305,10 @@ export class Ledger {
     return this.#rules?.leaderEpoch(placeOf(id)[0]) ?? this.#boot;
   }
 
-  /** A subscription may end a message before it is due. Whoever redrives such a dead letter wants it ready at once. */
+  /**
+   * Checks that a message is not delivered early. A redriven message is ready at once, even if it died before it was
+   * due.
+   */
   #checkDue({ wasRedriven }: NaiveMessage, { dueAt }: Send, id: string, now: number): void {
     if (wasRedriven || dueAt <= now + this.#skewMs) return;
     this.report('early', `${id} is due at ${dueAt} and was delivered at ${now}`);
@@ -313,7 +320,7 @@ export class Ledger {
       this.report('late', `${id} expires at ${deadline} and was leased at ${leasedAt}`);
   }
 
-  /** What a leader leaves to the next one is not delivered again before its time, but where its receiver has given it back. */
+  /** Checks that the next leader honours a lease that was handed over, unless the consumer gave the message back. */
   #checkLeft({ queue, message }: Found, { id, lease, attempt }: Delivery, leasedAt: number): void {
     const left = queue.adopted.get(message.offset);
     const isAnother = left !== undefined && this.#termOf(lease) > left.leaderEpoch;
@@ -325,7 +332,7 @@ export class Ledger {
     this.report('leased twice', `${id} was left to the next leader until ${left.deadline} and leased at ${leasedAt}`);
   }
 
-  /** Nothing is handed out after a pause was confirmed, whenever it was asked for. */
+  /** Checks that nothing is delivered after a confirmed pause, even to an earlier receive. */
   #checkPause(
     queue: NaiveQueue,
     { id, leaseUntil }: Delivery,
@@ -339,13 +346,13 @@ export class Ledger {
     }
   }
 
-  /** Nor after its end. */
+  /** Checks that nothing is delivered after the group's confirmed deletion. */
   #checkEnded(queue: NaiveQueue, id: string, askedAt: number): void {
     if ((this.#endConfirmed.get(queue) ?? askedAt) >= askedAt) return;
     this.report('misdirected', `${id} of ${queue.name} was delivered after its end`);
   }
 
-  /** What clients do with a lease ends it, as far as they know, when they ask. */
+  /** Records a settle request. For the client, the lease ends when it asks. */
   settleAsked(lease: string, how: 'ack' | 'nack' | 'reject' | 'release'): void {
     this.tick();
     const known = this.#leases.get(lease)!;
@@ -355,7 +362,7 @@ export class Ledger {
     if (how === 'reject') record.rejectAsked = true;
   }
 
-  /** An extension may also shorten. */
+  /** Records an extension, which may also shorten the lease. */
   extensionAsked(lease: string, until: number): void {
     const known = this.#leases.get(lease)!;
     known.until = Math.min(known.until, until);
@@ -389,7 +396,7 @@ export class Ledger {
     this.#removalAsked.add(queue);
   }
 
-  /** A message of a queue or a subscription, in whatever state. */
+  /** Checks a message that a queue or subscription showed, in any state. */
   shown(name: string, id: string, payload: string): void {
     this.checks += 1;
     const found = this.find(name, id);
@@ -398,7 +405,7 @@ export class Ledger {
     this.report(kind, `${id} was shown in ${name} with the payload ${payload}`);
   }
 
-  /** In each partition where it is paused by now: what other definition came since is not known to have been undone. */
+  /** Records a pause in the partitions that are paused now. In the others a newer definition may apply. */
   pauseConfirmed(name: string, at: number): void {
     const confirmedAt = this.tick();
     for (const queue of this.#groupsOf(name)) {
@@ -411,14 +418,14 @@ export class Ledger {
     for (const queue of this.#groupsOf(name)) if (queue.isRemoved) this.#endConfirmed.set(queue, confirmedAt);
   }
 
-  /** Out of the queue or subscription that the lease is about; its name may be another's by now. */
+  /** Finds the message by the group id in the lease, because the name may have been reused. */
   #granted(name: string, { id, lease }: Delivery): Found | undefined {
     const [partition, offset] = placeOf(id);
     const group = Number(lease.split('.')[groupField]);
     return this.#partitions.get(partition)?.matchOf(group, offset) ?? this.find(name, id);
   }
 
-  /** What the queue or subscription of this name has of a message. */
+  /** Finds a message in the queue or subscription with this name. */
   find(name: string, id: string): Found | undefined {
     const [partition, offset] = placeOf(id);
     const model = this.#partitions.get(partition);
@@ -430,7 +437,7 @@ export class Ledger {
     return all.filter((queue) => queue.name === name);
   }
 
-  /** At the end, when nothing is under way: every message of the log was wanted, and ended because somebody asked. */
+  /** The final check: a client sent every message in the log, and no message ended without a reason. */
   checkLog(): void {
     const seen = new Map<string, string>();
     const look = (id: string, { payload }: { readonly payload: string }) => {
@@ -459,7 +466,7 @@ export class Ledger {
     }
   }
 
-  /** Ids of the messages of a topic whose senders had their answers by now. */
+  /** Returns the ids of a topic's confirmed messages. */
   confirmedIn(topic: string): string[] {
     const ids: string[] = [];
     for (const { target, state, id } of this.#sends.values()) {
@@ -468,7 +475,7 @@ export class Ledger {
     return ids;
   }
 
-  /** How many sends ended how. */
+  /** Counts the sends by outcome. */
   sendTotals(): Record<SendState, number> {
     const totals = { 'under way': 0, unknown: 0, confirmed: 0, refused: 0 };
     for (const { state } of this.#sends.values()) totals[state] += 1;
@@ -535,13 +542,13 @@ export class Ledger {
   }
 
   /**
-   * Of two messages first delivered one after the other, the second has the larger offset. Not so where a receiver waits in
-   * several partitions: what it gets too much of there it gives back, and nobody hears of it.
+   * Checks that first deliveries have ascending offsets. Skips groups in several partitions, where surplus messages are
+   * released unseen.
    */
   #checkOrder(queue: NaiveQueue, id: string, askedAt: number): void {
     const places = [...this.#partitions.values()].filter(({ queues }) => queues.has(queue.id));
     if (places.length > 1) return;
-    // What was granted meanwhile to a receiver that left is given back, by way of another node, and is no attempt.
+    // In a cluster, messages granted to a cancelled receive are released through another node and count no attempt.
     if (this.#rules !== undefined && this.#calledOff.has(queue.name)) return;
     const [, offset] = placeOf(id);
     const earlier = this.#firstDeliveries.get(queue) ?? [];
@@ -569,20 +576,20 @@ export class Ledger {
   }
 }
 
-/** A move ends the leases of before. */
+/** Whether a seek has ended the lease. */
 function isVoid({ moves, movedTime }: NaiveQueue, leasedAt: number): boolean {
   return moves > 0 && leasedAt <= movedTime;
 }
 
-/** A message id names its partition and its offset there. */
+/** Parses a message id. */
 function placeOf(id: string): readonly [partition: number, offset: number] {
   const [partition, offset] = id.split('-').map(Number);
   return [partition!, offset!];
 }
 
 /**
- * What was to be dropped comes up again, after others, when the disk does not take the entry that says so; so does what was over,
- * and could not end, when its queue gives it more time.
+ * Whether a full disk can reorder this queue. A message that could not be dropped returns after others. So does an
+ * expired message that could not be removed, if the time to live is raised.
  */
 function mayComeLate({ dropsOldest, leastTtl, mostTtl }: NaiveQueue): boolean {
   return dropsOldest || leastTtl < mostTtl;

@@ -2,7 +2,7 @@ import type { MachineClock } from '../../runtime/time/clock.ts';
 import type { Random } from './random.ts';
 import type { World } from './world.ts';
 
-/** The clocks of a simulated machine, of which somebody may set the date. `isOver`: its process is dead. */
+/** Returns the clocks of a simulated machine, whose date can be set. Timers stop when `isOver` returns true. */
 export function machineClockOf(
   time: { readonly now: number; plan(delayMs: number, happen: () => void): unknown },
   aheadMs: () => number,
@@ -29,8 +29,8 @@ export function machineClockOf(
 const dayMs = 86_400_000;
 
 /**
- * Sets the dates of machines ahead and back by up to a day: of one, or of all by the same. In half of all seeds. At the end all
- * are right. No node may follow: none of the jumps lasts for a minute.
+ * In half of all seeds, sets the date of one machine or of all by up to a day, and restores it at the end. No jump
+ * lasts a minute, so no node may follow it.
  */
 export async function setClocks(
   world: Pick<World, 'isEnding' | 'time'>,

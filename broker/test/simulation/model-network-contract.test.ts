@@ -7,7 +7,7 @@ import { ProcessTime } from './process-time.ts';
 import { Random } from './random.ts';
 import { VirtualTime } from './virtual-time.ts';
 
-/** Steps of virtual time after which something will not become so any more. */
+/** Number of virtual-time steps after which a wait fails. */
 const stepsMax = 100_000;
 
 testPeerNetwork({

@@ -54,7 +54,7 @@ function setUp({ lost = 0, brokenSnapshot = 0 } = {}) {
   return { a: join('a'), b: join('b'), model, streams, run };
 }
 
-/** The value, or what it was rejected with. */
+/** Returns a holder that receives the promise's value or its rejection. */
 function outcomeOf(promise: Promise<unknown>): { value: unknown } {
   const outcome: { value: unknown } = { value: 'pending' };
   promise.then(
@@ -68,7 +68,7 @@ function outcomeOf(promise: Promise<unknown>): { value: unknown } {
   return outcome;
 }
 
-test('a call is answered by the other node, and nothing of it is shared', async () => {
+test('the other node answers a call, and the nodes share no objects', async () => {
   const { a, b, run } = setUp();
   const entry = { timestamp: 1 };
   let seen: PeerCall | undefined;
@@ -86,7 +86,7 @@ test('a call is answered by the other node, and nothing of it is shared', async 
   assert.is.not((seen as { entry: object }).entry, entry);
 });
 
-test('a refusal of the other node reaches the caller as what it is', async () => {
+test('a refusal by the other node reaches the caller unchanged', async () => {
   const { a, b, run } = setUp();
   b.answer = () => Promise.reject(new BrokerError('queue_full', { retryAfterMs: 5 }));
   const outcome = outcomeOf(a.network.call('b', question));
@@ -140,7 +140,7 @@ test('a process that is stopped answers when it runs again', async () => {
   assert.is(outcome.value, 0);
 });
 
-test('the callee learns that the caller waits no more, and that it is gone', async () => {
+test('the callee learns that the caller cancelled or died', async () => {
   const { a, b, model, run } = setUp();
   const signals: AbortSignal[] = [];
   b.answer = (_from, _call, signal) => {
@@ -159,7 +159,7 @@ test('the callee learns that the caller waits no more, and that it is gone', asy
   assert.ok(signals.every(({ aborted }) => aborted));
 });
 
-test('every call comes to an end, however much is lost', async () => {
+test('every call ends, however many messages are lost', async () => {
   const { a, run } = setUp({ lost: 0.3 });
   const outcomes = Array.from({ length: 200 }, () => outcomeOf(a.network.call('b', question)));
   await run();

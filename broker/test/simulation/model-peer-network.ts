@@ -21,13 +21,13 @@ export interface StreamMessage {
 }
 
 export interface CallFaults {
-  /** After how long it is noticed that nothing comes any more, at most. */
+  /** Longest time until a caller notices an unreachable peer. */
   readonly unreachableMs: number;
   /** Probability that a snapshot breaks off at a chunk. */
   readonly brokenSnapshot: number;
 }
 
-/** What a process says of itself: the time by its clock, and the room in its store. */
+/** Returns a process's clock reading and free disk space. */
 type SayVitals = () => Vitals;
 
 /** One process on the network. */
@@ -36,15 +36,15 @@ interface Socket {
   readonly process: ProcessTime;
   readonly end: PeerEnd;
   readonly say: SayVitals;
-  /** Whom it has been told of. */
+  /** The peers that the process knows. */
   known: ReadonlySet<string>;
-  /** Calls of others that it has not answered yet: whose, and how to tell that nobody will. */
+  /** Unanswered incoming calls: the caller, and a function that fails the call. */
   readonly asked: Map<AbortController, { readonly from: string; readonly gone: () => void }>;
 }
 
 type Caller = Pick<Socket, 'node' | 'process'>;
 
-/** All that nodes say to each other: the streams between replicas, calls with answers, snapshots chunk by chunk. */
+/** Simulates all traffic between nodes: replication streams, calls and snapshots. */
 export class ModelPeerNetwork {
   readonly streams: ModelNetwork<StreamMessage>;
   readonly #random: Random;
@@ -65,7 +65,7 @@ export class ModelPeerNetwork {
     this.#count = count;
   }
 
-  /** For one process. */
+  /** Returns the network interface for one process. */
   connect(
     node: string,
     process: ProcessTime,
@@ -97,7 +97,7 @@ export class ModelPeerNetwork {
     };
   }
 
-  /** The process is gone: its peers hear of it, sooner or later or never. */
+  /** Removes a dead process. Its peers notice after a delay, or never. */
   leave(node: string, isHeard: boolean): void {
     const socket = this.#sockets.get(node);
     this.#sockets.delete(node);
@@ -118,7 +118,7 @@ export class ModelPeerNetwork {
     });
   }
 
-  /** As they are now: heartbeats are not worth an event each. */
+  /** Returns the peers' current vitals directly. Simulating each heartbeat would cost too many events. */
   #vitalsFor(socket: Socket | undefined): ReadonlyMap<string, PeerVitals> {
     const vitals = new Map<string, PeerVitals>();
     for (const other of socket?.known ?? []) {
@@ -131,7 +131,7 @@ export class ModelPeerNetwork {
     return vitals;
   }
 
-  /** With nodes that are new to it a connection is begun. */
+  /** Updates the known peers and connects to new ones. */
   #know(socket: Socket, known: ReadonlySet<string>): void {
     const added = [...known].filter((node) => node !== socket.node && !socket.known.has(node));
     socket.known = known;
@@ -169,20 +169,20 @@ export class ModelPeerNetwork {
           this.#count('snapshot broken off');
           throw new PeerUnreachable(from, true);
         }
-        // Another process knows nothing of it.
+        // A restarted sender does not know this snapshot.
         if (this.#sockets.get(from) !== sender) throw new PeerUnreachable(from, true);
         const result = await this.#exchange(caller, from, next);
         if (result.done) return;
         yield result.value;
       }
     } finally {
-      // Its sender hears of the end, too, and gives up what it holds for it.
+      // Ending the iterator lets the sender release the snapshot.
       const giveUp = () => chunks?.return?.().catch(() => undefined);
       this.streams.carry(caller.node, from, giveUp, giveUp);
     }
   }
 
-  /** `work` is done by the other node, if it hears of it; its result may be lost on the way back. */
+  /** Runs `work` on the other node. The request or the result may be lost. */
   #exchange<T>(
     { node, process }: Caller,
     to: string,
@@ -224,7 +224,7 @@ export class ModelPeerNetwork {
   }
 }
 
-/** What the caller gets of an error of the other node. */
+/** Returns a remote error as the caller sees it. */
 function copyOfError(error: unknown): Error {
   if (error instanceof BrokerError) {
     const { code, detail, retryAfterMs } = error;

@@ -14,17 +14,17 @@ export interface NaiveDefinition {
   readonly name: string;
   readonly owner: string;
   readonly isPrivate: boolean;
-  /** Of a subscription. */
+  /** A subscription's filter. */
   readonly filter: string;
-  /** Of a subscription that begins before it was made. */
+  /** The start position of a subscription that begins in the past. */
   readonly start: NaiveStart | undefined;
-  /** Of a topic: over how many it is spread. */
+  /** A topic's number of partitions. */
   readonly partitions: number;
-  /** Where its newest definition stands. */
+  /** Catalog offset of the newest definition. */
   readonly definedAt: number;
 }
 
-/** What the catalog's log means: which queues, topics and subscriptions there are. Imports nothing of core. */
+/** A simple model of the catalog: the queues, topics and subscriptions that exist. It imports nothing from core. */
 export class NaiveCatalog {
   readonly #standing = new Map<string, NaiveDefinition>();
   /** Ids of queues that were removed because they were empty. */
@@ -51,7 +51,7 @@ export class NaiveCatalog {
     return this.definitions.filter(({ filter }) => filter !== '' && filter.split('/')[0] === topic);
   }
 
-  /** Where a definition must be, in a cluster of so many partitions. */
+  /** Returns the partitions that must hold a definition, out of `count`. */
   placesOf({ kind, name, filter, partitions }: NaiveDefinition, count: number): number[] {
     if (kind === 'queue') return [partitionOfQueue(name, count)];
     if (kind === 'topic') return partitionsOfTopic(name, partitions, count);
@@ -61,7 +61,7 @@ export class NaiveCatalog {
     return topic === undefined ? [] : partitionsOfTopic(topic.name, topic.partitions, count);
   }
 
-  /** What a subscription is given of what this partition has from before it was made there: from where, and since when. */
+  /** Describes the offset and time from which this partition fills a new subscription. */
   fillOf({ start }: NaiveDefinition, partition: number): string {
     if (start === undefined) return 'nothing';
     if (start.earliest || start.time > 0) return `0 ${start.time}`;

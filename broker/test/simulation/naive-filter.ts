@@ -1,4 +1,4 @@
-/** Whether a filter matches an address: what the trie of the broker is held against. */
+/** A simple filter match. It is the reference for the broker's trie. */
 export function matchesNaively(filter: string, address: string): boolean {
   return fits(filter.split('/'), address.split('/'));
 }
@@ -11,7 +11,7 @@ function fits(filter: readonly string[], levels: readonly string[]): boolean {
   return levels.length > 0 && isMatch && fits(others, levels.slice(1));
 }
 
-/** Whether a message is for a subscription: of a private topic only for one that names it. */
+/** Whether a subscription gets a message. A private topic reaches only filters that name it. */
 export function reachesNaively(
   filter: string,
   { address, isPrivate }: { readonly address: string; readonly isPrivate: boolean },

@@ -32,8 +32,8 @@ type Settled = NonNullable<IEntry['settled']>;
 type Returned = NonNullable<IEntry['returned']>;
 
 /**
- * What a data partition's log means, in plain arrays: the model that the broker's core is held against. It imports nothing
- * of core. It refuses every entry that a correct leader could not have written.
+ * A simple model of a data partition, the reference for the broker's core. It imports nothing from core. It refuses
+ * every entry that a correct leader could not have written.
  */
 
 export class NaivePartition {
@@ -41,7 +41,7 @@ export class NaivePartition {
   readonly #sequences = new Set<string>();
   readonly #byOffset = new Map<number, { readonly queue: NaiveQueue; readonly message: NaiveMessage }>();
   readonly #topics: NaiveTopics;
-  /** By how much the clocks of two leaders may differ, ms. */
+  /** Largest difference between the clocks of two leaders. */
   readonly #skewMs: number;
   #end = 0;
   #trimmed = 0;
@@ -55,7 +55,7 @@ export class NaivePartition {
     return this.#end;
   }
 
-  /** Where the history begins that may be asked for. */
+  /** First offset of the history that clients can query. */
   get trimmed(): number {
     return this.#trimmed;
   }
@@ -64,7 +64,7 @@ export class NaivePartition {
     return this.#topics.topics;
   }
 
-  /** Messages of topics, all that ever were. */
+  /** All topic messages ever published. */
   get published(): Iterable<NaivePublished> {
     return this.#topics.all;
   }
@@ -105,7 +105,7 @@ export class NaivePartition {
     }
   }
 
-  /** The leader after that one may have lost them. */
+  /** Takes over the leases that the previous leader handed over. A later leader may lose them. */
   #adopt(): void {
     for (const queue of this.queues.values()) {
       queue.adopted = new Map(queue.left);
@@ -145,7 +145,7 @@ export class NaivePartition {
     return this.#byOffset.get(offset);
   }
 
-  /** Of a subscription of this name: the one that had this message and is still there, or the last one that had it. */
+  /** Finds the message in a subscription with this name. Prefers the existing subscription to a deleted one. */
   matchAt(name: string, offset: number): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
     let last: { queue: NaiveQueue; message: NaiveMessage } | undefined;
     for (const queue of this.queues.values()) {
@@ -155,7 +155,7 @@ export class NaivePartition {
     return last;
   }
 
-  /** What this very queue or subscription has of it. */
+  /** Finds the message in the group with this id. */
   matchOf(group: number, offset: number): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
     const queue = this.queues.get(group);
     const message = queue?.messages.find((one) => one.offset === offset);
@@ -201,7 +201,7 @@ export class NaivePartition {
     this.#byOffset.set(offset, { queue, message: accepted });
   }
 
-  /** It reaches every subscription that matches its address and has all that was published before. */
+  /** Adds a topic message to every matching subscription that is not being filled. */
   #publish(offset: number, { timestamp }: IEntry, message: NonNullable<IEntry['message']>): void {
     const address = message.address ?? '';
     const isPrivate = address.startsWith('$');
@@ -226,7 +226,7 @@ export class NaivePartition {
     }
   }
 
-  /** A slice of what a subscription gets from before it was made: exactly what matches and can still be read. */
+  /** Applies one slice of a fill. It must name exactly the retained messages that match. */
   #fill(offset: number, { group, messages, until, done }: NonNullable<IEntry['filled']>, now: number): void {
     const queue = this.#live(group ?? 0);
     const { filling } = queue;
@@ -361,7 +361,7 @@ export class NaivePartition {
     if (definedAt > known.sealedFor) known.sealedFor = 0;
     known.isPaused = defined.options?.paused ?? false;
     known.mostLeaseMs = Math.max(known.mostLeaseMs, defined.options?.leaseMs ?? 0);
-    // An outcome may have been decided under either definition: whichever is kinder.
+    // An outcome may have been decided under either definition, so the model accepts both.
     known.maxAttempts = Math.min(known.maxAttempts, maxAttempts);
     known.mostAttempts = Math.max(known.mostAttempts, maxAttempts);
     known.leastWindow = Math.min(known.leastWindow, window);
@@ -383,7 +383,7 @@ export class NaivePartition {
     for (const message of held) end(message, Outcome.DROPPED_DELETED);
   }
 
-  /** A newer definition than the remover knew makes it void: before it, or after it. */
+  /** Seals a queue for deletion. A newer definition voids the seal, whether it comes before or after. */
   #seal({ group, definedAt }: NonNullable<IEntry['groupSealed']>): void {
     const queue = this.#live(group ?? 0);
     must(queue.filter === '', `subscription ${queue.name} is sealed`);

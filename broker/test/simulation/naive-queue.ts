@@ -18,90 +18,93 @@ export interface NaiveMessage {
   readonly payload: string;
   readonly publishedAt: number;
   state: NaiveState;
-  /** Left the order of the log: was scheduled, given back or dead. Settled by its offset from then on. */
+  /** Whether the message left log order by being scheduled, returned or dead. It is then settled by its offset. */
   isException: boolean;
   attempts: number;
   dueAt: number;
-  /** Its own deadline; 0 = it has none. */
+  /** The message's own deadline; 0 for none. */
   expiresAt: number;
   readonly dedupId: string;
   wasRedriven: boolean;
-  /** Why it is dead or dropped. */
+  /** The reason why the message is dead or dropped. */
   reason: string;
-  /** How often it became a dead letter. */
+  /** Number of times that the message became a dead letter. */
   deaths: number;
-  /** Its interval in the order of the log begins here; undefined: it came from before all that is in that order. */
+  /** Start of the message's settle interval. Undefined if it precedes all messages in log order. */
   readonly from: number | undefined;
-  /** The subscription was given it without a move. */
+  /** Whether the subscription got the message without a seek. */
   isOwn: boolean;
-  /** How many moves of its subscription it has lived through, or was there after. */
+  /** Number of seeks of its subscription that apply to this message. */
   moves: number;
 }
 
-/** A subscription that is being moved: what is before `from` and `time` is passed over, the rest is delivered again. */
+/** A seek in progress. It skips messages before `from` and `time`, and redelivers the rest. */
 export interface NaiveSeek {
   readonly from: number;
   readonly time: number;
-  /** Where it began: what comes later has nothing to do with it. */
+  /** Offset at which the seek began. Later messages are not affected. */
   readonly until: number;
-  /** How far the log was looked at. */
+  /** Next offset to scan. */
   readonly next: number;
-  /** What had ended when it began. */
+  /** The messages that had ended when the seek began. */
   readonly ended: ReadonlySet<NaiveMessage>;
 }
 
-/** A queue, or what a partition has of a subscription. */
+/** A queue, or one partition's part of a subscription. */
 export interface NaiveQueue {
   readonly id: number;
   readonly name: string;
-  /** Of a subscription; empty for a queue. */
+  /** A subscription's filter; empty for a queue. */
   readonly filter: string;
-  /** While a subscription is given what was published before it: how far the log was looked at. */
+  /** The scan position while a subscription is filled with earlier messages. */
   filling: { readonly from: number; readonly time: number } | undefined;
-  /** What it got, or gets, from before it was made: from which offset, and since when; or nothing. */
+  /** The offset and time from which the subscription is filled, or `nothing`. */
   readonly fill: string;
   isPaused: boolean;
-  /** The most that any of its definitions said. */
+  /** Longest lease time among the group's definitions. */
   mostLeaseMs: number;
   maxAttempts: number;
-  /** The most that any of its definitions allowed. */
+  /** Highest attempt limit among the group's definitions. */
   mostAttempts: number;
-  /** The least and the most time to live that any of its definitions gave, ms; Infinity = for ever. */
+  /** Shortest and longest time to live among the group's definitions, in ms; Infinity for none. */
   leastTtl: number;
   mostTtl: number;
-  /** The least and the most that its definitions said, ms. */
+  /** Shortest and longest deduplication window among the group's definitions, in ms. */
   leastWindow: number;
   mostWindow: number;
-  /** The least and the most that its definitions allowed it to hold; Infinity = any. The most where all of them refuse. */
+  /**
+   * Lowest and highest size limit among the group's definitions; Infinity for none. The highest applies only if all of
+   * them refuse at the limit.
+   */
   readonly least: NaiveAmount;
   readonly most: NaiveAmount;
-  /** One of its definitions dropped the oldest at the limit. */
+  /** Whether any definition dropped the oldest messages at the limit. */
   dropsOldest: boolean;
-  /** Whether what expires is to be a dead letter: what its definitions said. */
+  /** For each definition so far, whether expired messages become dead letters. */
   readonly deadOnExpiry: Set<boolean>;
   /** Offset of its definition in the catalog. */
   definedAt: number;
-  /** What its newest definition says. */
+  /** The size limit of the newest definition. */
   limit: NaiveAmount;
-  /** All that was ever accepted, by offset; of one that was delivered again the newest. */
+  /** All accepted messages, by offset. A message that a seek redelivered appears in its newest form. */
   readonly messages: NaiveMessage[];
-  /** Those that had ended when they were delivered again: each counts for itself. */
+  /** Ended messages that a seek redelivered. Each still counts separately. */
   readonly former: NaiveMessage[];
-  /** Behind the last one in the order of the log. */
+  /** The offset after the last message in log order. */
   nextFrom: number;
   seek: NaiveSeek | undefined;
-  /** Offset → the lease that the leader leaves to the next one. */
+  /** Offset → lease that the leader hands over to its successor. */
   readonly left: Map<number, NaiveLease>;
-  /** Those that the one before has left to it. */
+  /** The leases that the previous leader handed over. */
   adopted: ReadonlyMap<number, NaiveLease>;
-  /** How often it was moved, where the last move began, and when, ms. */
+  /** Number of seeks, and the offset and time at which the last one began. */
   moves: number;
   movedAt: number;
   movedTime: number;
-  /** It is to be removed as it was defined there, because it is empty; 0 = it is not. */
+  /** Catalog offset of the definition for which the empty queue is sealed; 0 if it is not sealed. */
   sealedFor: number;
   isRemoved: boolean;
-  /** How many messages it had when it was removed. */
+  /** Number of messages in the group when it was deleted. */
   heldAtRemoval: number;
 }
 
@@ -135,7 +138,7 @@ export const limitOf = (options: Options): NaiveAmount => ({
 
 export const refusesAbove = (options: Options): NaiveAmount => limitOf(options?.dropOldest ? {} : options);
 
-/** Nobody who publishes is refused for a subscription's sake. */
+/** Whether the group drops old messages at its limit. A subscription never refuses a publisher. */
 export const dropsOldest = (options: Options, filter: string): boolean =>
   filter === '' ? (options?.dropOldest ?? false) : Boolean(options?.maxLength || options?.maxBytes);
 
@@ -149,7 +152,7 @@ export function liveIn({ messages }: NaiveQueue): NaiveAmount {
   return { count: live.length, bytes: live.reduce((sum, { size }) => sum + size, 0) };
 }
 
-/** Dead letters have a limit of their own. Without the last of the others there would still be too much. */
+/** Checks that no more messages are dropped than the limit requires. Dead letters have their own limit. */
 export function mustBeTooMuch(queue: NaiveQueue, all: readonly NaiveMessage[]): void {
   const going = all.filter(({ state }) => state !== 'dead');
   if (going.length === 0) return;
@@ -166,7 +169,7 @@ export function mustBeTooMuch(queue: NaiveQueue, all: readonly NaiveMessage[]): 
   );
 }
 
-/** What an entry that ends messages says of them all is true. */
+/** Checks the count and size that an entry states for the messages that it ends. */
 export function mustBeSaid(all: readonly NaiveMessage[], count: number, bytes: number): void {
   must(count === all.length, `a settling entry says ${count} messages and names ${all.length}`);
   const found = all.reduce((sum, { size }) => sum + size, 0);
@@ -182,7 +185,7 @@ export function countsOf({ messages }: { readonly messages: readonly NaiveMessag
   return counts;
 }
 
-/** From then on nobody may be given it. Where definitions differed, by the kindest. */
+/** Returns the time from which the message must not be delivered, by the most lenient definition. */
 export function deadlineOf(queue: NaiveQueue, { publishedAt, expiresAt, wasRedriven }: NaiveMessage): number {
   const ofQueue = publishedAt + queue.mostTtl;
   if (expiresAt === 0) return ofQueue;
@@ -197,7 +200,7 @@ export function mustHaveExpired(queue: NaiveQueue, message: NaiveMessage, now: n
   must(queue.deadOnExpiry.has(isDead), `${offset} of queue ${queue.id} expires the other way`);
 }
 
-/** How many intervals it takes to say which messages have left the order of the log among those that have not. */
+/** Returns the minimum number of intervals that cover the messages that have left log order. */
 export function intervalsNeeded(queue: NaiveQueue): number {
   let count = 0;
   let gap: 'below' | 'closed' | 'open' = 'below';
@@ -211,7 +214,7 @@ export function intervalsNeeded(queue: NaiveQueue): number {
   return count;
 }
 
-/** The queue has not done with it. */
+/** Whether the queue still holds the message. */
 export function isHeld(message: NaiveMessage): boolean {
   return isLive(message) || message.state === 'dead';
 }
@@ -221,8 +224,8 @@ export function isLive({ state }: NaiveMessage): boolean {
 }
 
 /**
- * The messages still in the order of the log that intervals [previous match + 1, offset + 1) name. Where `isExact` is not
- * asked for they may begin later: then a gap that stays shows in what the queue keeps.
+ * Returns the messages in log order that the intervals [previous match + 1, offset + 1) cover. Without `isExact` an
+ * interval may start later; a remaining gap then shows as a leak.
  */
 export function inIntervals(queue: NaiveQueue, flat: readonly number[], { isExact = true } = {}): NaiveMessage[] {
   must(flat.length % 2 === 0 && isAscending(flat), `intervals ascend and do not touch: ${flat.join(' ')}`);
@@ -321,7 +324,7 @@ function boundsOf(options: Options) {
 
 type Acceptable = Omit<NaivePublished, 'topic' | 'address' | 'isPrivate' | 'key'>;
 
-/** What a group has of a message, at first. */
+/** Adds a new message to a group. */
 export function accept(queue: NaiveQueue, message: Acceptable): NaiveMessage {
   const accepted = acceptedFrom(queue, message, queue.nextFrom);
   queue.nextFrom = message.offset + 1;
@@ -346,7 +349,7 @@ function acceptedFrom(
   };
 }
 
-/** It is the one that is expected here, and what is said of it is true. */
+/** Adds a message of a fill, after checking that the entry describes the expected message. */
 export function acceptFilled(
   queue: NaiveQueue,
   expected: NaivePublished | undefined,
@@ -357,7 +360,7 @@ export function acceptFilled(
   accept(queue, asSaid(expected, said, now));
 }
 
-/** One more message, out of the order of the log; the one that it was stays in the counts. */
+/** Adds a redelivered message as a new one, outside log order. Its earlier form stays in the counts. */
 export function acceptAgain(queue: NaiveQueue, published: NaivePublished, said: IFilledMessage, now: number): void {
   const { messages } = queue;
   const { offset } = published;

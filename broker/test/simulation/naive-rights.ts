@@ -2,28 +2,28 @@ import { Entry } from '../../../proto/log-messages.ts';
 import type { NaiveCatalog } from './naive-catalog.ts';
 
 interface State {
-  /** Queue or topic → whose it is; undefined: everybody's. */
+  /** Queue or topic → its owner; undefined if it is public. */
   readonly owners: ReadonlyMap<string, string | undefined>;
   /** User and pattern → rights. */
   readonly grants: ReadonlyMap<string, readonly string[]>;
 }
 
-/** What the catalog's log says about who may use which queue or topic, at every moment of it. Imports nothing of core. */
+/** A simple model of access rights at every offset of the catalog. It imports nothing from core. */
 export class NaiveRights {
   readonly #catalog: NaiveCatalog;
-  /** By how many entries have been applied. */
+  /** The states, indexed by the number of applied entries. */
   readonly #states: State[] = [{ owners: new Map(), grants: new Map() }];
 
   constructor(catalog: NaiveCatalog) {
     this.#catalog = catalog;
   }
 
-  /** How many entries there are. */
+  /** Number of applied entries. */
   get end(): number {
     return this.#states.length - 1;
   }
 
-  /** The catalog has it already. */
+  /** Applies an entry. The catalog model must have applied it first. */
   applied(bytes: Uint8Array): void {
     const { grantDefined } = Entry.decode(bytes);
     const before = this.#states.at(-1)!;
@@ -35,7 +35,9 @@ export class NaiveRights {
     this.#states.push({ owners, grants });
   }
 
-  /** Whether the user had the right (undefined: any) at some moment between these two, and whether at each. */
+  /**
+   * Whether the user had the right sometimes, and always, between two offsets. An undefined `right` means any right.
+   */
   between(
     from: number,
     until: number,

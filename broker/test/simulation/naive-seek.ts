@@ -31,7 +31,10 @@ export function beginSeek(queue: NaiveQueue, offset: number, begun: ISeekBegun, 
   queue.seek = { from, time: begun.time ?? 0, until: offset, next: 0, ended };
 }
 
-/** A slice: exactly what waits before the place is passed over, and what had ended behind it comes again. */
+/**
+ * Applies one slice of a seek. It must skip exactly the waiting messages before the position, and redeliver the ended
+ * ones after it.
+ */
 export function applySought(queue: NaiveQueue, sought: ISought, kept: readonly NaivePublished[], now: number): void {
   const { seek } = queue;
   must(seek !== undefined, `subscription ${queue.name} is not being moved`);

@@ -2,11 +2,11 @@ import { limits } from '../../../proto/limits.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { must } from './naive-violation.ts';
 
-/** A message of a topic as it stands in the log, whoever gets it. */
+/** A topic message in the log, independent of subscriptions. */
 export interface NaivePublished {
   readonly offset: number;
   readonly topic: NaiveTopic;
-  /** As its publisher wrote it. */
+  /** The address as the publisher wrote it. */
   readonly address: string;
   readonly isPrivate: boolean;
   readonly key: string;
@@ -22,27 +22,27 @@ export interface NaiveTopic {
   readonly id: number;
   readonly name: string;
   definedAt: number;
-  /** The least and the most that any of its definitions said. */
+  /** Lowest and highest retention among the topic's definitions. */
   leastMs: number;
   mostMs: number;
   leastBytes: number;
   mostBytes: number;
-  /** Infinity = for ever. */
+  /** Longest time to live among the topic's definitions; Infinity for none. */
   mostTtl: number;
-  /** All that was ever published, by offset. */
+  /** All messages ever published, by offset. */
   readonly messages: NaivePublished[];
-  /** Messages below cannot be read any more. */
+  /** Messages below this offset can no longer be read. */
   trimmed: number;
   isRemoved: boolean;
 }
 
 type Body<K extends keyof IEntry> = NonNullable<IEntry[K]>;
 
-/** What the log of one data partition says of topics, in plain arrays. */
+/** A simple model of the topics in one data partition. */
 export class NaiveTopics {
   readonly topics = new Map<number, NaiveTopic>();
   readonly #byOffset = new Map<number, NaivePublished>();
-  /** By how much the clocks of two leaders may differ, ms. */
+  /** Largest difference between the clocks of two leaders. */
   readonly #skewMs: number;
 
   constructor(skewMs: number) {
@@ -75,7 +75,7 @@ export class NaiveTopics {
     return message;
   }
 
-  /** What can be read at this moment. */
+  /** The messages that can be read now. */
   get kept(): NaivePublished[] {
     return [...this.#byOffset.values()].filter(({ topic, offset }) => !topic.isRemoved && offset >= topic.trimmed);
   }
@@ -106,7 +106,7 @@ export class NaiveTopics {
     this.#live(id).isRemoved = true;
   }
 
-  /** Nothing goes that is within the retention, as any of the definitions has it. */
+  /** Applies a trim. It must not remove a message that every definition retains. */
   trim({ topic: id, below = 0 }: Body<'topicTrimmed'>, now: number): void {
     const topic = this.#live(id ?? 0);
     const end = below ?? 0;

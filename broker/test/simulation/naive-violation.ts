@@ -1,6 +1,6 @@
 import type { AnomalyClass } from './anomaly.ts';
 
-/** The log says what it must not. */
+/** Thrown when the log contains an entry that the model forbids. */
 export class NaiveViolation extends Error {
   override readonly name = 'NaiveViolation';
   readonly kind: AnomalyClass;

@@ -1,10 +1,10 @@
 import { instantMs, type VirtualTime } from './virtual-time.ts';
 
-/** Time as one process lives it: nothing happens to it while it is stopped (SIGSTOP), nor after its death. */
+/** Virtual time for one process. Events wait while it is paused (SIGSTOP) and are dropped after it dies. */
 export class ProcessTime {
   readonly #time: VirtualTime;
   #isDead = false;
-  /** What happened while it was stopped: it hears of it when it runs again. */
+  /** Events that became due during a pause. */
   #held: (() => void)[] | undefined;
 
   constructor(time: VirtualTime) {
@@ -23,7 +23,7 @@ export class ProcessTime {
     return this.#held !== undefined;
   }
 
-  /** Returns a function that calls it off. */
+  /** Schedules an event. Returns a function that cancels it. */
   plan(delayMs: number, happen: () => void): () => void {
     let isOff = false;
     this.#time.plan(delayMs, () => {
@@ -36,7 +36,7 @@ export class ProcessTime {
     };
   }
 
-  /** At once, or when it runs again, or never. */
+  /** Runs `happen` now, or after the pause. Does nothing if the process is dead. */
   when(happen: () => void): void {
     if (this.#isDead) return;
     if (this.#held === undefined) happen();
@@ -47,7 +47,7 @@ export class ProcessTime {
     this.#held ??= [];
   }
 
-  /** What was held back happens one after the other, as planned events. */
+  /** Schedules the held events in their original order. */
   resume(): void {
     const held = this.#held ?? [];
     this.#held = undefined;

@@ -14,15 +14,15 @@ import {
 
 export type ProducerStyle = 'sequenced' | 'keyed' | 'plain';
 
-/** Where a message is to go. */
+/** The destination of a message. */
 export interface Aim {
   readonly queue: string;
   readonly topic?: { readonly name: string; readonly path: string };
-  /** As the log names it: the queue, or the address. */
+  /** The queue name or topic address, as in the log. */
   readonly target: string;
   readonly register: NameRegister;
   readonly missing: ErrorCode;
-  /** Where the messages of a producer with numbers are counted. */
+  /** The partition that counts a sequenced producer's numbers. */
   readonly partition: number;
 }
 
@@ -37,8 +37,8 @@ interface Outgoing {
 }
 
 /**
- * Sends batches to several queues or topics. With an identity (producer id and sequences, or an Idempotency-Key) it repeats a batch
- * whose answer was lost until it is answered; without one it never does.
+ * A client that sends batches to queues or topics. With sequence numbers or an Idempotency-Key, it retries a batch
+ * until it gets an answer. Otherwise it never retries.
  */
 export class Producer implements Inhabitant {
   readonly name: string;
@@ -148,7 +148,7 @@ export class Producer implements Inhabitant {
     }
   }
 
-  /** Whether every message of the batch has its final answer. */
+  /** Records the results. Returns whether all of them are final. */
   #hear(batch: readonly Outgoing[], results: readonly SendResult[], wasLost: boolean): boolean {
     const { ledger } = this.#world;
     if (results.length !== batch.length) {
@@ -174,7 +174,7 @@ export class Producer implements Inhabitant {
     if (!this.#isLegitimate(outgoing, code, wasLost)) {
       ledger.report('unexpected error', `${outgoing.text} was refused: ${code} ${detail ?? ''}`);
     }
-    // What a lost try may have done is not undone by a refusal of its repetition.
+    // A refused retry does not undo an earlier attempt whose answer was lost.
     if (!wasLost) ledger.sendAnswered(outgoing.text, result);
     else ledger.sendUnknown(outgoing.text);
     return !wasLost || !isTransient(code) || code === 'limit_reached';
@@ -190,9 +190,9 @@ export class Producer implements Inhabitant {
     if (code === aim.missing) return !mustExist || aim.register.removals(name) > removals;
     if (code === 'expires_before_due') return message.dueAt > 0;
     if (code === 'queue_full') return true;
-    // Of a repeated batch, what was refused the first time is below what was accepted then.
+    // In a retry, a message that was refused at first has a lower number than the accepted ones.
     if (code === 'sequence_stale') return wasLost;
-    // Nothing of it was ever accepted in this partition, and its numbers do not begin at 0 any more.
+    // This partition has accepted nothing from the producer, and its numbers no longer start at 0.
     if (code === 'unknown_producer') return true;
     return isTransient(code as never);
   }

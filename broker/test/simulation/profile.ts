@@ -63,7 +63,7 @@ export interface Profile {
   readonly historyBytes: number;
   readonly historyMs: number;
   readonly rowCacheBytes: number;
-  /** Caps of proto/limits.ts that are as small here as the queues. */
+  /** Overrides of proto/limits.ts, small enough for simulated queues to reach. */
   readonly caps: Readonly<
     Partial<Record<'returnedMax' | 'scheduledMax' | 'deadMax' | 'leasedMax' | 'sliceMax', number>>
   >;

@@ -6,7 +6,7 @@ export class Random {
     this.#state = seed >>> 0;
   }
 
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);
@@ -27,7 +27,7 @@ export class Random {
     return from[this.between(0, from.length - 1)]!;
   }
 
-  /** A key, as often as its weight says. */
+  /** Picks a key with a probability proportional to its weight. */
   weighted<K extends string>(weights: Readonly<Partial<Record<K, number>>>): K {
     const entries = Object.entries(weights) as [K, number][];
     let place = this.next() * entries.reduce((sum, [, weight]) => sum + weight, 0);
@@ -38,7 +38,7 @@ export class Random {
     return entries.at(-1)![0];
   }
 
-  /** A generator of its own, so that what one part of a simulation draws does not shift what another draws. */
+  /** Returns an independent generator. Draws in one part of a simulation then do not shift the draws in another. */
   fork(): Random {
     return new Random(Math.floor(this.next() * 2 ** 32));
   }

@@ -7,7 +7,7 @@ export interface SeedOptions {
   readonly untilAnomaly: boolean;
 }
 
-/** What every program that runs seeds understands; its own options are added to it. */
+/** Returns a command with the options that all simulators share. */
 export function seedCommand(name: string, seeds: number): Command {
   return new Command(`npm run ${name} --`)
     .option('--seeds <number>', 'how many seeds are run', wholeNumber, seeds)

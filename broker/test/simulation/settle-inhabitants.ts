@@ -11,11 +11,11 @@ import type { Inhabitant, World } from './world.ts';
 
 interface Generators {
   readonly ofQueues: Random;
-  /** Apart: a seed's course with queues alone is the same without topics. */
+  /** A separate generator, so topics do not change the queue workload of a seed. */
   readonly ofTopics: Random;
 }
 
-/** The clients that a profile says. */
+/** Creates the clients that a profile describes. */
 export function settleInhabitants(
   world: World,
   { producers, consumers, administrators, topics }: Profile,

@@ -11,7 +11,7 @@ const values = seedCommand('simulate', 200)
   .parse()
   .opts<Options>();
 
-/** Between two words of how far it is. */
+/** Interval between progress lines. */
 const progressMs = 30_000;
 
 const totals = { steps: 0, calls: 0, checks: 0, entries: 0, virtualMs: 0 };
@@ -23,7 +23,7 @@ let repeated = 0;
 let seeds = 0;
 let toldAt = startedAt;
 let isInterrupted = false;
-// After the seed that is under way: what was run is told all the same.
+// A signal stops the run after the current seed. The totals are still printed.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => {
     isInterrupted = true;
@@ -35,7 +35,7 @@ for (let seed = values.from; seed < values.from + values.seeds; seed++) {
   seeds += 1;
   const report = await run(seed, values.trace ? { traceLines: Number.POSITIVE_INFINITY } : {});
   add(report);
-  // One seed in a hundred runs twice: the same seed is the same run, to the last byte.
+  // Every hundredth seed runs twice, to check that runs are deterministic.
   if (seed % 100 === 0) {
     repeated += 1;
     const again = await run(seed);

@@ -14,7 +14,7 @@ export interface CommittedRow {
   readonly bytes: Uint8Array;
 }
 
-/** The store and the log of a disk as they were at some time. */
+/** A point-in-time copy of a disk's store and log. */
 export interface DiskCopy {
   readonly store: MemoryStorageAdapter;
   readonly logs: ReadonlyMap<number, readonly CommittedRow[]>;
@@ -24,26 +24,26 @@ export interface DiskCopy {
 }
 
 /**
- * What outlives a crash: the store, and beside it the whole log as it was written, which nothing ever prunes. Of what came as
- * a snapshot it has the retained rows.
+ * The state that survives a crash: the store, and an unpruned copy of the log for the checks. After a snapshot install,
+ * that copy starts with the retained rows.
  */
 export class SimulatedDisk {
   store: MemoryStorageAdapter;
   /** Bytes that still fit; appends beyond it are refused as `full`. */
   freeBytes = Number.POSITIVE_INFINITY;
-  /** As whoever opened it last has read it. */
+  /** The storage id that the last `open` read. */
   storageId = '';
-  /** The next write fails, and nobody knows whether it took effect. */
+  /** Makes the next append fail with an unknown outcome. */
   failsNext = false;
-  /** What was acknowledged under its storage id may be gone, or is damaged. */
+  /** Whether data acknowledged under this storage id may be lost or damaged. */
   hasLost = false;
-  /** Bits of it were changed by nobody. */
+  /** Whether a bit was flipped. */
   isDamaged = false;
-  /** Partition → where the log begins that followed a snapshot. */
+  /** Partition → offset from which the log is complete after a snapshot. */
   readonly installedAt = new Map<number, number>();
-  /** Partitions of which a snapshot took the place, or was to. */
+  /** Partitions whose log was removed, for example to install a snapshot. */
   readonly emptied = new Set<number>();
-  /** Another one with another disk: what was under way when it was replaced is no part of the new one. */
+  /** The unpruned logs. `replace` creates a new map, so writes in progress do not reach the new disk. */
   #logs = new Map<number, CommittedRow[]>();
   readonly #onCommit: (partition: number, rows: readonly CommittedRow[]) => void;
   readonly #onTruncate: (partition: number, end: number) => void;
@@ -116,7 +116,7 @@ export class SimulatedDisk {
     };
   }
 
-  /** Somebody puts an old copy in its place, or another disk with nothing on it; nobody has it open. */
+  /** Replaces the contents with an old copy or an empty disk. The store must be closed. */
   replace({ store, logs, installedAt, emptied, isDamaged }: DiskCopy): void {
     this.store = store.copy();
     this.storageId = '';
@@ -129,10 +129,10 @@ export class SimulatedDisk {
     for (const partition of emptied) this.emptied.add(partition);
   }
 
-  /** Of an entry, or of a part of a checkpoint: what somebody will read, sooner or later. Whether there was one. */
+  /** Flips a bit in a random entry or checkpoint part. Returns false if there is none. */
   async damage(random: Random): Promise<boolean> {
     const partition = random.pick([0, ...this.partitions]);
-    // It is damaged already, perhaps.
+    // The checkpoint may already be damaged.
     const loaded = this.store.loadCheckpoint(partition, random.pick(['newest', 'previous']));
     const checkpoint = await loaded.catch(() => undefined);
     const states = checkpoint?.parts.map(({ state }) => state!) ?? [];
@@ -141,7 +141,7 @@ export class SimulatedDisk {
     return pieces.length > 0 && this.damageBytes(random.pick(pieces));
   }
 
-  /** Whether they are stored anywhere. */
+  /** Flips a bit in these bytes. Returns false if they are not stored. */
   damageBytes(bytes: Uint8Array): boolean {
     if (this.store.flipBit(bytes) === 0) return false;
     this.isDamaged = true;
@@ -149,7 +149,7 @@ export class SimulatedDisk {
     return true;
   }
 
-  /** A snapshot takes the place of the log, or nothing does. */
+  /** Removes a partition's log. */
   empty(partition: number): void {
     this.#logs.set(partition, []);
     this.installedAt.delete(partition);

@@ -26,9 +26,9 @@ export interface NodeSurroundings {
   readonly profile: Profile;
   readonly coordinator: ModelCoordinator;
   readonly network: ModelPeerNetwork;
-  /** The node gave up. */
+  /** Called when the node has a fatal error. */
   failed(node: SimulatedNode, error: Error): void;
-  /** A process is about to be gone: whoever watches it looks now. */
+  /** Called just before a process ends, for a last check of its state. */
   ends(): void;
   started(node: SimulatedNode): void;
   stored(node: SimulatedNode, partition: number, rows: readonly CommittedRow[]): void;
@@ -37,10 +37,10 @@ export interface NodeSurroundings {
   trace(line: string): void;
 }
 
-/** What a node has beside its store. */
+/** The runtime options that differ between a standalone node and a cluster member. */
 type Surroundings = Pick<RuntimeOptions, 'coordinator' | 'cluster'>;
 
-/** One life of the process. */
+/** One run of the node's process. */
 interface Boot {
   readonly process: ProcessTime;
   readonly storage: SimulatedStorage;
@@ -49,21 +49,24 @@ interface Boot {
   isStopping: boolean;
   readonly runtime: NodeRuntime;
   router: Router | undefined;
-  /** Calls under way: they hear nothing when the process dies. */
+  /** Reject functions of the calls in progress. They run when the process dies. */
   readonly lost: Set<(reason: AnswerLost) => void>;
 }
 
-/** A node of a cluster: everything but clock, store, network and death is the real thing. */
+/** A real node with a simulated clock, store, network and process. */
 export class SimulatedNode {
   readonly name: string;
   readonly disk: SimulatedDisk;
   boots = 0;
-  /** How far the clock of its machine was set ahead since the process began. */
+  /**
+   * Amount by which the machine's clock was set ahead since the start. A start resets it: a standalone node must trust
+   * the clock that it finds.
+   */
   setAheadMs = 0;
   faults: StorageFaults;
   readonly #random: Random;
   readonly #around: NodeSurroundings;
-  /** What its clock is ahead of the others', ms. */
+  /** Constant offset of this node's clock. */
   readonly #skewMs: number;
   /** The disk as it was before this process began. */
   #backup: DiskCopy | undefined;
@@ -88,12 +91,12 @@ export class SimulatedNode {
     return this.#boot?.runtime;
   }
 
-  /** And is to stay so. */
+  /** Whether the node has started and is not stopping. */
   get isUp(): boolean {
     return this.#boot?.router !== undefined && !this.#boot.isStopping;
   }
 
-  /** There is no process. */
+  /** Whether the node has no process. */
   get isDown(): boolean {
     return this.#boot === undefined;
   }
@@ -102,7 +105,7 @@ export class SimulatedNode {
     return this.#boot?.process.isPaused ?? false;
   }
 
-  /** Resolves with whether it came up. `isAlone`: it is a cluster by itself, and knows no other node. */
+  /** Resolves with whether the node came up. With `isAlone` it runs standalone. */
   async start(isAlone = this.#around.profile.isStandalone): Promise<boolean> {
     this.boots += 1;
     this.#around.started(this);
@@ -122,7 +125,7 @@ export class SimulatedNode {
     }
   }
 
-  /** The process is gone at once. */
+  /** Kills the process. With `isHeard`, its peers see the connections close. */
   crash(isHeard = this.#random.chance(0.8)): void {
     const boot = this.#boot;
     if (boot === undefined) return;
@@ -135,7 +138,7 @@ export class SimulatedNode {
     for (const lose of boot.lost) lose(new AnswerLost());
   }
 
-  /** The process ends, and when it begins again its disk is another one, or an old one. Whether there was one. */
+  /** Crashes the node and replaces its disk. Returns false if there is no old copy. */
   loseDisk(kind: 'wipe' | 'old copy'): boolean {
     const disk = kind === 'wipe' ? emptyDisk() : this.#backup;
     if (disk === undefined) return false;
@@ -283,14 +286,14 @@ export class SimulatedNode {
   #failed(boot: Boot, reason: unknown): void {
     if (boot.process.isDead) return;
     this.#around.failed(this, reason instanceof Error ? reason : new Error(String(reason)));
-    // As main does: a node that failed ends.
+    // A real node also exits after a fatal error.
     this.#around.time.plan(0, () => {
       if (this.#boot === boot) this.crash(true);
     });
   }
 }
 
-/** The coordinator as a process has it that may be stopped: what it is told waits until it runs again. */
+/** Wraps a coordinator so that its callbacks wait while the process is paused. */
 function heldCoordinator(coordinator: Coordinator, process: ProcessTime): Coordinator {
   const held =
     <Given extends unknown[]>(answer: (...given: Given) => void) =>

@@ -25,12 +25,12 @@ export interface StorageFaults {
   readonly slowRead: number;
   /** Probability that an append fails with an unknown outcome: half of those took effect. */
   readonly failedAppend: number;
-  /** The most rows that one read of the log gives. */
+  /** Maximum number of rows that one read of the log returns. */
   readonly readRows: number;
 }
 
 interface Write {
-  /** Takes effect; rejects without effect. */
+  /** Performs the write. A rejection means that it had no effect. */
   readonly commit: () => Promise<unknown>;
   readonly bytes: number;
   readonly isAppend: boolean;
@@ -43,9 +43,8 @@ interface Answer {
 }
 
 /**
- * One boot's view of a disk. Writes take effect one by one in the order of the calls and are answered later, in order;
- * reads see the disk at some instant between call and answer, and overtake each other. A crash keeps a prefix of the
- * writes under way, whole ones only, and answers nothing any more.
+ * One boot's view of a disk. Writes take effect in call order and are answered later, also in order. Reads see the disk
+ * at some instant between call and answer, and may overtake each other.
  */
 export class SimulatedStorage implements StorageAdapter {
   readonly supports = { durable: true, freeBytes: true, exactBytes: true } as const;
@@ -73,14 +72,16 @@ export class SimulatedStorage implements StorageAdapter {
     this.#count = count;
   }
 
-  /** The process is gone: see above. Returns how many writes under way were kept and lost. */
+  /**
+   * Keeps a random prefix of the pending writes, each whole, and stops answering. Returns how many were kept and lost.
+   */
   crash(): { readonly kept: number; readonly lost: number } {
     this.#isDead = true;
     const kept = this.#random.between(0, this.#writes.length);
     const lost = this.#writes.length - kept;
     if (kept > 0) this.#count('write kept, answer lost');
     if (lost > 0) this.#count('write lost');
-    // The store below takes effect within the call.
+    // The memory store applies a write synchronously.
     for (const write of this.#writes.splice(0).slice(0, kept)) write.commit().catch(() => undefined);
     void this.#disk.store.close();
     return { kept, lost };
@@ -208,7 +209,7 @@ export class SimulatedStorage implements StorageAdapter {
     return new Promise((resolve, reject) => {
       this.#plan(draw(), () => {
         const seen = look();
-        // Handled here as well: nobody may be left to hear of it.
+        // Avoids an unhandled rejection if the process dies first.
         seen.catch(() => undefined);
         this.#plan(draw(), () => seen.then(resolve, reject));
       });

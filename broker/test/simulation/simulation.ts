@@ -56,7 +56,7 @@ interface SimulationOptions {
 }
 
 const startOfTime = 1_700_000_000_000;
-/** After the last misfortune everything must come to rest within this. */
+/** Default timeout of a wait, in virtual time. */
 const patienceMs = 120_000;
 
 /** Runs real nodes and their clients in virtual time, determined by one seed. Stops at the first anomaly. */
@@ -82,7 +82,7 @@ export class Simulation {
   readonly #peers: ModelPeerNetwork;
   readonly #checker: ClusterChecker;
   readonly #injector: FaultInjector;
-  /** More disks were put back than the protocol promises to bear. */
+  /** Set by scenarios that restore more old disks than the protocol tolerates. */
   mayQuarantine = false;
   #restartsNodes = true;
   #isEnding = false;
@@ -151,13 +151,13 @@ export class Simulation {
     return leader === undefined ? undefined : this.nodes.get(leader)!.runtime?.runner(partition)?.log.fold;
   };
 
-  /** Also one that is to become one. */
+  /** Whether the node is a replica of the partition, or the target of a move. */
   isReplica(node: string, partition: number): boolean {
     const { replicas = [], target = [] } = this.coordinator.now.records.get(partition)?.record ?? {};
     return this.profile.isStandalone || replicas.includes(node) || target.includes(node);
   }
 
-  /** What came before may be forgotten in a partition of which some node has got a snapshot. */
+  /** Partition → highest offset below which a snapshot may have dropped the history on some node. */
   get movedAt(): ReadonlyMap<number, number> {
     const moved = new Map<number, number>();
     for (const { disk } of this.nodes.values()) {
@@ -168,7 +168,7 @@ export class Simulation {
     return moved;
   }
 
-  /** Lets time pass until `isDone`; reports `stuck` when it never is. */
+  /** Advances time until `isDone` returns true. Reports `stuck` after `atMostMs`. */
   async pass(what: string | (() => string), isDone: () => boolean, atMostMs = patienceMs): Promise<void> {
     const deadline = this.time.now + atMostMs;
     while (!isDone() && !this.#isOver) {
@@ -193,7 +193,7 @@ export class Simulation {
     this.#checker.look();
   }
 
-  /** Lets time pass until `promise` is settled; its value, or undefined when that never happened. */
+  /** Advances time until `promise` settles. Returns undefined after a rejection or a timeout. */
   async wait<T>(what: string, promise: Promise<T>): Promise<T | undefined> {
     let isDone = false;
     let value: T | undefined;
@@ -242,7 +242,7 @@ export class Simulation {
     await this.audit();
   }
 
-  /** When nobody does anything any more: everything that can be asked is what the log says, and all that is there is taken. */
+  /** Compares all answers of the idle nodes with the log, then drains all messages. */
   async audit(): Promise<void> {
     await this.pass('partitions that are led', () => this.isServing());
     await this.#rest();
@@ -269,7 +269,7 @@ export class Simulation {
     }
   }
 
-  /** Partitions that are not led by a node that serves them, with all copies in sync: what is wrong with them. */
+  /** Describes the partitions that lack a serving leader or an in-sync replica. */
   #unserved(): string[] {
     return [...this.coordinator.now.records].flatMap(([partition, { record }]) => {
       const { leader, leaderEpoch, inSync, replicas, target } = record;
@@ -282,19 +282,19 @@ export class Simulation {
     });
   }
 
-  /** Every node is up, every partition is led by a node that serves it, and its copies are all in sync. */
+  /** Whether these nodes are up, and every partition has a serving leader and all replicas in sync. */
   isServing(nodes: readonly SimulatedNode[] = [...this.nodes.values()]): boolean {
     if (!this.profile.isStandalone && !this.isBorn()) return false;
     return nodes.every(({ isUp }) => isUp) && this.#unserved().length === 0;
   }
 
-  /** Leases run out, what is scheduled comes due. */
+  /** Waits until leases have expired and scheduled messages are due. */
   async #rest(): Promise<void> {
     const until = this.time.now + 10_000;
     await this.pass('rest', () => this.time.now >= until);
   }
 
-  /** Whoever switches nodes on again; also at the end, where one may find that its disk is damaged. */
+  /** Restarts the node whenever it is down. This continues during a cluster's audit, which may find a damaged disk. */
   async #keepRunning(node: SimulatedNode): Promise<void> {
     const random = this.#random.fork();
     while (!this.#isOver) {
@@ -359,7 +359,7 @@ export class Simulation {
     const generators = { ofQueues: this.#random.fork(), ofTopics: this.#random.fork() };
     settleInhabitants(this.world, this.profile, generators, add);
     add({ name: 'faults', live: () => this.#injectFaults() });
-    // Generators apart: a seed is what it would be without clocks that are set, and without guests.
+    // Clocks and guests have their own generators, so they do not shift the other draws of a seed.
     const machines = [...this.nodes.values()];
     const count = (fault: string) => this.count(fault);
     add({ name: 'clocks', live: () => setClocks(this.world, new Random(this.#seed + 2), machines, count) });
@@ -452,14 +452,14 @@ function causeOf(error: Error): string {
   return error instanceof StorageError ? error.code : error.message;
 }
 
-/** By what was done to the disk. */
+/** Whether an injected disk fault explains the error. */
 function isExplained(error: Error, disk: SimulatedDisk): boolean {
   if (error instanceof ReplicaTrouble) return error.kind === 'rotateStorage' && disk.hasLost;
   if (!(error instanceof StorageError)) return false;
   return error.code === 'failed' || (error.code === 'corrupt' && disk.isDamaged);
 }
 
-/** Clocks show no fractions. */
+/** Returns the time as clients see it, without fractions. */
 function wholeMilliseconds(time: VirtualTime): World['time'] {
   return {
     get now() {
@@ -470,7 +470,7 @@ function wholeMilliseconds(time: VirtualTime): World['time'] {
   };
 }
 
-/** Everything that follows from the last event without time passing has happened. */
+/** Waits until all promise callbacks of the last event have run. */
 function turn(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

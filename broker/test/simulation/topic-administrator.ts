@@ -29,11 +29,11 @@ type Chore = TopicChore | SubscriptionChore | 'status' | 'list';
 
 export interface TopicAdministratorHabits extends Habits {
   readonly chores: Readonly<Record<Chore, number>>;
-  /** Probability that it does two things at once. */
+  /** Probability of two concurrent operations. */
   readonly hurries: number;
 }
 
-/** Makes, alters, reads and removes topics and subscriptions. */
+/** A client that creates, updates, reads and deletes topics and subscriptions. */
 export class TopicAdministrator implements Inhabitant {
   readonly name: string;
   readonly #world: World;
@@ -209,7 +209,7 @@ export class TopicAdministrator implements Inhabitant {
     ledger.removalAsked(name);
     await subscriptions.remove(name, () =>
       this.#attempt(`removes ${name}`, ['subscription_not_found'], async (router) => {
-        // At once, as the node knows it when it is told to.
+        // Lists within the same call, to get this node's current view.
         const { items } = await router.subscriptions.list(actor, { limit: 10 });
         const id = items.find((one) => one.name === name)?.id;
         await router.subscriptions.delete(actor, name);
@@ -245,7 +245,7 @@ export class TopicAdministrator implements Inhabitant {
     });
   }
 
-  /** One that it holds, or any that ever was: that one must be its own. */
+  /** Deletes a held message or any published one. The call may succeed only for the subscription's own messages. */
   async #delete(name: string): Promise<void> {
     const { actor, ledger, topicLedger } = this.#world;
     if (this.#random.chance(0.5)) return this.#groups.deleteOne(name);

@@ -8,7 +8,7 @@ import type { Random } from './random.ts';
 
 type Models = ReadonlyMap<number, NaivePartition>;
 
-/** What clients were told of topics and subscriptions while things went on, held against what the log says. */
+/** Checks the answers about topics and subscriptions against the log while the simulation runs. */
 export class TopicLedger {
   readonly #ledger: Ledger;
   readonly #models: Models;
@@ -25,7 +25,7 @@ export class TopicLedger {
     return this.#models.get(partition)?.end ?? 0;
   }
 
-  /** The id of any message of a topic that ever was. */
+  /** Picks the id of any message ever published to a topic. */
   pickPublished(random: Random): string | undefined {
     const partitions = [...this.#models].filter(([, { published }]) => [...published].length > 0);
     if (partitions.length === 0) return undefined;
@@ -33,7 +33,7 @@ export class TopicLedger {
     return `${partition}-${random.pick([...published]).offset}`;
   }
 
-  /** Whoever hears that a subscription was made gets all that is sent from then on: its partitions know of it. */
+  /** Checks that a confirmed subscription exists in all its partitions, so it gets every later message. */
   subscribed(name: string): void {
     this.#ledger.checks += 1;
     const definition = this.#catalog.named('subscription', name);
@@ -47,21 +47,24 @@ export class TopicLedger {
     }
   }
 
-  /** The catalog has no such thing any more; its partitions may hear of that later when two remove it at once. */
+  /**
+   * Checks that a confirmed deletion is in the catalog. After two concurrent deletions, partitions may learn of it
+   * later.
+   */
   removed(kind: 'topic' | 'subscription', name: string, id: number | undefined): void {
     this.#ledger.checks += 1;
     if (id === undefined || this.#catalog.named(kind, name)?.id !== id) return;
     this.#ledger.report('misplaced', `${name} was removed and is still in the catalog`);
   }
 
-  /** A message was deleted from a subscription, which had it then. */
+  /** Checks that the subscription had the message that was deleted from it. */
   deleted(name: string, id: string): void {
     this.#ledger.checks += 1;
     if (this.#ledger.find(name, id)?.queue.name === name) return;
     this.#ledger.report('misdirected', `${id} was deleted from ${name}, which never had it`);
   }
 
-  /** The node may not have heard yet how a message ended, or that a move brought it back; whose it is does not change. */
+  /** Checks a message's status. Its state may be stale, but its subscriptions must be right. */
   statusShown({ id, groups }: MessageStatus): void {
     this.#ledger.checks += 1;
     for (const { name, kind, state } of groups) {
@@ -75,7 +78,7 @@ export class TopicLedger {
     }
   }
 
-  /** `confirmed`: ids of its messages whose senders had their answers before. */
+  /** Checks a topic read. `confirmed` lists the ids that were confirmed before the read began. */
   topicRead(name: string, since: number, confirmed: readonly string[], read: readonly TopicMessage[]): void {
     this.#ledger.checks += 1;
     const ids = new Set<string>();
@@ -98,7 +101,7 @@ export class TopicLedger {
     const published = this.#published(id);
     if (published === undefined) return true;
     const { topic, offset, publishedAt } = published;
-    // A partition may not have heard of its end yet, and another one of its name be read.
+    // The topic may have been recreated before this partition learned of its deletion.
     const isStanding = !topic.isRemoved && this.#catalog.named('topic', topic.name)?.id === topic.id;
     return isStanding && offset >= topic.trimmed && publishedAt >= since;
   }
@@ -109,14 +112,13 @@ export class TopicLedger {
   }
 }
 
-/** What is read is what was published. */
 export function isSame(read: TopicMessage, published: NaivePublished): boolean {
   const { offset, address, key, publishedAt } = published;
   const isPlace = read.offset === offset && read.address === address && read.key === key;
   return isPlace && read.publishedAt === publishedAt && new TextDecoder().decode(read.payload) === published.payload;
 }
 
-/** Before it came back. */
+/** Whether the message had this state before a seek brought it back. */
 function hadEndedSo({ queue, message }: Found, state: string): boolean {
   return queue.former.some((one) => one.offset === message.offset && one.state === state);
 }

@@ -4,19 +4,19 @@ import type { Random } from './random.ts';
 import type { TopicAdministratorHabits } from './topic-administrator.ts';
 import type { Habits } from './world.ts';
 
-/** A topic is made with so many partitions whenever it is made again. */
+/** A topic's settings. They stay the same when the topic is recreated. */
 export interface TopicPlan {
   readonly name: string;
   readonly partitions: number;
   readonly isPrivate?: boolean;
 }
 
-/** What a seed does with topics and subscriptions, beside its queues. */
+/** The topic and subscription workload of a seed. */
 export interface TopicProfile {
   readonly topics: readonly TopicPlan[];
   readonly subscriptions: readonly string[];
   readonly sweepOffsets: number;
-  /** Of one read of the log: so many steps it takes to fill a subscription. */
+  /** Rows per read of the log. A small value makes a fill take many steps. */
   readonly readRows: number;
   readonly producers: readonly { readonly style: ProducerStyle; readonly habits: Habits }[];
   readonly consumers: readonly ConsumerHabits[];

@@ -1,4 +1,4 @@
-/** What happened, as a running hash (equal seeds must give equal hashes) and the last lines in clear. */
+/** The events of a run: a hash of all lines, to check determinism, and the text of the last ones. */
 export class Trace {
   readonly #kept: string[] = [];
   readonly #keep: number;

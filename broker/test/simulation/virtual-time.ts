@@ -2,12 +2,15 @@ import type { Random } from './random.ts';
 
 interface Planned {
   readonly at: number;
-  /** Seeded: what is due at the same instant happens in any order. */
+  /** A seeded tie-breaker that shuffles events due at the same instant. */
   readonly tie: number;
   readonly happen: () => void;
 }
 
-/** What keeps two events in order: more than the last bit of a time of day in milliseconds, which is worth a quarter of it. */
+/**
+ * The smallest delay that keeps two events in order. A timestamp in ms has a floating-point resolution of a quarter of
+ * this.
+ */
 export const instantMs = 0.001;
 
 /** Time that passes only from one planned event to the next. */
@@ -25,7 +28,7 @@ export class VirtualTime {
     return this.#heap.length === 0;
   }
 
-  /** Returns a function that calls it off. */
+  /** Schedules an event. Returns a function that cancels it. */
   plan(delayMs: number, happen: () => void): () => void {
     let isOff = false;
     this.#push({

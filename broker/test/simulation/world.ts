@@ -6,10 +6,10 @@ import type { Random } from './random.ts';
 import type { TopicLedger } from './topic-ledger.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
-/** The answer never came: the node died, or it was lost on the way. What was asked may have happened. */
+/** The node died or its answer was lost. The request may have taken effect. */
 export class AnswerLost extends Error {
   override readonly name = 'AnswerLost';
-  /** `false`: there was no node, so nothing has happened. */
+  /** False if the node was down, so the request had no effect. */
   readonly wasHeard: boolean;
 
   constructor({ wasHeard = true } = {}) {
@@ -18,29 +18,28 @@ export class AnswerLost extends Error {
   }
 }
 
-/** What the inhabitants of a simulation see. */
+/** The simulation as its clients see it. */
 export interface World {
   readonly time: Pick<VirtualTime, 'now' | 'plan' | 'wait'>;
   readonly ledger: Ledger;
   readonly topicLedger: TopicLedger;
   readonly actor: Actor;
   readonly partitions: number;
-  /** By how much the clock of a node may differ from `time`, ms. */
+  /** Largest difference between a node's clock and `time`. */
   readonly skewMs: number;
-  /** Names in use, or that were. */
   readonly queues: NameRegister;
   readonly topics: NameRegister;
   readonly subscriptions: NameRegister;
-  /** The ids of what a receiver would be given now, as far as the node itself knows. */
+  /** Returns the ids of the messages that the node could deliver now. */
   readyNow(group: string): ReadonlySet<string>;
-  /** New work is not begun any more. */
+  /** When true, clients start no new work. */
   readonly isEnding: boolean;
   /** Rejects with `AnswerLost` when no answer arrives, otherwise as the router does. */
   call<T>(what: string, work: (router: Router) => Promise<T>): Promise<T>;
 }
 
 export interface Habits {
-  /** Time between two calls of a client, at most. */
+  /** Longest pause between two calls of a client. */
   readonly pauseMs: number;
   readonly batchMax: number;
 }
@@ -50,18 +49,18 @@ export interface Inhabitant {
   live(): Promise<void>;
 }
 
-/** For so long a node may go on with a call whose answer was lost, ms. */
+/** Time for which a node may keep working on a call whose answer was lost. */
 const lostCallMs = 10_000;
 
 type Existence = 'absent' | 'present' | 'unsure';
 
-/** What clients can know of queues, topics or subscriptions: whether a name must exist at a moment. */
+/** Tracks whether clients can be sure that a queue, topic or subscription exists. */
 export class NameRegister {
   readonly names: readonly string[];
   readonly #existence = new Map<string, Existence>();
   readonly #removals = new Map<string, number>();
   readonly #beingRemoved = new Map<string, number>();
-  /** A removal of which no answer came may still happen until then. */
+  /** Name → time until which an unanswered deletion may still take effect. */
   readonly #removedBy = new Map<string, number>();
   readonly #time: Pick<VirtualTime, 'now'>;
 
@@ -70,7 +69,7 @@ export class NameRegister {
     this.#time = time;
   }
 
-  /** Whoever creates it at the same time does not know which came first. */
+  /** Runs a deletion. The name is `unsure` afterwards, because a concurrent creation may have come later. */
   async remove(name: string, removal: () => Promise<'done' | 'refused' | 'lost'>): Promise<void> {
     this.set(name, 'unsure');
     this.#beingRemoved.set(name, (this.#beingRemoved.get(name) ?? 0) + 1);
@@ -89,12 +88,12 @@ export class NameRegister {
     return this.mayGo(name) ? 'unsure' : (this.#existence.get(name) ?? 'absent');
   }
 
-  /** Somebody is removing it. */
+  /** Whether a deletion may be in progress. */
   mayGo(name: string): boolean {
     return (this.#beingRemoved.get(name) ?? 0) > 0 || this.#time.now < (this.#removedBy.get(name) ?? 0);
   }
 
-  /** Changes whenever it may have ceased to exist. */
+  /** Returns a counter that rises whenever the name may have been deleted. */
   removals(name: string): number {
     return this.#removals.get(name) ?? 0;
   }
@@ -104,7 +103,7 @@ export function codeOf(error: unknown): ErrorCode | undefined {
   return error instanceof BrokerError ? error.code : undefined;
 }
 
-/** Errors that are the weather, not an answer. */
+/** Whether any call may get this error during a fault. */
 export function isTransient(code: ErrorCode): boolean {
   const transient: readonly ErrorCode[] = [
     'too_many_requests',
@@ -121,7 +120,7 @@ export function isTransient(code: ErrorCode): boolean {
   return transient.includes(code);
 }
 
-/** Runs a call whose failure is no news, unless the error is one that it must not meet. */
+/** Runs a call that may fail. Reports errors that are neither expected nor transient. */
 export async function attempt(
   world: World,
   what: string,

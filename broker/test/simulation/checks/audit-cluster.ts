@@ -9,7 +9,7 @@ import { auditFold } from './audit-fold.ts';
 import type { Audited, AuditedCluster } from './audited.ts';
 import { drain } from './drain.ts';
 
-/** A leader that has just changed is asked again. */
+/** Delay before a retry, which a leader change can make necessary. */
 const askAgainMs = 200;
 const timesMax = 100;
 const passing: ReadonlySet<string> = new Set([
@@ -19,7 +19,7 @@ const passing: ReadonlySet<string> = new Set([
   'outcome_unknown',
 ]);
 
-/** Everything that can be asked of a cluster at rest is what its log says, whoever is asked; then all that is in it is taken. */
+/** Checks that every node of an idle cluster answers as the log says. Then drains all messages. */
 export async function auditCluster(simulation: AuditedCluster, random: Random): Promise<void> {
   const { ledger } = simulation;
   const nodes = [...simulation.nodes.values()];
@@ -38,7 +38,7 @@ export async function auditReplicas(simulation: AuditedCluster): Promise<void> {
   if (simulation.ledger.anomalies.length === 0) await auditFolds(simulation);
 }
 
-/** Which copies do not go as far as the others, or have something under way. */
+/** Describes the replicas that lag or have work in progress. */
 function unsettled(simulation: AuditedCluster): string[] {
   const { nodes, history } = simulation;
   return [...nodes.values()].flatMap(({ name, runtime }) => {
@@ -68,7 +68,7 @@ async function auditFolds({ nodes, history, ledger }: AuditedCluster): Promise<v
   }
 }
 
-/** Whoever asks is patient. */
+/** Returns a view of the simulation whose calls go to `nodeToAsk` and retry transient errors. */
 function asked(simulation: AuditedCluster, random: Random, nodeToAsk: () => SimulatedNode): Audited {
   const { world } = simulation;
   const call = async <T>(what: string, work: (router: Router) => Promise<T>): Promise<T> => {

@@ -5,7 +5,7 @@ import { auditGroup, liveGroups } from './audit-groups.ts';
 import { auditTopics } from './audit-topics.ts';
 import type { Audited } from './audited.ts';
 
-/** Definitions, counts, messages, topics: whatever clients can ask for. */
+/** Compares definitions, counts, messages and topics, as clients see them, with the model. */
 export async function auditContents(simulation: Audited): Promise<void> {
   await auditListing(simulation);
   auditPlaces(simulation);
@@ -14,17 +14,17 @@ export async function auditContents(simulation: Audited): Promise<void> {
   await auditTopics(simulation);
 }
 
-/** No subscription waits for what was before it, or is being moved, and no queue refuses messages for a removal that never comes. */
+/** Whether no subscription is being filled or seeking, and no queue is sealed for deletion. */
 export function isSettled(fold: GroupFold): boolean {
   return fold.filling.size === 0 && isInPlace(fold) && fold.sealed.size === 0;
 }
 
-/** A move that waits for room goes on only when somebody takes what it has moved already. */
+/** Whether every remaining seek is blocked until consumers take the messages that it returned. */
 export function isInPlace(fold: GroupFold): boolean {
   return [...fold.seeking].every((group) => group.seek && hasMovedMuch(group, group.seek));
 }
 
-/** What is listed is what the catalog's log says. */
+/** Checks that listings match the catalog's log. */
 export async function auditListing(simulation: Audited): Promise<void> {
   const { world, ledger, catalog } = simulation;
   const query = { sort: 'name', order: 'asc', limit: 500 } as const;
@@ -57,7 +57,7 @@ function nameOf({
 
 const isStanding = ({ isRemoved }: { readonly isRemoved: boolean }) => !isRemoved;
 
-/** Every definition is in the partitions it belongs to, as it was made, and in no other. */
+/** Checks that every definition is in exactly its partitions, unchanged. */
 function auditPlaces({ catalog, models, ledger }: Audited): void {
   for (const [partition, { queues, topics }] of models) {
     const isHere = (definition: NaiveDefinition) => catalog.placesOf(definition, models.size).includes(partition);
@@ -75,7 +75,7 @@ function auditPlaces({ catalog, models, ledger }: Audited): void {
   }
 }
 
-/** Where the caller asked for a removal only if the queue is empty, no message went with it. */
+/** Checks that "delete if empty" never deleted a message. */
 function auditRemovals({ catalog, models, ledger }: Audited): void {
   for (const id of catalog.removedAsEmpty) {
     for (const [partition, { queues }] of models) {

@@ -11,7 +11,7 @@ interface Running {
   readonly log: PartitionLog<Fold>;
 }
 
-/** The running copy, a full replay, and each kept checkpoint with what follows it have the same fold. */
+/** Checks that the running replica, a full replay and a replay from each checkpoint give the same fold. */
 export async function auditFold(
   ledger: Ledger,
   who: string,
@@ -42,7 +42,7 @@ function emptyLog(partition: number): PartitionLog<Fold> {
   return new PartitionLog<Fold>(partition === 0 ? new CatalogFold() : new GroupFold());
 }
 
-/** A number; or why the entries cannot be applied, which is as different as can be. */
+/** Returns the fold's hash, or an error text if the entries cannot be applied. */
 function foldedHash(log: PartitionLog<Fold>, rows: readonly CommittedRow[]): number | string {
   try {
     for (const { offset, bytes } of rows) log.replay(offset, bytes);

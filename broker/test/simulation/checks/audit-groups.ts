@@ -10,11 +10,11 @@ export interface GroupPart {
   readonly queue: NaiveQueue;
 }
 
-/** A queue, or a subscription with what it has in each of its partitions. */
+/** A queue or subscription with its state in each partition. */
 export interface LiveGroup {
   readonly name: string;
   readonly isSubscription: boolean;
-  /** By partition. */
+  /** The group's parts, in partition order. */
   readonly places: readonly GroupPart[];
 }
 
@@ -37,7 +37,7 @@ export async function auditGroup(simulation: Audited, group: LiveGroup): Promise
   }
 }
 
-/** What was settled out of order costs no more intervals than it must. */
+/** Checks that messages settled out of order use no more intervals than necessary. */
 function auditIntervals({ foldOf, ledger }: Audited, partition: number, queue: NaiveQueue): void {
   const found = foldOf(partition)?.groups.get(queue.id)?.settled.size;
   const needed = intervalsNeeded(queue);
@@ -45,7 +45,7 @@ function auditIntervals({ foldOf, ledger }: Audited, partition: number, queue: N
   if (found !== needed) ledger.report('leaked', `${queue.name} keeps ${found} settled intervals and needs ${needed}`);
 }
 
-/** With nothing under way it holds no more than it may; the newest always stays. */
+/** Checks that an idle group is within its limits. The newest message may always stay. */
 function auditLimit({ ledger }: Audited, queue: NaiveQueue): void {
   const { count, bytes } = liveIn(queue);
   const { limit, name } = queue;
@@ -77,7 +77,7 @@ async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void>
   const expected = { ...rest, ready: waiting, leased: 0 };
   const bytes = live.reduce((sum, { size }) => sum + size, 0);
   const oldestAt = live.length === 0 ? undefined : Math.min(...live.map(({ publishedAt }) => publishedAt));
-  // Of nodes whose clocks differ the oldest message need not have the earliest time.
+  // With clock skew, the oldest message may not have the earliest timestamp.
   const isNear = oldestAt !== undefined && Math.abs((view.oldestAt ?? 0) - oldestAt) <= 2 * world.skewMs;
   const found = { ...view.counts, bytes: view.bytes, oldestAt: isNear ? oldestAt : view.oldestAt };
   if (sorted(found) !== sorted({ ...expected, bytes, oldestAt })) {
@@ -120,7 +120,7 @@ async function auditBrowsing(
   }
 }
 
-/** The status of every message that the history holds, and of all that are not done with. */
+/** Checks the status of every message that is unsettled or still in the history. */
 async function auditMessages(simulation: Audited, partition: number, queue: NaiveQueue): Promise<void> {
   const { world, ledger } = simulation;
   for (const message of queue.messages) {
@@ -132,7 +132,7 @@ async function auditMessages(simulation: Audited, partition: number, queue: Naiv
     );
     ledger.checks += 1;
     if (typeof status === 'string') {
-      // Trimmed while it was asked, perhaps: the history as it is after the answer.
+      // The history may be trimmed during the call, so its start is read afterwards.
       const historyFrom = Math.max(simulation.models.get(partition)!.trimmed, simulation.movedAt.get(partition) ?? 0);
       const isForgotten = status === 'message_gone' && !isHeld(message) && message.offset < historyFrom;
       if (!isForgotten) ledger.report('lost', `the status of ${id}, ${message.state}, is ${status}`);
@@ -140,7 +140,7 @@ async function auditMessages(simulation: Audited, partition: number, queue: Naiv
   }
 }
 
-/** Or why there is none; not what the next try may tell. */
+/** Returns a message's status or an error code. Throws errors that a retry may resolve. */
 export async function statusOf(router: Router, actor: Actor, id: string): Promise<MessageStatus | ErrorCode> {
   try {
     return await router.messageStatus(actor, id, { history: true });

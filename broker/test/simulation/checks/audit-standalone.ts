@@ -62,7 +62,7 @@ async function moveToNewStore(node: SimulatedNode): Promise<void> {
     await runtime.withSnapshot(partition, (chunks) => installSnapshot(store, partition, chunks));
   }
   node.crash();
-  // Opened again to read where the snapshots end.
+  // Reopening the store reports where the snapshots end.
   await store.close();
   const identity = await store.open();
   for (const { partition, floor, end } of identity.partitions) {
@@ -101,7 +101,7 @@ function readyIn({ models, time }: Audited, { partition, machine, log }: QueueRu
   if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) return [];
   const messages = models.get(partition)?.queues.get(id)?.messages ?? [];
   const isFree = (offset: number) => group.stateOf(offset) === 'waiting' && !dispatcher?.isTaken(offset);
-  // On a full disk what is over cannot end: it stays, and nobody may be given it.
+  // On a full disk an expired message cannot be removed, but it must not be delivered.
   return messages
     .filter(({ offset, publishedAt }) => isFree(offset) && group.deadlineOf(offset, publishedAt) > time.now)
     .map(({ offset }) => `${partition}-${offset}`);

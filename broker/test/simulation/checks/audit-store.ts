@@ -7,7 +7,7 @@ import { isHeld } from '../naive-queue.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { AuditedCluster } from './audited.ts';
 
-/** After a clean stop: the store keeps what the fold needs, and nothing else. */
+/** Checks that a pruned store keeps only data that the fold needs. */
 export async function auditStore(simulation: AuditedCluster, node: SimulatedNode): Promise<void> {
   if (simulation.ledger.anomalies.length > 0) return;
   await auditRows(simulation, node);
@@ -17,7 +17,7 @@ export async function auditStore(simulation: AuditedCluster, node: SimulatedNode
   }
 }
 
-/** Of a queue, a subscription or a topic. */
+/** Checks that a queue, subscription or topic keeps no obsolete index blocks. */
 async function auditBlocks(
   { ledger }: AuditedCluster,
   { runtime, disk }: SimulatedNode,
@@ -31,7 +31,7 @@ async function auditBlocks(
   if (needless.length > 0) ledger.report('leaked', `${needless.length} index blocks of ${name} are passed`);
 }
 
-/** Below the floor, but for rows of topics. */
+/** Checks that no unneeded row is kept below the floor. Topic rows are checked separately. */
 async function auditRows({ ledger }: AuditedCluster, { runtime, disk }: SimulatedNode): Promise<void> {
   for (const { partition, log } of runtime?.queueRunners ?? []) {
     const rows = await disk.store.readRetained(partition, 0, { rows: 1_000_000, bytes: Number.MAX_SAFE_INTEGER });
@@ -48,7 +48,7 @@ function isShared({ stream, bytes }: LogRow): boolean {
   return stream !== 0 && Boolean(Entry.decode(bytes).message?.address);
 }
 
-/** Which partitions a clean stop makes a checkpoint of, and what of shared rows is counted there. */
+/** Returns each partition's log and garbage counters, for `auditSharedRows` after a stop. */
 export function sharedRowCounts({ runtime }: SimulatedNode) {
   return (runtime?.queueRunners ?? []).map(({ partition, log }) => ({
     partition,
@@ -58,8 +58,8 @@ export function sharedRowCounts({ runtime }: SimulatedNode) {
 }
 
 /**
- * After a clean stop: of the rows that topics and subscriptions share, no more are needless than ended since somebody
- * looked, and so many that a look was due ended nowhere.
+ * Checks the rows that topics and subscriptions share, after a clean stop. Unneeded rows must not outnumber the
+ * messages that ended since the last sweep. No sweep may be overdue.
  */
 export async function auditSharedRows(
   { ledger, models, profile }: AuditedCluster,
@@ -75,7 +75,7 @@ export async function auditSharedRows(
     if (needless.length > sharedEnded) {
       ledger.report('leaked', `partition ${partition} keeps ${needless.length} shared rows, ${sharedEnded} noted`);
     }
-    // Without topics there are no such rows: whether anybody has looked does not matter.
+    // Without topics there are no shared rows, so no sweep is due.
     const due = profile.topics && Math.max(profile.topics.sweepOffsets, sharedRows);
     if (due !== undefined && sharedEnded >= due)
       ledger.report('leaked', `partition ${partition}: ${sharedEnded} ended, ${due} are due`);
@@ -83,8 +83,8 @@ export async function auditSharedRows(
 }
 
 /**
- * A topic keeps it, or a subscription has not done with it. One that was filled or moved cannot tell what it was not given from what
- * it holds until the next message after it has ended: so long the row stays.
+ * Whether a topic or a subscription still needs the row. After a fill or a seek, a subscription cannot tell skipped
+ * messages from its own. Their rows stay until its next message has ended.
  */
 function isNeeded(model: NaivePartition, offset: number): boolean {
   const published = model.publishedAt(offset);

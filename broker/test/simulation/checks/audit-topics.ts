@@ -9,12 +9,12 @@ import { statusOf } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
 import { compareStatus } from './compare-status.ts';
 
-/** How often the broker looks what the retention lets go, with some time for the disk. */
+/** The broker's interval between retention checks, plus time for the disk. */
 const trimEveryMs = 2_000;
-/** What is trimmed is exact to so many parts of the retention. */
+/** Trimming is accurate to one such part of the retention. */
 const retentionParts = 64;
 
-/** What topics keep can be read, and nothing else; each message is known to those it belongs to. */
+/** Checks that exactly the retained messages can be read, and that their status names the right subscriptions. */
 export async function auditTopics(simulation: Audited): Promise<void> {
   const { catalog, ledger, models } = simulation;
   for (const topic of catalog.definitions.filter(({ kind }) => kind === 'topic')) {
@@ -47,7 +47,7 @@ async function auditReading(simulation: Audited, topic: NaiveDefinition): Promis
     const read = await readAll(simulation, topic.name, from);
     const isWanted = ({ offset, publishedAt }: NaivePublished) =>
       'time' in from ? publishedAt >= from.time : offset >= from.offset;
-    // Trimmed while it was read, perhaps: what was kept before and after it must be there.
+    // A trim may happen during the read. Only messages retained before and after it must appear.
     const after = new Set(kept());
     compare(simulation, topic.name, read, before.filter(isWanted), after);
   }
@@ -81,7 +81,7 @@ async function readAll(simulation: Audited, name: string, from: ReadTopic['from'
   return read;
 }
 
-/** In which order two of one instant come in different partitions is nobody's business. */
+/** Checks a newest-first read. Messages with equal timestamps in different partitions may come in any order. */
 function compareNewest(
   { ledger, world }: Audited,
   name: string,
@@ -92,7 +92,7 @@ function compareNewest(
   const isRight = read.every((message) => kept.some((one) => isSame(message, one)));
   const found = read.map(({ publishedAt }) => publishedAt).join();
   ledger.checks += 1;
-  // By clocks that differ the newest in the log are not the newest by their times.
+  // With clock skew, log order and timestamp order may differ.
   const isInOrder = world.skewMs > 0 || found === times.slice(0, pageLimit).join();
   if (!isRight || !isInOrder || new Set(read.map(({ id }) => id)).size < read.length) {
     ledger.report('misread', `the newest of ${name} are said to be ${read.map(({ id }) => id)}`);
@@ -122,7 +122,7 @@ function compare(
   if (unread.length > 0) ledger.report('misread', `${unread.map(({ offset }) => offset)} of ${name} cannot be read`);
 }
 
-/** Beyond the retention is at most what one sample of it spans. */
+/** Checks that a topic exceeds its retention by at most one sampling interval. */
 function auditRetention({ ledger, time }: Audited, topic: NaiveTopic): void {
   const { name, messages, trimmed, mostMs, mostBytes } = topic;
   const kept = messages.filter(({ offset }) => offset >= trimmed);
@@ -148,7 +148,7 @@ function auditRetention({ ledger, time }: Audited, topic: NaiveTopic): void {
   }
 }
 
-/** The subscriptions that have it say so, and how it ended there as long as the history says. */
+/** Checks that a message's status lists its subscriptions, and its outcomes while the history has them. */
 async function auditStatus(
   simulation: Audited,
   partition: number,
@@ -171,8 +171,8 @@ async function auditStatus(
   }
   const shown = new Map(typeof status === 'string' ? [] : status.groups.map((one) => [one.name, one]));
   for (const [queue, message] of holdersOf(model, published)) {
-    // How it ended in a subscription that was filled is forgotten when its topic does not keep it any more.
-    // So is that of what a move brought back from before its start.
+    // A filled subscription forgets a message's outcome when the topic trims the message. The same holds for a message
+    // that a seek brought back from before the subscription's start.
     const isOwn = message.isOwn && !isForgotten;
     const isDue = isHeld(message) || (isOwn && (isKept || queue.fill === 'nothing'));
     compareStatus(simulation, id, message, shown.get(queue.name), isDue);

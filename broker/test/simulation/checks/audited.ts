@@ -8,20 +8,20 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import type { World } from '../world.ts';
 import type { CommittedHistory } from './committed-history.ts';
 
-/** A simulation at rest, one node or several, for those who look at everything that is in it. */
+/** The view of an idle simulation that audits use. */
 export interface Audited {
   readonly world: World;
   readonly ledger: Ledger;
   readonly models: ReadonlyMap<number, NaivePartition>;
   readonly catalog: NaiveCatalog;
   readonly time: { readonly now: number };
-  /** Partition → where the history begins that a snapshot brought along. */
+  /** Partition → first offset of the history that is known to survive snapshots. */
   readonly movedAt: ReadonlyMap<number, number>;
-  /** What whoever leads a partition knows of its groups. */
+  /** Returns the fold of the partition's leader. */
   foldOf(partition: number): GroupFold | undefined;
-  /** Lets time pass until `isDone`; reports `stuck` when it never is. */
+  /** Advances time until `isDone` returns true. Reports `stuck` after a timeout. */
   pass(what: string | (() => string), isDone: () => boolean): Promise<void>;
-  /** Lets time pass until `promise` is settled; its value, or undefined when that never happened. */
+  /** Advances time until `promise` settles. Returns undefined after a rejection or a timeout. */
   wait<T>(what: string, promise: Promise<T>): Promise<T | undefined>;
 }
 

@@ -17,17 +17,17 @@ interface Copy {
   readonly log: Pick<PartitionLog<Fold>, 'fold' | 'highWatermark'>;
 }
 
-/** Whoever comes to rest at one of so many offsets is compared with the others there. */
+/** Folds are compared whenever a high watermark is a multiple of this number. */
 const comparedEntries = 16;
 
-/** The invariants of reliability.md §2.12, as far as they can be seen from outside of the nodes. */
+/** Checks the invariants of docs/replication.md that are visible from outside the nodes. */
 export class ClusterChecker {
   readonly #nodes: ReadonlyMap<string, CheckedNode>;
   readonly #history: CommittedHistory;
   readonly #report: (kind: AnomalyClass, detail: string) => void;
-  /** Copy → how far it was looked at. */
+  /** Partition log → its high watermark at the last check. */
   readonly #seen = new WeakMap<object, number>();
-  /** Partition and leader epoch → who leads in it. */
+  /** Partition and leader epoch → the leader's incarnation. */
   readonly #leaders = new Map<string, string>();
   /** Partition and offset → the hash of the fold there. */
   readonly #hashes = new Map<string, { readonly hash: number; readonly node: string }>();
@@ -43,7 +43,7 @@ export class ClusterChecker {
     this.#report = report;
   }
 
-  /** What each node says to be committed since it was looked at last. */
+  /** Checks the entries that each node has committed since the last call. */
   look(): void {
     for (const { name, disk, runtime } of this.#nodes.values()) {
       if (runtime === undefined) continue;
@@ -64,7 +64,7 @@ export class ClusterChecker {
     if (highWatermark % comparedEntries === 0) this.#compareFold(name, { partition, log });
   }
 
-  /** Equal logs make equal folds (I12). */
+  /** Checks that equal logs give equal folds. */
   compareFolds(): void {
     for (const { name, runtime } of this.#nodes.values()) {
       if (runtime === undefined) continue;

@@ -3,11 +3,11 @@ import type { CommittedRow, SimulatedDisk } from '../simulated-disk.ts';
 
 export interface HistoryWatch {
   report(kind: AnomalyClass, detail: string): void;
-  /** These follow what was committed before. */
+  /** Receives newly committed rows, in order. */
   committed(partition: number, rows: readonly CommittedRow[]): void;
 }
 
-/** What was ever committed, partition by partition: whoever is the first to commit an offset says what stands there. */
+/** All entries ever committed, by partition. The first replica to commit an offset defines its content. */
 export class CommittedHistory {
   readonly #logs = new Map<number, CommittedRow[]>();
   readonly #watch: HistoryWatch;
@@ -25,7 +25,9 @@ export class CommittedHistory {
     return this.#logs.get(partition) ?? [];
   }
 
-  /** A copy says that [from, until) is committed; its rows are on its disk, but for those that a snapshot left out. */
+  /**
+   * Records that a replica has committed [from, until). The rows must be on its disk, unless a snapshot omitted them.
+   */
   reached(node: string, partition: number, from: number, until: number, disk: SimulatedDisk): void {
     const log = this.#logs.get(partition) ?? [];
     this.#logs.set(partition, log);
@@ -53,7 +55,7 @@ export class CommittedHistory {
     if (added.length > 0) this.#watch.committed(partition, added);
   }
 
-  /** The first committed entry that is not on this disk; rows that a snapshot may leave out are not asked for. */
+  /** Returns the first committed entry that this disk lacks. Ignores rows that a snapshot may omit. */
   missing(partition: number, disk: SimulatedDisk): CommittedRow | undefined {
     const found = disk.log(partition);
     const complete = disk.installedAt.get(partition) ?? 0;

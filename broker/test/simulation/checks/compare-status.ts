@@ -15,10 +15,7 @@ const ledBy: Readonly<Record<Place['state'], readonly (NonNullable<Place['events
   dropped: ['dropped'],
 };
 
-/**
- * What is told of a message in one group is what the model says, and what happened to it last leads there. `isDue`: something
- * must be told.
- */
+/** Checks a message's status in one group against the model. With `isDue`, the status must exist. */
 export function compareStatus(
   { ledger }: Audited,
   id: string,
@@ -39,7 +36,7 @@ function shownAs({ state }: NaiveMessage): string {
   return state === 'waiting' ? 'ready' : state;
 }
 
-/** Where something may be missing that may be all. */
+/** Whether the last event explains the state. With `eventsMissing`, the list may be empty. */
 function leadsToState({ events = [], eventsMissing = false, state }: Place): boolean {
   const last = events.at(-1)?.type;
   return ledBy[state].includes(last) || (eventsMissing && last === undefined);

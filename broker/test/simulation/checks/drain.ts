@@ -4,10 +4,10 @@ import { isInPlace } from './audit-contents.ts';
 import { type LiveGroup, liveGroups } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
 
-/** Nothing was got for so long: what is left cannot be had. Leases that nobody knows of have run out meanwhile. */
+/** After this long without a delivery, the remaining messages count as lost. Forgotten leases have expired by then. */
 const vainMs = 15_000;
 
-/** Takes and acks everything there is: what is in a queue can be had, and nothing stays behind. */
+/** Receives and acks all messages. Reports any message that cannot be received. */
 export async function drain(simulation: Audited): Promise<void> {
   let gotAt = simulation.time.now;
   while (simulation.time.now - gotAt < vainMs) {
@@ -32,13 +32,13 @@ function leftIn({ places }: LiveGroup): string[] {
   );
 }
 
-/** As far as it can be without anybody who takes something. */
+/** Whether all seeks have gone as far as they can without a consumer. */
 function isMoved({ models, foldOf }: Audited): boolean {
   const folds = [...models.keys()].map(foldOf);
   return folds.every((fold) => fold !== undefined && isInPlace(fold));
 }
 
-/** What is paused hands out nothing. */
+/** Resumes the subscription if it is paused. */
 async function resume(simulation: Audited, { name, places }: LiveGroup): Promise<void> {
   if (!places.some(({ queue }) => queue.isPaused)) return;
   const { world } = simulation;
@@ -48,7 +48,7 @@ async function resume(simulation: Audited, { name, places }: LiveGroup): Promise
   );
 }
 
-/** How many it got. */
+/** Receives and acks one batch. Returns its size. */
 async function take(simulation: Audited, group: LiveGroup): Promise<number> {
   await resume(simulation, group);
   const { name, isSubscription } = group;
@@ -65,12 +65,12 @@ async function take(simulation: Audited, group: LiveGroup): Promise<number> {
   ledger.delivered(name, deliveries, { askedAt, now: time.now, leaseMs: request.leaseMs });
   for (const { lease } of deliveries) ledger.settleAsked(lease, 'ack');
   let left = deliveries.map(({ lease }) => lease);
-  // Its leader may change while it drains: then nothing was done, and whoever leads next is asked.
+  // A leader change refuses the acks without effect, so they are retried.
   while (left.length > 0) left = await acknowledge(simulation, group, left);
   return deliveries.length;
 }
 
-/** Those that are to be asked again. */
+/** Acks the leases. Returns the leases that need a retry. */
 async function acknowledge(simulation: Audited, group: LiveGroup, ack: readonly string[]): Promise<string[]> {
   const { name, isSubscription } = group;
   const { world, ledger, time } = simulation;

@@ -6,21 +6,21 @@ import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { codeOf, type Inhabitant, pause, type World } from '../world.ts';
 
-/** What a guest or a host needs of the simulation beside the world. */
+/** The parts of the simulation that guests and the host need besides the world. */
 export interface House {
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   readonly rights: NaiveRights;
 }
 
-/** Gives the names that were shown, or whose messages were. */
+/** A guest's call. Returns the names of the queues or topics that it revealed. */
 type Work = (router: Router, actor: Actor) => Promise<readonly string[]>;
 
 const pauseMs = 150;
-/** Until it is seen what has been committed by now. */
+/** A delay of one step, in which the checker records the latest commits. */
 const stepMs = 0.01;
 const everything = { sort: 'name', order: 'asc', limit: 10 } as const;
 
-/** A user who is no admin, owns nothing and looks everywhere: is shown what was granted by then, and nothing else. */
+/** An ordinary user who owns nothing and tries to read everything. Checks that access matches the grants. */
 export class Guest implements Inhabitant {
   readonly name: string;
   readonly #world: World;
@@ -76,7 +76,7 @@ export class Guest implements Inhabitant {
     });
   }
 
-  /** `wanted`: what may be refused. */
+  /** Makes a call and checks its outcome against the rights. `wanted` names the queue or topic that may be refused. */
   async #ask(right: string | undefined, work: Work, wanted?: string): Promise<void> {
     const { rights, nodes } = this.#house;
     const { time, ledger } = this.#world;
@@ -107,7 +107,7 @@ export class Guest implements Inhabitant {
   }
 }
 
-/** As a node knows who holds a token. */
+/** Returns the identity that this node would give the user's token. */
 function guestAt(runtime: NodeRuntime, name: string): Actor {
   const catalog = {
     get fold() {

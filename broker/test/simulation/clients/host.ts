@@ -9,7 +9,10 @@ import type { Guest, House } from './guest.ts';
 const pauseMs = 400;
 const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
 
-/** An admin who makes queues private and public, and lets guests in, who come at once, and out again. */
+/**
+ * An admin who makes queues private or public, and grants and revokes rights. The guest tries each changed grant at
+ * once.
+ */
 export class Host implements Inhabitant {
   readonly name = 'host';
   readonly #world: World;
@@ -40,7 +43,7 @@ export class Host implements Inhabitant {
     await attempt(this.#world, `host makes ${queue} ${isPrivate ? 'private' : 'public'}`, ['queue_not_found'], alter);
   }
 
-  /** One queue or topic, or all queues. */
+  /** Grants or revokes rights on one queue, one topic or all queues. */
   async #grant(rights: (typeof given)[number] | undefined): Promise<void> {
     const { actor, queues, topics } = this.#world;
     const node = this.#random.pick([...this.#house.nodes.values()]);
@@ -63,7 +66,6 @@ export class Host implements Inhabitant {
 
 const newUser = (name: string) => ({ userDefined: { name, passwordHash: 'none' } });
 
-/** As a node has them. */
 function grantsAt(runtime: NodeRuntime): Grants {
   const catalog = {
     get fold() {

@@ -2,20 +2,20 @@ import { controllerSettings } from '../../../core/controller/controller-view.ts'
 import { calmProfile } from '../../replication/replica-profile.ts';
 import type { Profile } from '../profile.ts';
 
-/** Few enough that a story sees a partition pruned. */
+/** The checkpoint interval is short, so scenarios see a partition pruned. */
 const checkpointEntries = 15;
 
 export interface CalmShape extends Pick<Profile, 'nodes' | 'latecomers' | 'copies' | 'minInSync'> {
-  /** Beside the catalog. */
+  /** Number of data partitions. */
   readonly partitions: number;
 }
 
-/** Nothing happens by itself, and nobody lives here; nodes are quick. */
+/** Returns a profile change for scenarios: fast nodes, no random faults and no random clients. */
 export function calmCluster({ partitions, ...shape }: CalmShape) {
   return (drawn: Profile): Profile => ({
     ...drawn,
     ...shape,
-    // Leaders change when the story says so.
+    // Leaders change only when the scenario says so.
     controller: { ...controllerSettings, preferAfterMs: 900_000 },
     durationMs: 0,
     partitions,

@@ -6,16 +6,16 @@ import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
 import { StoryClient } from './story-client.ts';
 
-/** So long a story waits for anything. */
+/** Timeout of every wait in a scenario. */
 const patienceMs = 60_000;
-/** The one that stories are about: their queues are in it. */
+/** The partition that holds the scenarios' queues. */
 const partition = 1;
-/** Of all that happens, what a story shows of nodes; clients tell their part themselves. */
+/** Selects the node events for a scenario's trace. Clients add their own lines. */
 const isShown = new RegExp(`^(record ${partition}:|n\\d+ (gives up|takes|reports|has partition ${partition}))`);
 
 type Run = (...given: string[]) => void | Promise<void>;
 
-/** Stories about a whole cluster and its clients: nothing happens by chance, and whatever harms a client ends them. */
+/** Runs the commands of a cluster scenario. There are no random faults, and any anomaly fails the scenario. */
 export class ClusterScenario implements ScenarioWorld {
   readonly trace: string[] = [];
   readonly rules: readonly CommandRule[];
@@ -24,7 +24,7 @@ export class ClusterScenario implements ScenarioWorld {
   readonly #composed = new Map<string, number>();
   readonly #isolated = new Set<string>();
   readonly #copies = new Map<string, DiskCopy>();
-  /** What was begun and is not waited for: how often. */
+  /** Number of `meanwhile` commands in progress. */
   #underWay = 0;
 
   constructor() {
@@ -82,7 +82,7 @@ export class ClusterScenario implements ScenarioWorld {
     ];
   }
 
-  /** Each of them also as `meanwhile …`: then the story goes on, and is told the answer when it comes. */
+  /** Client commands. With the prefix `meanwhile`, the scenario continues without waiting for the answer. */
   #ofClients(): CommandRule[] {
     const rules: { pattern: string; run: (...given: string[]) => Promise<void> }[] = [
       { pattern: 'create QUEUE through NODE', run: (queue, name) => this.#create(queue!, this.#node(name)) },
@@ -215,7 +215,7 @@ export class ClusterScenario implements ScenarioWorld {
     if (found.length > 0) throw new ScenarioFault(found.map(({ kind, detail }) => `${kind}: ${detail}`).join('\n'));
   }
 
-  /** One after the other, with time between them: so it is the same story each time. */
+  /** Applies `tell` to each node, with a pause in between to fix the order. */
   async #each(names: string | undefined, tell: (node: SimulatedNode) => unknown): Promise<void> {
     for (const name of names!.split(' ')) {
       tell(this.#node(name));
@@ -256,13 +256,13 @@ export class ClusterScenario implements ScenarioWorld {
     await this.#built.pass(is, isSo, patienceMs);
   }
 
-  /** A bit of the newest entry that holds this text. */
+  /** Flips a bit in the newest entry that contains this text. */
   #damage({ disk }: SimulatedNode, damaged: number, text: string): void {
     const row = disk.log(damaged).findLast(({ bytes }) => bytes.length > 0 && Buffer.from(bytes).includes(text));
     if (row === undefined || !disk.damageBytes(row.bytes)) throw new ScenarioFault('it is not on the disk');
   }
 
-  /** To every other node: that there is a leader epoch beyond all others, and that it leads in it. */
+  /** Makes the node claim to all others that it leads in the highest possible epoch. */
   #lie({ name }: SimulatedNode): void {
     const { streams, nodes } = this.#built;
     const leaderEpoch = Number.MAX_SAFE_INTEGER;
@@ -274,19 +274,19 @@ export class ClusterScenario implements ScenarioWorld {
     }
   }
 
-  /** As the snapshot of a virtual machine is put back: before anybody notices the process is another one. */
+  /** Restarts the node on an old copy of its disk before any peer notices, like a restored VM snapshot. */
   #revert(node: SimulatedNode): void {
     node.crash(false);
     node.disk.replace(this.#copies.get(node.name)!);
     node.start();
   }
 
-  /** All at once, and nobody has time to notice. */
+  /** Crashes all nodes at the same instant. */
   #failPower(): void {
     for (const node of this.#built.nodes.values()) node.crash(false);
   }
 
-  /** From the other nodes and the coordinator; clients reach it. */
+  /** Cuts the node off from its peers and the coordinator. Clients can still reach it. */
   #isolate(node: SimulatedNode): void {
     const { name } = node;
     this.#isolated.add(name);
@@ -310,7 +310,7 @@ export class ClusterScenario implements ScenarioWorld {
     for (const node of this.#built.nodes.values()) node.mendSession();
   }
 
-  /** It is gone for good, and nobody counts on it any more. */
+  /** Removes a stopped node that no partition needs any more. */
   #bury({ name, isDown }: SimulatedNode): void {
     const { nodes, coordinator } = this.#built;
     const isNamed = [...coordinator.now.records.values()].some(({ record: { replicas, target, inSync } }) =>
@@ -320,7 +320,7 @@ export class ClusterScenario implements ScenarioWorld {
     nodes.delete(name);
   }
 
-  /** Whoever is there is up, and what is led is in sync. */
+  /** Whether all running nodes are up and all partitions are in sync. */
   #isWhole(): boolean {
     return this.#built.isServing([...this.#built.nodes.values()].filter(({ isDown }) => !isDown));
   }

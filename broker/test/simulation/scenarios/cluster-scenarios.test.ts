@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import { parseScenario, runScenario } from '../../replication/scenario.ts';
 import { ClusterScenario } from './cluster-scenario.ts';
 
-/** The source folder: what is not compiled stays there. */
+/** Scenario files are read from the source folder, because the build does not copy them. */
 const folder = new URL('../../../../../broker/test/simulation/scenarios/', import.meta.url);
 const files = readdirSync(folder).filter((name) => name.endsWith('.scenario'));
 

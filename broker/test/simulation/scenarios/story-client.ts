@@ -4,12 +4,12 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import type { Simulation } from '../simulation.ts';
 import { AnswerLost, codeOf } from '../world.ts';
 
-/** So long a receive waits for the first message, and so long a lease lasts, ms. */
+/** Wait time of a receive, and duration of its leases. */
 const waitMs = 1_000;
 const leaseMs = 10_000;
 
 interface Numbered {
-  /** Among all that were sent to its queue, from 1. */
+  /** Position among the messages sent to the queue, from 1. */
   readonly number: number;
   readonly text: string;
   readonly message: OutgoingMessage;
@@ -27,7 +27,7 @@ interface Held {
   readonly lease: string;
 }
 
-/** What clients of a story share. */
+/** State that the clients of a scenario share. */
 export interface StoryOfClients {
   readonly simulation: Simulation;
   /** Queue → how many messages were composed for it. */
@@ -35,17 +35,17 @@ export interface StoryOfClients {
   tell(line: string): void;
 }
 
-/** Does what a story says, tells what it is answered, and has the ledger look at each answer. */
+/** A client that a scenario drives. It writes each answer to the trace and passes it to the ledger. */
 export class StoryClient {
   readonly #name: string;
   readonly #story: StoryOfClients;
   readonly #random = new Random(1);
-  /** The oldest first. */
+  /** Unsettled deliveries, oldest first. */
   readonly #held: Held[] = [];
   #batch: Batch | undefined;
-  /** How far it has seen of a feed. */
+  /** The feed cursor. */
   #feed: string | undefined;
-  /** Sent with numbers. */
+  /** The next producer sequence number. */
   #sequence = 0;
 
   constructor(name: string, story: StoryOfClients) {
@@ -53,19 +53,19 @@ export class StoryClient {
     this.#story = story;
   }
 
-  /** One call. */
+  /** Sends `count` messages in one call. */
   async send(count: number, queue: string, node: SimulatedNode, isNumbered = false): Promise<void> {
     const batch = this.#compose(count, queue, isNumbered);
     this.#batch = batch;
     await this.#sendBatch(batch, node);
   }
 
-  /** What it sent last. */
+  /** Repeats the last send. */
   async repeat(node: SimulatedNode): Promise<void> {
     await this.#sendBatch(this.#batch!, node);
   }
 
-  /** A call a message, and all told at once. */
+  /** Sends each message in its own call. Writes one trace line for all. */
   async sendOneByOne(count: number, queue: string, node: SimulatedNode): Promise<void> {
     const said = [];
     for (let sent = 0; sent < count; sent++) {
@@ -80,7 +80,7 @@ export class StoryClient {
     this.#tell(`receives of ${queue} at ${node.name}`, await this.#receive(max, queue, node));
   }
 
-  /** Receives and acks until it has had so many, and tells it at once. */
+  /** Receives and acks `count` messages. Writes one trace line for all. */
   async take(count: number, queue: string, node: SimulatedNode): Promise<void> {
     const taken: Held[] = [];
     while (taken.length < count) {
@@ -106,7 +106,7 @@ export class StoryClient {
     }
   }
 
-  /** One look at what came in since its last look, whichever node it asked then. */
+  /** Reads the feed from the last cursor, which may come from another node. */
   async watch(queue: string, node: SimulatedNode): Promise<void> {
     const { actor } = this.#story.simulation.world;
     const query = { queue, cursor: this.#feed, waitMs: this.#feed === undefined ? 0 : waitMs };
@@ -131,7 +131,7 @@ export class StoryClient {
     }
   }
 
-  /** The oldest that it holds. */
+  /** Acks the oldest `count` deliveries. */
   async ack(count: number, node: SimulatedNode): Promise<void> {
     const held = this.#held.splice(0, count);
     this.#tell(`acks through ${node.name}`, inRuns(await this.#ack(held, node)));
@@ -170,7 +170,7 @@ export class StoryClient {
     }
   }
 
-  /** What it got, in words. */
+  /** Receives once and describes the result. */
   async #receive(max: number, queue: string, node: SimulatedNode): Promise<string> {
     const { ledger, actor, time } = this.#story.simulation.world;
     const request = { max, waitMs, leaseMs, consumer: this.#name };
@@ -249,7 +249,7 @@ interface SaidOf {
   readonly said: string;
 }
 
-/** `1-5 acked, 6 stale_lease, 7-9 acked`: numbers that follow each other, and of which the same is said, are one run. */
+/** Groups consecutive numbers with the same result: `1-5 acked, 6 stale_lease, 7-9 acked`. */
 function inRuns(all: readonly SaidOf[]): string {
   const runs: { first: number; last: number; said: string }[] = [];
   for (const { number, said } of all) {

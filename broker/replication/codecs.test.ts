@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { Entry } from '../../proto/log-messages.ts';
 import { Frame } from '../../proto/peer-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { copyOf } from '../test/cluster-simulation/copy-of.ts';
+import { copyOf } from '../test/rig/copy-of.ts';
 import { decodeAnswer, encodeAnswer, encodeError } from './answer-codec.ts';
 import { decodeCall, encodeCall } from './call-codec.ts';
 import { decodeFrame, encodeMessage } from './frame-codec.ts';

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
-import { copyOf } from '../test/cluster-simulation/copy-of.ts';
+import { copyOf } from '../test/rig/copy-of.ts';
 import { NodePort } from './node-port.ts';
 
 const ann = { user: 'ann', admin: false };

@@ -14,7 +14,7 @@ export interface FaultTargets {
   readonly coordinator: ModelCoordinator;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   /** Whether every partition has been assigned its replicas. */
-  isBorn(): boolean;
+  isCreated(): boolean;
 }
 
 /** Injects faults into nodes, disks, the network and the coordinator. Most faults end by themselves. */
@@ -106,7 +106,7 @@ export class FaultInjector {
       return member.node !== node.name && (disk.storageId !== member.storageId || disk.hasLost);
     };
     return (
-      this.#world.isBorn() &&
+      this.#world.isCreated() &&
       [...coordinator.now.records.values()].every(({ record: { inSync, replicas, minInSync } }) => {
         // This node may be about to join the in-sync set. So may a replica with undetected damage.
         const coming = replicas.filter((name) => !inSync.some((member) => member.node === name));

@@ -10,8 +10,8 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { Vitals } from '../../replication/frame-codec.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
-import { copyOf } from '../cluster-simulation/copy-of.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
+import { copyOf } from '../rig/copy-of.ts';
 import type { ProcessTime } from './process-time.ts';
 import type { Random } from './random.ts';
 

@@ -1,6 +1,6 @@
 import type { ReplicaAnomaly } from '../replication/replica-checker.ts';
 import type { ReplicaProfileName } from '../replication/replica-profile.ts';
-import type { AnomalyClass } from './anomaly.ts';
+import type { AnomalyClass } from './checks/anomaly.ts';
 
 /** One line of the broker, broken on purpose, and who must notice. */
 export interface Mutant {

@@ -2,10 +2,10 @@ import type { ControllerSettings } from '../../core/controller/controller-view.t
 import type { CoordinatorFaults } from '../replication/model-coordinator.ts';
 import type { NetworkFaults } from '../replication/model-network.ts';
 import { calmProfile } from '../replication/replica-profile.ts';
-import type { AdministratorHabits } from './administrator.ts';
-import type { ConsumerHabits } from './consumer.ts';
+import type { AdministratorHabits } from './clients/administrator.ts';
+import type { ConsumerHabits } from './clients/consumer.ts';
+import type { ProducerStyle } from './clients/producer.ts';
 import type { CallFaults } from './model-peer-network.ts';
-import type { ProducerStyle } from './producer.ts';
 import type { Random } from './random.ts';
 import type { StorageFaults } from './simulated-storage.ts';
 import { drawTopicProfile, type TopicProfile } from './topic-profile.ts';
@@ -147,7 +147,7 @@ function drawConsumer(random: Random, pauseMs: number): ConsumerHabits {
     batchMax: random.between(1, 6),
     vanishes: random.pick([0, 0.1, 0.5]),
     repeats: random.pick([0, 0.2]),
-    deeds: {
+    actions: {
       ack: random.between(1, 8),
       nack: random.between(0, 3),
       reject: random.between(0, 1),

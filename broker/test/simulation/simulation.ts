@@ -4,17 +4,19 @@ import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { ReplicaTrouble } from '../../runtime/partition/replica-trouble.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
-import type { Anomaly } from './anomaly.ts';
+import type { Anomaly } from './checks/anomaly.ts';
 import { auditCluster } from './checks/audit-cluster.ts';
 import { auditStandalone, readyNow } from './checks/audit-standalone.ts';
 import { ClusterChecker } from './checks/cluster-checker.ts';
 import { CommittedHistory } from './checks/committed-history.ts';
+import { Ledger } from './checks/ledger.ts';
+import { TopicLedger } from './checks/topic-ledger.ts';
 import { ClientCalls } from './client-calls.ts';
+import { createClients } from './clients/create-clients.ts';
 import { Guest } from './clients/guest.ts';
 import { Host } from './clients/host.ts';
 import { drawClusterProfile } from './cluster-profile.ts';
 import { FaultInjector } from './fault-injector.ts';
-import { Ledger } from './ledger.ts';
 import { setClocks } from './machine-clocks.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { NaiveCatalog } from './naive-catalog.ts';
@@ -23,13 +25,11 @@ import { NaiveRights } from './naive-rights.ts';
 import { NaiveViolation } from './naive-violation.ts';
 import { drawProfile, type Profile } from './profile.ts';
 import { Random } from './random.ts';
-import { settleInhabitants } from './settle-inhabitants.ts';
 import type { CommittedRow, SimulatedDisk } from './simulated-disk.ts';
 import { type NodeSurroundings, SimulatedNode } from './simulated-node.ts';
-import { TopicLedger } from './topic-ledger.ts';
 import { Trace } from './trace.ts';
 import { VirtualTime } from './virtual-time.ts';
-import { type Inhabitant, NameRegister, type World } from './world.ts';
+import { NameRegister, type Participant, type World } from './world.ts';
 
 export interface SimulationReport {
   readonly seed: number;
@@ -76,7 +76,7 @@ export class Simulation {
   readonly #trace: Trace;
   readonly #hear: (line: string) => void;
   readonly #faults = new Map<string, number>();
-  readonly #inhabitants: Inhabitant[] = [];
+  readonly #participants: Participant[] = [];
   readonly coordinator: ModelCoordinator;
   readonly streams: ModelNetwork<StreamMessage>;
   readonly #peers: ModelPeerNetwork;
@@ -132,7 +132,7 @@ export class Simulation {
     const caps = { ...limits };
     Object.assign(limits, this.profile.caps);
     try {
-      await this.#live();
+      await this.#run();
     } finally {
       Object.assign(limits, caps);
       process.off('unhandledRejection', onRejection);
@@ -141,7 +141,7 @@ export class Simulation {
   }
 
   /** Whether the coordinator has a record for every partition. */
-  isBorn(): boolean {
+  isCreated(): boolean {
     return this.coordinator.now.records.size > this.profile.partitions;
   }
 
@@ -216,18 +216,18 @@ export class Simulation {
     return this.ledger.anomalies.length > 0;
   }
 
-  async #live(): Promise<void> {
+  async #run(): Promise<void> {
     const { durationMs, isStandalone } = this.profile;
     const founders = [...this.nodes.values()].slice(0, this.profile.nodes - this.profile.latecomers);
     for (const node of founders) node.start();
     // Faults also hit the first start of a standalone node.
     if (!isStandalone) await this.pass('the cluster is created', () => this.isServing(founders));
-    const alive = new Set<Inhabitant>();
-    for (const inhabitant of this.#inhabitants) {
-      alive.add(inhabitant);
-      inhabitant.live().then(
-        () => alive.delete(inhabitant),
-        (error) => this.ledger.report('unexpected error', `${inhabitant.name}: ${error?.stack ?? error}`),
+    const alive = new Set<Participant>();
+    for (const participant of this.#participants) {
+      alive.add(participant);
+      participant.run().then(
+        () => alive.delete(participant),
+        (error) => this.ledger.report('unexpected error', `${participant.name}: ${error?.stack ?? error}`),
       );
     }
     for (const node of this.nodes.values()) this.#keepRunning(node);
@@ -284,7 +284,7 @@ export class Simulation {
 
   /** Whether these nodes are up, and every partition has a serving leader and all replicas in sync. */
   isServing(nodes: readonly SimulatedNode[] = [...this.nodes.values()]): boolean {
-    if (!this.profile.isStandalone && !this.isBorn()) return false;
+    if (!this.profile.isStandalone && !this.isCreated()) return false;
     return nodes.every(({ isUp }) => isUp) && this.#unserved().length === 0;
   }
 
@@ -355,14 +355,14 @@ export class Simulation {
   }
 
   #addClients(): void {
-    const add = (inhabitant: Inhabitant) => this.#inhabitants.push(inhabitant);
+    const add = (participant: Participant) => this.#participants.push(participant);
     const generators = { ofQueues: this.#random.fork(), ofTopics: this.#random.fork() };
-    settleInhabitants(this.world, this.profile, generators, add);
-    add({ name: 'faults', live: () => this.#injectFaults() });
+    createClients(this.world, this.profile, generators, add);
+    add({ name: 'faults', run: () => this.#injectFaults() });
     // Clocks and guests have their own generators, so they do not shift the other draws of a seed.
     const machines = [...this.nodes.values()];
     const count = (fault: string) => this.count(fault);
-    add({ name: 'clocks', live: () => setClocks(this.world, new Random(this.#seed + 2), machines, count) });
+    add({ name: 'clocks', run: () => setClocks(this.world, new Random(this.#seed + 2), machines, count) });
     if (this.profile.guests.length === 0) return;
     const random = new Random(this.#seed + 1);
     const guests = this.profile.guests.map((name) => new Guest(name, this.world, this, random.fork()));

@@ -1,15 +1,9 @@
-import type { ConsumerHabits } from './consumer.ts';
-import type { ProducerStyle } from './producer.ts';
+import type { TopicPlan } from './clients/aims.ts';
+import type { ConsumerHabits } from './clients/consumer.ts';
+import type { ProducerStyle } from './clients/producer.ts';
+import type { TopicAdministratorHabits } from './clients/topic-administrator.ts';
 import type { Random } from './random.ts';
-import type { TopicAdministratorHabits } from './topic-administrator.ts';
 import type { Habits } from './world.ts';
-
-/** A topic's settings. They stay the same when the topic is recreated. */
-export interface TopicPlan {
-  readonly name: string;
-  readonly partitions: number;
-  readonly isPrivate?: boolean;
-}
 
 /** The topic and subscription workload of a seed. */
 export interface TopicProfile {

@@ -1,9 +1,9 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor, Router } from '../../router/router.ts';
-import type { Ledger } from './ledger.ts';
+import type { Ledger } from './checks/ledger.ts';
+import type { TopicLedger } from './checks/topic-ledger.ts';
 import type { Random } from './random.ts';
-import type { TopicLedger } from './topic-ledger.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** The node died or its answer was lost. The request may have taken effect. */
@@ -44,9 +44,9 @@ export interface Habits {
   readonly batchMax: number;
 }
 
-export interface Inhabitant {
+export interface Participant {
   readonly name: string;
-  live(): Promise<void>;
+  run(): Promise<void>;
 }
 
 /** Time for which a node may keep working on a call whose answer was lost. */

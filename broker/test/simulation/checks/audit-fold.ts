@@ -3,8 +3,8 @@ import { CatalogFold } from '../../../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../../core/group/group-fold.ts';
 import type { Fold } from '../../../core/log/fold.ts';
 import { PartitionLog } from '../../../core/log/partition-log.ts';
-import type { Ledger } from '../ledger.ts';
 import type { CommittedRow } from '../simulated-disk.ts';
+import type { Ledger } from './ledger.ts';
 
 interface Running {
   readonly partition: number;

@@ -4,10 +4,10 @@ import type { NaiveDefinition } from '../naive-catalog.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import { isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';
 import type { NaivePublished, NaiveTopic } from '../naive-topics.ts';
-import { isSame } from '../topic-ledger.ts';
 import { statusOf } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
 import { compareStatus } from './compare-status.ts';
+import { isSame } from './topic-ledger.ts';
 
 /** The broker's interval between retention checks, plus time for the disk. */
 const trimEveryMs = 2_000;

@@ -1,12 +1,12 @@
 import type { GroupFold } from '../../../core/group/group-fold.ts';
 import type { ClientCalls } from '../client-calls.ts';
-import type { Ledger } from '../ledger.ts';
 import type { NaiveCatalog } from '../naive-catalog.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import type { Profile } from '../profile.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { World } from '../world.ts';
 import type { CommittedHistory } from './committed-history.ts';
+import type { Ledger } from './ledger.ts';
 
 /** The view of an idle simulation that audits use. */
 export interface Audited {

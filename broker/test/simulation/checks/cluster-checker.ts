@@ -2,8 +2,8 @@ import type { Fold } from '../../../core/log/fold.ts';
 import type { PartitionLog } from '../../../core/log/partition-log.ts';
 import type { VersionedRecord } from '../../../core/replica/partition-record.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
-import type { AnomalyClass } from '../anomaly.ts';
 import type { SimulatedDisk } from '../simulated-disk.ts';
+import type { AnomalyClass } from './anomaly.ts';
 import { type CommittedHistory, said } from './committed-history.ts';
 
 export interface CheckedNode {

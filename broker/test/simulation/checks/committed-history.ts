@@ -1,5 +1,5 @@
-import type { AnomalyClass } from '../anomaly.ts';
 import type { CommittedRow, SimulatedDisk } from '../simulated-disk.ts';
+import type { AnomalyClass } from './anomaly.ts';
 
 export interface HistoryWatch {
   report(kind: AnomalyClass, detail: string): void;

@@ -5,12 +5,12 @@ import { type LiveGroup, liveGroups } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
 
 /** After this long without a delivery, the remaining messages count as lost. Forgotten leases have expired by then. */
-const vainMs = 15_000;
+const giveUpMs = 15_000;
 
 /** Receives and acks all messages. Reports any message that cannot be received. */
 export async function drain(simulation: Audited): Promise<void> {
   let gotAt = simulation.time.now;
-  while (simulation.time.now - gotAt < vainMs) {
+  while (simulation.time.now - gotAt < giveUpMs) {
     await simulation.pass('a move', () => isMoved(simulation));
     const open = liveGroups(simulation).filter((group) => leftIn(group).length > 0);
     if (open.length === 0 || simulation.ledger.anomalies.length > 0) return;

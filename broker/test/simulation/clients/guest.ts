@@ -4,10 +4,10 @@ import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { NaiveRights } from '../naive-rights.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { codeOf, type Inhabitant, pause, type World } from '../world.ts';
+import { codeOf, type Participant, pause, type World } from '../world.ts';
 
 /** The parts of the simulation that guests and the host need besides the world. */
-export interface House {
+export interface ClusterAccess {
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   readonly rights: NaiveRights;
 }
@@ -21,29 +21,29 @@ const stepMs = 0.01;
 const everything = { sort: 'name', order: 'asc', limit: 10 } as const;
 
 /** An ordinary user who owns nothing and tries to read everything. Checks that access matches the grants. */
-export class Guest implements Inhabitant {
+export class Guest implements Participant {
   readonly name: string;
   readonly #world: World;
-  readonly #house: House;
+  readonly #cluster: ClusterAccess;
   readonly #random: Random;
 
-  constructor(name: string, world: World, house: House, random: Random) {
+  constructor(name: string, world: World, cluster: ClusterAccess, random: Random) {
     this.name = name;
     this.#world = world;
-    this.#house = house;
+    this.#cluster = cluster;
     this.#random = random;
   }
 
-  async live(): Promise<void> {
+  async run(): Promise<void> {
     const { queues, topics } = this.#world;
     while (!this.#world.isEnding) {
-      const deeds = [
+      const actions = [
         () => this.browse(this.#random.pick(queues.names)),
         () => this.#look(this.#random.pick(queues.names)),
         () => this.#list(),
         ...(topics.names.length === 0 ? [] : [() => this.#read(this.#random.pick(topics.names))]),
       ];
-      await this.#random.pick(deeds)();
+      await this.#random.pick(actions)();
       await pause(this.#world, this.#random, pauseMs);
     }
   }
@@ -78,7 +78,7 @@ export class Guest implements Inhabitant {
 
   /** Makes a call and checks its outcome against the rights. `wanted` names the queue or topic that may be refused. */
   async #ask(right: string | undefined, work: Work, wanted?: string): Promise<void> {
-    const { rights, nodes } = this.#house;
+    const { rights, nodes } = this.#cluster;
     const { time, ledger } = this.#world;
     const node = this.#random.pick([...nodes.values()]);
     await time.wait(stepMs);

@@ -3,8 +3,8 @@ import { Grants } from '../../../auth/grants.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { Random } from '../random.ts';
-import { attempt, type Inhabitant, pause, type World } from '../world.ts';
-import type { Guest, House } from './guest.ts';
+import { attempt, type Participant, pause, type World } from '../world.ts';
+import type { ClusterAccess, Guest } from './guest.ts';
 
 const pauseMs = 400;
 const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
@@ -13,25 +13,25 @@ const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
  * An admin who makes queues private or public, and grants and revokes rights. The guest tries each changed grant at
  * once.
  */
-export class Host implements Inhabitant {
+export class Host implements Participant {
   readonly name = 'host';
   readonly #world: World;
-  readonly #house: House;
+  readonly #cluster: ClusterAccess;
   readonly #random: Random;
   readonly #guests: readonly Guest[];
 
-  constructor(world: World, house: House, random: Random, guests: readonly Guest[]) {
+  constructor(world: World, cluster: ClusterAccess, random: Random, guests: readonly Guest[]) {
     this.#world = world;
-    this.#house = house;
+    this.#cluster = cluster;
     this.#random = random;
     this.#guests = guests;
   }
 
-  async live(): Promise<void> {
+  async run(): Promise<void> {
     while (!this.#world.isEnding) {
-      const deed = this.#random.weighted({ hide: 2, show: 1, grant: 3, revoke: 2 });
-      if (deed === 'hide' || deed === 'show') await this.#alter(deed === 'hide');
-      else await this.#grant(deed === 'grant' ? this.#random.pick(given) : undefined);
+      const action = this.#random.weighted({ hide: 2, show: 1, grant: 3, revoke: 2 });
+      if (action === 'hide' || action === 'show') await this.#alter(action === 'hide');
+      else await this.#grant(action === 'grant' ? this.#random.pick(given) : undefined);
       await pause(this.#world, this.#random, pauseMs);
     }
   }
@@ -46,7 +46,7 @@ export class Host implements Inhabitant {
   /** Grants or revokes rights on one queue, one topic or all queues. */
   async #grant(rights: (typeof given)[number] | undefined): Promise<void> {
     const { actor, queues, topics } = this.#world;
-    const node = this.#random.pick([...this.#house.nodes.values()]);
+    const node = this.#random.pick([...this.#cluster.nodes.values()]);
     const guest = this.#random.pick(this.#guests);
     const { name } = guest;
     const queue = this.#random.pick(queues.names);

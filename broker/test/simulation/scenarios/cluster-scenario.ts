@@ -4,7 +4,7 @@ import { type DiskCopy, emptyDisk } from '../simulated-disk.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
-import { StoryClient } from './story-client.ts';
+import { ScenarioClient } from './scenario-client.ts';
 
 /** Timeout of every wait in a scenario. */
 const patienceMs = 60_000;
@@ -20,7 +20,7 @@ export class ClusterScenario implements ScenarioWorld {
   readonly trace: string[] = [];
   readonly rules: readonly CommandRule[];
   #simulation: Simulation | undefined;
-  readonly #clients = new Map<string, StoryClient>();
+  readonly #clients = new Map<string, ScenarioClient>();
   readonly #composed = new Map<string, number>();
   readonly #isolated = new Set<string>();
   readonly #copies = new Map<string, DiskCopy>();
@@ -201,10 +201,11 @@ export class ClusterScenario implements ScenarioWorld {
     return node;
   }
 
-  #client(name: string | undefined): StoryClient {
+  #client(name: string | undefined): ScenarioClient {
     const tell = (line: string) => this.trace.push(line);
     const client =
-      this.#clients.get(name!) ?? new StoryClient(name!, { simulation: this.#built, composed: this.#composed, tell });
+      this.#clients.get(name!) ??
+      new ScenarioClient(name!, { simulation: this.#built, composed: this.#composed, tell });
     this.#clients.set(name!, client);
     return client;
   }

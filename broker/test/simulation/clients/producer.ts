@@ -1,16 +1,16 @@
-import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { OutgoingMessage, SendIdentity, SendResult } from '../../router/router.ts';
-import type { Random } from './random.ts';
+import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
+import type { OutgoingMessage, SendIdentity, SendResult } from '../../../router/router.ts';
+import type { Random } from '../random.ts';
 import {
   AnswerLost,
   codeOf,
   type Habits,
-  type Inhabitant,
   isTransient,
   type NameRegister,
+  type Participant,
   pause,
   type World,
-} from './world.ts';
+} from '../world.ts';
 
 export type ProducerStyle = 'sequenced' | 'keyed' | 'plain';
 
@@ -40,7 +40,7 @@ interface Outgoing {
  * A client that sends batches to queues or topics. With sequence numbers or an Idempotency-Key, it retries a batch
  * until it gets an answer. Otherwise it never retries.
  */
-export class Producer implements Inhabitant {
+export class Producer implements Participant {
   readonly name: string;
   readonly #world: World;
   readonly #random: Random;
@@ -67,7 +67,7 @@ export class Producer implements Inhabitant {
     this.#style = style;
   }
 
-  async live(): Promise<void> {
+  async run(): Promise<void> {
     while (!this.#world.isEnding) {
       await pause(this.#world, this.#random, this.#habits.pauseMs);
       if (!this.#world.isEnding) await this.#sendBatch();

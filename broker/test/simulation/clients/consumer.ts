@@ -1,12 +1,21 @@
-import type { Delivery, SettleRequest } from '../../router/router.ts';
+import type { Delivery, SettleRequest } from '../../../router/router.ts';
+import type { Random } from '../random.ts';
+import {
+  AnswerLost,
+  attempt,
+  codeOf,
+  type Habits,
+  isTransient,
+  type Participant,
+  pause,
+  type World,
+} from '../world.ts';
 import type { GroupKind } from './group-kind.ts';
-import type { Random } from './random.ts';
-import { AnswerLost, attempt, codeOf, type Habits, type Inhabitant, isTransient, pause, type World } from './world.ts';
 
-type Deed = 'ack' | 'nack' | 'reject' | 'extend' | 'release' | 'forget';
+type Action = 'ack' | 'nack' | 'reject' | 'extend' | 'release' | 'forget';
 
 export interface ConsumerHabits extends Habits {
-  readonly deeds: Readonly<Record<Deed, number>>;
+  readonly actions: Readonly<Record<Action, number>>;
   /** Probability that the consumer disconnects during a receive. */
   readonly vanishes: number;
   /** Probability that the consumer settles a lease twice. */
@@ -16,7 +25,7 @@ export interface ConsumerHabits extends Habits {
 /**
  * A client that receives from random queues or subscriptions, waits, and settles each message according to its habits.
  */
-export class Consumer implements Inhabitant {
+export class Consumer implements Participant {
   readonly name: string;
   readonly #world: World;
   readonly #kind: GroupKind;
@@ -33,7 +42,7 @@ export class Consumer implements Inhabitant {
     this.#habits = habits;
   }
 
-  async live(): Promise<void> {
+  async run(): Promise<void> {
     while (!this.#world.isEnding) {
       await pause(this.#world, this.#random, this.#habits.pauseMs);
       if (this.#world.isEnding) return;
@@ -61,7 +70,7 @@ export class Consumer implements Inhabitant {
       // A recreated queue owes nothing to consumers that waited on the deleted one.
       const isSame = register.removals(queue) === removals;
       const waited = isSame && request.waitMs > 0 && !controller.signal.aborted;
-      if (waited && deliveries.length === 0) ledger.waitedInVain(queue, wait.missed());
+      if (waited && deliveries.length === 0) ledger.receivedNothing(queue, wait.missed());
       if (deliveries.length > request.max) ledger.report('unexpected error', `${what} and gets ${deliveries.length}`);
       return deliveries;
     } catch (error) {
@@ -90,7 +99,7 @@ export class Consumer implements Inhabitant {
     if (!this.#random.chance(this.#habits.vanishes)) return () => undefined;
     return this.#world.time.plan(this.#random.between(0, 1_000), () => {
       controller.abort();
-      this.#world.ledger.receiveCalledOff(queue);
+      this.#world.ledger.receiveCancelled(queue);
     });
   }
 
@@ -122,8 +131,8 @@ export class Consumer implements Inhabitant {
   }
 
   #decide(leases: readonly string[]): SettleRequest {
-    const by: Record<Deed, string[]> = { ack: [], nack: [], reject: [], extend: [], release: [], forget: [] };
-    for (const lease of leases) by[this.#random.weighted(this.#habits.deeds)].push(lease);
+    const by: Record<Action, string[]> = { ack: [], nack: [], reject: [], extend: [], release: [], forget: [] };
+    for (const lease of leases) by[this.#random.weighted(this.#habits.actions)].push(lease);
     return {
       ack: by.ack,
       nack: by.nack.map((lease) => ({

@@ -1,13 +1,13 @@
+import type { Profile } from '../profile.ts';
+import type { Random } from '../random.ts';
+import type { TopicProfile } from '../topic-profile.ts';
+import type { Participant, World } from '../world.ts';
 import { Administrator } from './administrator.ts';
 import { aimAtQueues, aimAtTopics } from './aims.ts';
 import { Consumer } from './consumer.ts';
 import { queueKind, subscriptionKind } from './group-kind.ts';
 import { Producer } from './producer.ts';
-import type { Profile } from './profile.ts';
-import type { Random } from './random.ts';
 import { TopicAdministrator } from './topic-administrator.ts';
-import type { TopicProfile } from './topic-profile.ts';
-import type { Inhabitant, World } from './world.ts';
 
 interface Generators {
   readonly ofQueues: Random;
@@ -16,11 +16,11 @@ interface Generators {
 }
 
 /** Creates the clients that a profile describes. */
-export function settleInhabitants(
+export function createClients(
   world: World,
   { producers, consumers, administrators, topics }: Profile,
   { ofQueues, ofTopics }: Generators,
-  add: (inhabitant: Inhabitant) => void,
+  add: (participant: Participant) => void,
 ): void {
   const atQueues = aimAtQueues(world);
   for (const [index, one] of producers.entries()) {
@@ -33,14 +33,14 @@ export function settleInhabitants(
   for (const [index, habits] of administrators.entries()) {
     add(new Administrator(`admin-${index}`, world, ofQueues.fork(), habits));
   }
-  if (topics !== undefined) settleAtTopics(world, topics, ofTopics, add);
+  if (topics !== undefined) createTopicClients(world, topics, ofTopics, add);
 }
 
-function settleAtTopics(
+function createTopicClients(
   world: World,
   profile: TopicProfile,
   random: Random,
-  add: (inhabitant: Inhabitant) => void,
+  add: (participant: Participant) => void,
 ): void {
   for (const [index, { style, habits }] of profile.producers.entries()) {
     const plans = profile.topics.filter(({ partitions }) => style !== 'sequenced' || partitions === 1);

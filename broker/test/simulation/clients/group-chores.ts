@@ -1,7 +1,7 @@
-import type { GroupCounts } from '../../router/router.ts';
+import type { GroupCounts } from '../../../router/router.ts';
+import type { Random } from '../random.ts';
+import { attempt, type World } from '../world.ts';
 import type { GroupKind } from './group-kind.ts';
-import type { Random } from './random.ts';
-import { attempt, type World } from './world.ts';
 
 const states = ['ready', 'leased', 'scheduled', 'dead'] as const;
 const scopes = ['waiting', 'dead', 'all'] as const;
@@ -66,7 +66,7 @@ export class GroupChores {
   }
 
   /** Checks that `accepted` equals the sum of all states, even during other operations. */
-  checkLaw(name: string, counts: GroupCounts): void {
+  checkCounts(name: string, counts: GroupCounts): void {
     const { accepted, ready, leased, scheduled, acked, dead, expired, dropped } = counts;
     const sum = ready + leased + scheduled + acked + dead + expired + dropped;
     const isNegative = Object.values(counts).some((count) => count < 0);

@@ -1,10 +1,10 @@
-import type { MessageStatus, TopicMessage } from '../../router/router.ts';
+import type { MessageStatus, TopicMessage } from '../../../router/router.ts';
+import type { NaiveCatalog } from '../naive-catalog.ts';
+import type { NaivePartition } from '../naive-partition.ts';
+import { isHeld } from '../naive-queue.ts';
+import type { NaivePublished } from '../naive-topics.ts';
+import type { Random } from '../random.ts';
 import type { Found, Ledger } from './ledger.ts';
-import type { NaiveCatalog } from './naive-catalog.ts';
-import type { NaivePartition } from './naive-partition.ts';
-import { isHeld } from './naive-queue.ts';
-import type { NaivePublished } from './naive-topics.ts';
-import type { Random } from './random.ts';
 
 type Models = ReadonlyMap<number, NaivePartition>;
 

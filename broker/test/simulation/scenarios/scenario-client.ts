@@ -28,7 +28,7 @@ interface Held {
 }
 
 /** State that the clients of a scenario share. */
-export interface StoryOfClients {
+export interface SharedState {
   readonly simulation: Simulation;
   /** Queue → how many messages were composed for it. */
   readonly composed: Map<string, number>;
@@ -36,9 +36,9 @@ export interface StoryOfClients {
 }
 
 /** A client that a scenario drives. It writes each answer to the trace and passes it to the ledger. */
-export class StoryClient {
+export class ScenarioClient {
   readonly #name: string;
-  readonly #story: StoryOfClients;
+  readonly #story: SharedState;
   readonly #random = new Random(1);
   /** Unsettled deliveries, oldest first. */
   readonly #held: Held[] = [];
@@ -48,7 +48,7 @@ export class StoryClient {
   /** The next producer sequence number. */
   #sequence = 0;
 
-  constructor(name: string, story: StoryOfClients) {
+  constructor(name: string, story: SharedState) {
     this.#name = name;
     this.#story = story;
   }

@@ -1,7 +1,13 @@
-import { partitionOfQueue, partitionsOfTopic } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue, partitionsOfTopic } from '../../../../proto/partition-hash.ts';
+import type { World } from '../world.ts';
 import type { TakeAim } from './producer.ts';
-import type { TopicPlan } from './topic-profile.ts';
-import type { World } from './world.ts';
+
+/** A topic's settings. They stay the same when the topic is recreated. */
+export interface TopicPlan {
+  readonly name: string;
+  readonly partitions: number;
+  readonly isPrivate?: boolean;
+}
 
 export function aimAtQueues({ queues, partitions }: World): TakeAim {
   return (random) => {

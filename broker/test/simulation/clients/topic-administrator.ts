@@ -1,11 +1,10 @@
-import { CreateTopic, TopicOptionsPatch } from '../../../proto/http/topics.ts';
-import type { GroupOptions, ReadTopic, SubscriptionStart, TopicMessage } from '../../router/router.ts';
-import { levels } from './aims.ts';
+import { CreateTopic, TopicOptionsPatch } from '../../../../proto/http/topics.ts';
+import type { GroupOptions, ReadTopic, SubscriptionStart, TopicMessage } from '../../../router/router.ts';
+import type { Random } from '../random.ts';
+import { attempt, type Habits, type Participant, pause, type World } from '../world.ts';
+import { levels, type TopicPlan } from './aims.ts';
 import { GroupChores } from './group-chores.ts';
 import { subscriptionKind } from './group-kind.ts';
-import type { Random } from './random.ts';
-import type { TopicPlan } from './topic-profile.ts';
-import { attempt, type Habits, type Inhabitant, pause, type World } from './world.ts';
 
 // A simulation is too short to reach the smallest retention that the router accepts, so it lowers those limits.
 for (const { properties } of [CreateTopic, TopicOptionsPatch]) {
@@ -34,7 +33,7 @@ export interface TopicAdministratorHabits extends Habits {
 }
 
 /** A client that creates, updates, reads and deletes topics and subscriptions. */
-export class TopicAdministrator implements Inhabitant {
+export class TopicAdministrator implements Participant {
   readonly name: string;
   readonly #world: World;
   readonly #plans: readonly TopicPlan[];
@@ -57,7 +56,7 @@ export class TopicAdministrator implements Inhabitant {
     this.#groups = new GroupChores(name, world, random, subscriptionKind(world.subscriptions));
   }
 
-  async live(): Promise<void> {
+  async run(): Promise<void> {
     for (const plan of this.#plans) await this.#createTopic(plan);
     while (!this.#world.isEnding) {
       const { chores, hurries } = this.#habits;
@@ -261,7 +260,7 @@ export class TopicAdministrator implements Inhabitant {
 
   async #look(name: string): Promise<void> {
     await this.#attempt(`looks at ${name}`, ['subscription_not_found'], async (router) => {
-      this.#groups.checkLaw(name, (await router.subscriptions.get(this.#world.actor, name)).counts);
+      this.#groups.checkCounts(name, (await router.subscriptions.get(this.#world.actor, name)).counts);
     });
   }
 
@@ -281,7 +280,7 @@ export class TopicAdministrator implements Inhabitant {
       if (ofTopics.items.some(({ name }) => !topics.names.includes(name))) ledger.report('phantom', 'a topic');
       const { items } = await router.subscriptions.list(actor, { limit: 10 });
       if (items.some(({ name }) => !subscriptions.names.includes(name))) ledger.report('phantom', 'a subscription');
-      for (const { name, counts } of items) this.#groups.checkLaw(name, counts);
+      for (const { name, counts } of items) this.#groups.checkCounts(name, counts);
     });
   }
 

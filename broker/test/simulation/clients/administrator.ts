@@ -1,8 +1,8 @@
-import type { GroupOptions } from '../../router/router.ts';
+import type { GroupOptions } from '../../../router/router.ts';
+import type { Random } from '../random.ts';
+import { attempt, type Habits, type Participant, pause, type World } from '../world.ts';
 import { GroupChores } from './group-chores.ts';
 import { queueKind } from './group-kind.ts';
-import type { Random } from './random.ts';
-import { attempt, type Habits, type Inhabitant, pause, type World } from './world.ts';
 
 type Chore = 'create' | 'remove' | 'update' | 'purge' | 'redrive' | 'delete' | 'browse' | 'look' | 'list';
 
@@ -13,7 +13,7 @@ export interface AdministratorHabits extends Habits {
 }
 
 /** A client that creates, updates, purges, redrives, deletes and inspects queues. */
-export class Administrator implements Inhabitant {
+export class Administrator implements Participant {
   readonly name: string;
   readonly #world: World;
   readonly #random: Random;
@@ -28,7 +28,7 @@ export class Administrator implements Inhabitant {
     this.#groups = new GroupChores(name, world, random, queueKind(world.queues));
   }
 
-  async live(): Promise<void> {
+  async run(): Promise<void> {
     while (!this.#world.isEnding) {
       const { chores, hurries } = this.#habits;
       const queue = this.#random.pick(this.#world.queues.names);
@@ -106,7 +106,7 @@ export class Administrator implements Inhabitant {
   async #look(queue: string): Promise<void> {
     const { actor } = this.#world;
     await this.#attempt(`looks at ${queue}`, ['queue_not_found'], async (router) => {
-      this.#groups.checkLaw(queue, (await router.getQueue(actor, queue)).counts);
+      this.#groups.checkCounts(queue, (await router.getQueue(actor, queue)).counts);
     });
   }
 
@@ -120,7 +120,7 @@ export class Administrator implements Inhabitant {
       if (items.some(({ name }) => !names.includes(name))) ledger.report('phantom', 'a queue nobody created');
       const query = { scope: 'top', names: [], limit: 10, cursor: undefined, waitMs: 0 } as const;
       const { queues, cursor } = await router.stats(actor, query, forever);
-      for (const { name, counts } of queues) this.#groups.checkLaw(name, counts);
+      for (const { name, counts } of queues) this.#groups.checkCounts(name, counts);
       await router.stats(actor, { ...query, cursor, waitMs: random.between(1, 300) }, forever);
     });
   }

@@ -1,30 +1,11 @@
-import { limits } from '../../../proto/limits.ts';
-import type { Delivery, SendResult, SettleResult } from '../../router/router.ts';
-import type { Anomaly, AnomalyClass } from './anomaly.ts';
-import type { NaivePartition } from './naive-partition.ts';
-import { deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from './naive-queue.ts';
+import type { Delivery, SettleResult } from '../../../router/router.ts';
+import type { NaivePartition } from '../naive-partition.ts';
+import { deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';
+import { placeOf, type Send, SendLedger } from './send-ledger.ts';
 
 /** Positions of fields in a lease token. */
 const groupField = 1;
 const leaderEpochField = 6;
-
-
-type SendState = 'under way' | 'unknown' | 'confirmed' | 'refused';
-
-interface Asked {
-  /** A queue, or the address in a topic. */
-  readonly target: string;
-  readonly dueAt: number;
-  readonly dedupId: string | undefined;
-  /** Time of the send, in ms. */
-  readonly at: number;
-}
-
-interface Send extends Asked {
-  readonly startedAt: number;
-  state: SendState;
-  id: string | undefined;
-}
 
 /** A message and the queue or subscription that holds it. */
 export interface Found {
@@ -55,15 +36,6 @@ interface Pause {
   readonly at: number;
 }
 
-/** A queue or topic message in the log. */
-interface Stored {
-  readonly target: string;
-  readonly payload: string;
-  readonly dedupId: string;
-  /** End of the deduplication window, in ms. */
-  readonly dedupUntil: number;
-}
-
 /** The clients' knowledge of one message in one queue or subscription. */
 interface MessageRecord {
   wasDelivered: boolean;
@@ -84,17 +56,12 @@ export interface LedgerRules {
   readonly leaderEpoch: (partition: number) => number;
 }
 
-export class Ledger {
-  readonly anomalies: Anomaly[] = [];
-  /** A logical clock that orders calls and answers. */
-  clock = 0;
-  checks = 0;
-  readonly #partitions: ReadonlyMap<number, NaivePartition>;
+/** Checks the deliveries and settlements that clients saw against the model of the log. */
+export class Ledger extends SendLedger {
   readonly #rules: LedgerRules | undefined;
   #bootedAt = 0;
   /** Messages sent before this tick may have had a lease that no consumer saw. */
   #allUnseenUntil = 0;
-  readonly #sends = new Map<string, Send>();
   readonly #messages = new Map<NaiveMessage, MessageRecord>();
   readonly #leases = new Map<string, Lease>();
   /** Queues for which the answer to a receive was lost during this boot. */
@@ -104,7 +71,7 @@ export class Ledger {
    */
   readonly #unseenUntil = new Map<string, number>();
   /** Queues for which a receive was cancelled. */
-  readonly #calledOff = new Set<string>();
+  readonly #cancelled = new Set<string>();
   readonly #pauses = new Map<NaiveQueue, Pause>();
   /** Group → tick at which its deletion was confirmed. */
   readonly #endConfirmed = new Map<NaiveQueue, number>();
@@ -117,17 +84,8 @@ export class Ledger {
   #boot = 0;
 
   constructor(partitions: ReadonlyMap<number, NaivePartition>, rules?: LedgerRules) {
-    this.#partitions = partitions;
+    super(partitions, rules?.skewMs ?? 0);
     this.#rules = rules;
-  }
-
-  report(kind: AnomalyClass, detail: string): void {
-    this.anomalies.push({ kind, detail });
-  }
-
-  tick(): number {
-    this.clock += 1;
-    return this.clock;
   }
 
   /** Records a start of a standalone node. Its earlier leases are gone, but their tokens may still be used. */
@@ -143,60 +101,6 @@ export class Ledger {
     this.#allUnseenUntil = this.tick();
   }
 
-  sendAsked(text: string, asked: Asked): void {
-    const known = this.#sends.get(text);
-    if (known === undefined) {
-      this.#sends.set(text, { ...asked, startedAt: this.tick(), state: 'under way', id: undefined });
-    }
-  }
-
-  sendUnknown(text: string): void {
-    const send = this.#sends.get(text)!;
-    if (send.state === 'under way') send.state = 'unknown';
-  }
-
-  sendAnswered(text: string, result: SendResult): void {
-    const send = this.#sends.get(text)!;
-    this.checks += 1;
-    if ('error' in result) {
-      send.state = result.error.code === 'outcome_unknown' ? 'unknown' : 'refused';
-      return;
-    }
-    const { id } = result;
-    if (result.duplicate && this.#isAnotherOnes(send, text, id)) {
-      send.state = 'refused';
-      return;
-    }
-    send.state = 'confirmed';
-    send.id = id;
-    const stored = this.#stored(id);
-    if (stored === undefined) this.report('lost', `${text} was confirmed as ${id}, which is no message in the log`);
-    else if (stored.payload !== text) this.report('lost', `${text} was confirmed as ${id}, which is ${stored.payload}`);
-    else if (stored.target !== send.target) this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
-  }
-
-  /** Whether the receipt belongs to an earlier message with the same dedup id, within its window. */
-  #isAnotherOnes({ target, dedupId, at }: Send, text: string, id: string): boolean {
-    const stored = this.#stored(id);
-    if (stored === undefined || dedupId === undefined || stored.payload === text) return false;
-    const isSameStream = stored.target.split('/')[0] === target.split('/')[0];
-    return isSameStream && stored.dedupId === dedupId && stored.dedupUntil > at - this.#skewMs;
-  }
-
-  #stored(id: string): Stored | undefined {
-    const [partition, offset] = placeOf(id);
-    const model = this.#partitions.get(partition);
-    const published = model?.publishedAt(offset);
-    if (published !== undefined) {
-      const { address, payload, dedupId, publishedAt } = published;
-      return { target: address, payload, dedupId, dedupUntil: publishedAt + limits.dedupWindowMsDefault };
-    }
-    const found = model?.messageAt(offset);
-    if (found === undefined) return undefined;
-    const { payload, dedupId, publishedAt } = found.message;
-    return { target: found.queue.name, payload, dedupId, dedupUntil: publishedAt + found.queue.mostWindow };
-  }
-
   /** Records a receive whose answer was lost. Its messages return as a second attempt or after a restart. */
   receiveForgotten(queue: string, askedAt: number): void {
     this.#forgotten.add(queue);
@@ -205,7 +109,7 @@ export class Ledger {
   }
 
   /** Records an empty receive. `ready` lists the messages that it should have returned. */
-  waitedInVain(queue: string, ready: readonly string[]): void {
+  receivedNothing(queue: string, ready: readonly string[]): void {
     this.checks += 1;
     if (ready.length > 0) this.report('starved', `a receiver of ${queue} waited in vain for ${ready.join()}`);
   }
@@ -239,9 +143,9 @@ export class Ledger {
     const { id, attempt, lease } = delivery;
     const text = new TextDecoder().decode(delivery.payload);
     const found = this.#granted(queue, delivery);
-    const send = this.#sends.get(text);
+    const send = this.sends.get(text);
     if (send === undefined || found === undefined || found.message.payload !== text) {
-      const isAnothers = send !== undefined && this.#stored(id)?.payload === text;
+      const isAnothers = send !== undefined && this.stored(id)?.payload === text;
       this.report(isAnothers ? 'misdirected' : 'phantom', `${id} was delivered from ${queue} with the payload ${text}`);
       return false;
     }
@@ -251,7 +155,7 @@ export class Ledger {
     const record = this.#record(found.message);
     // A delayed answer may carry a lease that has expired or that a seek ended. Another consumer may then hold or have
     // settled the message.
-    const isLive = delivery.leaseUntil > now + this.#skewMs && !isVoid(found.queue, leasedAt);
+    const isLive = delivery.leaseUntil > now + this.skewMs && !isVoid(found.queue, leasedAt);
     if (isLive && this.#isResurrected(record, lease, askedAt)) {
       this.report('resurrected', `${id} was acked and is delivered as attempt ${attempt}`);
     }
@@ -284,16 +188,12 @@ export class Ledger {
     return ackConfirmed && (this.#termOf(lease) >= ackedIn || ackedAt < askedAt);
   }
 
-  receiveCalledOff(queue: string): void {
-    this.#calledOff.add(queue);
+  receiveCancelled(queue: string): void {
+    this.#cancelled.add(queue);
   }
 
   #unseenBefore(queue: string): number {
     return Math.max(this.#allUnseenUntil, this.#unseenUntil.get(queue) ?? 0);
-  }
-
-  get #skewMs(): number {
-    return this.#rules?.skewMs ?? 0;
   }
 
   /** Returns the leader epoch of the lease, or the boot number of a standalone node. */
@@ -310,13 +210,13 @@ export class Ledger {
    * due.
    */
   #checkDue({ wasRedriven }: NaiveMessage, { dueAt }: Send, id: string, now: number): void {
-    if (wasRedriven || dueAt <= now + this.#skewMs) return;
+    if (wasRedriven || dueAt <= now + this.skewMs) return;
     this.report('early', `${id} is due at ${dueAt} and was delivered at ${now}`);
   }
 
   #checkTime({ queue, message }: Found, { id }: Delivery, leasedAt: number): void {
     const deadline = deadlineOf(queue, message);
-    if (leasedAt - this.#skewMs >= deadline)
+    if (leasedAt - this.skewMs >= deadline)
       this.report('late', `${id} expires at ${deadline} and was leased at ${leasedAt}`);
   }
 
@@ -326,9 +226,9 @@ export class Ledger {
     const isAnother = left !== undefined && this.#termOf(lease) > left.leaderEpoch;
     if (!isAnother || attempt !== left.attempt || message.attempts !== attempt - 1) return;
     const isGivenBack = this.#record(message).leases.some((one) => one.isOver || one.until < left.deadline);
-    if (isGivenBack || this.#calledOff.has(queue.name) || queue.moves > 0) return;
+    if (isGivenBack || this.#cancelled.has(queue.name) || queue.moves > 0) return;
     this.checks += 1;
-    if (leasedAt + this.#skewMs >= left.deadline) return;
+    if (leasedAt + this.skewMs >= left.deadline) return;
     this.report('leased twice', `${id} was left to the next leader until ${left.deadline} and leased at ${leasedAt}`);
   }
 
@@ -341,7 +241,7 @@ export class Ledger {
   ): void {
     const pause = this.#pauses.get(queue);
     if (pause === undefined || pause.definedAt !== queue.definedAt) return;
-    if (pause.confirmedAt < askedAt || leaseUntil - leaseMs - this.#skewMs > pause.at) {
+    if (pause.confirmedAt < askedAt || leaseUntil - leaseMs - this.skewMs > pause.at) {
       this.report('unpaused', `${id} of ${queue.name} was handed out after its pause`);
     }
   }
@@ -401,7 +301,7 @@ export class Ledger {
     this.checks += 1;
     const found = this.find(name, id);
     if (found?.queue.name === name && found.message.payload === payload) return;
-    const kind = this.#stored(id)?.payload === payload ? 'misdirected' : 'phantom';
+    const kind = this.stored(id)?.payload === payload ? 'misdirected' : 'phantom';
     this.report(kind, `${id} was shown in ${name} with the payload ${payload}`);
   }
 
@@ -422,18 +322,18 @@ export class Ledger {
   #granted(name: string, { id, lease }: Delivery): Found | undefined {
     const [partition, offset] = placeOf(id);
     const group = Number(lease.split('.')[groupField]);
-    return this.#partitions.get(partition)?.matchOf(group, offset) ?? this.find(name, id);
+    return this.partitions.get(partition)?.matchOf(group, offset) ?? this.find(name, id);
   }
 
   /** Finds a message in the queue or subscription with this name. */
   find(name: string, id: string): Found | undefined {
     const [partition, offset] = placeOf(id);
-    const model = this.#partitions.get(partition);
+    const model = this.partitions.get(partition);
     return model?.matchAt(name, offset) ?? model?.messageAt(offset);
   }
 
   #groupsOf(name: string): NaiveQueue[] {
-    const all = [...this.#partitions.values()].flatMap(({ queues }) => [...queues.values()]);
+    const all = [...this.partitions.values()].flatMap(({ queues }) => [...queues.values()]);
     return all.filter((queue) => queue.name === name);
   }
 
@@ -445,9 +345,9 @@ export class Ledger {
       const other = seen.get(payload);
       if (other !== undefined) this.report('doubled', `${payload} is in the log as ${other} and ${id}`);
       seen.set(payload, id);
-      this.#checkWanted(id, payload);
+      this.checkWanted(id, payload);
     };
-    for (const [partition, { queues, published }] of this.#partitions) {
+    for (const [partition, { queues, published }] of this.partitions) {
       for (const message of published) look(`${partition}-${message.offset}`, message);
       for (const queue of queues.values()) {
         const isQueue = queue.filter === '';
@@ -456,39 +356,7 @@ export class Ledger {
           this.#checkEnd(`${partition}-${message.offset}`, queue, message);
       }
     }
-    this.#checkConfirmed(seen);
-  }
-
-  #checkConfirmed(seen: ReadonlyMap<string, string>): void {
-    for (const [text, send] of this.#sends) {
-      if (send.state === 'confirmed' && !seen.has(text))
-        this.report('lost', `${text}, confirmed as ${send.id}, is gone`);
-    }
-  }
-
-  /** Returns the ids of a topic's confirmed messages. */
-  confirmedIn(topic: string): string[] {
-    const ids: string[] = [];
-    for (const { target, state, id } of this.#sends.values()) {
-      if (state === 'confirmed' && target.split('/')[0] === topic) ids.push(id!);
-    }
-    return ids;
-  }
-
-  /** Counts the sends by outcome. */
-  sendTotals(): Record<SendState, number> {
-    const totals = { 'under way': 0, unknown: 0, confirmed: 0, refused: 0 };
-    for (const { state } of this.#sends.values()) totals[state] += 1;
-    return totals;
-  }
-
-  #checkWanted(id: string, payload: string): void {
-    const send = this.#sends.get(payload);
-    if (send === undefined) this.report('phantom', `${id} holds ${payload}, which nobody sent`);
-    else if (send.state === 'refused') this.report('phantom', `${payload} was refused and is in the log as ${id}`);
-    else if (send.state === 'confirmed' && send.id !== id) {
-      this.report('doubled', `${payload} was confirmed as ${send.id} and is in the log as ${id}`);
-    }
+    this.checkConfirmed(seen);
   }
 
   #checkEnd(id: string, queue: NaiveQueue, message: NaiveMessage): void {
@@ -524,7 +392,7 @@ export class Ledger {
   }
 
   #isHeld({ id, isOver, term, until, leasedAt, queue }: Lease, now: number): boolean {
-    return !isOver && !isVoid(queue, leasedAt) && term === this.#currentTerm(id) && until > now + this.#skewMs;
+    return !isOver && !isVoid(queue, leasedAt) && term === this.#currentTerm(id) && until > now + this.skewMs;
   }
 
   #checkReturned({ id, attempt, message: { attempts, deaths } }: Lease): void {
@@ -546,10 +414,10 @@ export class Ledger {
    * released unseen.
    */
   #checkOrder(queue: NaiveQueue, id: string, askedAt: number): void {
-    const places = [...this.#partitions.values()].filter(({ queues }) => queues.has(queue.id));
+    const places = [...this.partitions.values()].filter(({ queues }) => queues.has(queue.id));
     if (places.length > 1) return;
     // In a cluster, messages granted to a cancelled receive are released through another node and count no attempt.
-    if (this.#rules !== undefined && this.#calledOff.has(queue.name)) return;
+    if (this.#rules !== undefined && this.#cancelled.has(queue.name)) return;
     const [, offset] = placeOf(id);
     const earlier = this.#firstDeliveries.get(queue) ?? [];
     this.#firstDeliveries.set(queue, earlier);
@@ -579,12 +447,6 @@ export class Ledger {
 /** Whether a seek has ended the lease. */
 function isVoid({ moves, movedTime }: NaiveQueue, leasedAt: number): boolean {
   return moves > 0 && leasedAt <= movedTime;
-}
-
-/** Parses a message id. */
-function placeOf(id: string): readonly [partition: number, offset: number] {
-  const [partition, offset] = id.split('-').map(Number);
-  return [partition!, offset!];
 }
 
 /**

@@ -1,0 +1,148 @@
+import { limits } from '../../../../proto/limits.ts';
+import type { SendResult } from '../../../router/router.ts';
+import type { NaivePartition } from '../naive-partition.ts';
+import type { Anomaly, AnomalyClass } from './anomaly.ts';
+
+type SendState = 'under way' | 'unknown' | 'confirmed' | 'refused';
+
+interface Asked {
+  /** A queue, or the address in a topic. */
+  readonly target: string;
+  readonly dueAt: number;
+  readonly dedupId: string | undefined;
+  /** Time of the send, in ms. */
+  readonly at: number;
+}
+
+export interface Send extends Asked {
+  readonly startedAt: number;
+  state: SendState;
+  id: string | undefined;
+}
+
+/** A queue or topic message in the log. */
+interface Stored {
+  readonly target: string;
+  readonly payload: string;
+  readonly dedupId: string;
+  /** End of the deduplication window, in ms. */
+  readonly dedupUntil: number;
+}
+
+/** Collects the anomalies of a run, and checks the answers to sends against the model of the log. */
+export class SendLedger {
+  readonly anomalies: Anomaly[] = [];
+  /** A logical clock that orders calls and answers. */
+  clock = 0;
+  checks = 0;
+  protected readonly partitions: ReadonlyMap<number, NaivePartition>;
+  protected readonly skewMs: number;
+  /** All sends, by their unique payload. */
+  protected readonly sends = new Map<string, Send>();
+
+  constructor(partitions: ReadonlyMap<number, NaivePartition>, skewMs: number) {
+    this.partitions = partitions;
+    this.skewMs = skewMs;
+  }
+
+  report(kind: AnomalyClass, detail: string): void {
+    this.anomalies.push({ kind, detail });
+  }
+
+  tick(): number {
+    this.clock += 1;
+    return this.clock;
+  }
+
+  sendAsked(text: string, asked: Asked): void {
+    const known = this.sends.get(text);
+    if (known === undefined) {
+      this.sends.set(text, { ...asked, startedAt: this.tick(), state: 'under way', id: undefined });
+    }
+  }
+
+  sendUnknown(text: string): void {
+    const send = this.sends.get(text)!;
+    if (send.state === 'under way') send.state = 'unknown';
+  }
+
+  sendAnswered(text: string, result: SendResult): void {
+    const send = this.sends.get(text)!;
+    this.checks += 1;
+    if ('error' in result) {
+      send.state = result.error.code === 'outcome_unknown' ? 'unknown' : 'refused';
+      return;
+    }
+    const { id } = result;
+    if (result.duplicate && this.#isDeduplicated(send, text, id)) {
+      send.state = 'refused';
+      return;
+    }
+    send.state = 'confirmed';
+    send.id = id;
+    const stored = this.stored(id);
+    if (stored === undefined) this.report('lost', `${text} was confirmed as ${id}, which is no message in the log`);
+    else if (stored.payload !== text) this.report('lost', `${text} was confirmed as ${id}, which is ${stored.payload}`);
+    else if (stored.target !== send.target) this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
+  }
+
+  /** Whether the receipt belongs to an earlier message with the same dedup id, within its window. */
+  #isDeduplicated({ target, dedupId, at }: Send, text: string, id: string): boolean {
+    const stored = this.stored(id);
+    if (stored === undefined || dedupId === undefined || stored.payload === text) return false;
+    const isSameStream = stored.target.split('/')[0] === target.split('/')[0];
+    return isSameStream && stored.dedupId === dedupId && stored.dedupUntil > at - this.skewMs;
+  }
+
+  protected stored(id: string): Stored | undefined {
+    const [partition, offset] = placeOf(id);
+    const model = this.partitions.get(partition);
+    const published = model?.publishedAt(offset);
+    if (published !== undefined) {
+      const { address, payload, dedupId, publishedAt } = published;
+      return { target: address, payload, dedupId, dedupUntil: publishedAt + limits.dedupWindowMsDefault };
+    }
+    const found = model?.messageAt(offset);
+    if (found === undefined) return undefined;
+    const { payload, dedupId, publishedAt } = found.message;
+    return { target: found.queue.name, payload, dedupId, dedupUntil: publishedAt + found.queue.mostWindow };
+  }
+
+  protected checkConfirmed(seen: ReadonlyMap<string, string>): void {
+    for (const [text, send] of this.sends) {
+      if (send.state === 'confirmed' && !seen.has(text))
+        this.report('lost', `${text}, confirmed as ${send.id}, is gone`);
+    }
+  }
+
+  /** Returns the ids of a topic's confirmed messages. */
+  confirmedIn(topic: string): string[] {
+    const ids: string[] = [];
+    for (const { target, state, id } of this.sends.values()) {
+      if (state === 'confirmed' && target.split('/')[0] === topic) ids.push(id!);
+    }
+    return ids;
+  }
+
+  /** Counts the sends by outcome. */
+  sendTotals(): Record<SendState, number> {
+    const totals = { 'under way': 0, unknown: 0, confirmed: 0, refused: 0 };
+    for (const { state } of this.sends.values()) totals[state] += 1;
+    return totals;
+  }
+
+  protected checkWanted(id: string, payload: string): void {
+    const send = this.sends.get(payload);
+    if (send === undefined) this.report('phantom', `${id} holds ${payload}, which nobody sent`);
+    else if (send.state === 'refused') this.report('phantom', `${payload} was refused and is in the log as ${id}`);
+    else if (send.state === 'confirmed' && send.id !== id) {
+      this.report('doubled', `${payload} was confirmed as ${send.id} and is in the log as ${id}`);
+    }
+  }
+}
+
+/** Parses a message id. */
+export function placeOf(id: string): readonly [partition: number, offset: number] {
+  const [partition, offset] = id.split('-').map(Number);
+  return [partition!, offset!];
+}

@@ -29,7 +29,7 @@ export class ChildProgram {
   static start(name: string, args: readonly string[], before = ''): ChildProgram {
     const program = fileURLToPath(new URL(`./${name}.js`, import.meta.url));
     const script = `${before}\nexec "$0" "$@"`;
-    const shell = ['-c', script, process.execPath, '--enable-source-maps', program, ...args];
+    const shell = ['-c', script, process.execPath, program, ...args];
     return new ChildProgram(spawn('bash', shell, { stdio: ['pipe', 'pipe', 'inherit'] }));
   }
 

@@ -3,12 +3,13 @@ import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
 import { requestsOf, setWatchesType, withErrorCode, withEventType, zxidOfConnect } from './test/frames.ts';
-import { withSessionRig } from './test/with-session.ts';
+import { withSessionRig, zookeeper } from './test/with-session.ts';
 import { ZooKeeperUnreachable } from './znode.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
+const shortTimeoutMs = 4_000;
 const path = '/test';
 
 function set(session: ZooKeeperSession, text: string, version?: number): Promise<'done' | 'refused'> {
@@ -55,6 +56,7 @@ test('changes happen together or not at all', () =>
 
 test('a link that swallows everything is left for another one, in the same session', () =>
   withSessionRig(async (rig) => {
+    rig.timeoutMs = shortTimeoutMs;
     const session = await rig.reachable();
     const { id } = session;
     const swallowing = rig.usedLink;
@@ -70,6 +72,7 @@ test('a link that swallows everything is left for another one, in the same sessi
 
 test('without any answer a session is over when its time is, and so is whatever was asked', () =>
   withSessionRig(async (rig) => {
+    rig.timeoutMs = shortTimeoutMs;
     const session = await rig.reachable();
     rig.setLinks('blackHole');
     const asked = fate(set(session, 'lost'));
@@ -81,6 +84,7 @@ test('without any answer a session is over when its time is, and so is whatever 
 
 test('a server that takes connections and says nothing does not keep a session from another one', () =>
   withSessionRig(async (rig) => {
+    rig.timeoutMs = shortTimeoutMs;
     rig.setLinks('blackHole');
     const session = rig.start();
     await rig.until('it is caught', () => rig.links.some(({ connections }) => connections > 0));
@@ -128,6 +132,7 @@ test('a change whose answer is lost is sent once', () =>
 
 test('a session that the server has ended stays so: nobody connects for it any more', () =>
   withSessionRig(async (rig) => {
+    rig.timeoutMs = shortTimeoutMs;
     const session = await rig.reachable();
     rig.setLinks('refuse');
     rig.cutAll();
@@ -144,8 +149,15 @@ test('a session that the server has ended stays so: nobody connects for it any m
 test('a second client of the same session that closes it ends it, and that is heard when it comes back', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
-    await rig.endElsewhere(session);
-    await rig.until('it is over', () => rig.news.at(-1) === 'expired');
+    // The first client may take the session back before the second has closed it.
+    await waitUntil(
+      'the session has expired',
+      async () => {
+        await rig.endElsewhere(session);
+        return rig.news.at(-1) === 'expired';
+      },
+      { everyMs: 200 },
+    );
   }));
 
 test('a session that is closed while it connects throws nothing and keeps no connection', () =>
@@ -236,5 +248,7 @@ test('a watch tells of a change and of a znode that is made', () =>
     await session.change([{ type: 'create', path: '/made', data: Buffer.from('x'), isEphemeral: false }]);
     await rig.until('the other one is told', () => told === 2);
   }));
+
+test.after(() => zookeeper.end());
 
 test.run();

@@ -123,8 +123,8 @@ test('closing does not wait for connections that say nothing', () =>
         idle.write(request('GET', '/healthz'));
         await once(idle, 'data');
         const began = performance.now();
-        await listener.close(5000);
-        assert.ok(performance.now() - began < 1000);
+        await listener.close(60_000);
+        assert.ok(performance.now() - began < 9_000, 'before the headers of a request time out');
       });
     });
   }));

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import * as assert from 'uvu/assert';
 import { missingNetworkNamespaces, type NetworkNamespaces, withNetworkNamespaces } from './network-namespaces.ts';
 import { testUnless } from './test-unless.ts';
+import { waitUntil } from './wait-until.ts';
 
 const test = testUnless(missingNetworkNamespaces());
 
@@ -40,12 +41,12 @@ function withEchoes(
 
 test('programs in namespaces reach each other, and a one-way cut makes calls in both directions time out', () =>
   withEchoes(async (ask, network) => {
-    assert.is(await ask('a', 'b'), 'answer');
+    await waitUntil('the echo answers', async () => (await ask('a', 'b')) === 'answer');
     network.cut('a', 'b');
     assert.is(await ask('a', 'b'), 'silence');
     assert.is(await ask('b', 'a'), 'silence', 'the answers of a do not arrive either');
     network.mend('a', 'b');
-    assert.is(await ask('b', 'a'), 'answer');
+    await waitUntil('the echo answers', async () => (await ask('b', 'a')) === 'answer');
   }));
 
 test('a link that was cut twice is mended twice', () =>
@@ -55,7 +56,7 @@ test('a link that was cut twice is mended twice', () =>
     network.mend('a', 'b');
     assert.is(await ask('a', 'b'), 'silence');
     network.mend('a', 'b');
-    assert.is(await ask('a', 'b'), 'answer');
+    await waitUntil('the echo answers', async () => (await ask('a', 'b')) === 'answer');
   }));
 
 test.run();

@@ -5,6 +5,7 @@ type TestBody = () => Promise<void> | void;
 
 export interface SkippableTest {
   (name: string, body: TestBody): void;
+  after(hook: TestBody): void;
   run(): void;
 }
 
@@ -13,7 +14,8 @@ export interface SkippableTest {
  * runner counts skips as failures.
  */
 export function testUnless(reason: string | undefined): SkippableTest {
-  if (reason === undefined) return Object.assign((name: string, body: TestBody) => test(name, body), { run: test.run });
+  if (reason === undefined)
+    return Object.assign((name: string, body: TestBody) => test(name, body), { after: test.after, run: test.run });
   let count = 0;
   const skip = () => {
     count += 1;
@@ -22,7 +24,7 @@ export function testUnless(reason: string | undefined): SkippableTest {
     console.log(`SKIPPED ${count} (${reason})`);
     test.run();
   };
-  return Object.assign(skip, { run });
+  return Object.assign(skip, { after: () => {}, run });
 }
 
 /** Returns a reason to skip tests if one of these packages is missing. */

@@ -57,12 +57,7 @@ export class NodeProcess {
   /** Starts the process. `changes` apply to this start only. */
   async start(changes: Partial<NodeSettings> = {}): Promise<void> {
     const program = fileURLToPath(new URL('node-program.js', import.meta.url));
-    const args = [
-      '--enable-source-maps',
-      program,
-      JSON.stringify({ ...this.#settings, ...changes }),
-      `${this.#commitDelayMs}`,
-    ];
+    const args = [program, JSON.stringify({ ...this.#settings, ...changes }), `${this.#commitDelayMs}`];
     const child = spawn(process.execPath, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...this.environment },

@@ -50,7 +50,7 @@ export function withReverseProxy<T>(program: ProxyProgram, body: (url: string) =
     });
     const ended = once(proxy, 'exit');
     try {
-      await waitUntil('the proxy listens', () => listens(port), { deadlineMs: 60_000 });
+      await waitUntil('the proxy listens', () => listens(port));
       return await body(`http://127.0.0.1:${port}`);
     } catch (error) {
       console.error(`the proxy said:\n${said}`);

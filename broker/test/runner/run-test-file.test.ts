@@ -1,9 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../rig/process-is-alive.ts';
+import { patienceMs } from '../rig/wait-until.ts';
 import { type FileResult, runTestFile } from './run-test-file.ts';
 
 interface Fixture {
@@ -18,7 +19,7 @@ async function withFixtures(body: (fixture: Fixture) => Promise<void>): Promise<
   try {
     await body({
       folder,
-      run(source, limitMs = 20_000) {
+      run(source, limitMs = patienceMs) {
         const program = join(folder, 'fixture.test.js');
         writeFileSync(program, `import { test } from 'uvu';\nimport fs from 'node:fs';\n${source}\n`);
         return runTestFile(program, { limitMs, graceMs: 300 });
@@ -35,6 +36,14 @@ test('a file whose tests all pass is green, with its counts', () =>
     assert.is(result.failure, undefined);
     assert.is(result.passed, 2);
     assert.is(result.failed, 0);
+  }));
+
+test('the stack of a failure names the line in the TypeScript source', () =>
+  withFixtures(async ({ run }) => {
+    const { output } = await run(`import { waitUntil } from '${import.meta.resolve('../rig/wait-until.js')}';
+      test('a', () => waitUntil('never', () => false, { deadlineMs: 0 })); test.run();`);
+    const [, path, line] = /\((\S+wait-until\.ts):(\d+):/.exec(output)!;
+    assert.match(readFileSync(path!, 'utf8').split('\n')[Number(line) - 1]!, 'gave up after');
   }));
 
 test('a failing test is counted, and the ones that passed with it', () =>
@@ -105,14 +114,14 @@ test('a file that ends itself with exit code 0 before its tests ran fails', () =
 test('a hanging child process is killed with its group at the limit', () =>
   withFixtures(async ({ folder, run }) => {
     const pidFile = join(folder, 'pid');
-    const result = await run(
-      `import { spawn } from 'node:child_process';
+    const source = `import { spawn } from 'node:child_process';
        const child = spawn('sleep', ['600'], { stdio: 'inherit' });
        fs.writeFileSync(${JSON.stringify(pidFile)}, String(child.pid));
-       test('a', () => new Promise(() => {})); test.run();`,
-      1_000,
-    );
-    assert.is(result.failure, 'did not end within 1 s');
+       test('a', () => new Promise(() => {})); test.run();`;
+    // On a busy machine the limit may come before the child has started.
+    for (let seconds = 1; !existsSync(pidFile); seconds *= 2) {
+      assert.is((await run(source, seconds * 1_000)).failure, `did not end within ${seconds} s`);
+    }
     assert.not(processIsAlive(Number(readFileSync(pidFile, 'utf8'))));
   }));
 
@@ -168,7 +177,7 @@ test('a test file has a home and a temporary folder of its own and none of the s
       assert.is(result.failure, undefined);
       const env = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
       assert.is(env.CHASQUI_URL, undefined);
-      assert.is(env.NODE_ENV, 'test');
+      assert.is(env.NODE_ENV, undefined);
       assert.is.not(env.HOME, process.env.HOME);
       assert.is.not(env.TMPDIR, process.env.TMPDIR);
     });

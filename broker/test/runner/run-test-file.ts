@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { SourceMap } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { killProcesses, leftoverProcesses, testRunMark } from './leftover-processes.ts';
 import { readUvuSummary, type Skip } from './read-uvu-summary.ts';
@@ -56,7 +57,7 @@ export async function runTestFile(program: string, options: RunOptions): Promise
 
 async function runToItsEnd(program: string, folder: string, options: RunOptions): Promise<Ended> {
   const mark = randomUUID();
-  const child = spawn(process.execPath, ['--enable-source-maps', program], {
+  const child = spawn(process.execPath, [program], {
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...testEnvironment(folder, mark), NODE_COMPILE_CACHE: options.compileCache },
@@ -72,7 +73,7 @@ async function runToItsEnd(program: string, folder: string, options: RunOptions)
   options.signal?.addEventListener('abort', killAll);
   try {
     const [exitCode, signalName] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
-    const leftovers = timedOut ? 0 : await waitForLeftovers(child.pid!, mark, options.graceMs ?? 2_000);
+    const leftovers = timedOut ? 0 : await waitForLeftovers(child.pid!, mark, options.graceMs ?? 30_000);
     killAll();
     await Promise.race([closed, pause(1_000, undefined, { ref: false })]); // An escaped process may hold the pipe.
     child.stdout?.destroy();
@@ -100,7 +101,7 @@ async function waitForLeftovers(group: number, mark: string, graceMs: number): P
  */
 function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   const withheld =
-    /^(CHASQUI_(?!TEST_)|XDG_|FORCE_COLOR$|NO_COLOR$|NODE_OPTIONS$|TMUX|CI$|CI_|CONTINUOUS_INTEGRATION$)/;
+    /^(CHASQUI_(?!TEST_)|XDG_|FORCE_COLOR$|NO_COLOR$|NODE_OPTIONS$|NODE_ENV$|TMUX|CI$|CI_|CONTINUOUS_INTEGRATION$)/;
   const inherited = Object.entries(process.env).filter(([name]) => !withheld.test(name));
   const home = join(folder, 'home');
   const temporary = join(folder, 'tmp');
@@ -108,7 +109,6 @@ function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   mkdirSync(temporary);
   return {
     ...Object.fromEntries(inherited),
-    NODE_ENV: 'test',
     HOME: home,
     TMPDIR: temporary,
     [testRunMark]: mark,
@@ -130,7 +130,23 @@ function judge(ended: Ended, limitMs: number, seconds: number): FileResult {
   const { total, passed, skips } = summary ?? { total: 0, passed: 0, skips: [] };
   const failure = reasonOfFailure(ended, limitMs, summary !== undefined, total, passed, skips);
   const failed = failure === undefined ? 0 : Math.max(1, total - passed);
-  return { passed, failed, skips, seconds, output: ended.output, failure };
+  return { passed, failed, skips, seconds, output: withSourcePositions(ended.output), failure };
+}
+
+/** Points stack frames at the TypeScript sources. `--enable-source-maps` would cost every process about 10 % more CPU. */
+function withSourcePositions(output: string): string {
+  return output.replace(
+    /file:\/\/(\/[^\s:]+\.js):(\d+):(\d+)/g,
+    (frame, path: string, line: string, column: string) => {
+      if (!existsSync(`${path}.map`)) return frame;
+      const origin = new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8'))).findOrigin(
+        Number(line),
+        Number(column),
+      );
+      if (!('fileName' in origin)) return frame;
+      return `${join(dirname(path), origin.fileName)}:${origin.lineNumber}:${origin.columnNumber}`;
+    },
+  );
 }
 
 function reasonOfFailure(

@@ -1,11 +1,13 @@
 import * as assert from 'uvu/assert';
+import { SharedServer } from '../../../test/rig/shared-server.ts';
 import { UnreliableLink } from '../../../test/rig/unreliable-link.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/with-zookeeper.ts';
 import { ZooKeeperConnection } from '../zookeeper-connection.ts';
 import { type SessionNews, ZooKeeperSession } from '../zookeeper-session.ts';
 
-export const sessionTimeoutMs = 1_800;
+/** All tests share one server. A new JVM answers its first requests too slowly for short sessions. */
+export const zookeeper = new SharedServer<ZooKeeperEnsemble>((body) => withZooKeeper({}, body));
 
 /** Sessions with one server that is reached over two links, as if it were two. */
 export class SessionRig {
@@ -13,6 +15,8 @@ export class SessionRig {
   readonly links: readonly UnreliableLink[];
   /** What the newest session has told. */
   news: SessionNews[] = [];
+  /** Timeout of new sessions. Tests that wait for it set a shorter one. */
+  timeoutMs = 10_000;
   readonly #sessions: ZooKeeperSession[] = [];
 
   constructor(ensemble: ZooKeeperEnsemble, links: readonly UnreliableLink[]) {
@@ -25,7 +29,7 @@ export class SessionRig {
     this.news = news;
     const session = new ZooKeeperSession({
       servers: this.links.map(({ port }) => ({ host: '127.0.0.1', port })),
-      timeoutMs: sessionTimeoutMs,
+      timeoutMs: this.timeoutMs,
       secret: 'of a test',
       heartbeatPath: '/test',
       hear: (each) => news.push(each),
@@ -38,6 +42,7 @@ export class SessionRig {
   async reachable(): Promise<ZooKeeperSession> {
     const session = this.start();
     await this.until('it is reachable', () => session.isReachable);
+    await session.change([{ type: 'remove', path: '/test' }]);
     await session.change([{ type: 'create', path: '/test', data: Buffer.from('0'), isEphemeral: false }]);
     return session;
   }
@@ -57,8 +62,8 @@ export class SessionRig {
     const thief = new ZooKeeperConnection({
       server: { host: '127.0.0.1', port: this.ensemble.servers[0]!.clientPort },
       session: { id: id!, password: password!, zxid },
-      timeoutMs: sessionTimeoutMs,
-      openMs: sessionTimeoutMs,
+      timeoutMs: this.timeoutMs,
+      openMs: this.timeoutMs,
       secret: 'of a test',
       opened: () => thief.close(),
       lost: resolve,
@@ -95,18 +100,17 @@ export async function withSessionRig(body: (rig: SessionRig) => Promise<void>): 
   const remember = (error: Error) => thrown.push(error);
   process.on('uncaughtException', remember);
   try {
-    await withZooKeeper({}, async (ensemble) => {
-      const { clientPort } = ensemble.servers[0]!;
-      const links = [new UnreliableLink(clientPort), new UnreliableLink(clientPort)];
-      await Promise.all(links.map((link) => link.listen()));
-      const rig = new SessionRig(ensemble, links);
-      try {
-        await body(rig);
-      } finally {
-        rig.close();
-        await Promise.all(links.map((link) => link.close()));
-      }
-    });
+    const ensemble = await zookeeper.get();
+    const { clientPort } = ensemble.servers[0]!;
+    const links = [new UnreliableLink(clientPort), new UnreliableLink(clientPort)];
+    await Promise.all(links.map((link) => link.listen()));
+    const rig = new SessionRig(ensemble, links);
+    try {
+      await body(rig);
+    } finally {
+      rig.close();
+      await Promise.all(links.map((link) => link.close()));
+    }
   } finally {
     process.off('uncaughtException', remember);
   }

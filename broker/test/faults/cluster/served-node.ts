@@ -76,7 +76,7 @@ export class ServedNode {
     const store = this.database === undefined ? [] : ['--store', this.database.url];
     const places = ['--data', data, ...store, '--listen', `http://${host}:0`, '--peer-listen', `${host}:0`];
     const program = this.program ?? ownProgram;
-    const [first, ...args] = [...command, process.execPath, '--enable-source-maps', program, 'serve', '--node', name];
+    const [first, ...args] = [...command, process.execPath, program, 'serve', '--node', name];
     const output = openSync(log, 'a');
     const env = { ...process.env, CHASQUI_NODE_CLUSTER_SECRET: secret };
     const child = spawn(first!, [...args, ...places, ...options], { stdio: ['ignore', output, output], env });

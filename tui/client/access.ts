@@ -10,6 +10,7 @@ import type {
 } from '../../proto/http/access.ts';
 import { accessPaths } from '../../proto/http/paths.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
+import { encodeJson } from './encode-json.ts';
 import type { CallOptions } from './transport.ts';
 
 /** What users may do beside what everybody may, one method a call. */
@@ -28,7 +29,7 @@ export class Grants {
   /** Grants rights. Admins may use any pattern, owners the exact names of their things. @throws ChasquiError `user_not_found`, `forbidden` */
   put(username: string, pattern: string, rights: GrantRequest['rights'], options: CallOptions = {}): Promise<Grant> {
     const path = accessPaths.grant(username, pattern);
-    return this.#calls.ask({ ...options, method: 'PUT', path, body: JSON.stringify({ rights }), repeatable: true });
+    return this.#calls.ask({ ...options, method: 'PUT', path, body: encodeJson({ rights }), repeatable: true });
   }
 
   /** Removes a grant, if there is one. For admins, and owners of the thing. */
@@ -48,7 +49,7 @@ export class ServiceTokens {
 
   /** What it resolves with holds the token, which is never shown again. */
   create(wish: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
-    const body = JSON.stringify(wish);
+    const body = encodeJson(wish);
     return this.#calls.ask({ ...options, method: 'POST', path: accessPaths.tokens, body, repeatable: false });
   }
 

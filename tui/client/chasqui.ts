@@ -5,6 +5,7 @@ import { Grants, ServiceTokens } from './access.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import type { Backoff } from './backoff.ts';
 import { eitherSignal } from './either-signal.ts';
+import { encodeJson } from './encode-json.ts';
 import { type FeedMessage, type FeedOptions, followFeed, type OpenFeed } from './feed.ts';
 import type { ReceivingParts } from './group-client.ts';
 import { Messages } from './messages.ts';
@@ -155,7 +156,7 @@ export class Chasqui implements AsyncDisposable {
    */
   async moveLeader(partition: number, node: string, options: CallOptions = {}): Promise<void> {
     const path = clusterPaths.leader(partition);
-    const body = JSON.stringify({ node } satisfies LeaderWish);
+    const body = encodeJson({ node } satisfies LeaderWish);
     await this.#calls.call({ ...options, method: 'PUT', path, body, repeatable: true });
   }
 

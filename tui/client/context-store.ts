@@ -133,7 +133,7 @@ export class ContextStore {
 function parseContexts(text: string, file: string): Contexts {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = JSON.parse(text.trimStart());
   } catch {
     throw damaged(file, 'it is not JSON');
   }

@@ -2,13 +2,13 @@ import { ChasquiError } from './chasqui-error.ts';
 
 /** Objects whose content is no field: `JSON.stringify` writes `{}` for them. */
 const hidesContent =
-  /^\[object (?:(?:Weak)?(?:Map|Set)|Promise|(?:Shared)?ArrayBuffer|DataView|Blob|File|ReadableStream|Response|Request|Headers|FormData|URLSearchParams)\]$/;
+  /^\[object (?:(?:Weak)?(?:Map|Set)|\w+ Iterator|Iterator Helper|(?:Async)?Generator|Promise|(?:Shared)?ArrayBuffer|DataView|Blob|File|ReadableStream|Response|Request|Headers|FormData|URLSearchParams)\]$/;
 
 /**
  * A value as JSON text, for the field of a request that `path` points to.
  * @throws ChasquiError `invalid_request` with the path of what cannot be JSON, and of a Map or another object that would arrive empty.
  */
-export function encodeJson(value: unknown, path: string): string {
+export function encodeJson(value: unknown, path = ''): string {
   if (typeof value === 'number' && !Number.isFinite(value))
     throw wrongField(path, `is ${value}, which JSON has no way to write`);
   let json: string | undefined;
@@ -16,24 +16,27 @@ export function encodeJson(value: unknown, path: string): string {
     json = JSON.stringify(value);
   } catch (error) {
     if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
-    throw wrongField(pathOfFailure(value, path), `cannot be written as JSON: ${error.message.split('\n')[0]}`, error);
+    throw wrongField(
+      pathOfFailure(value, path),
+      `cannot be written as JSON: ${error.message.replace(/\.?(?:\n.*)?$/s, '')}`,
+      error,
+    );
   }
   if (json === undefined) throw wrongField(path, 'is not a JSON value nor bytes');
+  if (json === '{}' && (value instanceof Error || value instanceof RegExp)) throw arrivesEmpty(path, value);
   if (json.includes('{}')) refuseHiddenContent(value, path);
   return json;
 }
 
 /** Returns the error for one wrong field of a request; `path` is a JSON pointer. */
 export function wrongField(path: string, message: string, cause?: unknown): ChasquiError {
-  const detail = `${path.slice(1)} ${message}.`;
+  const detail = `${path.slice(1) || 'The request'} ${message}.`;
   return new ChasquiError('invalid_request', { detail, issues: [{ path, message }], cause });
 }
 
 function refuseHiddenContent(value: unknown, path: string): void {
   visitAll(value, path, (each, at) => {
-    const kind = Object.prototype.toString.call(each);
-    if (hidesContent.test(kind))
-      throw wrongField(at, `would arrive as {}: it is an object of the type ${kind.slice(8, -1)}`);
+    if (hidesContent.test(Object.prototype.toString.call(each))) throw arrivesEmpty(at, each);
   });
 }
 
@@ -58,4 +61,9 @@ function visitAll(value: unknown, path: string, visit: (each: unknown, path: str
     visit(each, at);
     return each;
   });
+}
+
+function arrivesEmpty(path: string, value: unknown): ChasquiError {
+  const type = Object.prototype.toString.call(value).slice(8, -1);
+  return wrongField(path, `would arrive as {}: it is an object of the type ${type}`);
 }

@@ -14,6 +14,7 @@ import type {
 } from '../../proto/http/messages.ts';
 import { type GroupPaths, messagePaths, queuePaths } from '../../proto/http/paths.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
+import { encodeJson } from './encode-json.ts';
 import type { Place } from './leaders.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -43,7 +44,7 @@ export class GroupMessages {
     const place = this.#placeOf(group);
     const { waitMs = 0 } = request;
     const callFor = (waits: number) => {
-      return { ...call, place, body: JSON.stringify(waits === waitMs ? request : { ...request, waitMs: waits }) };
+      return { ...call, place, body: encodeJson(waits === waitMs ? request : { ...request, waitMs: waits }) };
     };
     const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
     return (await this.#calls.poll(waitMs, callFor, isEmpty)).messages;
@@ -56,7 +57,7 @@ export class GroupMessages {
     options: CallOptions = {},
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
     const call = { ...options, method: 'POST', path: this.#paths.settle(group), repeatable: true } as const;
-    const answer = await this.#calls.call({ ...call, body: JSON.stringify(request), place: this.#placeOf(group) });
+    const answer = await this.#calls.call({ ...call, body: encodeJson(request), place: this.#placeOf(group) });
     return { results: (answer.body as SettleResults).results, repeated: answer.repeated };
   }
 
@@ -99,7 +100,7 @@ export class GroupMessages {
 
   /** Dead letters back to ready: those named, or all. @throws ChasquiError `not_dead`, `seek_in_progress`. */
   redrive(group: string, ids?: readonly string[], options: CallOptions = {}): Promise<RedriveResult> {
-    const body = JSON.stringify(ids === undefined ? {} : { ids });
+    const body = encodeJson(ids === undefined ? {} : { ids });
     const path = this.#paths.redrive(group);
     return this.#calls.ask({ ...options, method: 'POST', path, body, repeatable: false });
   }

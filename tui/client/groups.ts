@@ -1,6 +1,7 @@
 import type { GroupPaths } from '../../proto/http/paths.ts';
 import type { Consumer, ConsumerList, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../proto/http/queues.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
+import { encodeJson } from './encode-json.ts';
 import { GroupMessages } from './group-messages.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -34,13 +35,13 @@ export class Groups<View> {
 
   /** Changes the options that are named. @throws ChasquiError `forbidden`. */
   update(name: string, patch: QueueOptionsPatch, options: CallOptions = {}): Promise<View> {
-    const body = JSON.stringify(patch);
+    const body = encodeJson(patch);
     return this.calls.ask({ ...options, method: 'PATCH', path: this.paths.one(name), body, repeatable: true });
   }
 
   /** Drops what waits (default), the dead letters, or all. @throws ChasquiError `forbidden`. */
   purge(name: string, request: PurgeRequest = {}, options: CallOptions = {}): Promise<PurgeResult> {
-    const body = JSON.stringify(request);
+    const body = encodeJson(request);
     return this.calls.ask({ ...options, method: 'POST', path: this.paths.purge(name), body, repeatable: false });
   }
 

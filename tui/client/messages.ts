@@ -39,10 +39,15 @@ export class Messages extends GroupMessages {
     const { idempotencyKey, ...rest } = options;
     const headers = idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey };
     const repeatable = idempotencyKey !== undefined;
-    const body = encodeJson({ messages }, '');
+    const body = encodeJson({ messages });
     // Within an object NaN is null, and a function is left out.
     for (const [place, { payload }] of messages.entries())
-      if (typeof payload === 'number' || typeof payload === 'function')
+      if (
+        typeof payload === 'number' ||
+        typeof payload === 'function' ||
+        payload instanceof Error ||
+        payload instanceof RegExp
+      )
         encodeJson(payload, `/messages/${place}/payload`);
     return (await this.sendText(body, { ...rest, headers, repeatable })).results;
   }

@@ -98,6 +98,8 @@ test('a value that would arrive as another one is refused, with its path', () =>
         [new Map([['a', 1]]), '/payload', /type Map/],
         [{ order: { tags: [{}, new Set(['x'])] } }, '/payload/order/tags/1', /type Set/],
         [{ file: new ArrayBuffer(3) }, '/payload/file', /type ArrayBuffer/],
+        [{ ids: new Map([[1, 2]]).keys() }, '/payload/ids', /type Map Iterator/],
+        [new Error('no stock'), '/payload', /type Error/],
         [Promise.resolve(1), '/payload', /type Promise/],
         [Number.NaN, '/payload', /is NaN/],
         [Number.NEGATIVE_INFINITY, '/payload', /is -Infinity/],
@@ -125,5 +127,14 @@ test('values inside an object become JSON as JavaScript does it', () =>
     const [message] = await client.queue('q').receiveBatch();
     assert.is(message!.text(), '{"at":"1970-01-01T00:00:00.000Z","own":{"own":{}},"nan":null,"empty":{}}');
   }));
+
+test('a bigint in any other request is a ChasquiError too', () =>
+  withClient(
+    () => ({ body: {} }),
+    async ({ client }) => {
+      const create = async () => client.queues.create({ name: 'q', maxLength: 1n as never });
+      assert.is((await rejection(create())).issues[0]?.path, '/maxLength');
+    },
+  ));
 
 test.run();

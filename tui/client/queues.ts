@@ -2,6 +2,7 @@ import { queuePaths } from '../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../proto/http/queues.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import { type CreateOptions, createUnlessThere } from './create-unless-there.ts';
+import { encodeJson } from './encode-json.ts';
 import { Groups } from './groups.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -13,7 +14,7 @@ export class Queues extends Groups<Queue> {
 
   /** @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`. */
   create(queue: CreateQueue, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Queue> {
-    const body = JSON.stringify(queue);
+    const body = encodeJson(queue);
     const create = () =>
       this.calls.ask<Queue>({ ...options, method: 'POST', path: this.paths.all, body, repeatable: ifNotExists });
     if (!ifNotExists) return create();

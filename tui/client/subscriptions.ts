@@ -8,6 +8,7 @@ import type {
   SubscriptionStart,
 } from '../../proto/http/subscriptions.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
+import { encodeJson } from './encode-json.ts';
 import { Groups } from './groups.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -23,7 +24,7 @@ export class Subscriptions extends Groups<Subscription> {
    * `subscription_exists` when it has another filter or start, `forbidden` when it is someone else's.
    */
   put(name: string, wish: PutSubscription, options: CallOptions = {}): Promise<Subscription> {
-    const body = JSON.stringify(wish);
+    const body = encodeJson(wish);
     return this.calls.ask({ ...options, method: 'PUT', path: this.paths.one(name), body, repeatable: true });
   }
 
@@ -32,7 +33,7 @@ export class Subscriptions extends Groups<Subscription> {
    * @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`.
    */
   seek(name: string, to: SubscriptionStart, options: CallOptions = {}): Promise<SeekResult> {
-    const body = JSON.stringify({ to });
+    const body = encodeJson({ to });
     return this.calls.ask({ ...options, method: 'POST', path: subscriptionPaths.seek(name), body, repeatable: false });
   }
 

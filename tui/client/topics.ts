@@ -11,6 +11,7 @@ import type {
 } from '../../proto/http/topics.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import { type CreateOptions, createUnlessThere } from './create-unless-there.ts';
+import { encodeJson } from './encode-json.ts';
 import type { CallOptions } from './transport.ts';
 
 /** Definitions of topics and what they keep, one method a call. */
@@ -23,7 +24,7 @@ export class Topics {
 
   /** @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`. */
   create(topic: CreateTopic, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Topic> {
-    const body = JSON.stringify(topic);
+    const body = encodeJson(topic);
     const create = () =>
       this.#calls.ask<Topic>({ ...options, method: 'POST', path: topicPaths.all, body, repeatable: ifNotExists });
     if (!ifNotExists) return create();
@@ -45,7 +46,7 @@ export class Topics {
 
   /** Changes the options that are named. @throws ChasquiError `topic_not_found`, `forbidden`. */
   update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
-    const body = JSON.stringify(patch);
+    const body = encodeJson(patch);
     return this.#calls.ask({ ...options, method: 'PATCH', path: topicPaths.one(name), body, repeatable: true });
   }
 

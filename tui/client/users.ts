@@ -10,6 +10,7 @@ import type {
   UserPatch,
 } from '../../proto/http/users.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
+import { encodeJson } from './encode-json.ts';
 import { tokensOf } from './token-source.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -23,7 +24,7 @@ export class Users {
 
   /** @throws ChasquiError `user_exists`, `registration_closed`, `weak_password`. */
   register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
-    const body = JSON.stringify(credentials);
+    const body = encodeJson(credentials);
     return this.#calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
   }
 
@@ -37,7 +38,7 @@ export class Users {
    * @throws ChasquiError `invalid_credentials`, `weak_password`.
    */
   async changePassword(change: PasswordChange, options: CallOptions = {}): Promise<void> {
-    const body = JSON.stringify(change);
+    const body = encodeJson(change);
     await this.#calls.call({ ...options, method: 'PUT', path: userPaths.password, body, repeatable: false });
   }
 
@@ -48,7 +49,7 @@ export class Users {
 
   /** Changes a user; for admins. A new password ends the user's sessions and tokens. @throws ChasquiError `user_not_found`, `weak_password`, `forbidden` */
   update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
-    const body = JSON.stringify(patch);
+    const body = encodeJson(patch);
     return this.#calls.ask({ ...options, method: 'PATCH', path: userPaths.user(username), body, repeatable: true });
   }
 }
@@ -63,7 +64,7 @@ export class Sessions {
 
   /** @throws ChasquiError `invalid_credentials`, `too_many_requests`. */
   async logIn(credentials: Credentials, options: CallOptions = {}): Promise<Tokens> {
-    const body = JSON.stringify(credentials);
+    const body = encodeJson(credentials);
     const call = { ...options, method: 'POST', path: userPaths.sessions, body, repeatable: true } as const;
     return tokensOf(await this.#calls.call(call));
   }

@@ -205,7 +205,7 @@ function hintOf(
   [noun = '', verb = '']: readonly string[],
   commands: readonly AnyCommand[],
 ): string {
-  if (code === 'commander.unknownOption' && !/'--?[a-z][\w-]*'/i.test(message))
+  if (code === 'commander.unknownOption' && !/'(?:-[a-z]'|--[a-z][\w-]*['=])/i.test(message))
     return ' (write -- before a value that begins with -)';
   if (code !== 'commander.unknownCommand' && code !== 'commander.missingArgument') return '';
   const names = commands.map(({ name }) => name);

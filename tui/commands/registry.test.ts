@@ -36,6 +36,7 @@ test('every file of a verb is in the registry and every command has its file', (
     folders.flatMap(({ name }) => readdirSync(join(import.meta.dirname, name)).map((file) => `${name}/${file}`)),
   );
   const folderOf: Record<string, string> = {
+    down: 'up',
     register: 'session',
     login: 'session',
     logout: 'session',

@@ -321,4 +321,17 @@ test('the first admin has the password of the file, also beyond the machine', ()
     );
   }));
 
+test('a password file is read in the encodings that Windows saves', () =>
+  withCommands(async ({ run }) => {
+    for (const encoding of ['utf8', 'utf16le'] as const)
+      succeeded(await run('login ana --password-stdin', { stdin: Buffer.from(`\ufeff${password}\r\n`, encoding) }));
+  }));
+
+test('a file of contexts that an editor saved with a byte order mark is read', () =>
+  withCommands(async ({ run, folder }) => {
+    const file = join(folder, 'config', 'contexts.json');
+    await writeFile(file, `\ufeff${await readFile(file, 'utf8')}`);
+    succeeded(await run('whoami'));
+  }));
+
 test.run();

@@ -53,10 +53,7 @@ test('what is no node at the address is told so', () =>
       () => ({ status: 404, body: { error: 'not here' } }),
       async ({ url }) => {
         const refusal = await refusalOf(savedContexts().add({ ...wanted, nodes: [url] }, 'r1'));
-        assert.match(
-          refusal,
-          /: The answer, status 404, is not one of a Chasqui node: is there something else at this/,
-        );
+        assert.match(refusal, /answered with status 404\. Is this the address of a node/);
       },
     ),
   ));

@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
+import { decodePieces } from '../parse/decode-text.ts';
 
 /** The number of a line of stdin, from 1, that has no lease. */
 export interface WrongLine {
@@ -20,7 +21,10 @@ export async function* readLeases(
       continue;
     }
     let number = 0;
-    for await (const line of createInterface({ input: stdin, crlfDelay: Number.POSITIVE_INFINITY })) {
+    for await (const line of createInterface({
+      input: Readable.from(decodePieces(stdin)),
+      crlfDelay: Number.POSITIVE_INFINITY,
+    })) {
       number += 1;
       if (line.trim() === '') continue;
       const found = leaseOfLine(line.trim());

@@ -81,4 +81,25 @@ test('a payload that begins with a dash goes after two', () =>
     assert.is((await run('queue receive q --raw')).out, '- buy milk');
   }));
 
+test('a single typed line is sent, unless it is the name of a file', () =>
+  withFile('', async ({ run, file }) => {
+    for (const line of ['{"to":"a.example"}', 'buy milk', '1.5'])
+      assert.is((await run(['queue', 'send', 'q', '--lines', line])).exitCode, 0, line);
+    assert.is((await run(['queue', 'send', 'q', '--lines', file])).exitCode, 2);
+  }));
+
+test('a note names the first line that is not UTF-8', () =>
+  withFile('', async ({ run, file }) => {
+    await writeFile(file, 'tea\ncafé\nmaté\n', 'latin1');
+    assert.match((await run(`queue send q --lines -f ${file}`)).err, /^Line 2 is not valid UTF-8.*\n$/);
+  }));
+
+test('leases are read as PowerShell saves them, in UTF-16', () =>
+  withFile('1\n2', async ({ run, file }) => {
+    await run(`queue send q --lines -f ${file}`);
+    const { out } = await run('queue receive q --count 2');
+    const { exitCode, rows } = await run('queue ack q -', { stdin: Buffer.from(`\ufeff${out}`, 'utf16le') });
+    assert.equal([exitCode, rows.length], [0, 2]);
+  }));
+
 test.run();

@@ -1,4 +1,4 @@
-import { ReadStream, statSync } from 'node:fs';
+import { existsSync, ReadStream, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
@@ -71,8 +71,7 @@ class BatchSender {
       this.sent += results.filter((result) => !('error' in result)).length;
       return results.map((result, place) => ('error' in result ? { line: lines[place]!.number, ...result } : result));
     } catch (error) {
-      if (this.sent > 0)
-        this.#context.note(`${countText(this.sent, 'message')} were sent before line ${lines[0]!.number}.`);
+      if (this.sent > 0) this.#context.note(`Sent ${countText(this.sent, 'message')} before line ${lines[0]!.number}.`);
       throw error;
     }
   }
@@ -81,11 +80,14 @@ class BatchSender {
 /** Refuses the name of a file as payload: the name would be sent, not the content. */
 function refuseFileName({ argument }: PayloadSource): void {
   if (argument === undefined || argument === '-' || argument.includes('\n')) return;
+  const looksLikePath = /^[^\s"{[]*(?:[/\\]|\.[a-z])\S*$/i.test(argument) && !argument.includes('://');
+  if (!looksLikePath && !existsSync(argument)) return;
   throw usageError(`--lines reads a file with -f, or stdin with -. Write --lines -f ${argument}`);
 }
 
 function lineReader({ note }: CommandContext, { fields, raw, contentType }: LinesOptions): ReadLine {
   let isNoted = false;
+  let isEncodingNoted = raw || contentType !== undefined;
   return ({ number, bytes }) => {
     try {
       if (bytes.length > limits.payloadBytesMax) throw payloadTooLarge();
@@ -94,6 +96,12 @@ function lineReader({ note }: CommandContext, { fields, raw, contentType }: Line
         isNoted = true;
         note(
           `Line ${number} begins like JSON but is not valid JSON, so it is sent as text. --raw sends every line as text; --content-type application/json refuses lines that are not JSON.`,
+        );
+      }
+      if (!isEncodingNoted && payload.contentType === 'application/octet-stream') {
+        isEncodingNoted = true;
+        note(
+          `Line ${number} is not valid UTF-8, so it is sent as bytes. To send it as text or JSON, save the file as UTF-8.`,
         );
       }
       return { ...fields, ...payload };
@@ -126,7 +134,10 @@ function afterSending(sent: number, fault: CommandError, { fill }: LinesOptions)
   const rest = fill
     ? 'Correct the line and send all again under the same key.'
     : 'Correct the line and go on from there.';
-  return new CommandError('partly_done', `${fault.message} ${countText(sent, 'message')} before it were sent. ${rest}`);
+  return new CommandError(
+    'partly_done',
+    `${fault.message} ${countText(sent, 'message')} before it ${sent === 1 ? 'was' : 'were'} sent. ${rest}`,
+  );
 }
 
 /**

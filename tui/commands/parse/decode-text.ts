@@ -21,8 +21,8 @@ function encodingOf(bytes: Buffer): Encoding {
   return (['utf-16le', 'utf-16be'] as const).find((encoding) => utf16[encoding].test(start)) ?? 'utf-8';
 }
 
-const withoutMark = (bytes: Buffer): Buffer =>
-  bytes.indexOf(utf8Mark) === 0 ? bytes.subarray(utf8Mark.length) : bytes;
+export const withoutMark = (bytes: Buffer): Buffer =>
+  bytes[0] === utf8Mark[0] && bytes.indexOf(utf8Mark) === 0 ? bytes.subarray(utf8Mark.length) : bytes;
 
 /** A whole file as text in UTF-8 without a byte order mark, when it is text in UTF-8 or UTF-16; other bytes stay as they are. */
 export function decodeText(bytes: Buffer): Buffer {

@@ -141,4 +141,13 @@ test('a short first line does not wait for the next', async () => {
   assert.ok((await read.next()).done);
 });
 
+test('a carriage return ends a line only in a file without line feeds', async () => {
+  assert.equal(await lines({ ...none, file: '-', stdin: stdin('1\r2', '\r3\r') }), ['1', '2', '3']);
+  assert.equal(await lines({ ...none, file: '-', stdin: stdin('1\r2\n3\r4') }), ['1\r2', '3\r4']);
+});
+
+test('joined files each lose their byte order mark', async () => {
+  assert.equal(await lines({ ...none, file: '-', stdin: stdin('\ufeff1\r\n\ufeff2\r\n') }), ['1', '2']);
+});
+
 test.run();

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { decodePieces } from './decode-text.ts';
+import { decodePieces, withoutMark } from './decode-text.ts';
 
 export interface PayloadSource {
   /** The payload itself, or `-` for stdin. */
@@ -53,6 +53,8 @@ export async function* readPayloadLines(source: PayloadSource): AsyncGenerator<P
       return;
     }
   }
+  // Excel for Mac ends lines with a carriage return alone. In a file that has line feeds, it is part of the line.
+  if (number === 0) rest = Buffer.from(rest.map((byte) => (byte === 0x0d ? 0x0a : byte)));
   const { lines } = splitLines(Buffer.concat([rest, Buffer.from('\n')]), number);
   if (lines.length > 0) yield lines;
 }
@@ -62,7 +64,8 @@ function splitLines(bytes: Buffer, before: number): { readonly lines: PayloadLin
   const lines: PayloadLine[] = [];
   let [start, count] = [0, 0];
   for (let end = bytes.indexOf('\n'); end >= 0; end = bytes.indexOf('\n', start)) {
-    const text = bytes.subarray(start, bytes[end - 1] === 0x0d && end > start ? end - 1 : end);
+    // Files that were joined with `cat` each bring their byte order mark.
+    const text = withoutMark(bytes.subarray(start, bytes[end - 1] === 0x0d && end > start ? end - 1 : end));
     start = end + 1;
     count += 1;
     if (!isBlank(text)) lines.push({ number: before + count, bytes: text, length: text.length });

@@ -1,6 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
+import { decodeText } from '../parse/decode-text.ts';
 import { canAsk } from './shell.ts';
 
 /** Passwords come from a prompt without echo or, line by line, from stdin: never from arguments, which other users can see. */
@@ -43,7 +44,7 @@ function fromPrompt({ shell, signal }: CommandContext): PasswordReader {
 function fromLines({ shell }: CommandContext): PasswordReader {
   let all: Promise<string[]> | undefined;
   const lines = () => {
-    all ??= readAll(shell.stdin).then((typed) => typed.split(/\r?\n/));
+    all ??= readAll(shell.stdin).then((typed) => typed.split(/\r\n?|\n/));
     return all;
   };
   const read = async (question: string): Promise<string> => {
@@ -69,5 +70,5 @@ async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<strin
     bytes += pieces.at(-1)!.length;
     if (bytes > bytesMax) throw new CommandError('usage', 'stdin holds more than a password.');
   }
-  return Buffer.concat(pieces).toString('utf8');
+  return decodeText(Buffer.concat(pieces)).toString('utf8');
 }

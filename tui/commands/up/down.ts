@@ -3,8 +3,9 @@ import { CommandError } from '../command-error.ts';
 import { text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
 import { readHeldNote } from './cluster/cluster-note.ts';
-import { isAlive, readNote } from './local-node.ts';
+import { isAlive, type LocalNode, readNote } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
+import { isFree } from './usual-address.ts';
 
 interface Stopped {
   readonly data: string;
@@ -25,7 +26,7 @@ export const down = defineCommand({
   view: () => text(({ data }: Stopped) => `Stopped. The data is kept in ${data}.`),
   async run({ options, context: { shell, signal } }): Promise<Stopped> {
     const { data } = storePlace({ ...options, store: undefined }, nodeVariables(options, shell.env));
-    const { pid } = (await readHeldNote(data)) ?? (await readNote(data)) ?? {};
+    const { pid } = (await readHeldNote(data)) ?? (await listeningNode(data)) ?? {};
     if (pid === undefined || !isAlive(pid)) {
       throw new CommandError('unreachable', `No node runs on ${data}. Name its folder with --data.`);
     }
@@ -40,3 +41,9 @@ export const down = defineCommand({
     return { data, pid };
   },
 });
+
+/** A crashed node leaves its `node.json` behind, and another program may have its process id by now. */
+async function listeningNode(data: string): Promise<LocalNode | undefined> {
+  const node = await readNote(data);
+  return node === undefined || (await isFree(node.address)) ? undefined : node;
+}

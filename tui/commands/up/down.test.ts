@@ -1,0 +1,21 @@
+import { spawn } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { runCommandLine } from '../test/with-commands.ts';
+
+test('down spares a program that got the process id of a crashed node', () =>
+  withTemporaryFolder(async (data) => {
+    const other = spawn('cat');
+    try {
+      await writeFile(join(data, 'node.json'), JSON.stringify({ address: 'http://127.0.0.1:0', pid: other.pid }));
+      assert.match((await runCommandLine(['down', '--data', data])).err, /No node runs on/);
+      assert.is(other.signalCode, null);
+    } finally {
+      other.kill();
+    }
+  }));
+
+test.run();

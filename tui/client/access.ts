@@ -13,7 +13,7 @@ import type { AuthorizedCalls } from './authorized-calls.ts';
 import { encodeJson } from './encode-json.ts';
 import type { CallOptions } from './transport.ts';
 
-/** What users may do beside what everybody may, one method a call. */
+/** Grants: rights of users to private resources and to those of other owners. */
 export class Grants {
   readonly #calls: AuthorizedCalls;
 
@@ -21,25 +21,28 @@ export class Grants {
     this.#calls = calls;
   }
 
-  /** Everybody sees their own grants and, with `name`, who has rights to their things. Admins see all. */
+  /** Lists your own grants or, with `name`, the grants on a resource that you own. Admins see all grants. */
   list(query: ListGrantsQuery = {}, options: CallOptions = {}): Promise<GrantPage> {
     return this.#calls.ask({ ...options, method: 'GET', path: accessPaths.grants, query, repeatable: true });
   }
 
-  /** Grants rights. Admins may use any pattern, owners the exact names of their things. @throws ChasquiError `user_not_found`, `forbidden` */
+  /**
+   * Grants rights. Admins may use any pattern. Owners may use the exact names of their own resources.
+   * @throws ChasquiError `user_not_found`, `forbidden`
+   */
   put(username: string, pattern: string, rights: GrantRequest['rights'], options: CallOptions = {}): Promise<Grant> {
     const path = accessPaths.grant(username, pattern);
     return this.#calls.ask({ ...options, method: 'PUT', path, body: encodeJson({ rights }), repeatable: true });
   }
 
-  /** Removes a grant, if there is one. For admins, and owners of the thing. */
+  /** Removes a grant if it exists. For admins and the resource's owner. */
   async remove(username: string, pattern: string, options: CallOptions = {}): Promise<void> {
     const path = accessPaths.grant(username, pattern);
     await this.#calls.call({ ...options, method: 'DELETE', path, repeatable: true });
   }
 }
 
-/** Your tokens for programs, one method a call. */
+/** Your long-lived tokens for programs. */
 export class ServiceTokens {
   readonly #calls: AuthorizedCalls;
 
@@ -47,7 +50,7 @@ export class ServiceTokens {
     this.#calls = calls;
   }
 
-  /** What it resolves with holds the token, which is never shown again. */
+  /** Creates a token. The result contains its secret, which is never shown again. */
   create(wish: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
     const body = encodeJson(wish);
     return this.#calls.ask({ ...options, method: 'POST', path: accessPaths.tokens, body, repeatable: false });

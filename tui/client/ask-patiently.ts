@@ -1,21 +1,21 @@
 import { ChasquiError } from './chasqui-error.ts';
 import { isOpen, isPassingRefusal } from './retry-rules.ts';
 
-/** Real time, or that of a test. */
+/** The clock and the cancellation state of a long job. Tests supply their own. */
 export interface Pause {
   readonly now: () => number;
-  /** Ends sooner when nobody wants it any more. */
+  /** Waits for `ms`. Returns early when the job is cancelled. */
   readonly wait: (ms: number) => Promise<void>;
   readonly isWanted: () => boolean;
 }
 
-/** Time to start a node or ZooKeeper again. */
+/** How long to retry: enough time to restart a node or ZooKeeper. */
 const patienceMs = 600_000;
 const againMs = 1_000;
 
 /**
- * For a step of what takes long and may be done twice: while a cluster is repaired it is asked again, for nobody watches all the
- * time. `isAgain`: it may have been done already. Rejects with what the last try said.
+ * Retries an idempotent step of a long job, so that an unattended job survives an outage. `isAgain` tells the step that
+ * an earlier try may have succeeded. Rejects with the last error.
  */
 export async function askPatiently<T>(pause: Pause, ask: (isAgain: boolean) => Promise<T>): Promise<T> {
   const until = pause.now() + patienceMs;

@@ -3,14 +3,14 @@ import { keepPayloadText } from './payload-bytes.ts';
 import type { TokenSource } from './token-source.ts';
 import type { Answer, Call, Transport } from './transport.ts';
 
-/** Another token may do: it expires, and whoever logged out may have logged in again in another window. */
+/** Errors that a new token may fix: the token expired, or the user logged in again in another window. */
 const worthAnother: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
 
-/** Calls that carry the access token, and carry a new one when nodes take it no more. */
+/** Adds the access token to each call. When a node refuses the token, renews it and retries once. */
 export class AuthorizedCalls {
   readonly #transport: Transport;
   readonly #tokens: TokenSource;
-  /** Half of the time after which a proxy has ended a long-poll. */
+  /** Longest long-poll to ask for: half of the time after which a proxy last cut one off. */
   #longestPollMs = Number.POSITIVE_INFINITY;
 
   constructor(transport: Transport, tokens: TokenSource) {
@@ -18,7 +18,7 @@ export class AuthorizedCalls {
     this.#tokens = tokens;
   }
 
-  /** Without one, calls are anonymous. */
+  /** False if calls are anonymous. */
   get hasToken(): boolean {
     return this.#tokens.hasToken;
   }
@@ -37,8 +37,8 @@ export class AuthorizedCalls {
   }
 
   /**
-   * A call that waits up to `waitMs` on purpose. Where a proxy on the way allows less, the rest is waited for in shorter calls: until
-   * something came, or the time is over.
+   * Long-polls for up to `waitMs`. If a proxy cuts the poll off, continues with shorter polls until data arrives or the
+   * time is over.
    */
   async poll<T>(waitMs: number, callFor: (waitMs: number) => Call, isEmpty: (body: T) => boolean): Promise<T> {
     const until = performance.now() + waitMs;
@@ -51,7 +51,7 @@ export class AuthorizedCalls {
     }
   }
 
-  /** The body of the answer, which is a `T` by contract. `payloadBytes` finds the text of the payloads in it. */
+  /** Makes a call and returns its parsed body, unchecked. `payloadBytes` can recover the exact text of its payloads. */
   async ask<T>(call: Call): Promise<T> {
     const { body, bytes } = await this.call(call);
     return withPayloadText<T>(body, bytes);

@@ -1,11 +1,14 @@
 export interface Backoff {
   /** Wait after the first failure, in ms. */
   readonly baseMs: number;
-  /** It doubles up to this, in ms. */
+  /** Longest wait, in ms. The wait doubles after each failure until it reaches this. */
   readonly maxMs: number;
 }
 
-/** The wait after failure number `failures` (from 1): doubled each time, of which a random half is taken away so that clients spread. */
+/**
+ * The wait after failure number `failures` (from 1). It is shortened at random by up to half, so clients do not retry
+ * together.
+ */
 export function backoffMs(backoff: Backoff, failures: number, random: () => number = Math.random): number {
   const whole = Math.min(backoff.maxMs, backoff.baseMs * 2 ** Math.min(failures - 1, 40));
   return Math.round(whole / 2 + (random() * whole) / 2);

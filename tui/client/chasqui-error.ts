@@ -2,10 +2,10 @@ import { type ErrorCode, errorCatalogue, isErrorCode } from '../../proto/error-c
 import type { ItemError, Problem } from '../../proto/http/shared.ts';
 
 export interface ChasquiErrorOptions {
-  /** What is special about this case; a full sentence. */
+  /** A full sentence about this particular failure. */
   readonly detail?: string | undefined;
   readonly about?: string | undefined;
-  /** The HTTP status that was answered, when it is not the code's own. */
+  /** The HTTP status of the response, if it differs from the usual status of the code. */
   readonly status?: number | undefined;
   readonly requestId?: string | undefined;
   readonly retryAfterMs?: number | undefined;
@@ -14,33 +14,34 @@ export interface ChasquiErrorOptions {
   readonly cause?: unknown;
 }
 
-/** One field that is wrong: `path` is a JSON pointer into the request. */
+/** An invalid field. `path` is a JSON pointer into the request. */
 export interface Issue {
   readonly path: string;
   readonly message: string;
 }
 
 /**
- * Every error that the client reports: a refusal by a node, and also `unreachable` (no node could be reached),
- * `timed_out` (no answer before the deadline) and `outcome_unknown` (the answer was lost: it may have taken effect).
+ * The error type of the SDK. Most codes come from a node. The client adds `unreachable` (no node could be reached),
+ * `timed_out` (no response before the deadline) and `outcome_unknown` (the response was lost, so the call may have
+ * taken effect).
  */
 export class ChasquiError extends Error {
-  /** Stable; see the error catalogue. */
+  /** A stable error code. docs/errors.md lists them. */
   readonly code: ErrorCode;
-  /** HTTP status of the answer, or the one that belongs to the code when there was no answer. */
+  /** HTTP status of the response. Without a response, the usual status of the code. */
   readonly status: number;
   readonly detail: string | undefined;
-  /** What was asked, `POST /v1/queues/orders/receive`, or where a message was to go, `queue orders`: for who reads a trace. */
+  /** The request that failed (`POST /v1/queues/orders/receive`) or the destination of the message (`queue orders`). */
   readonly about: string | undefined;
-  /** Of the answer; the node's log has the same id. */
+  /** The request's id. Search the node's log for it. */
   readonly requestId: string | undefined;
-  /** The same call may succeed later without being changed. */
+  /** Whether the same call may succeed later. */
   readonly retryable: boolean;
   /** How long the node asked to wait before the next try, in ms. */
   readonly retryAfterMs: number | undefined;
-  /** With `invalid_request`: each field that is wrong. */
+  /** The invalid fields, if the code is `invalid_request`. */
   readonly issues: readonly Issue[];
-  /** When a call on several items failed: what became of each, in order. */
+  /** The result of each item, in order, if a batch call failed. */
   readonly results: readonly unknown[] | undefined;
 
   constructor(code: ErrorCode, options: ChasquiErrorOptions = {}) {
@@ -62,7 +63,7 @@ export function closedError(): ChasquiError {
   return new ChasquiError('unreachable', { detail: 'This client is closed.' });
 }
 
-/** The error that a node answered with. */
+/** Converts a node's error response. */
 export function errorOfProblem(status: number, body: Problem, about: string): ChasquiError {
   const { code, ...options } = withKnownCode(body.code, body.detail, () => codeOfLaterNode(status));
   return new ChasquiError(code, {
@@ -70,19 +71,20 @@ export function errorOfProblem(status: number, body: Problem, about: string): Ch
     status,
     about,
     requestId: body.requestId,
-    // The header stands in every refusal that passes, for other clients; in whole seconds, and whatever it waits for.
+    // The Retry-After header is ignored. Every temporary refusal has one for other clients, and it has only whole
+    // seconds.
     retryAfterMs: body.retryAfterMs,
     issues: body.issues,
     results: body.results,
   });
 }
 
-/** Whether a node says so; anything else at the address, a proxy say, has its own way to refuse. */
+/** Whether the body is an error from a Chasqui node. Proxies and other servers use other formats. */
 export function isProblem(body: unknown): body is Problem {
   return typeof body === 'object' && body !== null && typeof (body as Partial<Problem>).code === 'string';
 }
 
-/** The error of one item of a call on several. */
+/** Converts the error of one item in a batch. */
 export function errorOfItem(error: ItemError, about?: string): ChasquiError {
   const { retryAfterMs } = error;
   const later = () => (retryAfterMs === undefined ? 'invalid_request' : 'outcome_unknown');
@@ -90,7 +92,7 @@ export function errorOfItem(error: ItemError, about?: string): ChasquiError {
   return new ChasquiError(code, { detail, about, retryAfterMs });
 }
 
-/** A node of a later version may know codes that this client does not: the nearest known one, and the name in `detail`. */
+/** Maps an unknown code from a newer node to the nearest known code. The original code goes into `detail`. */
 function withKnownCode(
   code: string,
   detail: string | undefined,
@@ -101,7 +103,10 @@ function withKnownCode(
   return { code: nearest(), detail: `${code}: ${text}` };
 }
 
-/** What passes must not be taken for what does not; and whether something was done cannot be known from a code that is not. */
+/**
+ * Guesses a code from the status. A temporary error must stay retryable, and an unknown code does not tell whether the
+ * call took effect.
+ */
 function codeOfLaterNode(status: number): ErrorCode {
   if (status === 429) return 'too_many_requests';
   if (status === 503) return 'outcome_unknown';

@@ -30,9 +30,8 @@ export interface ChasquiOptions {
   readonly discovery: NodeDiscovery;
 }
 
-/** A connection to a cluster, through any of its nodes. Made by `connect`. */
+/** A connection to a node or a cluster. Create one with `connect`. */
 export class Chasqui implements AsyncDisposable {
-  /** One method a call. */
   readonly users: Users;
   readonly grants: Grants;
   readonly tokens: ServiceTokens;
@@ -91,40 +90,40 @@ export class Chasqui implements AsyncDisposable {
     };
   }
 
-  /** Addresses of the nodes it uses: those it was given, then those that nodes told of. */
+  /** Addresses of the nodes in use: first the configured ones, then those learned from the cluster. */
   get nodes(): readonly string[] {
     return this.#transport.urls;
   }
 
-  /** The address of one that answers, as far as is known; where none does, the first. */
+  /** The address of a node that is believed to be up. If all are down, the first address. */
   get answeringNode(): string {
     return this.#transport.answering;
   }
 
-  /** Asks no node: a queue that does not exist is noticed by the first call on it. */
+  /** Returns a handle for a queue. Makes no request, so a missing queue shows at the handle's first call. */
   queue(name: string): QueueClient {
     return new QueueClient(name, this.#queueParts);
   }
 
-  /** Asks no node, as `queue`. */
+  /** Returns a handle for a topic. Makes no request. */
   topic(name: string): TopicClient {
     return new TopicClient(name, this.#topicParts);
   }
 
-  /** Asks no node, as `queue`. */
+  /** Returns a handle for a subscription. Makes no request. */
   subscription(name: string): SubscriptionClient {
     return new SubscriptionClient(name, this.#subscriptionParts);
   }
 
   /**
-   * What is published from now on under addresses that match `filter`, as it comes; nothing is consumed. Leaving the loop ends it.
-   * @throws ChasquiError when it cannot go on: `invalid_filter`, `invalid_token`, …
+   * Watches new messages whose address matches `filter`, without consuming them. Leave the loop to stop.
+   * @throws ChasquiError on a permanent error: `invalid_filter`, `invalid_token`, …
    */
   feed(filter: string, options: FeedOptions = {}): AsyncGenerator<FeedMessage, void, undefined> {
     return this.#feed({ filter }, options);
   }
 
-  /** Rates and depths of many queues; with `cursor` and `waitMs` answers when something changed. */
+  /** Returns rates and depths of queues. With `cursor` and `waitMs`, waits until something changes. */
   stats(query: StatsQuery = {}, options: CallOptions = {}): Promise<Stats> {
     const call = { ...options, method: 'GET', path: statsPaths.stats, repeatable: true } as const;
     const callFor = (waitMs: number) => ({ ...call, query: query.waitMs === undefined ? query : { ...query, waitMs } });
@@ -135,23 +134,27 @@ export class Chasqui implements AsyncDisposable {
     return this.#discovery.cluster(options);
   }
 
-  /** Events of nodes, leaders and copies: the newest, or all since `cursor`. For admins. @throws ChasquiError `forbidden` */
+  /** Returns the newest cluster events, or all events since `cursor`. For admins. @throws ChasquiError `forbidden` */
   clusterEvents(query: { readonly cursor?: string } = {}, options: CallOptions = {}): Promise<ClusterEvents> {
     return this.#calls.ask({ ...options, method: 'GET', path: clusterPaths.events, query, repeatable: true });
   }
 
-  /** Lets a node give up what it leads and keeps. @throws ChasquiError `node_not_found`, `node_alone`, `forbidden` */
+  /**
+   * Moves a node's leaders and copies to the other nodes.
+   * @throws ChasquiError `node_not_found`, `node_alone`, `forbidden`
+   */
   async drainNode(name: string, options: CallOptions = {}): Promise<void> {
     await this.#calls.call({ ...options, method: 'POST', path: clusterPaths.drain(name), repeatable: true });
   }
 
-  /** Lets it take its share again. @throws ChasquiError as `drainNode` */
+  /** Cancels a drain: the node gets leaders and copies again. @throws ChasquiError as `drainNode` */
   async undrainNode(name: string, options: CallOptions = {}): Promise<void> {
     await this.#calls.call({ ...options, method: 'DELETE', path: clusterPaths.drain(name), repeatable: true });
   }
 
   /**
-   * Lets a node lead a partition; it needs a copy in sync. Leaders stay evenly spread, so another partition may go the other way.
+   * Makes a node the leader of a partition. The node needs an in-sync copy. Leaders stay balanced, so the node may lose
+   * another partition.
    * @throws ChasquiError `not_in_sync`, `partition_not_found`, `node_not_found`, `node_alone`, `forbidden`
    */
   async moveLeader(partition: number, node: string, options: CallOptions = {}): Promise<void> {
@@ -160,7 +163,10 @@ export class Chasqui implements AsyncDisposable {
     await this.#calls.call({ ...options, method: 'PUT', path, body, repeatable: true });
   }
 
-  /** Whether a node serves, without a token; `unavailable` and the reason while it starts or stops. @throws ChasquiError `unreachable` */
+  /**
+   * Checks whether a node is ready. Needs no token. A node that is not ready answers `unavailable` with a reason.
+   * @throws ChasquiError `unreachable`
+   */
   async ready(options: CallOptions = {}): Promise<Health> {
     const call = {
       ...options,
@@ -172,7 +178,7 @@ export class Chasqui implements AsyncDisposable {
     return (await this.#transport.call(call)).body as Health;
   }
 
-  /** Stops receiving, gives back what is not settled, waits until all sends and settlements are decided, and disconnects. */
+  /** Stops receiving, releases unsettled messages, waits for pending sends and settlements, and disconnects. */
   close(): Promise<void> {
     this.#closed ??= this.#leave();
     return this.#closed;

@@ -18,42 +18,48 @@ import {
 import { type Retry, Transport } from './transport.ts';
 
 export interface ConnectOptions {
-  /** Addresses, `http://HOST:PORT`; any node serves everything, and tells of the others. One is enough, several help while one is down. */
+  /**
+   * Node addresses, as `http://HOST:PORT`. One is enough, because the client learns the others. Several let it start
+   * while one is down.
+   */
   readonly nodes?: string | readonly string[] | undefined;
-  /** Whether to use also the nodes that these tell of; default true. False where all is to go through a proxy. */
+  /**
+   * Whether to use nodes learned from the cluster. Default true. Set it to false if all traffic must go through a
+   * proxy.
+   */
   readonly learnNodes?: boolean | undefined;
-  /** The authority that signed the certificates of the nodes, as PEM, when it is none that everybody trusts. */
+  /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */
   readonly ca?: string | undefined;
   /** Access token. */
   readonly token?: string | undefined;
-  /** Instead of a token: access tokens are fetched, and fetched again before they expire. */
+  /** A refresh token, instead of `token`. The client fetches access tokens and renews them before they expire. */
   readonly refreshToken?: string | undefined;
-  /** Hears the new tokens after each rotation, and is waited for: keep the refresh token, the old one ends soon. */
+  /** Called and awaited after each token rotation. Save the new refresh token: the old one expires soon. */
   readonly onTokens?: ((tokens: Tokens) => void | Promise<void>) | undefined;
-  /** Name of a saved context, instead of all of these. */
+  /** Name of a saved context. It replaces `nodes`, `ca` and the tokens. */
   readonly context?: string | undefined;
-  /** For each call with its retries, beside the wait of a long-poll; default 30 s. */
+  /** Timeout of each call including its retries, in ms. A long-poll's wait is added to it. Default 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** Bytes of messages that may wait to be confirmed; default 64 MiB. */
+  /** Limit for the bytes of unconfirmed messages. Default 64 MiB. */
   readonly unsentBytesMax?: number | undefined;
-  /** Waits between tries; default from 50 ms up to 5 s. */
+  /** Waits between retries. Default: from 50 ms up to 5 s. */
   readonly backoff?: Backoff | undefined;
-  /** Hears of each try that failed and is repeated. */
+  /** Called before each retry. */
   readonly onRetry?: ((retry: Retry) => void) | undefined;
 }
 
 const timeoutMsDefault = 30_000;
 const unsentBytesMaxDefault = 64 * 1024 * 1024;
 const backoffDefault: Backoff = { baseMs: 50, maxMs: 5_000 };
-/** Less than a lock on the contexts may be held. */
+/** A refresh runs under the lock of the contexts file, so it must end before that lock counts as stale. */
 const refreshTimeoutMs = 15_000;
-/** A saved access token that ends sooner is not worth using. */
+/** A saved access token is reused only if it is valid for at least this long. */
 const freshMs = 30_000;
 
 interface Origin {
   readonly nodes: readonly string[];
   readonly name?: string;
-  /** What was learned from these before. */
+  /** Addresses that an earlier client learned from the cluster. */
   readonly learned?: readonly string[] | undefined;
   readonly ca?: string | undefined;
   readonly onLearned?: OnLearned;
@@ -61,9 +67,11 @@ interface Origin {
 }
 
 /**
- * A client for: the nodes that are named, or `CHASQUI_URL` (several with commas) with `CHASQUI_TOKEN` and `CHASQUI_CA` (a file), or the context that `CHASQUI_CONTEXT`
- * names, or the current context, in this order. Without token or refresh token the nodes that are named are used anonymously. Asks no node yet.
- * @throws (rejects with) ChasquiError `unauthenticated` when there is no context, `invalid_request` when an option is wrong.
+ * Creates a client. Makes no request. The connection comes from the first of these: the options; `CHASQUI_URL`
+ * (comma-separated) with `CHASQUI_TOKEN` and `CHASQUI_CA` (a file); the context in `CHASQUI_CONTEXT`; the current
+ * context. Without a token, calls are anonymous.
+ * @throws (rejects with) ChasquiError `unauthenticated` when there is no context, `invalid_request` when an option is
+ * wrong.
  */
 export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
   const origin = await originOf(options);
@@ -119,7 +127,7 @@ async function fromContext(wanted: string | undefined): Promise<Origin> {
   return { nodes, learned, ca, name, tokens, onLearned: (urls) => keepLearned(store, name, context, urls) };
 }
 
-/** Not where the context is another one meanwhile. */
+/** Saves learned addresses in the context, unless the context points to other nodes by now. */
 async function keepLearned(
   store: ContextStore,
   name: string,
@@ -133,7 +141,10 @@ async function keepLearned(
   });
 }
 
-/** Under the lock: another process may have got newer tokens already, and a refresh token is for one use. */
+/**
+ * Refreshes a context's tokens under the file lock. A refresh token works once, and another process may have used it
+ * already.
+ */
 async function exchange(
   store: ContextStore,
   name: string,
@@ -157,7 +168,7 @@ function isFresh({ accessToken, expiresAt }: Context): boolean {
   return accessToken !== undefined && expiresAt !== undefined && Date.parse(expiresAt) - Date.now() > freshMs;
 }
 
-/** Repeatable: the generation before stays good for a while. */
+/** Exchanges a refresh token. A retry is safe, because the previous token stays valid for a short time. */
 async function refresh(transport: Transport, refreshToken: string): Promise<Tokens> {
   const answer = await transport.call({
     method: 'POST',

@@ -1,11 +1,11 @@
-/** The terminal's own colours, to tell contexts apart. */
+/** Terminal colours that tell contexts apart on the screen. */
 export const contextColors = ['red', 'green', 'yellow', 'blue', 'magenta', 'cyan'] as const;
 export type ContextColor = (typeof contextColors)[number];
 
-/** How a context is told apart from others, and guarded. */
+/** The colour and the protection of a context. */
 export interface ContextMark {
   readonly color?: ContextColor;
-  /** On the screen a name is written out before anything there is deleted or purged. */
+  /** Whether the screen makes the user type a resource's name before it deletes or purges it. */
   readonly protected?: boolean;
 }
 

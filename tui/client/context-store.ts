@@ -8,18 +8,18 @@ import { withFileLock } from './file-lock.ts';
 
 /** A saved client connection. Without a refresh token the access token is used as it is (a service token). */
 export interface Context extends ContextMark {
-  /** As the user named them: these are never forgotten. */
+  /** Addresses that the user gave. Discovery never removes them. */
   readonly nodes: readonly string[];
-  /** Others that the cluster has, as its nodes said last. */
+  /** Further addresses, last learned from the cluster. */
   readonly learned?: readonly string[];
-  /** The authority of their certificates, as PEM, when it is none that everybody trusts. */
+  /** The CA certificate of the nodes, as PEM, if the CA is private. */
   readonly ca?: string;
-  /** Id of the cluster that the nodes belong to. A node alone has one, too. */
+  /** Id of the nodes' cluster. A single node has one too. */
   readonly cluster?: string;
   readonly username?: string;
   readonly refreshToken?: string;
   readonly accessToken?: string;
-  /** Of the access token, RFC 3339. */
+  /** Expiry of the access token, RFC 3339. */
   readonly expiresAt?: string;
 }
 
@@ -29,7 +29,7 @@ export interface Contexts {
   readonly contexts: Readonly<Record<string, Context>>;
 }
 
-/** Longer than a refresh may take, see `refreshTimeoutMs` in connect.ts. */
+/** A lock of this age is taken over. It must exceed `refreshTimeoutMs` in connect.ts. */
 const staleLockMs = 30_000;
 
 /** `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`, else `~/.config/chasqui`. */
@@ -38,7 +38,10 @@ export function configFolder(env: Readonly<Record<string, string | undefined>> =
   return join(env.XDG_CONFIG_HOME || join(homedir(), '.config'), 'chasqui');
 }
 
-/** `contexts.json` in the folder of the user's settings. Readable by its owner only; replaced as a whole, so readers need no lock. */
+/**
+ * Reads and writes `contexts.json`, which only its owner may read. The file is replaced atomically, so readers need no
+ * lock.
+ */
 export class ContextStore {
   readonly folder: string;
 
@@ -50,7 +53,10 @@ export class ContextStore {
     return join(this.folder, 'contexts.json');
   }
 
-  /** No file is the same as no contexts. @throws ChasquiError `invalid_request` when the file is damaged. */
+  /**
+   * Reads all contexts. A missing file means that there are none.
+   * @throws ChasquiError `invalid_request` when the file is damaged.
+   */
   async read(): Promise<Contexts> {
     let text: string;
     try {
@@ -75,7 +81,7 @@ export class ContextStore {
     return { name: wanted, context: contexts[wanted]! };
   }
 
-  /** Adds or replaces a context, which keeps its mark; the first one becomes the current one. */
+  /** Adds or replaces a context, keeping its colour and protection. The first context becomes the current one. */
   async save(name: string, context: Context, options: { readonly makeCurrent?: boolean } = {}): Promise<void> {
     await this.change((all) => {
       const current = options.makeCurrent ? name : (all.current ?? name);
@@ -90,7 +96,7 @@ export class ContextStore {
     await this.change((all) => ({ ...all, current: name }));
   }
 
-  /** Forgets a context; says whether there was one. Without the current one there is no current one. */
+  /** Removes a context and returns whether it existed. Removing the current context leaves none current. */
   async remove(name: string): Promise<boolean> {
     let found = false;
     await this.change(({ current, contexts }) => {
@@ -101,7 +107,7 @@ export class ContextStore {
     return found;
   }
 
-  /** Reads, lets `change` decide, and writes, while no other process does; nothing is written when it gives back what it got. */
+  /** Updates the file under a lock between processes. Writes nothing if `change` returns its argument. */
   async change(change: (all: Contexts) => Contexts | Promise<Contexts>): Promise<Contexts> {
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
     return withFileLock(`${this.file}.lock`, staleLockMs, async () => {

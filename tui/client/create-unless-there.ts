@@ -4,8 +4,8 @@ import type { CallOptions } from './transport.ts';
 
 export interface CreateOptions extends CallOptions {
   /**
-   * Succeed when it exists already with the same options. Options that are left out may have any value. With another value
-   * the call fails as it does without `ifNotExists`, and the error names the first difference.
+   * Succeed if the resource already exists with the same options. Omitted options are not compared. If an option
+   * differs, the call fails and the error names that option.
    */
   readonly ifNotExists?: boolean;
 }
@@ -13,13 +13,13 @@ export interface CreateOptions extends CallOptions {
 interface Creation<View> {
   readonly create: () => Promise<View>;
   readonly find: () => Promise<View>;
-  /** The error code that says that it exists. */
+  /** The error code for "already exists". */
   readonly exists: ErrorCode;
   readonly wanted: Readonly<Record<string, unknown>>;
   readonly optionsOf: (found: View) => Readonly<Record<string, unknown>>;
 }
 
-/** Creates something, or finds it with the options that are wanted. */
+/** Creates a queue or topic, or returns the existing one if its options match. */
 export async function createUnlessThere<View>(creation: Creation<View>): Promise<View> {
   const { create, find, exists, wanted, optionsOf } = creation;
   try {

@@ -7,7 +7,7 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
   });
 }
 
-/** Fires when one of them does. */
+/** Returns a signal that aborts when either signal does. */
 export function eitherSignal(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
   return one === undefined ? other : AbortSignal.any([other, one]);
 }

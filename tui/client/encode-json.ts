@@ -1,12 +1,12 @@
 import { ChasquiError } from './chasqui-error.ts';
 
-/** Objects whose content is no field: `JSON.stringify` writes `{}` for them. */
+/** Types whose content `JSON.stringify` loses: it writes `{}` for them. */
 const hidesContent =
   /^\[object (?:(?:Weak)?(?:Map|Set)|\w+ Iterator|Iterator Helper|(?:Async)?Generator|Promise|(?:Shared)?ArrayBuffer|DataView|Blob|File|ReadableStream|Response|Request|Headers|FormData|URLSearchParams)\]$/;
 
 /**
- * A value as JSON text, for the field of a request that `path` points to.
- * @throws ChasquiError `invalid_request` with the path of what cannot be JSON, and of a Map or another object that would arrive empty.
+ * Encodes a value as JSON. `path` points to its place in the request, for error messages.
+ * @throws ChasquiError `invalid_request` with the path of a value that JSON cannot hold or that would arrive empty.
  */
 export function encodeJson(value: unknown, path = ''): string {
   if (typeof value === 'number' && !Number.isFinite(value))
@@ -40,7 +40,7 @@ function refuseHiddenContent(value: unknown, path: string): void {
   });
 }
 
-/** `JSON.stringify` stops at the value that it visited last. */
+/** Finds the path of the value that made `JSON.stringify` throw: the last one that it visited. */
 function pathOfFailure(value: unknown, path: string): string {
   let last = path;
   try {

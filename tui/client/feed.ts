@@ -7,21 +7,24 @@ import { PublishedMessage } from './published-message.ts';
 import { sleep } from './timers.ts';
 
 export interface FeedOptions {
-  /** Ends the feed; the loop then just ends. */
+  /** Stops the feed. The loop ends without an error. */
   readonly signal?: AbortSignal | undefined;
   /** How long one long-poll waits for a message, in ms; default 10 s. */
   readonly waitMs?: number | undefined;
-  /** How long to keep trying while no node can serve, in ms. Default: for ever, once a node has answered. */
+  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
   readonly retryForMs?: number | undefined;
-  /** How long to wait between two calls, in ms; default 0. What comes meanwhile is in the next answer: fewer calls. */
+  /** Pause between polls, in ms. A longer pause gives fewer, larger responses. Default 0. */
   readonly pauseMs?: number | undefined;
-  /** The feed is open: what is accepted from now on is shown. */
+  /** Called when the feed is open. Messages accepted after this call are shown. */
   readonly onOpen?: (() => void) | undefined;
-  /** Messages are missing before the next one: so many; `undefined` when nobody knows how many, as after a restart of the node. */
+  /**
+   * Called when the feed skipped messages. `count` is `undefined` if the number is unknown, for example after a node
+   * restart.
+   */
   readonly onDropped?: ((count: number | undefined) => void) | undefined;
 }
 
-/** A message that a feed shows: as it was accepted, whatever became of it since. */
+/** A message in a feed, as it was accepted. It may have been consumed since. */
 export class FeedMessage extends PublishedMessage {
   readonly #json: FeedMessageJson;
 
@@ -30,33 +33,33 @@ export class FeedMessage extends PublishedMessage {
     this.#json = json;
   }
 
-  /** Where it was sent to, when that is a queue. */
+  /** The queue that the message was sent to. Undefined for a topic message. */
   get queue(): string | undefined {
     return this.#json.queue;
   }
 
-  /** When it is to be delivered, when that is later. */
+  /** The delivery time of a delayed message. */
   get dueAt(): Date | undefined {
     return this.#json.dueAt === undefined ? undefined : new Date(this.#json.dueAt);
   }
 
-  /** As the REST contract has it. */
+  /** The message in the format of the REST API. */
   toJSON(): FeedMessageJson {
     return this.#json;
   }
 }
 
-/** What is looked at: a queue, a subscription, a topic, or the addresses that match a filter. */
+/** The source of a feed: a queue, a subscription, a topic or an address filter. */
 export type FeedOf =
   | { readonly queue: string }
   | { readonly subscription: string }
   | { readonly topic: string }
   | { readonly filter: string };
 
-/** Opens one on the connection it belongs to. */
+/** Opens a feed on the client's connection. */
 export type OpenFeed = (of: FeedOf, options: FeedOptions) => AsyncGenerator<FeedMessage, void, undefined>;
 
-/** What comes in from now on, for ever; goes on through times when no node can serve, and tells what it missed. */
+/** Yields new messages until the signal aborts. Retries during outages and reports gaps. */
 export async function* followFeed(
   calls: AuthorizedCalls,
   of: FeedOf,
@@ -102,7 +105,7 @@ function pollFeed(
   query: FeedOf & { readonly cursor: string | undefined; readonly waitMs: number },
   signal: AbortSignal,
 ): Promise<FeedPage> {
-  // With the same cursor the node answers the same again.
+  // A retry is safe: the same cursor gives the same messages.
   const call = { method: 'GET', path: feedPaths.feed, repeatable: true, signal } as const;
   const isEmpty = ({ messages, dropped, gap }: FeedPage) => messages.length === 0 && dropped === 0 && gap === undefined;
   return calls.poll(query.waitMs, (waitMs) => ({ ...call, query: { ...query, waitMs } }), isEmpty);

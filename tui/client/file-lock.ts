@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const pollMs = 25;
 
 /**
- * Runs `action` while no other process does so under the lock file `path`, whose folder exists. A lock whose holder is gone, or that has been
- * held for longer than `staleMs`, is taken over: `action` takes less than that.
+ * Runs `action` while holding the lock file `path`, whose folder must exist. A lock is taken over if its process is
+ * gone or it is older than `staleMs`. So `action` must take less than `staleMs`.
  */
 export async function withFileLock<T>(path: string, staleMs: number, action: () => Promise<T>): Promise<T> {
   const own = `${process.pid} ${Date.now()} ${randomBytes(8).toString('hex')}`;
@@ -14,7 +14,7 @@ export async function withFileLock<T>(path: string, staleMs: number, action: () 
   try {
     return await action();
   } finally {
-    // Only our own: someone may have taken over a lock that we held too long.
+    // Remove only our own lock. Another process may have taken over a lock that we held too long.
     if ((await contentOf(path)) === own) await rm(path, { force: true });
   }
 }
@@ -44,7 +44,9 @@ async function tryLink(draft: string, path: string): Promise<boolean> {
   }
 }
 
-/** Removes the lock whose content is `held`. Should another process be faster, its new lock is put back. */
+/**
+ * Removes the stale lock whose content is `held`. If another process replaced it first, restores that process's lock.
+ */
 async function takeAway(path: string, held: string): Promise<void> {
   const aside = `${path}.${randomBytes(8).toString('hex')}`;
   try {

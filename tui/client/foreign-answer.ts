@@ -3,10 +3,13 @@ import { ChasquiError } from './chasqui-error.ts';
 import type { HttpAnswer } from './http-exchange.ts';
 import { type Failure, foreignRule } from './retry-rules.ts';
 
-/** How much of an answer is shown that no Chasqui node wrote. */
+/** Most characters of a foreign server's response that an error message quotes. */
 const shownMax = 80;
 
-/** An answer that no Chasqui node gave: the nearest code, and a sentence that says what answered. */
+/**
+ * Converts a response from a proxy or another server into the nearest error code. The message says which server
+ * answered.
+ */
 export function foreignFailure(answer: HttpAnswer, about: string): Failure {
   const { status } = answer;
   const options = { status, about, retryAfterMs: secondsOf(answer.header('retry-after')), detail: sentenceOf(answer) };

@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /**
- * Batches without a timer: what is added while nothing is on its way goes at the end of this turn of the event loop; what is added while a
- * batch is on its way is the next batch. One batch at a time, in order.
+ * Collects items into batches without a timer. When idle, it sends at the end of the current event loop turn. Items
+ * added while a batch is in flight form the next batch. Batches go one at a time, in order.
  */
 export class Gatherer<Item> {
   readonly #sizeOf: (waiting: readonly Item[]) => number;
@@ -12,8 +12,8 @@ export class Gatherer<Item> {
   #idle: (() => void)[] = [];
 
   /**
-   * @param sizeOf how many of the first of those waiting make the next batch, at least one.
-   * @param deliver takes a batch to its end, never rejects.
+   * @param sizeOf returns how many of the waiting items form the next batch, at least one.
+   * @param deliver processes a batch completely. It must not reject.
    */
   constructor(sizeOf: (waiting: readonly Item[]) => number, deliver: (batch: Item[]) => Promise<void>) {
     this.#sizeOf = sizeOf;
@@ -27,12 +27,12 @@ export class Gatherer<Item> {
     setImmediate(() => void this.#run());
   }
 
-  /** Items of the batch that is on its way, to be tried again before all others. */
+  /** Puts items at the front of the queue for a retry. */
   putBack(items: readonly Item[]): void {
     this.#waiting = [...items, ...this.#waiting];
   }
 
-  /** Takes out the waiting items that `goes` picks. */
+  /** Removes and returns the waiting items that match. */
   takeOut(goes: (item: Item) => boolean): Item[] {
     const taken: Item[] = [];
     this.#waiting = this.#waiting.filter((item) => {
@@ -43,7 +43,7 @@ export class Gatherer<Item> {
     return taken;
   }
 
-  /** When nothing waits and nothing is on its way. */
+  /** Resolves when no item is waiting or in flight. */
   async idle(): Promise<void> {
     if (this.#busy) await new Promise<void>((resolve) => this.#idle.push(resolve));
   }
@@ -51,7 +51,7 @@ export class Gatherer<Item> {
   async #run(): Promise<void> {
     while (this.#waiting.length > 0) {
       await this.#deliver(this.#waiting.splice(0, this.#sizeOf(this.#waiting)));
-      // Who was answered just now may add its next item before the batch is made up.
+      // Callers that just got their result can add their next item before the batch is formed.
       await nextTurn();
     }
     this.#busy = false;

@@ -23,17 +23,17 @@ import type { Settlers } from './settlers.ts';
 import type { CallOptions } from './transport.ts';
 import { type Handler, Worker, type WorkOptions } from './worker.ts';
 
-/** What all receiving of a client shares. */
+/** State that all consumers of one client share. */
 export interface ReceivingParts {
   readonly backoff: Backoff;
   readonly timeoutMs: number;
   /** Fires when the client closes. */
   readonly closing: AbortSignal;
-  /** What the client calls, and waits for, when it closes. */
+  /** Cleanup functions that `close()` calls and awaits. */
   readonly leaving: Set<() => Promise<void>>;
 }
 
-/** What all queues of a client share, or all subscriptions. */
+/** Dependencies shared by all queue handles, or all subscription handles, of one client. */
 export interface GroupParts<View> {
   readonly groups: Groups<View>;
   readonly settlers: Settlers;
@@ -41,14 +41,14 @@ export interface GroupParts<View> {
 }
 
 export interface LoopOptions extends ReceiveOptions {
-  /** How many messages are fetched at a time, at most; default 10. A program that settles them slowly gets one at a time. */
+  /** Most messages to fetch at a time. Default 10. A slow program gets one at a time. */
   readonly max?: number | undefined;
 }
 
 export interface BatchOptions extends CallOptions {
-  /** At most; default 1. */
+  /** Most messages to return. Default 1. */
   readonly max?: number | undefined;
-  /** How long to wait for the first, in ms; default 0. */
+  /** How long to wait for the first message, in ms. Default 0. */
   readonly waitMs?: number | undefined;
   readonly leaseMs?: number | undefined;
   readonly consumer?: string | undefined;
@@ -59,7 +59,7 @@ interface GroupFacts {
   readonly options: { readonly leaseMs: number; readonly maxAttempts: number };
 }
 
-/** What delivers messages, a queue or a subscription: receive from it, work on it, look after it. */
+/** The operations that queues and subscriptions share. */
 export class GroupClient<View extends GroupFacts> {
   readonly name: string;
   readonly #groups: Groups<View>;
@@ -74,9 +74,9 @@ export class GroupClient<View extends GroupFacts> {
   }
 
   /**
-   * Messages one after the other, for ever; each is to be settled (`ack`, `nack`, `reject`, `release`) before its lease ends.
-   * Leaving the loop gives back those that were handed out and not settled, and those fetched ahead: no attempt is counted.
-   * @throws ChasquiError when it cannot go on: `queue_not_found`, `subscription_not_found`, `invalid_token`, …
+   * Yields messages until the loop is left. Settle each with `ack`, `nack`, `reject` or `release` before its lease
+   * ends. Leaving the loop releases unsettled and prefetched messages without counting an attempt.
+   * @throws ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`, `invalid_token`, …
    */
   receive(options: LoopOptions = {}): ReceiveLoop {
     const { leaving, closing } = this.#receiving;
@@ -95,7 +95,10 @@ export class GroupClient<View extends GroupFacts> {
     return loop;
   }
 
-  /** Up to `max` messages in one call; none when there was none within `waitMs`. @throws (rejects with) ChasquiError */
+  /**
+   * Receives up to `max` messages in one call. The list is empty if none arrived within `waitMs`.
+   * @throws (rejects with) ChasquiError
+   */
   async receiveBatch(options: BatchOptions = {}): Promise<ReceivedMessage[]> {
     const { signal, timeoutMs, ...fields } = options;
     const request = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
@@ -105,10 +108,11 @@ export class GroupClient<View extends GroupFacts> {
   }
 
   /**
-   * Calls the handler for each message until `signal` fires, then waits for the running handlers and is fulfilled.
-   * The handler returns: acked. It throws: given back, with a growing pause. It throws `Reject`: dead letter.
-   * Leases are extended while it runs.
-   * @throws (rejects with) ChasquiError when it cannot go on: `queue_not_found`, `subscription_not_found`, `invalid_token`, …
+   * Calls the handler for each message until `signal` aborts, then waits for the running handlers. If the handler
+   * returns, the message is acked. If it throws, the message is retried after a growing pause. If it throws `Reject`,
+   * the message becomes a dead letter. Leases are extended while handlers run.
+   * @throws (rejects with) ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`,
+   * `invalid_token`, …
    */
   async work(handler: Handler, options: WorkOptions = {}): Promise<void> {
     checkedCount('concurrency', options.concurrency ?? 1, limits.leasedMax);
@@ -120,7 +124,7 @@ export class GroupClient<View extends GroupFacts> {
     const prefetch = group.maxAttempts === 1 ? 0 : options.prefetch;
     const inbox = this.#inbox({ ...options, leaseMs }, signal);
     const work = new Worker(inbox, new LeaseKeeper(leaseMs), handler, { ...options, prefetch, signal }).run();
-    // Its failure is the caller's to hear; a closing client only waits for the end.
+    // The caller of `work` gets the error. `close()` only waits for the end.
     const leave = () => work.catch(() => {});
     this.#receiving.leaving.add(leave);
     try {
@@ -134,12 +138,12 @@ export class GroupClient<View extends GroupFacts> {
     return this.#groups.info(this.name, options);
   }
 
-  /** Changes the options that are named. */
+  /** Changes the given options and keeps the others. */
   update(patch: QueueOptionsPatch, options?: CallOptions): Promise<View> {
     return this.#groups.update(this.name, patch, options);
   }
 
-  /** Hands out nothing until it is resumed. */
+  /** Pauses delivery. Sending still works. */
   pause(options?: CallOptions): Promise<void> {
     return this.#groups.pause(this.name, options);
   }
@@ -148,56 +152,59 @@ export class GroupClient<View extends GroupFacts> {
     return this.#groups.resume(this.name, options);
   }
 
-  /** Who receives from it now. */
+  /** Lists the current consumers. */
   consumers(options?: CallOptions): Promise<Consumer[]> {
     return this.#groups.consumers(this.name, options);
   }
 
-  /** Drops what waits (default), the dead letters, or all. */
+  /** Deletes the waiting messages (default), the dead letters, or both. */
   purge(request?: PurgeRequest, options?: CallOptions): Promise<PurgeResult> {
     return this.#groups.purge(this.name, request, options);
   }
 
-  /** Settles by lease, where the message itself is not at hand; one result per lease in the order ack, nack, reject, extend, release. */
+  /**
+   * Settles messages by their lease tokens. Returns one result per lease, in the order ack, nack, reject, extend,
+   * release.
+   */
   async settle(request: SettleRequest, options?: CallOptions): Promise<(Settled | SettleRefused)[]> {
     return (await this.#groups.messages.settle(this.name, request, options)).results;
   }
 
   /**
-   * Messages in which all of the text is found, one after the other; nothing is consumed: `card declined`, `key:order-42`, `header.type:invoice`,
-   * `address:orders/#`, `after:2h`, `!test`. An empty text finds all.
-   * @throws ChasquiError `invalid_search`, which says where, …
+   * Yields the messages that match every search term, without consuming them. An empty text matches all. Example terms:
+   * `declined`, `key:order-42`, `header.type:invoice`, `address:orders/#`, `after:2h`, `!test`.
+   * @throws ChasquiError `invalid_search` with the position of the mistake.
    */
   search(text: string, options?: SearchOptions): AsyncGenerator<BrowsedMessage, void, undefined> {
     return this.#groups.messages.search(this.name, text, options);
   }
 
-  /** Looks without consuming, one page; ready messages unless `state` says otherwise. */
+  /** Returns one page of messages without consuming them. The default `state` is ready. */
   browse(query?: BrowseQuery, options?: CallOptions): Promise<BrowsePage> {
     return this.#groups.messages.browse(this.name, query, options);
   }
 
-  /** Dead letters back to ready: those named, or all. */
+  /** Makes dead letters ready again: those in `ids`, or all. */
   redrive(ids?: readonly string[], options?: CallOptions): Promise<RedriveResult> {
     return this.#groups.messages.redrive(this.name, ids, options);
   }
 
   /**
-   * The same a batch after the other, at most `perSecond`, so that who receives them is not flooded: those named, found by a `search`, or all.
-   * Says after each batch how far it is; leaving the loop ends it, and so does `signal`.
+   * Redrives dead letters in batches, at most `perSecond`, so that consumers are not flooded. Yields the progress after
+   * each batch. Leave the loop or abort `signal` to stop.
    */
   redriveAtRate(options: RedriveOptions = {}): AsyncGenerator<RedriveStep, void, undefined> {
     return redriveLetters(this.#groups, this.name, options);
   }
 
-  /** Drops one message. */
+  /** Deletes one message. */
   removeMessage(id: string, options?: CallOptions): Promise<void> {
     return this.#groups.messages.remove(this.name, id, options);
   }
 
   /**
-   * How the group is set: extending must know how long leases are. With a single attempt nothing is fetched ahead, because a
-   * message that only waited would be lost with the program. `undefined` when the receiving ended before it began.
+   * Reads the group's options, or returns `undefined` if aborted. Extending a lease needs `leaseMs`. With `maxAttempts`
+   * 1 nothing is prefetched, because a crash would turn buffered messages into dead letters.
    */
   async #optionsUntil(signal: AbortSignal): Promise<GroupFacts['options'] | undefined> {
     if (signal.aborted) return undefined;

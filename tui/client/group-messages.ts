@@ -19,13 +19,13 @@ import type { Place } from './leaders.ts';
 import type { CallOptions } from './transport.ts';
 
 export interface SearchOptions extends CallOptions {
-  /** Default: ready. */
+  /** State of the messages to search. Default: ready. */
   readonly state?: BrowseQuery['state'];
-  /** How many messages were looked at so far, each time it is known. */
+  /** Called after each page with the number of messages searched so far. */
   readonly onLooked?: ((count: number) => void) | undefined;
 }
 
-/** What queues and subscriptions do with their messages, one method a call. */
+/** REST calls on the messages of queues or subscriptions. */
 export class GroupMessages {
   readonly #calls: AuthorizedCalls;
   readonly #paths: GroupPaths;
@@ -36,8 +36,9 @@ export class GroupMessages {
   }
 
   /**
-   * Leases up to `max` messages; waits up to `waitMs` for the first. After a lost answer one other node is asked, no more: each lost
-   * answer may hold messages until their lease ends. `outcome_unknown` says that it may have.
+   * Leases up to `max` messages, waiting up to `waitMs` for the first. A lost response is retried at only one other
+   * node, because each lost response may lock messages until their leases end. `outcome_unknown` means that this may
+   * have happened.
    */
   async receive(group: string, request: ReceiveRequest = {}, options: CallOptions = {}): Promise<Delivery[]> {
     const call = { ...options, method: 'POST', path: this.#paths.receive(group), repeatable: 'once' } as const;
@@ -50,7 +51,10 @@ export class GroupMessages {
     return (await this.#calls.poll(waitMs, callFor, isEmpty)).messages;
   }
 
-  /** One result per lease in the order ack, nack, reject, extend, release. `repeated`: an answer was lost before. */
+  /**
+   * Returns one result per lease, in the order ack, nack, reject, extend, release. `repeated` is true after a lost
+   * response.
+   */
   async settle(
     group: string,
     request: SettleRequest,
@@ -61,20 +65,23 @@ export class GroupMessages {
     return { results: (answer.body as SettleResults).results, repeated: answer.repeated };
   }
 
-  /** Whether that is how the message ended there. */
+  /** Whether the message was acked in this queue or subscription. */
   async isAcked(group: string, id: string): Promise<boolean> {
     const call = { method: 'GET', path: messagePaths.one(id), repeatable: true } as const;
     const { groups } = await this.#calls.ask<MessageStatus>(call);
     return groups.some(({ name, state }) => name === group && state === 'acked');
   }
 
-  /** Looks without consuming, one page; ready messages unless `state` says otherwise. With `search` it may be empty and still have a cursor. */
+  /**
+   * Returns one page of messages without consuming them. The default `state` is ready. With `search`, an empty page can
+   * have a cursor.
+   */
   browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
     const path = this.#paths.messages(group);
     return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
   }
 
-  /** All that `browse` finds, page after page: a page may be empty and others follow. An empty text finds all. */
+  /** Yields the matching messages of all pages. An empty text matches all. */
   async *search(
     group: string,
     text: string,
@@ -92,20 +99,22 @@ export class GroupMessages {
     } while (cursor !== undefined);
   }
 
-  /** Drops one message. @throws ChasquiError `message_not_found`, `forbidden`. */
+  /** Deletes one message. @throws ChasquiError `message_not_found`, `forbidden`. */
   async remove(group: string, id: string, options: CallOptions = {}): Promise<void> {
     const path = this.#paths.message(group, id);
     await this.#calls.call({ ...options, method: 'DELETE', path, repeatable: false });
   }
 
-  /** Dead letters back to ready: those named, or all. @throws ChasquiError `not_dead`, `seek_in_progress`. */
+  /** Makes dead letters ready again: those in `ids`, or all. @throws ChasquiError `not_dead`, `seek_in_progress`. */
   redrive(group: string, ids?: readonly string[], options: CallOptions = {}): Promise<RedriveResult> {
     const body = encodeJson(ids === undefined ? {} : { ids });
     const path = this.#paths.redrive(group);
     return this.#calls.ask({ ...options, method: 'POST', path, body, repeatable: false });
   }
 
-  /** A queue is in one partition, which its name says; where a subscription is depends on its topic. */
+  /**
+   * A routing hint for queues, whose name determines the partition. A subscription's partitions depend on its topics.
+   */
   #placeOf(group: string): Place | undefined {
     return this.#paths === queuePaths ? { queue: group } : undefined;
   }

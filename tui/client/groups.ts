@@ -5,9 +5,9 @@ import { encodeJson } from './encode-json.ts';
 import { GroupMessages } from './group-messages.ts';
 import type { CallOptions } from './transport.ts';
 
-/** Definitions and state of what delivers messages, one method a call: what queues and subscriptions have in common. */
+/** REST calls that queues and subscriptions share. */
 export class Groups<View> {
-  /** What is done with the messages of one of them. */
+  /** Calls that receive, settle and browse messages. */
   readonly messages: GroupMessages;
   protected readonly calls: AuthorizedCalls;
   protected readonly paths: GroupPaths;
@@ -23,7 +23,7 @@ export class Groups<View> {
     return this.calls.ask({ ...options, method: 'GET', path: this.paths.one(name), repeatable: true });
   }
 
-  /** Hands out nothing until it is resumed. @throws ChasquiError `forbidden`. */
+  /** Pauses delivery. Sending still works. @throws ChasquiError `forbidden`. */
   async pause(name: string, options: CallOptions = {}): Promise<void> {
     await this.calls.call({ ...options, method: 'POST', path: this.paths.pause(name), repeatable: true });
   }
@@ -33,25 +33,25 @@ export class Groups<View> {
     await this.calls.call({ ...options, method: 'POST', path: this.paths.resume(name), repeatable: true });
   }
 
-  /** Changes the options that are named. @throws ChasquiError `forbidden`. */
+  /** Changes the given options and keeps the others. @throws ChasquiError `forbidden`. */
   update(name: string, patch: QueueOptionsPatch, options: CallOptions = {}): Promise<View> {
     const body = encodeJson(patch);
     return this.calls.ask({ ...options, method: 'PATCH', path: this.paths.one(name), body, repeatable: true });
   }
 
-  /** Drops what waits (default), the dead letters, or all. @throws ChasquiError `forbidden`. */
+  /** Deletes the waiting messages (default), the dead letters, or both. @throws ChasquiError `forbidden`. */
   purge(name: string, request: PurgeRequest = {}, options: CallOptions = {}): Promise<PurgeResult> {
     const body = encodeJson(request);
     return this.calls.ask({ ...options, method: 'POST', path: this.paths.purge(name), body, repeatable: false });
   }
 
-  /** Who receives from it now. */
+  /** Lists the current consumers. */
   async consumers(name: string, options: CallOptions = {}): Promise<Consumer[]> {
     const path = this.paths.consumers(name);
     return (await this.calls.ask<ConsumerList>({ ...options, method: 'GET', path, repeatable: true })).consumers;
   }
 
-  /** Deletes it; the messages in it are dropped. @throws ChasquiError `forbidden`. */
+  /** Deletes the queue or subscription with its messages. @throws ChasquiError `forbidden`. */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
     await this.calls.call({ ...options, method: 'DELETE', path: this.paths.one(name), repeatable: false });
   }

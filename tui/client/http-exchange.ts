@@ -11,20 +11,23 @@ export interface HttpRequest {
   readonly signal: AbortSignal | undefined;
   /** Called when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
-  /** Watches the node while the request is under way: calls back when it answers nothing any more. Returns how to stop. */
+  /**
+   * Registers a callback for when the node stops responding during this request. Returns a function that unregisters
+   * it.
+   */
   readonly onSilence?: ((callback: () => void) => () => void) | undefined;
 }
 
 export interface HttpAnswer {
   readonly status: number;
-  /** The value of a header; `name` in small letters. */
+  /** Returns a header's value. `name` must be lower case. */
   header(name: string): string | undefined;
   readonly body: Buffer;
 }
 
-/** No whole answer came. */
+/** A request ended without a complete response. */
 export class ExchangeError extends Error {
-  /** `false`: the request never left this machine, so nobody has done it. */
+  /** False if the request never left this machine, so it had no effect. */
   readonly wasSent: boolean;
   readonly reason: 'aborted' | 'timed out' | 'does not answer' | 'failed';
 
@@ -40,7 +43,8 @@ export class ExchangeError extends Error {
 const userAgent = `chasqui-client (${process.pid})`;
 
 /**
- * One request and its answer. An abort is heeded until the answer begins: from then on it must not lose what the node gave.
+ * Sends one HTTP request. An abort is ignored once the response has begun, because the response may contain leased
+ * messages.
  * @throws (rejects with) ExchangeError
  */
 export function exchange(dispatcher: Dispatcher, request: HttpRequest): Promise<HttpAnswer> {
@@ -53,7 +57,7 @@ export function exchange(dispatcher: Dispatcher, request: HttpRequest): Promise<
   });
 }
 
-/** The handler tells what `request` of undici hides: whether the request was begun. */
+/** A low-level undici handler. Unlike undici's `request`, it can tell whether the request was sent. */
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #signal: AbortSignal | undefined;
   readonly #onSent: (() => void) | undefined;
@@ -135,7 +139,7 @@ interface SystemError extends Error {
 }
 
 const strangeAuthority = 'its certificate is of an authority that is not known here';
-/** In words for whoever wrote the address. */
+/** Readable explanations of connection errors. */
 const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   ENOTFOUND: 'no such host',

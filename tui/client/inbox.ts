@@ -7,25 +7,25 @@ import { ReceivedMessage } from './received-message.ts';
 import type { Settlement, Settler } from './settler.ts';
 
 export interface ReceiveOptions {
-  /** Ends the receiving; the loop then just ends. */
+  /** Stops receiving. The loop ends without an error. */
   readonly signal?: AbortSignal | undefined;
   /** Lease of each message in ms; default: that of the queue or subscription. */
   readonly leaseMs?: number | undefined;
   /** How long one long-poll waits for a message, in ms; default 10 s. */
   readonly waitMs?: number | undefined;
-  /** A name to be seen under among the consumers; default: the user. */
+  /** The name shown in the list of consumers. Default: the user name. */
   readonly consumer?: string | undefined;
-  /** How long to keep trying while no node can serve, in ms. Default: for ever, once a node has answered. */
+  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
   readonly retryForMs?: number | undefined;
 }
 
 export type InboxOptions = ReceiveOptions & PatienceOptions;
 
 /**
- * Fetches messages of one queue or subscription, through times when no node can serve.
+ * Fetches messages from one queue or subscription, and retries during outages.
  *
- * A program that crashes loses an attempt of every message that it holds, also of those that only waited for it. So it holds
- * more than it can handle now only while it settles them quickly, and never beside a message that has failed before.
+ * A crash costs an attempt of every leased message, including buffered ones. So the inbox prefetches only while the
+ * program settles quickly, and never together with a message that failed before.
  */
 export class Inbox {
   readonly #group: string;
@@ -34,7 +34,7 @@ export class Inbox {
   readonly #options: InboxOptions;
   readonly #patience: Patience;
   readonly #pace = new Pace();
-  /** The last answer had messages that failed before; more of them may follow. */
+  /** Whether the last response contained redelivered messages. More may follow, so prefetching is off. */
   #isCareful = false;
   #watched: { readonly lease: string; readonly answered: () => void } | undefined;
 
@@ -53,8 +53,9 @@ export class Inbox {
   }
 
   /**
-   * Messages for a program that can handle `now` of them at once and may hold `max`. None when none came within `waitMs`,
-   * after the signal, or when a retry is due. @throws ChasquiError
+   * Fetches messages for a program that can handle `now` at once and may hold `max`. Returns none after `waitMs`, after
+   * an abort, and after a failure that the caller should retry.
+   * @throws ChasquiError
    */
   async fetch(now: number, max: number): Promise<ReceivedMessage[]> {
     const messages = await this.#receive(this.sizeOf(now, max));
@@ -78,7 +79,7 @@ export class Inbox {
     }
   }
 
-  /** Fulfilled when a node has answered how the program settled the message. For one message at a time. */
+  /** Resolves when a node has answered the settlement of this message. Watches only one message at a time. */
   settlementOf({ lease }: ReceivedMessage): Promise<void> {
     return new Promise((answered) => {
       this.#watched = { lease, answered };
@@ -94,12 +95,11 @@ export class Inbox {
   };
 }
 
-/** Gives messages back untouched. What can no longer be given back comes back by itself when its lease ends. */
+/** Releases the unsettled messages. Errors are ignored, because the leases expire anyway. */
 export async function releaseAll(messages: Iterable<ReceivedMessage>): Promise<void> {
   await Promise.allSettled([...messages].filter((one) => !one.settled).map((one) => one.release()));
 }
 
-/** Without the fields that are undefined. */
 function request<T extends Record<string, unknown>>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }

@@ -1,17 +1,20 @@
 import { partitionOfQueue } from '../../proto/partition-hash.ts';
 import { parseNodeAddress } from './node-address.ts';
 
-/** What a call is about, where that is in one partition. */
+/** The partition that a call concerns, given directly or by a queue's name. */
 export type Place = { readonly queue: string } | { readonly partition: number };
 
-/** What a node says of the partitions of a cluster. */
+/** Partition leaders as reported by a node. */
 export interface ToldLeaders {
   readonly partitionCount: number;
   /** Partition → the address of the node that leads it. */
   readonly addresses: ReadonlyMap<number, string>;
 }
 
-/** Which node answers a call without asking another one: what was last heard of it. Where that is wrong, any node answers. */
+/**
+ * The last known leader of each partition. Calling the leader saves a hop. A wrong guess is harmless, because any node
+ * forwards.
+ */
 export class Leaders {
   #partitionCount = 0;
   #urls: ReadonlyMap<number, string> = new Map();

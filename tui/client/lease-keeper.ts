@@ -2,12 +2,12 @@ import { ChasquiError } from './chasqui-error.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 interface Held {
-  /** By our own clock, ms of `performance.now()`: the node's may differ. */
+  /** End of the lease, in `performance.now()` ms. The node's clock may differ from ours. */
   until: number;
   readonly onLost: (error: ChasquiError) => void;
 }
 
-/** Extends the leases of messages that wait or are being handled, three times in each lease. */
+/** Extends the leases of buffered and running messages, three times per lease period. */
 export class LeaseKeeper {
   readonly #leaseMs: number;
   readonly #held = new Map<ReceivedMessage, Held>();
@@ -17,19 +17,19 @@ export class LeaseKeeper {
     this.#leaseMs = leaseMs;
   }
 
-  /** From now on until `drop`; `onLost` is called once when the lease has ended all the same. */
+  /** Extends the message's lease until `drop`. Calls `onLost` once if the lease is lost anyway. */
   hold(message: ReceivedMessage, onLost: (error: ChasquiError) => void = () => {}): void {
     const until = this.#held.get(message)?.until ?? performance.now() + this.#leaseMs;
     this.#held.set(message, { until, onLost });
     this.#timer ??= setInterval(() => this.#extendAll(), this.#leaseMs / 3);
   }
 
-  /** Whether the lease is held still, as far as we know. */
+  /** Whether the lease is believed to be valid. */
   holds(message: ReceivedMessage): boolean {
     return this.#held.has(message);
   }
 
-  /** Whether the lease was still held. */
+  /** Stops extending the lease. Returns whether it was still held. */
   drop(message: ReceivedMessage): boolean {
     const held = this.#held.delete(message);
     if (this.#held.size === 0) {
@@ -52,7 +52,7 @@ export class LeaseKeeper {
     } catch (error) {
       const stale = error instanceof ChasquiError && error.code === 'stale_lease';
       if (!stale && performance.now() < held.until) return;
-      // Settled or dropped while we asked: nothing is lost.
+      // The message was settled or dropped during the request, so its lease was not lost.
       if (this.#held.get(message) !== held || message.settled) return;
       this.drop(message);
       held.onLost(stale ? error : new ChasquiError('stale_lease', { cause: error }));

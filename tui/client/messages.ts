@@ -15,16 +15,16 @@ import { GroupMessages } from './group-messages.ts';
 import type { Call, CallOptions } from './transport.ts';
 
 export interface SendOptions extends CallOptions {
-  /** Sending the same batch again under the same key does not double it; the call is then retried by itself. */
+  /** Sending the same batch again with the same key creates no duplicates. With a key, the client retries by itself. */
   readonly idempotencyKey?: string | undefined;
 }
 
-/** `repeated`: an answer was lost before, so the results may report what an earlier try did. */
+/** Results of a send. `repeated` is true after a lost response: the results may then describe an earlier try. */
 export type SendAnswer = SendResults & { readonly repeated: boolean };
 
 /**
- * Messages as the REST contract has them, one method a call; where one names a group it is a queue. Programs rather use
- * `chasqui.queue(name)` and `chasqui.topic(name)`.
+ * Low-level REST calls on messages. `group` is always a queue here. Most programs use `chasqui.queue(name)` or
+ * `chasqui.topic(name)`.
  */
 export class Messages extends GroupMessages {
   readonly #calls: AuthorizedCalls;
@@ -34,13 +34,16 @@ export class Messages extends GroupMessages {
     this.#calls = calls;
   }
 
-  /** One result per message, in order. @throws ChasquiError when the batch as a whole was refused. */
+  /**
+   * Sends a batch. Returns one result per message, in order.
+   * @throws ChasquiError when the batch as a whole was refused.
+   */
   async send(messages: readonly OutgoingJson[], options: SendOptions = {}): Promise<(Receipt | Refused)[]> {
     const { idempotencyKey, ...rest } = options;
     const headers = idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey };
     const repeatable = idempotencyKey !== undefined;
     const body = encodeJson({ messages });
-    // Within an object NaN is null, and a function is left out.
+    // Payloads are checked singly too: inside an object, NaN silently becomes null and a function is left out.
     for (const [place, { payload }] of messages.entries())
       if (
         typeof payload === 'number' ||
@@ -65,8 +68,8 @@ export class Messages extends GroupMessages {
   }
 
   /**
-   * Where a message is; with `history` also what happened to it. @throws ChasquiError `message_not_found`, `message_gone`,
-   * `invalid_message_id`.
+   * Returns a message's state and, with `history`, its past events.
+   * @throws ChasquiError `message_not_found`, `message_gone`, `invalid_message_id`.
    */
   status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
     const { history, ...rest } = options;
@@ -80,7 +83,7 @@ export class Messages extends GroupMessages {
   }
 }
 
-/** When no message was accepted the answer is a problem, which says why one by one. */
+/** Whether the body has per-message results. An error response has them too if every message was refused. */
 function hasResults(body: unknown): body is SendResults {
   return typeof body === 'object' && body !== null && Array.isArray((body as Problem).results);
 }

@@ -1,13 +1,12 @@
-/** Where a node is reached. */
 export interface NodeAddress {
-  /** As it is written down: one address, one text. */
+  /** The normalised URL. Equal addresses have equal text. */
   readonly url: string;
   readonly origin: string;
-  /** Path before `/v1`, for nodes behind a proxy; empty as a rule. */
+  /** Path before `/v1`, for nodes behind a proxy. Usually empty. */
   readonly prefix: string;
 }
 
-/** `undefined` when it is none: an http(s) URL without anything that a node cannot have. */
+/** Parses an http(s) URL without query, fragment or credentials. Returns `undefined` for anything else. */
 export function parseNodeAddress(text: string): NodeAddress | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol)) return undefined;
@@ -17,24 +16,27 @@ export function parseNodeAddress(text: string): NodeAddress | undefined {
 }
 
 /**
- * Whether an address that the node at `teller` told may be used, and be sent tokens, when the user gave `given`: only where nobody can
- * listen who could not before, and only where it means the same machine here and there.
+ * Whether the client may send its token to an address learned from the node at `teller`. The address must be as safe
+ * from eavesdropping as the configured ones. It must also mean the same machine to that node and to the client.
  */
 export function mayLearn(learned: NodeAddress, teller: NodeAddress, given: readonly NodeAddress[]): boolean {
   const { hostname } = new URL(learned.origin);
-  // Where a node listens on all its addresses it did not say at which one it is reached.
+  // A wildcard address does not say how to reach the node.
   if (hostname === '0.0.0.0' || hostname === '[::]') return false;
   if (isLoopback(learned) && !isLoopback(teller)) return false;
   return secrecyOf(learned) >= secrecyAskedBy(given);
 }
 
-/** Who may listen on the way: 0, whoever has the network; 1, whoever has this machine; 2, nobody. */
+/** Protection from eavesdropping: 0 for plain HTTP over a network, 1 for loopback, 2 for TLS. */
 function secrecyOf(address: NodeAddress): number {
   if (address.origin.startsWith('https:')) return 2;
   return isLoopback(address) ? 1 : 0;
 }
 
-/** Never from https to http; and from this machine to the network only where the user did so. */
+/**
+ * The protection that learned addresses need: TLS if any configured address has it, otherwise the weakest configured
+ * level.
+ */
 function secrecyAskedBy(given: readonly NodeAddress[]): number {
   const levels = given.map(secrecyOf);
   return levels.includes(2) ? 2 : Math.min(...levels);

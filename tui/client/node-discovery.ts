@@ -3,27 +3,27 @@ import { clusterPaths } from '../../proto/http/paths.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import type { CallOptions, NodeWatcher, Transport } from './transport.ts';
 
-/** Hears the addresses beside the given ones, when they are others than before. */
+/** Called when the set of learned addresses changes. */
 export type OnLearned = (learned: readonly string[]) => void | Promise<void>;
 
 export interface DiscoveryOptions {
-  /** Whether what nodes tell is used. */
+  /** Whether to use addresses learned from the cluster. */
   readonly learnNodes: boolean;
-  /** What was learned before. */
+  /** Addresses that an earlier client learned. */
   readonly learned?: readonly string[] | undefined;
   readonly onLearned?: OnLearned;
 }
 
 const refreshAfterMs = 60_000;
-/** After a node was lost, or nobody could say. */
+/** Delay of the next discovery after a node or a discovery failed. */
 const againAfterMs = 1_000;
 const learnTimeoutMs = 5_000;
-/** How long a client that closes lets it end, for the sake of the next one. */
+/** How long `close()` waits for a running discovery, so that the next client can use its result. */
 const lingerMs = 250;
 
 /**
- * Learns which nodes there are: after the first answer of any, now and then, and when one is lost. Only while calls are made, and none of
- * them waits for it. What it may learn is for `NodeList` to say.
+ * Learns the cluster's nodes: after the first response, about once a minute, and after a node fails. It runs only while
+ * the client makes calls, and no call waits for it. `NodeList` decides which addresses are safe.
  */
 export class NodeDiscovery implements NodeWatcher {
   readonly #calls: AuthorizedCalls;
@@ -42,11 +42,11 @@ export class NodeDiscovery implements NodeWatcher {
     this.#known = textOf(options.learned ?? []);
     this.#onLearned = options.onLearned;
     this.#mayLearn = options.learnNodes;
-    // Nobody answers who is not signed in.
+    // Nodes describe the cluster only to authenticated clients.
     if (this.#mayLearn && calls.hasToken) transport.watch(this);
   }
 
-  /** The cluster as a node sees it; its nodes are then known. */
+  /** Fetches the cluster's state and learns its nodes and leaders. */
   async cluster(options: CallOptions = {}): Promise<Cluster> {
     this.#dueAt = Number.POSITIVE_INFINITY;
     let dueInMs = againAfterMs;
@@ -63,7 +63,7 @@ export class NodeDiscovery implements NodeWatcher {
 
   answered(): void {
     if (performance.now() < this.#dueAt || this.#closing.signal.aborted) return;
-    // Nobody asked for it: where it fails, what is known goes on to be used.
+    // A background discovery may fail silently: the known nodes stay in use.
     this.#asking ??= this.cluster({ signal: this.#closing.signal, timeoutMs: learnTimeoutMs }).then(nothing, nothing);
     void this.#asking.finally(() => {
       this.#asking = undefined;
@@ -74,7 +74,7 @@ export class NodeDiscovery implements NodeWatcher {
     this.#dueAt = Math.min(this.#dueAt, performance.now() + againAfterMs);
   }
 
-  /** Learns no more; when what was learned is kept. */
+  /** Stops discovery. Resolves when the learned addresses are saved. */
   async close(): Promise<void> {
     if (this.#asking !== undefined && this.#onLearned !== undefined) await this.#linger(this.#asking);
     this.#closing.abort();
@@ -84,14 +84,14 @@ export class NodeDiscovery implements NodeWatcher {
   #learn({ nodes = [], partitions = [], partitionCount }: Cluster, teller: string): void {
     if (!this.#mayLearn || this.#closing.signal.aborted) return;
     const told = nodes.map(({ address, live, draining = false }) => ({ address, isPreferred: live && !draining }));
-    // An answer that names no node is not of one that knows.
+    // An empty node list means that the responding node does not know the cluster.
     const addressOf = new Map(nodes.map(({ name, address }) => [name, address]));
     const addresses = new Map(partitions.map(({ partition, leader }) => [partition, addressOf.get(leader) ?? '']));
     if (told.length > 0) this.#transport.learn(told, { partitionCount, addresses }, teller);
     const { learned } = this.#transport;
     if (textOf(learned) === this.#known) return;
     this.#known = textOf(learned);
-    // Where it cannot be kept, the next client learns it anew.
+    // If saving fails, the next client learns the addresses again.
     this.#telling = this.#telling.then(() => this.#onLearned?.(learned)).catch(nothing);
   }
 

@@ -2,19 +2,19 @@ import { ChasquiError } from './chasqui-error.ts';
 import { Node } from './node.ts';
 import { mayLearn, type NodeAddress, parseNodeAddress } from './node-address.ts';
 
-/** What a node says of one of the cluster. */
+/** A cluster member as reported by a node. */
 export interface ToldNode {
   readonly address: string;
-  /** It lives and is to go on. */
+  /** Whether the node is up and not draining. */
   readonly isPreferred: boolean;
 }
 
 export interface KnownNodes {
-  /** As the user named them. */
+  /** Addresses that the user gave. */
   readonly nodes: readonly string[];
-  /** What they said before. */
+  /** Addresses learned from the cluster earlier. */
   readonly learned?: readonly string[] | undefined;
-  /** The authority of their certificates, as PEM; undefined: one that everybody trusts. */
+  /** The CA certificate of the nodes, as PEM, if the CA is private. */
   readonly ca?: string | undefined;
 }
 
@@ -23,15 +23,15 @@ interface Learned {
   readonly isPreferred: boolean;
 }
 
-/** More than a cluster has; each may cost a connection. */
+/** Limit for the list, because each node may cost a connection. No cluster is this large. */
 const nodesMax = 64;
 
-/** The nodes a client may use: those it was given, always, and those it was told of. Taken in turn, those that rest last. */
+/** The configured and the learned nodes of a client. Calls use them round robin, and failed nodes last. */
 export class NodeList {
   readonly #ca: string | undefined;
   readonly #given: readonly Node[];
   #nodes: readonly Node[];
-  /** Not in the list any more; their running calls may end. */
+  /** Nodes that were removed from the list and may still have calls in flight. */
   readonly #leaving = new Set<Node>();
   #turn = 0;
 
@@ -51,24 +51,24 @@ export class NodeList {
     this.#turn = Math.floor(Math.random() * this.#nodes.length);
   }
 
-  /** Given ones first. */
+  /** All addresses, the configured ones first. */
   get urls(): readonly string[] {
     return this.#nodes.map((node) => node.url);
   }
 
-  /** One that answers, as far as is known; where none does, the first. */
+  /** The address of a node that is believed to be up. If all are down, the first address. */
   get answering(): string {
     return (this.#nodes.find(({ rests }) => !rests) ?? this.#nodes[0]!).url;
   }
 
-  /** Those it was told of and not given. */
+  /** Addresses learned from the cluster. */
   get learned(): readonly string[] {
     return this.urls.slice(this.#given.length);
   }
 
   /**
-   * The one at `best`, if it can be had; else the next one in turn, if possible not one of `tried`; of those that rest the one
-   * whose rest ends first.
+   * Picks a node: `best` if it is healthy, otherwise the next untried one. Among failed nodes, the one whose cooldown
+   * ends first.
    */
   next(tried: ReadonlySet<Node>, best?: string): Node {
     const fresh = this.#nodes.filter((node) => !tried.has(node));
@@ -79,13 +79,13 @@ export class NodeList {
     return chosen;
   }
 
-  /** Whether a node that `next` would give could do better than those that were tried. */
+  /** Whether an untried node is worth an immediate retry. */
   hasOther(tried: ReadonlySet<Node>): boolean {
     const awake = this.#nodes.filter((node) => !node.rests);
     return (awake.length > 0 ? awake : this.#nodes).some((node) => !tried.has(node));
   }
 
-  /** Takes over what a node says about the cluster, as far as its addresses may be used. */
+  /** Replaces the learned nodes with the reported ones. Skips unsafe addresses. */
   learn(told: readonly ToldNode[], tellerUrl: string): void {
     const teller = toAddress(tellerUrl);
     const given = this.#given.map(({ address }) => address);
@@ -102,7 +102,7 @@ export class NodeList {
     this.#replaceLearned(learned.slice(0, nodesMax - given.length));
   }
 
-  /** Every node and why it cannot be used, for a person. */
+  /** Lists each node with its last failure, for an error message. */
   troubles(): string {
     return this.#nodes.map(({ url, trouble = 'not tried' }) => `${url}: ${trouble}`).join('; ');
   }
@@ -133,7 +133,7 @@ export class NodeList {
     for (const node of before.values()) this.#letGo(node);
   }
 
-  /** Its running calls end by themselves. */
+  /** Closes a node's connections after its running calls have finished. */
   #letGo(node: Node): void {
     this.#leaving.add(node);
     const forget = () => this.#leaving.delete(node);
@@ -149,5 +149,5 @@ function toAddress(text: string): NodeAddress {
   });
 }
 
-/** Most addresses that are none only lack the `http://`. */
+/** Suggests a correction: most invalid addresses only lack `http://`. */
 const withScheme = (text: string): string | undefined => parseNodeAddress(`http://${text}`)?.url;

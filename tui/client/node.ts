@@ -1,5 +1,5 @@
 import { rootCertificates } from 'node:tls';
-// By its file: Bun has an incomplete `undici` of its own, which takes the place of the package under its plain name.
+// Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
 import { Pool } from 'undici/index.js';
 import { clusterPaths } from '../../proto/http/paths.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
@@ -7,31 +7,31 @@ import { exchange, type HttpAnswer } from './http-exchange.ts';
 import type { NodeAddress } from './node-address.ts';
 import { SilenceWatch } from './silence-watch.ts';
 
-/** The first rest of a node that failed, and the longest. */
+/** How long a failed node is avoided. */
 const resting: Backoff = { baseMs: 500, maxMs: 10_000 };
 const connectTimeoutMs = 3_000;
 const probeTimeoutMs = 2_000;
 
 /**
- * A node as one client knows it, and its connections. One that fails rests. When its rest is over it is asked in the background whether it
- * serves, so that no call waits for what is still down; only where no node is left do calls try it themselves.
+ * A node's connection pool and health. A failed node is avoided for a cooldown. Afterwards it is probed in the
+ * background, so no call waits for a node that is still down. Calls try it directly only if no other node is left.
  */
 export class Node {
   readonly address: NodeAddress;
   readonly pool: Pool;
   readonly silence = new SilenceWatch((signal) => this.#askReady(signal));
-  /** The cluster says so: it lives and is to go on. */
+  /** Whether the cluster reports the node as up and not draining. */
   isPreferred = true;
-  /** Why it rests. */
+  /** The reason for the last failure. */
   trouble: string | undefined;
   #failures = 0;
   #restUntil = 0;
   #probing = false;
 
-  /** `ca`: whom to trust beside whom everybody trusts, as PEM. */
+  /** `ca` is a PEM certificate to trust in addition to the public CAs. */
   constructor(address: NodeAddress, ca?: string) {
     this.address = address;
-    // Deadlines are the transport's own: long-polls are silent for up to a minute.
+    // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets its own deadlines.
     const connect = { timeout: connectTimeoutMs, ...(ca === undefined ? {} : { ca: [...rootCertificates, ca] }) };
     this.pool = new Pool(address.origin, { connect, headersTimeout: 0, bodyTimeout: 0 });
   }
@@ -44,12 +44,15 @@ export class Node {
     return this.#failures > 0;
   }
 
-  /** Order of those that rest: whose rest ends first, ms of `performance.now()`. */
+  /** End of the cooldown, in `performance.now()` ms. */
   get restUntil(): number {
     return this.#restUntil;
   }
 
-  /** Many calls may meet one failure: it counts once. @param atLeastMs what the node asked for. */
+  /**
+   * Starts a cooldown. Failures during the cooldown do not extend it.
+   * @param atLeastMs the wait that the node asked for.
+   */
   failed(why: string, atLeastMs = 0): void {
     this.trouble = why;
     if (this.rests && performance.now() < this.#restUntil) return;
@@ -63,7 +66,7 @@ export class Node {
     this.#failures = 0;
   }
 
-  /** Asks a node whose rest is over whether it serves. */
+  /** Checks in the background whether a failed node is ready again, once its cooldown is over. */
   probe(): void {
     if (!this.rests || this.#probing || performance.now() < this.#restUntil) return;
     this.#probing = true;

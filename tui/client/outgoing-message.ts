@@ -7,9 +7,9 @@ import { encodeJson, wrongField } from './encode-json.ts';
 /** A message to send. docs/options.md explains its options. */
 export interface OutgoingMessage extends MessageOptions {
   /**
-   * Any JSON value; or bytes, as an ArrayBuffer, a view of one or a Blob; or, with a `contentType` that is not JSON, text. To send JSON text
-   * exactly as it is, give its bytes and the content type `application/json`. A Blob is read before it is sent, and messages sent meanwhile
-   * go first.
+   * A JSON value, bytes (ArrayBuffer, typed array or Blob), or text with a `contentType` that is not JSON. To send JSON
+   * text unchanged, pass its bytes with the content type `application/json`. A Blob is read first, so later messages
+   * may overtake it.
    */
   readonly payload: unknown;
   /** Deliver the message at this time or later. Use either this or `delayMs`. */
@@ -17,13 +17,13 @@ export interface OutgoingMessage extends MessageOptions {
 }
 
 /**
- * A message as the text of its JSON object, begun with `start` (`{"queue":"orders"`) and without the closing brace, so that a sequence
- * number can follow. Each message is turned into text once.
+ * Encodes a message once for all retries. The JSON begins with `start` (`{"queue":"orders"`) and lacks the closing
+ * brace, so a sequence number can follow.
  * @throws ChasquiError `invalid_request` naming the field that is wrong, `payload_too_large`.
  */
 export function encodeMessage(start: string, message: OutgoingMessage): string {
   let text = start + encodePayload(message);
-  // Names are looked at one by one so that a misspelt or later option is refused, not ignored.
+  // Every field is checked, so a misspelt or unsupported option is refused and not ignored.
   for (const name in message) {
     const value = (message as unknown as Record<string, unknown>)[name];
     if (name === 'payload' || value === undefined) continue;
@@ -33,7 +33,7 @@ export function encodeMessage(start: string, message: OutgoingMessage): string {
   return text;
 }
 
-/** The field that says where in a topic, with the comma before it; nothing for the topic itself. */
+/** Encodes the `path` field with its leading comma. An empty path gives no field. */
 export function encodePath(path: string): string {
   return path === '' ? '' : `,"path":${text(path, 'path', limits.addressBytesMax)}`;
 }
@@ -60,7 +60,7 @@ function encodePayload({ payload, contentType }: OutgoingMessage): string {
     return encodeBytes(Buffer.from(payload));
   if (payload === undefined) throw wrongField('/payload', 'is missing: write send({ payload: … })');
   const json = encodeJson(payload, '/payload');
-  // UTF-8 has at least a byte and at most three for each unit of the text, so most need no count.
+  // A UTF-16 unit takes at most three bytes in UTF-8, so short payloads need no byte count.
   if (json.length * 3 > limits.payloadBytesMax) checkSize(Buffer.byteLength(json));
   return `,"payload":${json}`;
 }
@@ -70,7 +70,10 @@ function encodeBytes(bytes: ArrayBufferView): string {
   return `,"payloadBase64":"${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64')}"`;
 }
 
-/** Here, because a message that is refused alone leaves a hole in the numbers of its request. */
+/**
+ * The size is checked in the client because a message that the node refuses leaves a gap in the request's sequence
+ * numbers.
+ */
 function checkSize(bytes: number): void {
   if (bytes > limits.payloadBytesMax)
     throw new ChasquiError('payload_too_large', { detail: `The payload has ${bytes} bytes.` });

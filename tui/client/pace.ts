@@ -1,7 +1,7 @@
-/** A settlement that is older, in ms, says nothing about the pace of now. */
+/** The time window over which settlements are counted. */
 const momentMs = 50;
 
-/** How fast a program settles its messages. So many may be fetched for it at once without waiting long. */
+/** Measures how fast a program settles messages. The result limits prefetching. */
 export class Pace {
   #settledAt: number[] = [];
 
@@ -9,7 +9,7 @@ export class Pace {
     this.#settledAt.push(performance.now());
   }
 
-  /** Messages settled within the last moment. */
+  /** Number of messages settled within the window. */
   get recent(): number {
     const since = performance.now() - momentMs;
     this.#settledAt = this.#settledAt.filter((at) => at >= since);

@@ -7,11 +7,11 @@ export interface PatienceOptions {
   readonly backoff: Backoff;
   /** How long to keep trying until the first answer, in ms. */
   readonly timeoutMs: number;
-  /** How long to keep trying while no node can serve, in ms. Default: for ever, once a node has answered. */
+  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
   readonly retryForMs?: number | undefined;
 }
 
-/** How long a consumer or a feed, which asks again and again, goes on through failures that pass. */
+/** Decides how long a consumer or a feed retries after temporary failures. */
 export class Patience {
   readonly #options: PatienceOptions;
   #failures = 0;
@@ -29,11 +29,14 @@ export class Patience {
     this.#failures = 0;
   }
 
-  /** Waits until another try is due, or the signal fires. @throws `error` when no other try can help, or patience has run out. */
+  /**
+   * Waits until the next retry is due or the signal aborts.
+   * @throws `error` if it is not retryable or the time is used up.
+   */
   async pauseAfter(error: unknown): Promise<void> {
     if (!(error instanceof ChasquiError) || !error.retryable) throw error;
     const { backoff, signal, timeoutMs } = this.#options;
-    // A long-poll whose answer was lost has reached a node: its time was not spent in vain.
+    // A long-poll whose response was lost did reach a node, so its time does not count as outage.
     if (error.code === 'outcome_unknown') this.#triedSince += performance.now() - this.#askedSince;
     if (this.#failures++ === 0 && this.#answered) this.#triedSince = performance.now();
     const delayMs = Math.max(backoffMs(backoff, this.#failures), error.retryAfterMs ?? 0);

@@ -1,13 +1,15 @@
 import { findValues, type Span } from '../../proto/json-text.ts';
 
-/** The payload of a message as the REST contract has it. */
+/** The payload fields of a message in the REST API. */
 export interface PayloadJson {
   readonly payload?: unknown;
   readonly payloadBase64?: string | undefined;
   readonly payloadText?: string | undefined;
 }
 
-/** The payloads in the text of one answer. They are looked for when the first one is asked for: most programs want values alone. */
+/**
+ * Locates the payloads in the bytes of a response. The search is lazy, because most programs only need parsed values.
+ */
 class AnswerPayloads {
   readonly #json: Buffer;
   readonly #path: readonly string[];
@@ -25,7 +27,7 @@ class AnswerPayloads {
   }
 }
 
-/** A node writes nothing between a payload and its neighbours: white space there belongs to the payload. */
+/** Includes the white space around a payload. A node adds none, so that space belongs to the payload. */
 function withSpaceAround(json: Buffer, { start, end }: Span): Buffer {
   let [from, to] = [start, end];
   while (json[from - 1]! <= 0x20) from -= 1;
@@ -33,7 +35,9 @@ function withSpaceAround(json: Buffer, { start, end }: Span): Buffer {
   return json.subarray(from, to);
 }
 
-/** Gives back the object it is made of, so that the fields of a subclass become those of that object. */
+/**
+ * A base class whose constructor returns its argument. A subclass thereby adds private fields to an existing object.
+ */
 class SameObject {
   constructor(object: object) {
     // biome-ignore lint/correctness/noConstructorReturn: this is what the class is for
@@ -42,8 +46,8 @@ class SameObject {
 }
 
 /**
- * Adds to a parsed message where the text of its payload is. A private field is seen by nobody else: not by `JSON.stringify`, nor in a
- * comparison, nor in what `console.log` prints. It costs nothing, where a WeakMap costs a quarter of parsing the message.
+ * Attaches the position of the payload's text to a parsed message. Private fields are invisible to `JSON.stringify`,
+ * comparisons and `console.log`. They cost nothing, while a WeakMap adds a quarter to the parsing time.
  */
 class Origin extends SameObject {
   readonly #payloads: AnswerPayloads;
@@ -63,8 +67,7 @@ class Origin extends SameObject {
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /**
- * Keeps the text of the payloads of an answer, which `body` was parsed from: a list of `messages`, or one message. Parsing has changed long
- * numbers, spaces and repeated names.
+ * Links the messages in `body` to their original text in `json`. Parsing loses long numbers, spaces and repeated names.
  */
 export function keepPayloadText(json: Buffer, body: unknown): void {
   if (!isObject(body)) return;
@@ -77,8 +80,8 @@ export function keepPayloadText(json: Buffer, body: unknown): void {
 }
 
 /**
- * The bytes of a payload as they were sent. Of a copy of a message, or one that came from no node, the value is written as JSON. Not to be
- * changed: they may be a part of the answer.
+ * Returns a payload's bytes as they were sent. Do not modify them: they may share memory with the response. For a
+ * copied or hand-made message, the value is encoded as JSON.
  */
 export function payloadBytes(message: PayloadJson): Buffer {
   const { payloadBase64, payloadText } = message;

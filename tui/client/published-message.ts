@@ -2,10 +2,10 @@ import type { FeedMessage as FeedMessageJson } from '../../proto/http/feeds.ts';
 import { parseWithBigints } from '../../proto/json-format.ts';
 import { payloadBytes } from './payload-bytes.ts';
 
-/** What every message that comes out of the broker has. */
+/** The fields that every message from the broker has. */
 export type PublishedJson = Omit<FeedMessageJson, 'queue' | 'dueAt'>;
 
-/** A message as its sender made it. */
+/** The content and the metadata of a stored message. */
 export class PublishedMessage {
   readonly #json: PublishedJson;
 
@@ -21,7 +21,7 @@ export class PublishedMessage {
     return this.#json.key;
   }
 
-  /** Where it was published, topic and path, when that is a topic. */
+  /** The topic and path that the message was published to. Undefined for a queue message. */
   get address(): string | undefined {
     return this.#json.address;
   }
@@ -43,7 +43,7 @@ export class PublishedMessage {
   }
 
   /**
-   * The payload as a value. With `bigint` integers that a number cannot hold exactly come as `bigint`; otherwise they are rounded.
+   * Parses the payload as JSON. Integers too large for a number are rounded, or returned as `bigint` with that option.
    * @throws SyntaxError when it is not JSON.
    */
   json<T = unknown>({ bigint = false }: { readonly bigint?: boolean } = {}): T {

@@ -8,14 +8,14 @@ import { sendAll } from './send-all.ts';
 import type { Sender } from './sender.ts';
 import type { CallOptions } from './transport.ts';
 
-/** What all queues of a client share. */
+/** Dependencies shared by all queue handles of one client. */
 export interface QueueParts extends GroupParts<Queue> {
   readonly groups: Queues;
   readonly sender: Sender;
   readonly feed: OpenFeed;
 }
 
-/** One queue: send to it, receive from it, work on it. Holds nothing: make as many as you like. */
+/** A handle for one queue. It holds no resources, so you can create as many as you like. */
 export class QueueClient extends GroupClient<Queue> {
   readonly #parts: QueueParts;
 
@@ -25,11 +25,11 @@ export class QueueClient extends GroupClient<Queue> {
   }
 
   /**
-   * Sends one message, or several, to be durable when the promise is fulfilled; sent again after a lost answer, never doubled.
-   * Sends that meet share a request, in order. Several: all are tried; when some were refused it rejects with the first
-   * refusal, whose `results` say what became of each.
+   * Sends one message or a list. Resolves when they are durable. Retries never create duplicates. Concurrent sends
+   * share a request and keep their order. Every message of a list is tried. If some are refused, the error's `results`
+   * has the outcome of each.
    * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`, …;
-   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when too much waits to be sent.
+   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
    */
   send(message: OutgoingMessage, options?: CallOptions): Promise<Receipt>;
   send(messages: readonly OutgoingMessage[], options?: CallOptions): Promise<Receipt[]>;
@@ -39,14 +39,14 @@ export class QueueClient extends GroupClient<Queue> {
   }
 
   /**
-   * What is accepted from now on, as it comes; nothing is consumed. Leaving the loop ends it.
-   * @throws ChasquiError when it cannot go on: `queue_not_found` also when the queue is deleted, `invalid_token`, …
+   * Watches new messages without consuming them. Leave the loop to stop.
+   * @throws ChasquiError on a permanent error: `queue_not_found` also when the queue is deleted, `invalid_token`, …
    */
   feed(options: FeedOptions = {}): AsyncGenerator<FeedMessage, void, undefined> {
     return this.#parts.feed({ queue: this.name }, options);
   }
 
-  /** Deletes it; the messages in it are dropped. @throws ChasquiError `queue_not_empty` with `ifEmpty`, `forbidden`. */
+  /** Deletes the queue with its messages. @throws ChasquiError `queue_not_empty` with `ifEmpty`, `forbidden`. */
   remove(options?: CallOptions & { readonly ifEmpty?: boolean }): Promise<void> {
     return this.#parts.groups.remove(this.name, options);
   }

@@ -6,7 +6,7 @@ import { encodeJson } from './encode-json.ts';
 import { Groups } from './groups.ts';
 import type { CallOptions } from './transport.ts';
 
-/** Definitions and state of queues, one method a call. */
+/** REST calls that manage queues. */
 export class Queues extends Groups<Queue> {
   constructor(calls: AuthorizedCalls) {
     super(calls, queuePaths);
@@ -23,7 +23,7 @@ export class Queues extends Groups<Queue> {
     return createUnlessThere({ create, find, exists: 'queue_exists', wanted, optionsOf: (found) => found.options });
   }
 
-  /** One page; `cursor` of the answer asks for the next, absent on the last. */
+  /** Returns one page of queues. Pass its `cursor` to get the next page. The last page has none. */
   list(query: ListQueuesQuery = {}, options: CallOptions = {}): Promise<QueuePage> {
     return this.calls.ask({ ...options, method: 'GET', path: this.paths.all, query, repeatable: true });
   }

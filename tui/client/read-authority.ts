@@ -2,7 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { ChasquiError } from './chasqui-error.ts';
 
-/** The certificate of an authority as PEM. @throws (rejects with) ChasquiError `invalid_request` when there is none in the file */
+/**
+ * Reads a CA certificate from a PEM file.
+ * @throws (rejects with) ChasquiError `invalid_request` when there is none in the file
+ */
 export async function readAuthority(file: string): Promise<string> {
   try {
     const text = await readFile(file, 'utf8');

@@ -12,33 +12,33 @@ export interface ReceiveLoopParts {
   readonly max: number;
 }
 
-/** How long the next message waits for the program to settle one that failed before. */
+/** How long the loop waits for a redelivered message to be settled before it fetches the next one. */
 const aloneMs = 1_000;
 const end = { done: true, value: undefined } as const;
 
 /**
- * Messages one after the other, fetched several at a time for a program that settles them quickly. Leaving gives back what
- * was not settled. This is no generator: one takes several turns of promises for each message, half of the cost of receiving.
+ * An async iterator over received messages. It prefetches for fast programs and releases unsettled messages when the
+ * loop is left. It is not a generator, whose extra promises would be half of the cost of receiving.
  */
 export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void, undefined>, AsyncDisposable {
   readonly #signal: AbortSignal;
   readonly #open: () => Promise<ReceiveLoopParts | undefined>;
   readonly #onEnd: () => void;
-  /** Fetched and not handed to the program yet; their leases are kept. */
+  /** Prefetched messages. Their leases are extended. */
   readonly #waiting: ReceivedMessage[] = [];
-  /** Handed to the program and not settled when last looked at. */
+  /** Messages given to the program that may still be unsettled. */
   #handed: ReceivedMessage[] = [];
   #parts: ReceiveLoopParts | undefined;
   #fetching: Promise<void> | undefined;
   #ended = false;
-  /** When the program has settled the last message, if that one had failed before. */
+  /** Resolves when the program has settled the last redelivered message. */
   #settledAlone: Promise<void> | undefined;
-  /** The program wants several messages before it settles the first. */
+  /** Whether the program collects several messages before it settles the first. */
   #isCollecting = false;
 
   /**
-   * @param open called once, by the first `next`; without parts there is nothing to receive.
-   * @param onEnd called once when nothing more will be handed out.
+   * @param open called once, by the first `next`. Returning `undefined` ends the loop.
+   * @param onEnd called once when the loop ends.
    */
   constructor(signal: AbortSignal, open: () => Promise<ReceiveLoopParts | undefined>, onEnd: () => void) {
     this.#signal = signal;
@@ -64,7 +64,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
     await this.leave();
   }
 
-  /** Hands out no more, and gives back everything that is not settled. */
+  /** Ends the loop and releases all unsettled messages. */
   async leave(): Promise<void> {
     if (!this.#ended) {
       this.#ended = true;
@@ -78,7 +78,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
     while (!this.#ended && !this.#signal.aborted) {
       const message = this.#waiting.shift();
       if (message === undefined) return undefined;
-      // One whose lease was lost meanwhile is someone else's by now.
+      // A message whose lease was lost may be with another consumer by now.
       if (!this.#parts!.keeper.drop(message)) continue;
       this.#handed.push(message);
       if (message.attempt > 1) this.#settledAlone = this.#parts!.inbox.settlementOf(message);
@@ -89,7 +89,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
 
   async #wait(): Promise<IteratorResult<ReceivedMessage, void>> {
     while (!this.#ended && !this.#signal.aborted) {
-      // Calls of `next` that meet share a fetch.
+      // Concurrent calls of `next` share one fetch.
       this.#fetching ??= this.#fetch().finally(() => {
         this.#fetching = undefined;
       });
@@ -111,7 +111,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
         keeper.hold(message);
         this.#waiting.push(message);
       }
-      // What came after the loop was left has nobody to go to.
+      // Release messages that arrived after the loop was left.
       if (this.#ended) await this.leave();
     } catch (error) {
       await this.leave();
@@ -120,8 +120,8 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
   }
 
   /**
-   * Gives the program time to settle a message that failed before, so that a crash costs an attempt of this message only.
-   * A program that wants several messages first would never get there: it is waited for once, and not for long.
+   * Waits for a redelivered message to be settled, so that a crash costs only this message an attempt. A program that
+   * collects messages first would never settle it. So the wait is short, and is skipped after one timeout.
    */
   async #leaveAlone(): Promise<void> {
     if (this.#settledAlone === undefined || this.#isCollecting) return;
@@ -133,7 +133,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
     this.#isCollecting = late.signal.aborted;
   }
 
-  /** Messages that a program never settles must not be kept for ever. A node leases no more than `leasedMax` at a time. */
+  /** Bounds memory if a program never settles. A node leases at most `leasedMax` messages at a time. */
   #forgetOld(): void {
     this.#handed = this.#handed.filter((one) => !one.settled).slice(-limits.leasedMax);
   }

@@ -12,7 +12,7 @@ export interface NackOptions {
 
 /** A message that is leased to this program until it is settled or `leaseUntil` has passed. */
 export class ReceivedMessage extends PublishedMessage {
-  /** Name of the queue or subscription that it comes from. */
+  /** Name of the queue or subscription that delivered the message. */
   readonly group: string;
   readonly #delivery: Delivery;
   readonly #settle: (settlement: Settlement) => Promise<Settled>;
@@ -28,22 +28,25 @@ export class ReceivedMessage extends PublishedMessage {
     this.#leaseUntil = new Date(delivery.leaseUntil);
   }
 
-  /** Which delivery of the message this is, from 1. */
+  /** The number of this delivery attempt, from 1. */
   get attempt(): number {
     return this.#delivery.attempt;
   }
 
-  /** Its consumers were lost again and again: nothing is to be handled beside it, or a crash costs others an attempt. */
+  /**
+   * Whether this message probably crashes its consumers. Handle it alone, or a crash costs other messages an attempt
+   * too.
+   */
   get alone(): boolean {
     return this.#delivery.alone === true;
   }
 
-  /** The token that settles it, for `settle` of its queue or subscription. */
+  /** The lease token, for the `settle` method of the queue or subscription. */
   get lease(): string {
     return this.#delivery.lease;
   }
 
-  /** By the node's clock. */
+  /** End of the lease, by the node's clock. */
   get leaseUntil(): Date {
     return this.#leaseUntil;
   }
@@ -58,15 +61,16 @@ export class ReceivedMessage extends PublishedMessage {
     return this.#outcome;
   }
 
-  /** Done. Like all that settle, rejects with ChasquiError `stale_lease` when the lease has ended. */
+  /** Marks the message as done. Every way to settle rejects with ChasquiError `stale_lease` if the lease has ended. */
   ack(): Promise<void> {
-    // Fulfilled with what nobody looks at; another promise to hide it would cost as much as the ack.
+    // The cast hides the result. Hiding it with another promise would cost as much as the ack itself.
     return this.#end({ kind: 'ack', lease: this.lease, id: this.id }) as Promise<unknown> as Promise<void>;
   }
 
   /**
-   * Not done: given back, handed out again after `delayMs`; `error` is kept and shown with the message. With `temporary` the
-   * message is not the reason: no attempt is counted, and the node lengthens the pause each time in a row.
+   * Marks this attempt as failed. The message is delivered again after `delayMs`, and `error` is stored with it. Use
+   * `temporary` if the message is not at fault: no attempt is counted, and the pause grows with each such failure in a
+   * row.
    */
   async nack(options: NackOptions = {}): Promise<void> {
     const error = options.error === undefined ? {} : { error: cut(options.error) };
@@ -76,7 +80,7 @@ export class ReceivedMessage extends PublishedMessage {
     this.#outcome = await this.#end({ kind: 'nack', lease: this.lease, ...delayMs, ...error, ...temporary });
   }
 
-  /** Never to be done: to the dead letters. */
+  /** Makes the message a dead letter at once. */
   async reject(reason?: string): Promise<void> {
     this.#outcome = await this.#end({
       kind: 'reject',
@@ -85,12 +89,12 @@ export class ReceivedMessage extends PublishedMessage {
     });
   }
 
-  /** Given back untouched: no attempt is counted. */
+  /** Returns the message unprocessed. No attempt is counted. */
   async release(): Promise<void> {
     await this.#end({ kind: 'release', lease: this.lease });
   }
 
-  /** Keeps the lease for `leaseMs` from now; gives back until when. */
+  /** Extends the lease to `leaseMs` from now. Returns its new end. */
   async extend(leaseMs: number): Promise<Date> {
     checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
     const { leaseUntil } = await this.#settle({ kind: 'extend', lease: this.lease, leaseMs });
@@ -104,14 +108,14 @@ export class ReceivedMessage extends PublishedMessage {
   }
 }
 
-/** Looked at here because one wrong settlement would spoil the request for all that share it. */
+/** Validates a number in the client, because one invalid settlement would fail the whole shared request. */
 function checked(name: string, value: number, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
   const message = `is not an integer from ${min} to ${max}`;
   throw new ChasquiError('invalid_request', { detail: `${name} ${message}.`, issues: [{ path: `/${name}`, message }] });
 }
 
-/** Reasons are cut to what a node takes, never in the middle of a character. */
+/** Truncates a reason to the node's limit, at a character boundary. */
 function cut(text: string): string {
   const bytes = Buffer.from(text);
   if (bytes.length <= limits.reasonBytesMax) return text;

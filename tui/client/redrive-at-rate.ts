@@ -1,7 +1,7 @@
 import { limits } from '../../proto/limits.ts';
 import { askPatiently, type Pause } from './ask-patiently.ts';
 
-/** Some dead letters, and how many were looked at to find them. */
+/** A page of dead letter ids, and the number of dead letters searched to find them. */
 export interface LetterPage {
   readonly ids: readonly string[];
   readonly looked: number;
@@ -9,27 +9,30 @@ export interface LetterPage {
 
 interface Redriving extends Pause {
   readonly pages: AsyncIterable<LetterPage> | Iterable<LetterPage>;
-  /** At most; infinite: as fast as it goes. */
+  /** Most messages per second. Infinity means no limit. */
   readonly perSecond: number;
-  /** Makes dead letters ready again, and gives how many. */
+  /** Makes dead letters ready again and returns their number. */
   readonly redrive: (ids: readonly string[]) => Promise<number>;
 }
 
-/** So many calls a second while that is enough … */
+/** The target number of calls per second. Only high rates need more. */
 const callsPerSecond = 10;
-/** … and so many messages in each at most: few calls, and still someone sees that it goes on. */
+/** Most messages per call: large enough to save calls, small enough to show progress. */
 const batchMax = 50;
 
 export interface Redriven {
-  /** None where a search found nothing for a while. */
+  /** Ids in this batch. Empty if a page of the search had no match. */
   readonly ids: readonly string[];
-  /** Fewer than the ids when somebody else was faster. */
+  /** Number of messages redriven. Less than `ids` if another client got to some first. */
   readonly count: number;
-  /** How many were looked at since it began. */
+  /** Number of dead letters searched since the start. */
   readonly looked: number;
 }
 
-/** Dead letters back to ready, a batch after the other, until all are or nobody wants it any more. */
+/**
+ * Redrives dead letters in batches until done or cancelled. The client sets the pace, so the job ends with it and nodes
+ * keep no state for it.
+ */
 export async function* redriveAtRate(redriving: Redriving): AsyncGenerator<Redriven, void, undefined> {
   try {
     yield* redriven(redriving);
@@ -64,7 +67,10 @@ interface Answer {
   readonly looked?: number | undefined;
 }
 
-/** The first `count` dead letters, or what a search finds in them. What dies again meanwhile does not come again: it is behind already. */
+/**
+ * Pages through the first `count` dead letters. A message that dies again meanwhile is behind the cursor and is not
+ * repeated.
+ */
 export async function* deadLetterPages(
   count: number,
   read: (page: { readonly limit: number; readonly cursor: string | undefined }) => Promise<Answer>,
@@ -84,12 +90,12 @@ export async function* deadLetterPages(
 
 const dealtWith: readonly unknown[] = ['not_dead', 'message_not_found', 'message_gone'];
 
-/** One that somebody else has redriven or deleted meanwhile spoils nothing for the others. */
+/** Redrives a batch. If another client has redriven or deleted one of its messages, redrives the others singly. */
 async function redriveBatch(redriving: Redriving, ids: readonly string[], wasOpen = false): Promise<number> {
   let isOwn = wasOpen;
   try {
     return await askPatiently(redriving, (isAgain) => {
-      // Then that somebody was the try before, whose answer was lost.
+      // After a lost response, a message that is no longer dead was probably redriven by our own earlier try.
       isOwn ||= isAgain;
       return redriving.redrive(ids);
     });

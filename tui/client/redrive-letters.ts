@@ -4,20 +4,20 @@ import { deadLetterPages, redriveAtRate } from './redrive-at-rate.ts';
 import { sleep } from './timers.ts';
 
 export interface RedriveOptions {
-  /** Those; default: all that there are now. */
+  /** Ids of the dead letters. Default: all current dead letters. */
   readonly ids?: readonly string[] | undefined;
-  /** Only those in which all of it is found, as `search` has it; not with `ids`. */
+  /** Redrive only dead letters that match this search. Cannot be combined with `ids`. */
   readonly search?: string | undefined;
-  /** At most so many a second; default: as fast as it goes. */
+  /** Most messages per second. Default: no limit. */
   readonly perSecond?: number | undefined;
-  /** Ends it: what was not redriven yet stays a dead letter. */
+  /** Stops the redrive. The remaining messages stay dead letters. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How far a redrive is. */
+/** The progress of a redrive. */
 export interface RedriveStep {
   readonly redriven: number;
-  /** How many were dealt with, or looked at, of `total`. */
+  /** Number of dead letters processed or searched, out of `total`. */
   readonly looked: number;
   readonly total: number;
 }
@@ -26,7 +26,7 @@ interface Counted {
   readonly counts: { readonly dead: number };
 }
 
-/** Dead letters back to ready a batch after the other, and after each how far it is. */
+/** Redrives a group's dead letters in batches and yields the progress after each. */
 export async function* redriveLetters(
   groups: Groups<Counted>,
   name: string,
@@ -46,7 +46,7 @@ export async function* redriveLetters(
     ...pause,
     pages: ids === undefined ? deadLetterPages(total, read, pause) : [{ ids, looked: total }],
     perSecond,
-    // Without the signal: what was begun is counted.
+    // No signal here: a batch that has started must finish to be counted.
     redrive: async (batch) => (await messages.redrive(name, batch)).redriven,
   });
   let redriven = 0;

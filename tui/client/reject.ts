@@ -1,4 +1,4 @@
-/** Thrown by a `work` handler: the message is beyond repair and goes to the dead letters, with this reason. */
+/** Throw this from a `work` handler to make the message a dead letter at once, with this reason. */
 export class Reject extends Error {
   constructor(reason: string, options: { cause?: unknown } = {}) {
     super(reason, options);

@@ -2,31 +2,40 @@ import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import type { ChasquiError } from './chasqui-error.ts';
 
 export interface RetryRule {
-  /** `maybe`: it may have taken effect or still do, so only what may be done twice is asked again, under the same identity. */
+  /**
+   * Whether the failed call took effect. After `maybe`, only idempotent calls are retried, with the same key or
+   * sequence numbers.
+   */
   readonly done: 'no' | 'maybe';
   /**
-   * `elsewhere`: another node may do better, at once; when all had their turn, after a pause. `others`: the same, but what every
-   * node says is believed. `later`: the whole cluster's trouble, so after a pause. `whenSaid`: after the pause that the node
-   * names, without one never: it passes only when someone makes room.
+   * When to retry.
+   *
+   * `elsewhere`: at once at another node, and after a pause when all were tried.
+   *
+   * `others`: at once at another node, but the error is final when all nodes agree.
+   *
+   * `later`: after a pause, because the whole cluster is affected.
+   *
+   * `whenSaid`: only if the node names a pause. Otherwise a person has to free space first.
    */
   readonly again: 'elsewhere' | 'others' | 'later' | 'whenSaid';
-  /** The node is left alone for a while. */
+  /** Whether the node is avoided for a while. */
   readonly rests?: true;
 }
 
-/** An error that a call met, and how the call goes on. */
+/** The error of one try and its retry rule. */
 export interface Failure {
   readonly error: ChasquiError;
-  /** Without one no other try can help. */
+  /** Undefined if no retry can help. */
   readonly rule: RetryRule | undefined;
 }
 
-/** How a call goes on after a node has answered with an error. What is not here is the answer, and asked no more. */
+/** The retry rule for each error code. Other codes are final. */
 export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
   shutting_down: { done: 'no', again: 'elsewhere', rests: true },
   catalog_unavailable: { done: 'no', again: 'elsewhere' },
   storage_failed: { done: 'no', again: 'others', rests: true },
-  // A node that has not heard of a session yet says the same as one that knows that it has ended.
+  // A lagging node that does not know a new session yet gives the same error as for an ended session.
   invalid_token: { done: 'no', again: 'others' },
   invalid_refresh_token: { done: 'no', again: 'others' },
   partition_unavailable: { done: 'no', again: 'later' },
@@ -40,7 +49,7 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
   unreachable: { done: 'maybe', again: 'elsewhere' },
 };
 
-/** After no answer at all: the node is lost. */
+/** The retry rule for a node that did not respond. */
 export const lostRule = (wasSent: boolean): RetryRule => ({
   done: wasSent ? 'maybe' : 'no',
   again: 'elsewhere',
@@ -48,8 +57,8 @@ export const lostRule = (wasSent: boolean): RetryRule => ({
 });
 
 /**
- * After an answer that is not of a Chasqui node. A proxy's error leaves open what the node behind it has done. A request that is too
- * large for a proxy is too large each time.
+ * The retry rule for a response from a proxy or another server. A proxy's error does not tell whether the node acted. A
+ * request that is too large is never retried.
  */
 export const foreignRule = (status: number): RetryRule | undefined =>
   [413, 414, 431].includes(status)
@@ -60,12 +69,12 @@ export const foreignRule = (status: number): RetryRule | undefined =>
         rests: true,
       };
 
-/** Nothing was done, and not because of what was asked: the same may be let in by itself a little later. */
+/** Whether the call had no effect and may succeed unchanged a little later. */
 export function isPassingRefusal({ code, retryAfterMs }: ChasquiError): boolean {
   const rule = retryRules[code];
   if (rule?.done !== 'no') return false;
   return rule.again === 'elsewhere' || rule.again === 'later' || retryAfterMs !== undefined;
 }
 
-/** It may have been done, or still be: another try under the same identity tells. */
+/** Whether the call may have taken effect. An idempotent retry finds out. */
 export const isOpen = ({ code }: ChasquiError): boolean => retryRules[code]?.done === 'maybe';

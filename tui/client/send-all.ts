@@ -3,7 +3,7 @@ import { ChasquiError } from './chasqui-error.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import type { Sender } from './sender.ts';
 
-/** One message or several, by `send`; of several all are tried, and when some were refused it rejects with the first refusal. */
+/** Sends one message or a list. Tries every message of a list, then rejects with the first refusal, if any. */
 export function sendAll(
   sender: Sender,
   one: OutgoingMessage | readonly OutgoingMessage[],
@@ -22,7 +22,7 @@ async function sendList(
   for (const message of messages) {
     if (!sender.hasRoom) await sender.room();
     const one = send(message?.payload instanceof Blob ? await readBlob(message) : message);
-    // Looked at below; until then it must not count as unhandled.
+    // The result is awaited below. Until then a rejection must not count as unhandled.
     one.catch(() => {});
     sent.push(one);
   }

@@ -13,22 +13,22 @@ import { isOpen, isPassingRefusal } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 import type { CallOptions } from './transport.ts';
 
-/** A queue or a topic as the lane sees it. */
+/** The destination of messages: a queue or a topic. */
 export interface Route {
   readonly name: string;
   readonly isTopic: boolean;
-  /** Beginning of the JSON text of every message to it. */
+  /** The start of each message's JSON, such as `{"queue":"orders"`. */
   readonly start: string;
-  /** Over how many partitions its messages are spread by key: one for a queue; of a topic not known until it was asked for. */
+  /** Number of partitions: 1 for a queue. For a topic, undefined until it has been fetched. */
   spread: number | undefined;
-  /** Where all its messages go, when that is one place and known. */
+  /** The partition, if there is only one and it is known. */
   partition: number | undefined;
 }
 
-/** A message on its way. */
+/** A message that is not confirmed yet. */
 export interface Unsent {
   readonly route: Route;
-  /** What decides its partition in a topic. */
+  /** The key that selects the partition of a topic. */
   readonly key: string;
   /** JSON text without the closing brace. */
   readonly text: string;
@@ -38,32 +38,32 @@ export interface Unsent {
   readonly requestId: string | undefined;
   readonly resolve: (receipt: Receipt) => void;
   readonly reject: (error: unknown) => void;
-  /** Its number in the request that carries it. */
+  /** The message's sequence number in its partition. */
   sequence: number;
-  /** A node may have accepted it: a request with it has left this machine, and no answer says that it was refused. */
+  /** Whether a node may have accepted the message: it left this machine and was not refused. */
   sent: boolean;
-  /** Which partition numbers it. */
+  /** The partition that `sequence` belongs to. */
   partition: number;
-  /** Its promise is decided, by an answer or because the program gave up on it. */
+  /** Whether the message's promise is settled, by a response or by cancellation. */
   done: boolean;
 }
 
 export interface SendLaneOptions {
-  /** How many data partitions the cluster has: it never changes. */
+  /** Fetches the cluster's number of data partitions, which never changes. */
   readonly partitionCount: (options: CallOptions) => Promise<number>;
-  /** Over how many of them a topic is spread: another topic of the same name may have another number. */
+  /** Fetches a topic's number of partitions. It can change if the topic is recreated. */
   readonly spreadOf: (topic: string, options: CallOptions) => Promise<number>;
-  /** A message is given up on after this, in ms. */
+  /** Timeout of each message, in ms. */
   readonly timeoutMs: number;
   readonly backoff: Backoff;
-  /** Hears of each message when its promise is decided. */
+  /** Called when a message's promise is settled. */
   readonly onDone: (item: Unsent) => void;
 }
 
 /** The batch that is being sent. */
 interface Course {
   readonly batch: readonly Unsent[];
-  /** Messages of the request that is being made; none before the first. */
+  /** Messages in the current request. Empty before the first request. */
   request: readonly Unsent[];
   /** Ends every call and pause of the batch, with the reason `givenUp`. */
   readonly aborter: AbortController;
@@ -71,12 +71,12 @@ interface Course {
 
 const givenUp = new Error('The program gave up on messages of this request.');
 
-/** What is next for a message: nothing, another try under a new number, or another try under the same one. */
+/** The next step for a message: none, a retry with a new sequence number, or a retry with the same one. */
 type Verdict = 'done' | 'renumber' | 'repeat';
 
-/** The number of the message has no place in what the broker remembers of this producer. */
+/** Errors that mean that the sequence number does not fit the broker's state for this producer. */
 const numberLost: ReadonlySet<ErrorCode> = new Set(['unknown_producer', 'sequence_stale', 'sequence_gap']);
-/** The request as a whole does not fit: one of its messages is at fault. */
+/** Errors with which one bad message fails the whole request. */
 const unfit: ReadonlySet<ErrorCode> = new Set([
   'invalid_json',
   'invalid_request',
@@ -87,23 +87,23 @@ const unfit: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * One producer: one request at a time, so that order and numbers are kept. A number is never used for two messages: after a lost answer the
- * same message is sent again under the same number, after a refusal under a new one.
+ * An idempotent producer. It sends one request at a time to keep the order. A sequence number is never used for two
+ * messages: a retry keeps its number after a lost response, and gets a new one after a refusal.
  *
- * Numbers are those of a partition. Where a topic's message goes is computed here, from what the topic was when it was asked for, and is said
- * with the message: where that is wrong by now it is refused, never counted elsewhere, and the topic is asked for again.
+ * Sequence numbers count per partition. So the client computes a topic message's partition and sends it along. If the
+ * topic was recreated meanwhile, the node refuses the message and the client fetches the topic again.
  */
 export class SendLane {
   readonly #messages: Messages;
   readonly #options: SendLaneOptions;
   readonly #gatherer: Gatherer<Unsent>;
   readonly #nextNumber = new Map<number, number>();
-  /** Partitions that have accepted something of this producer: they take numbers that leave others out. */
+  /** Partitions that have accepted a message from this producer. Only they allow gaps in the sequence. */
   readonly #knownAt = new Set<number>();
   #producerId = newProducerId();
   #partitionCount: number | undefined;
   #course: Course | undefined;
-  /** Below the maximum while a message that spoils its batch is being found. */
+  /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
 
   constructor(messages: Messages, options: SendLaneOptions) {
@@ -123,7 +123,7 @@ export class SendLane {
     return this.#gatherer.idle();
   }
 
-  /** The program gives up on a message. One that was not sent yet never will be. */
+  /** Cancels a message. If it was not sent yet, it never will be. */
   giveUp(item: Unsent, error: unknown): void {
     this.#reject(item, error);
     const course = this.#course;
@@ -162,7 +162,10 @@ export class SendLane {
     this.#gatherer.putBack(refused);
   }
 
-  /** Decides what it can, and puts the others where they belong; gives back the pause they ask for, `undefined` for none. */
+  /**
+   * Settles the messages with a final result and sorts the others into `to`. Returns the pause before their retry, if
+   * any.
+   */
   #sort(
     producerId: string,
     batch: readonly Unsent[],
@@ -190,7 +193,7 @@ export class SendLane {
     return delayMs;
   }
 
-  /** Rejects what has waited too long, and leaves out what the program gave up on. */
+  /** Rejects messages that timed out and filters out cancelled ones. */
   #stillWanted(batch: readonly Unsent[]): Unsent[] {
     const oldest = performance.now() - this.#options.timeoutMs;
     return batch.filter((item) => {
@@ -200,7 +203,7 @@ export class SendLane {
     });
   }
 
-  /** Those whose partition can be computed; the others are decided. */
+  /** Fetches missing partition counts. Returns the messages that can be routed and rejects the others. */
   async #withPlaces(batch: readonly Unsent[], signal: AbortSignal): Promise<readonly Unsent[]> {
     if (batch.length === 0) return batch;
     try {
@@ -212,7 +215,7 @@ export class SendLane {
     const strange = batch.filter(({ route }) => route.spread === undefined);
     const routes = new Set(strange.map(({ route }) => route));
     await Promise.all([...routes].map((route) => this.#learnSpread(route, strange, signal)));
-    // The program may have given up on some meanwhile.
+    // The program may have cancelled some messages meanwhile.
     return batch.filter((item) => !item.done && item.route.spread !== undefined);
   }
 
@@ -225,7 +228,7 @@ export class SendLane {
     }
   }
 
-  /** Gives each message its number. */
+  /** Assigns each message its partition and sequence number. */
   #number(batch: readonly Unsent[]): void {
     for (const item of batch) {
       item.partition = partitionOf(item, this.#partitionCount!);
@@ -234,12 +237,12 @@ export class SendLane {
     }
   }
 
-  /** For the last of the batch. */
+  /** Time until the newest message of the batch times out. */
   #msLeft(batch: readonly Unsent[]): number {
     return Math.max(1, batch.at(-1)!.since + this.#options.timeoutMs - performance.now());
   }
 
-  /** `undefined` when the request failed as a whole: its messages are then decided, or back among those waiting. */
+  /** Sends one request. Returns `undefined` if it failed as a whole: its messages are then rejected or queued again. */
   async #request(producerId: string, course: Course, sentBefore: boolean): Promise<SendAnswer | undefined> {
     const { request: batch } = course;
     const { signal } = course.aborter;
@@ -248,7 +251,7 @@ export class SendLane {
         repeatable: true,
         timeoutMs: this.#msLeft(batch),
         place: placeOf(batch),
-        // Messages that meet share a request, which has one id.
+        // A request has one id, even if it carries the messages of several calls.
         requestId: batch.find((item) => item.requestId !== undefined)?.requestId,
         signal,
         onSent: () => {
@@ -276,13 +279,14 @@ export class SendLane {
     }
     if (batch.length > 1 && error instanceof ChasquiError && unfit.has(error.code)) {
       this.#batchMax = Math.ceil(batch.length / 2);
-      // No partition has seen these numbers, and one that does not know us yet would refuse what begins beyond 0.
+      // No partition saw these numbers. A partition that does not know this producer refuses a sequence that does not
+      // start at 0.
       this.#beginAgain();
       this.#gatherer.putBack(batch);
       return;
     }
     for (const item of batch) this.#reject(item, error);
-    // Those that waited behind it as long as it did have had their time too; they were never sent.
+    // Messages queued behind this batch may have timed out too. They were never sent, so their outcome is known.
     const oldest = performance.now() - this.#options.timeoutMs;
     const notSent = isUnknown(error) ? new ChasquiError('unreachable', { detail: error.message, cause: error }) : error;
     for (const item of this.#gatherer.takeOut((one) => one.since <= oldest)) this.#reject(item, notSent);
@@ -291,13 +295,14 @@ export class SendLane {
   #judge(item: Unsent, error: ChasquiError, repeated: boolean): Verdict {
     const inTime = performance.now() + (error.retryAfterMs ?? 0) < item.since + this.#options.timeoutMs;
     if (isOpen(error)) return inTime ? 'repeat' : this.#reject(item, unknownOutcome(error));
-    // Sent once before, it may have been accepted then: a new number could double it.
+    // An earlier try may have been accepted, so a new number could create a duplicate.
     const isLost = numberLost.has(error.code) || isPlaceLost(item, error);
     if (isLost && repeated) return this.#reject(item, unknownOutcome(error));
     if (!isLost && !isPassingRefusal(error)) return this.#reject(item, error);
     if (!inTime) return this.#reject(item, repeated ? unknownOutcome(error) : error);
     if (repeated) return 'repeat';
-    // One that does not know us yet would refuse what begins beyond 0.
+    // A partition that does not know this producer refuses a sequence that does not start at 0. If that refusal were
+    // lost, the outcome would be unknown.
     if (!this.#knownAt.has(item.partition)) this.#beginAgain();
     return 'renumber';
   }
@@ -333,7 +338,7 @@ export class SendLane {
   }
 }
 
-/** The topic is gone, or is another one by now: asking for it tells. */
+/** Whether the topic was deleted or recreated. Fetching it again tells which. */
 function isPlaceLost({ route }: Unsent, { code }: ChasquiError): boolean {
   return route.isTopic && code === 'topic_not_found';
 }
@@ -350,9 +355,9 @@ function partitionOf({ route, key }: Unsent, partitions: number): number {
   return partition;
 }
 
-/** One JSON document put together from texts that were made once. */
+/** Builds the request body from the encoded messages. */
 function bodyOf(producerId: string, batch: readonly Unsent[]): string {
-  // Joined, not added up: a text of many pieces is slow to become bytes.
+  // `join` gives a flat string. A string built with `+=` is slow to convert to bytes.
   const pieces = [`{"producerId":"${producerId}","messages":[`];
   let separator = '';
   for (const { route, text, sequence, partition } of batch) {
@@ -364,7 +369,7 @@ function bodyOf(producerId: string, batch: readonly Unsent[]): string {
   return pieces.join('');
 }
 
-/** Undefined when it goes to several partitions. */
+/** The batch's partition, or undefined if it spans several. */
 function placeOf(batch: readonly Unsent[]): Place | undefined {
   const { partition } = batch[0]!;
   return batch.every((item) => item.partition === partition) ? { partition } : undefined;

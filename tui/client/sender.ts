@@ -8,24 +8,23 @@ import { after } from './timers.ts';
 import type { CallOptions } from './transport.ts';
 
 export interface SenderOptions extends Omit<SendLaneOptions, 'onDone'> {
-  /** Bytes of messages that are not confirmed yet; beyond it a send is refused. */
+  /** Limit for the bytes of unconfirmed messages. Sends beyond it are refused. */
   readonly unsentBytesMax: number;
 }
 
-/** Where in a topic. */
 export interface Address {
   readonly topic: string;
   readonly path: string;
 }
 
-/** What a message costs in memory beside its text. */
+/** Memory that a pending message needs in addition to its text. */
 const overheadBytes = 256;
 const routesMax = 100_000;
 const namePattern = new RegExp(limits.namePattern);
 
 /**
- * Sends to all queues and topics of a client, gathered into as few requests as possible. One lane: two or four, each with partitions of its own, were
- * measured and were slower, because they halve and quarter the batches (500 sends in flight, 1,000 queues, two cores).
+ * Batches all sends of a client into as few requests as possible. It uses one lane: two or four lanes measured slower,
+ * because they split the batches (500 sends in flight, 1,000 queues, two cores).
  */
 export class Sender {
   readonly #options: SenderOptions;
@@ -41,12 +40,12 @@ export class Sender {
     this.#lane = new SendLane(messages, { ...options, onDone: (item) => this.#release(item) });
   }
 
-  /** Whether one more message is taken now. */
+  /** Whether the send buffer can take another message. */
   get hasRoom(): boolean {
     return this.#unsentBytes < this.#options.unsentBytesMax;
   }
 
-  /** When one more message is taken. */
+  /** Resolves when the send buffer can take another message. */
   async room(): Promise<void> {
     while (!this.hasRoom) await new Promise<void>((resolve) => this.#wantRoom.push(resolve));
   }
@@ -61,7 +60,7 @@ export class Sender {
     }
   }
 
-  /** As `send`. */
+  /** Like `send`, for a topic. */
   publish({ topic, path }: Address, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
     try {
       const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
@@ -71,7 +70,7 @@ export class Sender {
     }
   }
 
-  /** When everything that was sent is decided; more is not taken, or whoever sends without end would keep it open. */
+  /** Waits for pending sends. Refuses new ones, or a program that keeps sending would never finish closing. */
   close(): Promise<void> {
     this.#isClosed = true;
     return this.#lane.idle();
@@ -117,7 +116,7 @@ export class Sender {
     return this.#watch(item, promise, options);
   }
 
-  /** The program may give up early on one message; the request that may carry it goes on for the others. */
+  /** Applies one message's own signal and timeout. A shared request continues for the other messages. */
   async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
     const abort = () => this.#lane.giveUp(item, signal!.reason);
     const timeOut = () => {
@@ -141,7 +140,7 @@ export class Sender {
   }
 }
 
-/** One function for all promises: a closure each would cost more than the rest of a send. */
+/** Receives the resolvers of each new promise. A closure per promise would cost more than the rest of a send. */
 const decision: { resolve: (receipt: Receipt) => void; reject: (error: unknown) => void } = {
   resolve: () => {},
   reject: () => {},

@@ -7,9 +7,9 @@ import type { GroupMessages } from './group-messages.ts';
 import { isOpen, isPassingRefusal } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
-/** What is to become of one lease. */
+/** An action on one lease. */
 export type Settlement =
-  /** `id`: of the message, to find out what became of it when an answer was lost. */
+  /** An ack carries the message id, to look up its outcome after a lost response. */
   | { readonly kind: 'ack'; readonly lease: string; readonly id?: string }
   | { readonly kind: 'release'; readonly lease: string }
   | {
@@ -24,37 +24,37 @@ export type Settlement =
 
 interface Pending {
   settlement: Settlement;
-  /** Until when it is worth another try, ms of `performance.now()`. */
+  /** Deadline for retries, in `performance.now()` ms. */
   readonly until: number;
   readonly resolve: (settled: Settled) => void;
   readonly reject: (error: unknown) => void;
-  /** An answer was lost, or did not know: it may have been settled. */
+  /** Whether an earlier try may have settled the lease. */
   repeated: boolean;
   failures: number;
 }
 
 export interface SettlerOptions {
-  /** For each settlement with its retries. */
+  /** Timeout of each settlement, including its retries. */
   readonly timeoutMs: number;
   readonly backoff: Backoff;
 }
 
-/** Giving back is a courtesy: who leaves while no node answers does not wait long, the leases end by themselves. */
+/** Releases time out early so that a program can exit during an outage. The leases expire anyway. */
 const releaseTimeoutMs = 2_000;
 
-/** The order of the results. */
+/** The order in which a node returns the results. */
 const kinds = ['ack', 'nack', 'reject', 'extend', 'release'] as const;
 
 /**
- * Settlements of one queue or subscription, gathered: one request at a time, what arrives meanwhile is the next. A lease whose partition
- * cannot answer at the moment is tried again after a pause, beside the others.
+ * Batches the settlements of one queue or subscription, one request at a time. A lease whose partition is unavailable
+ * is retried later and does not block the others.
  */
 export class Settler {
   readonly #group: string;
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
   readonly #gatherer: Gatherer<Pending>;
-  /** Those that pause, or are looked up. */
+  /** Pending retries and outcome lookups. */
   readonly #pausing = new Set<Promise<void>>();
 
   constructor(group: string, messages: GroupMessages, options: SettlerOptions) {
@@ -100,7 +100,10 @@ export class Settler {
     }
   }
 
-  /** An older node refuses a request with `temporary`. A release counts no attempt, either. Whether the batch is tried again. */
+  /**
+   * Older nodes refuse `temporary`. Turns such nacks into releases, which count no attempt either. Returns whether the
+   * batch is retried.
+   */
   #withoutTemporary(batch: readonly Pending[], error: unknown): boolean {
     const temporary = batch.filter(({ settlement }) => settlement.kind === 'nack' && settlement.temporary);
     if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || temporary.length === 0) return false;
@@ -125,7 +128,7 @@ export class Settler {
     else pending.reject(unknownOutcome(error));
   }
 
-  /** Its lease has ended since an answer was lost. An ack that was done is seen in the message itself. */
+  /** Handles a stale lease after a lost response: the message's status shows whether our ack succeeded. */
   async #lookUp({ settlement, resolve, reject }: Pending, error: ChasquiError): Promise<void> {
     const id = settlement.kind === 'ack' ? settlement.id : undefined;
     const isAcked = id !== undefined && (await this.#messages.isAcked(this.#group, id).catch(() => false));
@@ -140,7 +143,7 @@ export class Settler {
     this.#pausing.add(tracked);
   }
 
-  /** Whether there is time for another try. */
+  /** Schedules a retry. Returns false if the deadline does not allow one. */
   #again(pending: Pending, { retryAfterMs = 0 }: ChasquiError): boolean {
     const delayMs = Math.max(retryAfterMs, backoffMs(this.#options.backoff, ++pending.failures));
     if (performance.now() + delayMs > pending.until) return false;
@@ -159,7 +162,7 @@ function requestOf(batch: readonly Pending[]): SettleRequest {
   return request as SettleRequest;
 }
 
-/** A lease that has ended since an answer was lost: whether by this settlement or by itself, nobody can say. */
+/** The error after a lost response. A stale lease may have been settled by that request or may have expired. */
 function unknownOutcome(cause: unknown): ChasquiError {
   if (!(cause instanceof ChasquiError) || cause.code === 'outcome_unknown')
     return new ChasquiError('outcome_unknown', { cause, detail: (cause as Error).message });

@@ -1,7 +1,7 @@
 import type { GroupMessages } from './group-messages.ts';
 import { Settler, type SettlerOptions } from './settler.ts';
 
-/** One settler for each queue, or each subscription, that messages were received from. */
+/** One `Settler` per queue or subscription, created on first use. */
 export class Settlers {
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
@@ -21,7 +21,7 @@ export class Settlers {
     return settler;
   }
 
-  /** When everything is settled. */
+  /** Resolves when no settlement is pending. */
   async idle(): Promise<void> {
     await Promise.all([...this.#settlers.values()].map((settler) => settler.idle()));
   }

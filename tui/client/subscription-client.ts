@@ -4,13 +4,13 @@ import { GroupClient, type GroupParts } from './group-client.ts';
 import type { Subscriptions } from './subscriptions.ts';
 import type { CallOptions } from './transport.ts';
 
-/** What all subscriptions of a client share. */
+/** Dependencies shared by all subscription handles of one client. */
 export interface SubscriptionParts extends GroupParts<Subscription> {
   readonly groups: Subscriptions;
   readonly feed: OpenFeed;
 }
 
-/** One subscription: everything a queue can do but be sent to. Holds nothing: make as many as you like. */
+/** A handle for one subscription. It works like a queue without `send`, and holds no resources. */
 export class SubscriptionClient extends GroupClient<Subscription> {
   readonly #subscriptions: Subscriptions;
   readonly #feed: OpenFeed;
@@ -21,25 +21,31 @@ export class SubscriptionClient extends GroupClient<Subscription> {
     this.#feed = parts.feed;
   }
 
-  /** Subscribes, or changes the options of what exists. @throws ChasquiError `invalid_filter`, `topic_not_found`, `subscription_exists`, … */
+  /**
+   * Creates the subscription, or updates its options if it exists.
+   * @throws ChasquiError `invalid_filter`, `topic_not_found`, `subscription_exists`, …
+   */
   put(wish: PutSubscription, options?: CallOptions): Promise<Subscription> {
     return this.#subscriptions.put(this.name, wish, options);
   }
 
   /**
-   * What it is given from now on, as it comes; nothing is received. Leaving the loop ends it.
-   * @throws ChasquiError when it cannot go on: `subscription_not_found`, `invalid_token`, …
+   * Watches new messages without consuming them. Leave the loop to stop.
+   * @throws ChasquiError on a permanent error: `subscription_not_found`, `invalid_token`, …
    */
   feed(options: FeedOptions = {}): AsyncGenerator<FeedMessage, void, undefined> {
     return this.#feed({ subscription: this.name }, options);
   }
 
-  /** Moves it, forwards or back; how much was moved. @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`. */
+  /**
+   * Moves the subscription forwards or back. Returns how many messages that affected.
+   * @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`.
+   */
   seek(to: SubscriptionStart, options?: CallOptions): Promise<SeekResult> {
     return this.#subscriptions.seek(this.name, to, options);
   }
 
-  /** Cancels it; the messages in it are dropped. @throws ChasquiError `forbidden`. */
+  /** Deletes the subscription with its messages. @throws ChasquiError `forbidden`. */
   remove(options?: CallOptions): Promise<void> {
     return this.#subscriptions.remove(this.name, options);
   }

@@ -12,16 +12,17 @@ import { encodeJson } from './encode-json.ts';
 import { Groups } from './groups.ts';
 import type { CallOptions } from './transport.ts';
 
-/** Definitions and state of subscriptions, one method a call. */
+/** REST calls that manage subscriptions. */
 export class Subscriptions extends Groups<Subscription> {
   constructor(calls: AuthorizedCalls) {
     super(calls, subscriptionPaths);
   }
 
   /**
-   * Subscribes: it gets what matches its filter from when this is answered on, or from `start`. One that exists keeps its place
-   * and takes the options that are named. @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`,
-   * `subscription_exists` when it has another filter or start, `forbidden` when it is someone else's.
+   * Creates a subscription. It gets the matching messages from now on, or from `start`. An existing subscription keeps
+   * its position and takes the given options.
+   * @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`, `subscription_exists` when it has
+   * another filter or start, `forbidden` when it is someone else's.
    */
   put(name: string, wish: PutSubscription, options: CallOptions = {}): Promise<Subscription> {
     const body = encodeJson(wish);
@@ -29,7 +30,8 @@ export class Subscriptions extends Groups<Subscription> {
   }
 
   /**
-   * Moves it: what waits before `to` is dropped, what had ended after it comes again as far as topics keep it.
+   * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are delivered again if
+   * the topics still have them.
    * @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`.
    */
   seek(name: string, to: SubscriptionStart, options: CallOptions = {}): Promise<SeekResult> {
@@ -37,7 +39,7 @@ export class Subscriptions extends Groups<Subscription> {
     return this.calls.ask({ ...options, method: 'POST', path: subscriptionPaths.seek(name), body, repeatable: false });
   }
 
-  /** One page, by name; `cursor` of the answer asks for the next, absent on the last. */
+  /** Returns one page of subscriptions, by name. Pass its `cursor` to get the next page. The last page has none. */
   list(query: ListSubscriptionsQuery = {}, options: CallOptions = {}): Promise<SubscriptionPage> {
     return this.calls.ask({ ...options, method: 'GET', path: this.paths.all, query, repeatable: true });
   }

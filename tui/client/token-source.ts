@@ -2,7 +2,7 @@ import type { Tokens } from '../../proto/http/users.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import type { Answer } from './transport.ts';
 
-/** Where the access token of a call comes from. */
+/** Supplies the access token for each call. */
 export interface TokenSource {
   readonly hasToken: boolean;
   /** The token to send; `undefined` for a call without one. Renews it first when it is about to expire. */
@@ -30,10 +30,10 @@ export interface HeldTokens {
   readonly expiresAt?: string | undefined;
 }
 
-/** Clocks that differ by less are taken for the same: an HTTP date has whole seconds. */
+/** Smaller clock differences are ignored, because an HTTP date has only whole seconds. */
 const clockErrorMs = 5_000;
 
-/** The tokens of an answer. They expire by the clock of this machine: that of the node may be another one. */
+/** Returns the tokens of a response, with `expiresAt` converted from the node's clock to this machine's. */
 export function tokensOf({ body, sentAt = '' }: Pick<Answer, 'body' | 'sentAt'>): Tokens {
   const tokens = body as Tokens;
   const aheadMs = Date.now() - Date.parse(sentAt);
@@ -41,18 +41,18 @@ export function tokensOf({ body, sentAt = '' }: Pick<Answer, 'body' | 'sentAt'>)
   return { ...tokens, expiresAt: new Date(Date.parse(tokens.expiresAt) + aheadMs).toISOString() };
 }
 
-/** Renewed this long before the end of the access token: longer than a call takes to arrive. */
+/** An access token is renewed this long before it expires, so it cannot expire while a call travels. */
 const aheadMs = 30_000;
-/** After a renewal failed while the old token is still good. */
+/** Pause after a failed renewal, while the old token is still valid. */
 const againAfterMs = 5_000;
 
-/** Keeps an access token fresh. Calls that meet share one renewal. */
+/** Keeps an access token fresh. Concurrent calls share one renewal. */
 export class RefreshedToken implements TokenSource {
   readonly hasToken = true;
-  /** Gets tokens that are newer than `refused`, and has them saved. */
+  /** Fetches and saves tokens that are newer than `refused`. */
   readonly #exchange: (refused: string | undefined) => Promise<HeldTokens>;
   #token: string | undefined;
-  /** By the monotonic clock, as `#expiresAt`: that of the machine may be wrong, or set while the program runs. */
+  /** This and `#expiresAt` use the monotonic clock, because the wall clock may be wrong or jump. */
   #renewAt = 0;
   #expiresAt = 0;
   #renewing: Promise<string> | undefined;
@@ -88,13 +88,13 @@ export class RefreshedToken implements TokenSource {
     this.#token = held.accessToken;
     const left = held.expiresAt === undefined ? Number.POSITIVE_INFINITY : Date.parse(held.expiresAt) - Date.now();
     this.#expiresAt = performance.now() + left;
-    // A token that lives shorter than the margin is used for most of its life all the same.
+    // A short-lived token is still used for nine tenths of its life.
     this.#renewAt = this.#expiresAt - Math.min(aheadMs, left / 10);
     return this.#token;
   }
 }
 
-/** Tokens that the application keeps: `onTokens` hears of each rotation and is waited for. */
+/** A token source for a refresh token that the application stores. `onTokens` is awaited after each rotation. */
 export function refreshedToken(
   refreshToken: string,
   refresh: (refreshToken: string) => Promise<Tokens>,

@@ -9,7 +9,7 @@ import { TopicMessage } from './topic-message.ts';
 import type { Topics } from './topics.ts';
 import type { CallOptions } from './transport.ts';
 
-/** What all topics of a client share. */
+/** Dependencies shared by all topic handles of one client. */
 export interface TopicParts {
   readonly topics: Topics;
   readonly sender: Sender;
@@ -17,15 +17,15 @@ export interface TopicParts {
 }
 
 export interface ReadOptions extends CallOptions {
-  /** Where to begin: an offset, or a time. Default: the first message that is kept. */
+  /** The offset or time to start at. Default: the oldest retained message. */
   readonly from?: number | Date | string | undefined;
-  /** Only addresses that match it, such as `orders/#`. */
+  /** An address filter, such as `orders/#`. */
   readonly filter?: string | undefined;
-  /** Only messages in which all of this is found, as `search` of a queue has it. */
+  /** Search terms, as for a queue's `search`. */
   readonly search?: string | undefined;
 }
 
-/** One topic: publish to it, read what it keeps. Holds nothing: make as many as you like. */
+/** A handle for one topic. It holds no resources, so you can create as many as you like. */
 export class TopicClient {
   readonly name: string;
   readonly #topics: Topics;
@@ -40,11 +40,12 @@ export class TopicClient {
   }
 
   /**
-   * Publishes one message, or several, at `path` (`eu/created`, or empty), to be durable when the promise is fulfilled; sent again
-   * after a lost answer, never doubled. Messages of one `key` (default: the path) stay in order in the topic. Sends that meet share a request.
-   * Several: all are tried; when some were refused it rejects with the first refusal, whose `results` say what became of each.
+   * Publishes one message or a list at `path` (such as `eu/created`, or empty). Resolves when they are durable. Retries
+   * never create duplicates. The topic stores messages of one `key` (default: the path) in order. Concurrent calls
+   * share a request. Every message of a list is tried. If some are refused, the error's `results` has the outcome of
+   * each.
    * @throws (rejects with) ChasquiError: `topic_not_found`, `invalid_address`, `payload_too_large`, …;
-   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when too much waits to be sent.
+   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
    */
   publish(path: string, message: OutgoingMessage, options?: CallOptions): Promise<Receipt>;
   publish(path: string, messages: readonly OutgoingMessage[], options?: CallOptions): Promise<Receipt[]>;
@@ -58,8 +59,8 @@ export class TopicClient {
   }
 
   /**
-   * What the topic keeps, message after message, to the end as it is when the loop gets there; nothing is consumed. In order
-   * within each partition. Signal and time limit are those of each call.
+   * Yields the retained messages up to the end of the topic, without consuming them. They are ordered within each
+   * partition. The signal and the timeout apply to each page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_search`, …
    */
   async *read(options: ReadOptions = {}): AsyncGenerator<TopicMessage, void, undefined> {
@@ -78,8 +79,8 @@ export class TopicClient {
   }
 
   /**
-   * What is published to it from now on, as it comes; nothing is consumed. Leaving the loop ends it.
-   * @throws ChasquiError when it cannot begin or go on: `topic_not_found`, `invalid_token`, …
+   * Watches new messages without consuming them. Leave the loop to stop.
+   * @throws ChasquiError on a permanent error: `topic_not_found`, `invalid_token`, …
    */
   feed(options: FeedOptions = {}): AsyncGenerator<FeedMessage, void, undefined> {
     return this.#feed({ topic: this.name }, options);
@@ -89,17 +90,20 @@ export class TopicClient {
     return this.#topics.info(this.name, options);
   }
 
-  /** Changes the options that are named. */
+  /** Changes the given options and keeps the others. */
   update(patch: TopicOptionsPatch, options?: CallOptions): Promise<Topic> {
     return this.#topics.update(this.name, patch, options);
   }
 
-  /** Drops what it keeps; subscriptions keep what they were given. @throws ChasquiError `forbidden`. */
+  /** Deletes the retained messages. Subscriptions keep theirs. @throws ChasquiError `forbidden`. */
   purge(options?: CallOptions): Promise<PurgeResult> {
     return this.#topics.purge(this.name, options);
   }
 
-  /** Deletes it and what it keeps. @throws ChasquiError `topic_in_use` while a subscription is about it alone, `forbidden`. */
+  /**
+   * Deletes the topic with its messages.
+   * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
+   */
   remove(options?: CallOptions): Promise<void> {
     return this.#topics.remove(this.name, options);
   }

@@ -1,7 +1,7 @@
 import type { TopicMessage as TopicMessageJson } from '../../proto/http/topics.ts';
 import { PublishedMessage } from './published-message.ts';
 
-/** A message that a topic keeps, whoever has received it. */
+/** A message that a topic retains, consumed or not. */
 export class TopicMessage extends PublishedMessage {
   readonly #json: TopicMessageJson;
 
@@ -10,12 +10,12 @@ export class TopicMessage extends PublishedMessage {
     this.#json = json;
   }
 
-  /** Its place in its partition: reading may begin here. */
+  /** The position in the partition. Pass it as `from` to read from here. */
   get offset(): number {
     return this.#json.offset;
   }
 
-  /** As the REST contract has it. */
+  /** The message in the format of the REST API. */
   toJSON(): TopicMessageJson {
     return this.#json;
   }

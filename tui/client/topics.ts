@@ -14,7 +14,7 @@ import { type CreateOptions, createUnlessThere } from './create-unless-there.ts'
 import { encodeJson } from './encode-json.ts';
 import type { CallOptions } from './transport.ts';
 
-/** Definitions of topics and what they keep, one method a call. */
+/** REST calls that manage and read topics. */
 export class Topics {
   readonly #calls: AuthorizedCalls;
 
@@ -34,7 +34,7 @@ export class Topics {
     return createUnlessThere({ create, find, exists: 'topic_exists', wanted, optionsOf });
   }
 
-  /** One page, by name; `cursor` of the answer asks for the next, absent on the last. */
+  /** Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has none. */
   list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
     return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.all, query, repeatable: true });
   }
@@ -44,19 +44,22 @@ export class Topics {
     return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.one(name), repeatable: true });
   }
 
-  /** Changes the options that are named. @throws ChasquiError `topic_not_found`, `forbidden`. */
+  /** Changes the given options and keeps the others. @throws ChasquiError `topic_not_found`, `forbidden`. */
   update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
     const body = encodeJson(patch);
     return this.#calls.ask({ ...options, method: 'PATCH', path: topicPaths.one(name), body, repeatable: true });
   }
 
-  /** Deletes the topic and what it keeps. @throws ChasquiError `topic_in_use` while a subscription is about it alone, `forbidden`. */
+  /**
+   * Deletes the topic with its messages.
+   * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
+   */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
     await this.#calls.call({ ...options, method: 'DELETE', path: topicPaths.one(name), repeatable: false });
   }
 
   /**
-   * Drops what the topic keeps; subscriptions keep what they were given. Waits while one is being given what topics keep.
+   * Deletes the retained messages. Subscriptions keep theirs. Waits while a subscription is being filled from the past.
    * @throws ChasquiError `topic_not_found`, `forbidden`.
    */
   purge(name: string, options: CallOptions = {}): Promise<PurgeResult> {
@@ -64,7 +67,8 @@ export class Topics {
   }
 
   /**
-   * Reads what the topic keeps, one page; nothing is consumed. A page may be short, or empty, and still have a cursor: then go on.
+   * Reads one page of retained messages without consuming them. Continue while there is a cursor, even after an empty
+   * page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
   read(name: string, query: ReadTopicQuery = {}, options: CallOptions = {}): Promise<TopicMessages> {

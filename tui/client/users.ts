@@ -14,7 +14,7 @@ import { encodeJson } from './encode-json.ts';
 import { tokensOf } from './token-source.ts';
 import type { CallOptions } from './transport.ts';
 
-/** Accounts, one method a call. */
+/** REST calls that manage user accounts. */
 export class Users {
   readonly #calls: AuthorizedCalls;
 
@@ -28,13 +28,14 @@ export class Users {
     return this.#calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
   }
 
-  /** Whose token this client uses. */
+  /** Returns the user whose token this client uses. */
   me(options: CallOptions = {}): Promise<User> {
     return this.#calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
   }
 
   /**
-   * Your other sessions end, your tokens for programs stay. An admin may leave out the current password.
+   * Changes your password. Your other sessions end, and your tokens for programs stay. An admin may omit the current
+   * password.
    * @throws ChasquiError `invalid_credentials`, `weak_password`.
    */
   async changePassword(change: PasswordChange, options: CallOptions = {}): Promise<void> {
@@ -42,7 +43,7 @@ export class Users {
     await this.#calls.call({ ...options, method: 'PUT', path: userPaths.password, body, repeatable: false });
   }
 
-  /** For admins. */
+  /** Returns one page of users. For admins. */
   list(query: ListUsersQuery = {}, options: CallOptions = {}): Promise<UserPage> {
     return this.#calls.ask({ ...options, method: 'GET', path: userPaths.users, query, repeatable: true });
   }
@@ -54,7 +55,7 @@ export class Users {
   }
 }
 
-/** Log-in, rotation and log-out, one method a call. They do not change the tokens that this client itself uses. */
+/** REST calls that log in and out. They do not change the tokens that this client uses. */
 export class Sessions {
   readonly #calls: AuthorizedCalls;
 

@@ -4,7 +4,9 @@ import type { LeaseKeeper } from './lease-keeper.ts';
 import type { ReceivedMessage } from './received-message.ts';
 import { Reject } from './reject.ts';
 
-/** Returning acks the message, throwing gives it back after a pause, throwing `Reject` makes it a dead letter. */
+/**
+ * Processes one message. Return to ack it, throw to retry it after a pause, or throw `Reject` to make it a dead letter.
+ */
 export type Handler = (
   message: ReceivedMessage,
   /** `signal` fires when the lease is lost or the work stops. */
@@ -16,9 +18,9 @@ export interface WorkOptions extends ReceiveOptions {
   readonly concurrency?: number | undefined;
   /** How many more may be fetched ahead while the handlers are quick; default 0, which is fair to other workers. */
   readonly prefetch?: number | undefined;
-  /** Pause before the next attempt: doubled with each; default from 1 s up to 5 min. */
+  /** Pause before a failed message is retried. It doubles with each attempt. Default: from 1 s up to 5 min. */
   readonly backoff?: Backoff | undefined;
-  /** Hears what a handler threw, and of settlements that failed: the message then comes again. */
+  /** Called when a handler throws or a settlement fails. After a failed settlement the message is delivered again. */
   readonly onError?: ((error: unknown, message: ReceivedMessage) => void) | undefined;
 }
 
@@ -28,7 +30,7 @@ export interface WorkerOptions extends WorkOptions {
 
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
 
-/** Hands messages to a handler, several at a time, until the signal stops it. */
+/** Runs a handler on several messages at a time until the signal aborts. */
 export class Worker {
   readonly #inbox: Inbox;
   readonly #keeper: LeaseKeeper;
@@ -37,12 +39,15 @@ export class Worker {
   readonly #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
   readonly #running = new Set<Promise<void>>();
-  /** One for each running handler. */
+  /** One controller per running handler. */
   readonly #aborters = new Set<AbortController>();
   #stopping = false;
-  /** The last answer had a message that is to be handled alone. The next one is fetched when no handler runs. */
+  /**
+   * Whether the last response had a message that must be handled alone. The next fetch then waits until no handler
+   * runs.
+   */
   #oneByOne = false;
-  /** Ends the wait for room. */
+  /** Wakes the fetch loop when a slot becomes free. */
   #wake: () => void = () => {};
 
   constructor(inbox: Inbox, keeper: LeaseKeeper, handler: Handler, options: WorkerOptions) {
@@ -53,7 +58,10 @@ export class Worker {
     this.#concurrency = options.concurrency ?? 1;
   }
 
-  /** Until the signal fires: then waits for the running handlers and gives back what was fetched ahead. @throws ChasquiError */
+  /**
+   * Works until the signal aborts. Then releases prefetched messages and waits for the running handlers.
+   * @throws ChasquiError
+   */
   async run(): Promise<void> {
     const { signal } = this.#options;
     const stop = () => this.#stop(signal.reason);
@@ -121,7 +129,7 @@ export class Worker {
     await settle().catch((error: unknown) => this.#options.onError?.(error, message));
   }
 
-  /** Gives back how the message is to be settled. */
+  /** Runs the handler. Returns the function that settles the message. */
   async #run(message: ReceivedMessage, signal: AbortSignal): Promise<() => Promise<void>> {
     try {
       await this.#handler(message, { signal });
@@ -135,7 +143,7 @@ export class Worker {
   #outcomeOf(error: unknown, message: ReceivedMessage): () => Promise<void> {
     const text = error instanceof Error ? error.message : String(error);
     if (error instanceof Reject) return () => message.reject(text);
-    // A handler that gave up because the work stops has not failed.
+    // A handler that throws during shutdown costs the message no attempt.
     if (this.#stopping) return () => message.release();
     const delayMs = backoffMs(this.#options.backoff ?? nackBackoff, message.attempt);
     return () => message.nack({ delayMs, error: text });

@@ -1,6 +1,6 @@
 import { type ErrorCode, errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 
-/** What only a command can meet; everything else has a code of the catalogue. The numbers are exit codes. */
+/** Error codes that only the command line has, with their exit codes. All other codes are in the error catalogue. */
 const commandErrors = {
   failure: 1,
   node_failed: 1,
@@ -21,10 +21,10 @@ const commandErrors = {
 } as const;
 
 export type CommandErrorCode = keyof typeof commandErrors;
-/** A command may also find out before a node would. */
+/** A command also uses catalogue codes, for errors that it detects before a node would. */
 type Code = CommandErrorCode | ErrorCode;
 
-/** A command cannot do what was asked: a stable code and one sentence that says what to do. */
+/** A command's failure: a stable code and a sentence that says what to do. */
 export class CommandError extends Error {
   readonly code: Code;
 
@@ -37,7 +37,7 @@ export class CommandError extends Error {
 
 export const usageError = (sentence: string): CommandError => new CommandError('usage', sentence);
 
-/** The exit code that belongs to an error code, of a command or of the catalogue; 1 for one that this version does not know. */
+/** The exit code for an error code. Unknown codes give 1. */
 export function exitCodeOf(code: string): number {
   if (isErrorCode(code)) return errorCatalogue[code].exit;
   return Object.hasOwn(commandErrors, code) ? commandErrors[code as CommandErrorCode] : 1;

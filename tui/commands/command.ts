@@ -5,7 +5,7 @@ import type { Refused } from './print/report-error.ts';
 import type { View } from './print/view.ts';
 import type { Shell } from './shell/shell.ts';
 
-/** What `run` gets: what was typed, and the world around it. */
+/** The input of a command's `run`. */
 export interface Invocation<A extends ArgumentSet, O extends OptionSet> {
   readonly args: ArgumentsOf<A>;
   readonly options: ValuesOf<O>;
@@ -17,40 +17,40 @@ export interface CommandContext {
   readonly common: CommonValues;
   /** Aborts on the first Ctrl-C, SIGTERM or SIGHUP (but see `Shell.onReload`). */
   readonly signal: AbortSignal;
-  /** Aborts on the second: nothing is waited for any more. */
+  /** Aborts on the second interrupt. The command must then stop without waiting. */
   readonly forced: AbortSignal;
-  /** For every call of the client: an interrupt ends it. */
+  /** Options to pass to every SDK call, so that an interrupt cancels it. */
   readonly call: CallOptions;
-  /** The client for what --url, --token, --context and the environment say; closed when the command ends. */
+  /** Opens the client that --url, --token, --context or the environment select. It is closed when the command ends. */
   client(): Promise<Chasqui>;
-  /** A sentence for the person on stderr; silent with --quiet. */
+  /** Prints a sentence on stderr, unless --quiet is set. */
   note(sentence: string): void;
 }
 
-/** One `chasqui NOUN VERB`. Help, parsing, completions and the tests that hold them together all come from these. */
+/** The definition of one `chasqui NOUN VERB`. Help, parsing and completion are derived from it. */
 export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   /** `queue create`, or a single word. */
   readonly name: string;
   /** A few words for the list, beginning with a verb, without a full stop. */
   readonly summary: string;
-  /** More for the command's own help. */
+  /** Further text for the command's help page. */
   readonly details?: string;
   readonly arguments: A;
   readonly options: O;
-  /** Whole lines as one would type them, `chasqui` first. */
+  /** Complete command lines, as a user would type them. */
   readonly examples: readonly string[];
-  /** Talks to a node as a client: has --url, --token, --context and --timeout. */
+  /** Whether the command connects to a node. It then has --url, --token, --context and --timeout. */
   readonly client: boolean;
-  /** Whether SIGTERM is a clean stop with these options, exit code 0. Otherwise something that was asked for is not done. */
+  /** Whether SIGTERM gives exit code 0 with these options. Return false if stopping leaves requested work undone. */
   readonly stopsCleanly?: (options: ValuesOf<O>) => boolean;
   view(options: ValuesOf<O>, common: CommonValues): View<Row>;
-  /** One row, none, or many as they come. A row with an `error` counts as refused. */
+  /** Returns one row, no row, or a stream of rows. A row with an `error` counts as refused. */
   run(invocation: Invocation<A, O>): Promise<Row | undefined> | AsyncIterable<Row | Refused>;
 }
 
 export type AnyCommand = Command<ArgumentSet, OptionSet, unknown>;
 
-/** Infers the types of a command; the registry takes any. */
+/** Type-checks a command, then erases its types for the registry. */
 export const defineCommand = <A extends ArgumentSet, O extends OptionSet, Row>(
   command: Command<A, O, Row>,
 ): AnyCommand => command as unknown as AnyCommand;

@@ -1,12 +1,12 @@
 import { duration, flag, type OptionSet, text, type ValuesOf } from './option.ts';
 
-/** Every command has these. */
+/** Options of every command. */
 export const outputOptions = {
   json: flag('One JSON object a line on stdout, errors as JSON on stderr'),
   quiet: flag('No notes and no headings', { short: 'q' }),
 } satisfies OptionSet;
 
-/** Every command that talks to a node has these. */
+/** Options of every command that connects to a node. */
 export const connectionOptions = {
   url: text(
     'url',

@@ -1,4 +1,4 @@
-/** What the exit codes of all commands mean. */
+/** The meaning of each exit code. */
 export const exitCodes: Readonly<Record<number, string>> = {
   0: 'ok',
   1: 'failure',

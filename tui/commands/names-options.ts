@@ -1,6 +1,6 @@
 import { text } from './option.ts';
 
-/** Which names of a list are wanted. */
+/** Options that filter a list by name. */
 export const namesOptions = {
   prefix: text('text', 'Only names that begin so'),
   match: text(

@@ -3,11 +3,11 @@ import { parseDuration } from './parse/duration.ts';
 import { parseSize } from './parse/size.ts';
 import { durationText, sizeText } from './print/units.ts';
 
-/** What there is many of on a node, or in the file of contexts. */
+/** The kinds of resources whose names a shell can complete. */
 export const namedThings = ['queue', 'topic', 'sub', 'node', 'user', 'context'] as const;
 export type NamedThing = (typeof namedThings)[number];
 
-/** One `--name` of a command; the key in the command's `options` is its name in camel case. `V` is what `run` gets. */
+/** One `--option` of a command. Its key in `options` is the name in camel case. `V` is the parsed type. */
 export interface Option<V> {
   readonly describe: string;
   /** Name of the value in help; a flag has none. */
@@ -15,13 +15,13 @@ export interface Option<V> {
   /** One letter. */
   readonly short?: string;
   readonly choices?: readonly string[];
-  /** It is the name of one of these: shells complete it. */
+  /** The kind of resource that the value names, for shell completion. */
   readonly names?: NamedThing;
   /** May be given more than once; `run` gets a list. */
   readonly repeatable?: boolean;
-  /** What `run` gets when the option is absent. */
+  /** The value if the option is not given. */
   readonly absent: V;
-  /** One value as it was typed; throws `CommandError` `usage`. */
+  /** Parses one value. @throws CommandError `usage` */
   readonly parse: (typed: string) => unknown;
 }
 
@@ -58,7 +58,7 @@ interface Range {
   readonly max?: number;
 }
 
-/** In milliseconds. */
+/** An option such as `30s`, parsed to milliseconds. */
 export const duration = (describe: string, range: Range = {}): Maybe<number> => ({
   describe,
   placeholder: 'time',
@@ -66,7 +66,7 @@ export const duration = (describe: string, range: Range = {}): Maybe<number> => 
   parse: within(parseDuration, durationText, range),
 });
 
-/** In bytes. */
+/** An option such as `64KiB`, parsed to bytes. */
 export const size = (describe: string, range: Range = {}): Maybe<number> => ({
   describe,
   placeholder: 'size',
@@ -125,12 +125,12 @@ function oneOf(choices: readonly string[]): (typed: string) => string {
   };
 }
 
-/** What stands after the verb, in order. */
+/** A positional argument of a command. */
 export interface Argument<V> {
   readonly describe: string;
   readonly arity: 'one' | 'optional' | 'many' | 'any';
   readonly choices?: readonly string[];
-  /** As of an option. */
+  /** The kind of resource that the value names, for shell completion. */
   readonly names?: NamedThing;
   readonly check?: (typed: string) => unknown;
   /** Carries the type; never set. */
@@ -146,9 +146,9 @@ export const one = (describe: string, names?: NamedThing): Argument<string> =>
   naming({ describe, arity: 'one' }, names);
 export const optional = (describe: string, names?: NamedThing): Argument<string | undefined> =>
   naming({ describe, arity: 'optional' }, names);
-/** One or more; comes last. */
+/** An argument with one or more values. It must come last. */
 export const many = (describe: string): Argument<readonly string[]> => ({ describe, arity: 'many' });
-/** None or more; comes last. */
+/** An argument with zero or more values. It must come last. */
 export const any = (describe: string, names?: NamedThing): Argument<readonly string[]> =>
   naming({ describe, arity: 'any' }, names);
 

@@ -1,4 +1,4 @@
-/** What other brokers and tools call our verbs. */
+/** Maps the verbs of other brokers and tools to ours, for suggestions. */
 const ours: Readonly<Record<string, string>> = {
   ...{ list: 'ls', show: 'info', describe: 'info', stats: 'info', status: 'info' },
   ...{ new: 'create', add: 'create', declare: 'create', delete: 'rm', remove: 'rm', clear: 'purge', edit: 'update' },
@@ -7,7 +7,7 @@ const ours: Readonly<Record<string, string>> = {
   ...{ retry: 'redrive', replay: 'redrive', requeue: 'redrive', journey: 'status', trace: 'status' },
 };
 
-/** The verb that was meant, when the noun has it. */
+/** Suggests our verb for a synonym, if the noun has that verb. */
 export function meantVerb(noun: string, verb: string, names: readonly string[]): string | undefined {
   const meant = Object.hasOwn(ours, verb) ? ours[verb] : undefined;
   return meant !== undefined && names.includes(`${noun} ${meant}`) ? meant : undefined;

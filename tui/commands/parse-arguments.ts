@@ -12,7 +12,7 @@ import { exitCodes } from './exit-codes.ts';
 import { type Argument, type Option, type OptionSet, optionName } from './option.ts';
 import { meantVerb } from './other-words.ts';
 
-/** What a command line asks for. */
+/** A parsed command line. */
 export type Parsed =
   | {
       readonly kind: 'run';
@@ -21,14 +21,14 @@ export type Parsed =
       readonly options: Values;
       readonly common: CommonValues;
     }
-  /** Help that was asked for (exit 0), or that stands in for a missing verb (exit 2). */
+  /** A help page: requested (exit 0), or shown because the verb is missing (exit 2). */
   | { readonly kind: 'help'; readonly text: string; readonly exitCode: 0 | 2 };
 type Values = Readonly<Record<string, unknown>>;
 
 export interface Catalogue {
   readonly version: string;
   readonly commands: readonly AnyCommand[];
-  /** What a noun's commands do, for the first page of help. */
+  /** The summary of each noun, for the first help page. */
   readonly nouns: Readonly<Record<string, string>>;
 }
 
@@ -67,7 +67,7 @@ function forEachLevel(command: CommanderCommand, visit: (level: CommanderCommand
   for (const child of command.commands) forEachLevel(child, visit);
 }
 
-/** The commander program of all commands; `onRun` hears which one was chosen, with its values. */
+/** Builds the commander program. It calls `onRun` with the chosen command and its values. */
 function buildProgram(catalogue: Catalogue, columns: number, onRun: (run: Parsed) => void): CommanderCommand {
   const program = new CommanderCommand('chasqui')
     .description('A durable message broker: run a node, look at it, send and receive.')
@@ -130,7 +130,7 @@ function valuesOf(
   const args = Object.fromEntries(
     Object.keys(command.arguments).map((key, index) => [key, built.processedArgs[index]]),
   );
-  // A command may give a common name a meaning of its own: receive --timeout is no patience with the node.
+  // A command's own option hides a common one: `receive --timeout` is not the request timeout.
   const foreign = Object.fromEntries(Object.entries(given).filter(([key]) => !(key in command.options)));
   return { args, options: pick(command.options, given), common: pick(commonOptions, foreign) as CommonValues };
 }
@@ -152,7 +152,7 @@ function toCommander(options: OptionSet): CommanderOption[] {
   });
 }
 
-/** What an option or argument means, with what it chooses from. */
+/** The help text of an option or argument, with its choices. */
 export const describeOption = ({ describe, choices }: Pick<Option<unknown>, 'describe' | 'choices'>): string =>
   choices === undefined ? describe : `${describe} (${choices.join(', ')})`;
 
@@ -173,7 +173,7 @@ function toArgument(key: string, argument: Argument<unknown>): CommanderArgument
   return check === undefined ? built : built.argParser((typed) => located(key, () => check(typed)));
 }
 
-/** Says which option or argument a usage error is about. */
+/** Prefixes a usage error with the name of the option or argument. */
 function located<T>(place: string, parse: () => T): T {
   try {
     return parse();
@@ -186,7 +186,7 @@ function located<T>(place: string, parse: () => T): T {
 const examplesText = (examples: readonly string[]): string =>
   examples.length === 0 ? '' : `\nExamples:\n${examples.map((line) => `  ${line}`).join('\n')}`;
 
-/** Commander's own words as one sentence, and where to read on. */
+/** Turns commander's error into one sentence that ends with the help command. */
 function sentenceOf(error: CommanderError, argv: readonly string[], { commands }: Catalogue): string {
   const said = error.message
     .replace(/^error: /, '')
@@ -199,7 +199,7 @@ function sentenceOf(error: CommanderError, argv: readonly string[], { commands }
   return `${said[0]!.toUpperCase()}${said.slice(1)}${hint}; see chasqui ${known === undefined ? noun : `${known.name} `}--help.`;
 }
 
-/** Who types `send` alone hears of `queue send`, and who wants to `queue delete orders` of `rm`. */
+/** Suggests a correction, such as `queue send` for `send`, or `rm` for `queue delete orders`. */
 function hintOf(
   { code, message }: CommanderError,
   [noun = '', verb = '']: readonly string[],

@@ -4,7 +4,7 @@ import type { GroupKind } from './group/group-kind.ts';
 type Load = () => Promise<AnyCommand>;
 type Verbs = Readonly<Record<string, () => Promise<(kind: GroupKind) => AnyCommand>>>;
 
-/** What queues and subscriptions share. */
+/** Management verbs that queues and subscriptions share. */
 const steering: Verbs = {
   info: async () => (await import('./group/info.ts')).info,
   update: async () => (await import('./group/update.ts')).update,
@@ -39,10 +39,7 @@ function groupCommands(noun: keyof typeof kinds, verbs: Verbs): Record<string, L
   );
 }
 
-/**
- * All commands, in the order of the help page. Each is loaded when it is wanted: a script that starts one command after the
- * other does not pay for all of them.
- */
+/** All commands, in the order of the help page. They load on demand, which keeps each start of `chasqui` fast. */
 const registry: Readonly<Record<string, Load>> = {
   up: async () => (await import('./up/up.ts')).up,
   down: async () => (await import('./up/down.ts')).down,
@@ -105,7 +102,7 @@ const registry: Readonly<Record<string, Load>> = {
   completion: async () => (await import('./completion/completion.ts')).completionOf(loadCommands, nouns),
 };
 
-/** What the commands of a noun are about. */
+/** The summary of each noun, for the first help page. */
 export const nouns: Readonly<Record<string, string>> = {
   queue: 'Create and look at queues, send, receive and settle',
   topic: 'Create and look at topics, publish and read',

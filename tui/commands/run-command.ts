@@ -10,10 +10,10 @@ import { ClosedPipe, type Shell } from './shell/shell.ts';
 
 type Run = Extract<Parsed, { kind: 'run' }>;
 
-/** For what a command does after the second interrupt, as killing the programs it runs. */
+/** Time for cleanup after the second interrupt, such as killing child programs. */
 const graceMs = 1_000;
 
-/** Runs one command, prints its rows and gives back the exit code. Never rejects. */
+/** Runs one command, prints its rows and returns the exit code. Never rejects. */
 export async function runCommand(run: Run, shell: Shell): Promise<number> {
   const { quiet, json } = run.common;
   const interrupts = listenForInterrupts(shell);
@@ -90,7 +90,7 @@ async function printRows({ command, args, options, common }: Run, context: Comma
   });
   let [done, refused] = [0, 0];
   let firstRefusal: Refused | undefined;
-  // Leaving this loop early, by an error of `write` too, ends the command's own iteration, which then cleans up.
+  // Leaving this loop early, also by a write error, closes the command's generator and runs its cleanup.
   for await (const row of rowsOf(command.run({ args, options, context }))) {
     if (isRefused(row)) {
       refused += 1;
@@ -115,7 +115,10 @@ async function* rowsOf(result: Promise<unknown> | AsyncIterable<unknown>): Async
   if (row !== undefined) yield row;
 }
 
-/** All refused: the code of the first. Some: partly done. For a person each refused row has been told already. */
+/**
+ * The exit code: `partly_done` if some rows were refused, the first refusal's code if all were. A terminal has already
+ * shown each refusal.
+ */
 function exitCodeOfTally({ done, refused, firstRefusal }: Tally, { shell, common }: CommandContext): number {
   if (firstRefusal === undefined) return 0;
   if (done > 0) {

@@ -1,6 +1,6 @@
 import { text } from './option.ts';
 
-/** Of all that look at messages. */
+/** The --search option of the commands that list messages. */
 export const searchOption = text(
   'search',
   'Only messages in which all of it is found: words, "two words", key:order-*, header.NAME:value, address:orders/#, after:2h, before:2030-01-31; ! before one: without it',

@@ -3,7 +3,7 @@ import type { NamedThing } from '../option.ts';
 import { optionName } from '../option.ts';
 import { nounAndVerb, optionsOf } from './options-of.ts';
 
-/** A bash function that completes nouns, verbs, options, what they choose from, and the names of what there is. */
+/** Generates the bash script that completes nouns, verbs, options, choices and resource names. */
 export function bashCompletion(commands: readonly AnyCommand[]): string {
   return `_chasqui() {
   local current=\${COMP_WORDS[COMP_CWORD]} previous=\${COMP_WORDS[COMP_CWORD-1]} place= words= names= word before= cluster=()
@@ -34,7 +34,7 @@ complete -F _chasqui chasqui
 `;
 }
 
-/** After a noun comes a verb; after a command of one word there are only arguments. */
+/** A `case` pattern for the nouns that take a verb. Commands of one word take only arguments. */
 function nounPattern(commands: readonly AnyCommand[]): string {
   const nouns = new Set(commands.map(nounAndVerb).flatMap(([noun, verb]) => (verb === undefined ? [] : [noun])));
   return [...nouns].map((noun) => `|${noun}`).join('');
@@ -42,7 +42,7 @@ function nounPattern(commands: readonly AnyCommand[]): string {
 
 interface Offer {
   readonly words: readonly string[];
-  /** What there is on a node is asked for when somebody types. */
+  /** The kind of names to fetch from the node while the user types. */
   readonly names?: NamedThing | undefined;
 }
 
@@ -51,7 +51,10 @@ const arms = (entries: Iterable<readonly [place: string, Offer]>): string[] =>
     return `    '${place}') words='${words.join(' ')}'${names === undefined ? '' : ` names=${names}`} ;;`;
   });
 
-/** What may follow: `''` is the beginning, `queue` has its verbs, `queue send` its options and the names of queues. */
+/**
+ * Maps the words typed so far to their completions: `''` to the nouns, `queue` to its verbs, `queue send` to options
+ * and queue names.
+ */
 function wordsByPlace(commands: readonly AnyCommand[]): Map<string, Offer> {
   const places = new Map<string, Offer>();
   const add = (place: string, ...words: string[]): void => {
@@ -72,7 +75,7 @@ function wordsByPlace(commands: readonly AnyCommand[]): Map<string, Offer> {
   return places;
 }
 
-/** `queue ls --sort` → its choices. */
+/** Maps each option with fixed choices, such as `queue ls --sort`, to those choices. */
 function valuesByOption(commands: readonly AnyCommand[]): [place: string, Offer][] {
   return commands.flatMap((command) =>
     Object.entries(optionsOf(command)).flatMap(([key, { choices: words }]): [string, Offer][] =>
@@ -81,7 +84,7 @@ function valuesByOption(commands: readonly AnyCommand[]): [place: string, Offer]
   );
 }
 
-/** `--context` names the same wherever it stands. */
+/** `case` arms for options such as `--context`, which take the same kind of name in every command. */
 function namesByOption(commands: readonly AnyCommand[]): string[] {
   const options = commands.flatMap((command) => Object.entries(optionsOf(command)));
   const naming = new Map(options.flatMap(([key, { names }]) => (names === undefined ? [] : [[key, names] as const])));

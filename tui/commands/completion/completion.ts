@@ -6,7 +6,9 @@ import { plain } from '../print/view.ts';
 const shells = ['bash', 'zsh', 'fish'] as const;
 const zshUnderstandsBash = 'autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n';
 
-/** The command that completes all those that `load` gives; they hold the command itself, so it asks when it runs. */
+/**
+ * Defines the `completion` command. It calls `load` only when it runs, because the list of commands includes itself.
+ */
 export const completionOf = (load: () => Promise<AnyCommand[]>, nouns: Readonly<Record<string, string>>): AnyCommand =>
   defineCommand({
     name: 'completion',

@@ -7,11 +7,11 @@ const seen = (...words: string[]): string => `__fish_seen_subcommand_from ${word
 const quote = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 const rule = (condition: string, rest: string): string => `complete -c chasqui -n ${quote(condition)} ${rest}`;
 
-/** Asked when somebody types. */
+/** A fish substitution that fetches names while the user types. */
 const live = (thing: NamedThing): string =>
   `(chasqui completion --names ${thing} --prefix (commandline -ct) 2>/dev/null)`;
 
-/** One rule of fish for each noun, verb, option and choice. */
+/** Generates the fish script, with a rule for each noun, verb, option and choice. */
 export function fishCompletion(commands: readonly AnyCommand[], nouns: Readonly<Record<string, string>>): string {
   const summaries = new Map(
     commands.map((command) => {

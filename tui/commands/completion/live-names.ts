@@ -3,11 +3,14 @@ import { ContextStore } from '../../client/context-store.ts';
 import type { CommandContext } from '../command.ts';
 import type { NamedThing } from '../option.ts';
 
-/** Somebody waits at a prompt. */
+/** The timeout is short because the user is waiting at a prompt. */
 const patienceMs = 1_000;
 const namesMax = 100;
 
-/** What a shell would take for an option, for markup or for a command is no completion, whoever has named something so. */
+/**
+ * Whether a name is safe to offer. Other users choose names, and a shell could read one as an option, markup or a
+ * command.
+ */
 const isPlain = (name: string): boolean => /^[A-Za-z0-9._][A-Za-z0-9._:@-]*$/.test(name);
 
 interface Wish {
@@ -25,7 +28,9 @@ const lists: Readonly<Record<Exclude<NamedThing, 'context'>, List>> = {
   node: async (client, _wish, call) => (await client.cluster(call)).nodes.map(({ name }) => name),
 };
 
-/** The names that begin so, for a shell to offer. None when no node answers at once: at a prompt nobody wants to read why. */
+/**
+ * Returns the names with this prefix for completion. Returns none on failure, because an error would garble the prompt.
+ */
 export async function liveNames(thing: NamedThing, prefix: string, context: CommandContext): Promise<string[]> {
   const names = await list(thing, prefix, context).catch((): string[] => []);
   return names.filter((name) => name.startsWith(prefix) && isPlain(name));

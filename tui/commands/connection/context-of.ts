@@ -5,7 +5,7 @@ import { authorityOf, nodesOf } from './open-client.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Where a node listens unless it was told otherwise. */
+/** The address that a node listens on by default. */
 export const defaultUrl = 'http://127.0.0.1:7470';
 
 export interface NamedContext {
@@ -14,8 +14,8 @@ export interface NamedContext {
 }
 
 /**
- * The context to log in to or out of, which need not exist: --context, CHASQUI_CONTEXT, or the current one; with --url or
- * CHASQUI_URL alone one that is named after the address.
+ * The context to log in to: --context, CHASQUI_CONTEXT or the current one. It need not exist yet. With only --url or
+ * CHASQUI_URL, it is named after the address.
  */
 export async function contextOf(common: CommonValues, env: Env, store: ContextStore): Promise<NamedContext> {
   const { name, context } = await savedOrNew(common, env, store);

@@ -1,6 +1,6 @@
 import type { Context, Contexts } from '../../client/context-store.ts';
 
-/** `wanted`, or `wanted-2`, `wanted-3` and so on: the first name that no context has, or that this node's own context has. */
+/** Returns the first of `wanted`, `wanted-2`, `wanted-3` … that is unused or already belongs to this node. */
 export function freeName(wanted: string, { contexts }: Contexts, isOfThisNode: (context: Context) => boolean): string {
   for (let count = 1; ; count += 1) {
     const name = count === 1 ? wanted : `${wanted}-${count}`;

@@ -10,7 +10,7 @@ type Where = Pick<CommonValues, 'url' | 'ca' | 'token' | 'context'>;
 /** How long a command waits for an answer unless --timeout says otherwise. */
 export const timeoutMsDefault = 10_000;
 
-/** The client for what was typed and what the environment says. Asks no node yet. */
+/** Creates the client that the options and the environment select. Makes no request. */
 export async function openClient(common: CommonValues, env: Env, note: (sentence: string) => void): Promise<Chasqui> {
   const { connect } = await import('../../client/client.ts');
   return connect({ ...(await connectionOf(common, env)), ...patience(common, note) });
@@ -26,7 +26,10 @@ export async function openAnonymousClient(
   return connect({ nodes: [...nodes, ...learned], ca, ...patience(common, note) });
 }
 
-/** What to connect to: --url or --context, else the variables, else the current context; a token goes with either. */
+/**
+ * Chooses the connection: --url or --context, then the environment, then the current context. A token can be combined
+ * with each.
+ */
 async function connectionOf({ url, ca, token, context }: Where, env: Env): Promise<ConnectOptions> {
   if (url !== undefined && context !== undefined) throw usageError('Give either --url or --context.');
   const givenToken = token ?? (context === undefined ? env.CHASQUI_TOKEN || undefined : undefined);
@@ -49,7 +52,7 @@ async function authorityFor(nodes: readonly string[]): Promise<string | undefine
   return saved && savedAuthority(nodes, saved);
 }
 
-/** Of --ca or CHASQUI_CA, as PEM. */
+/** Reads the CA certificate that --ca or CHASQUI_CA names, as PEM. */
 export async function authorityOf(file: string | undefined, env: Env): Promise<string | undefined> {
   const named = file ?? (env.CHASQUI_CA || undefined);
   if (named === undefined) return undefined;
@@ -60,7 +63,7 @@ export async function authorityOf(file: string | undefined, env: Env): Promise<s
 /** Several addresses are separated by commas. */
 export const nodesOf = (url: string): string[] => url.split(',').map((one) => one.trim());
 
-/** The first wait is told: until the time is over nothing else would be seen. */
+/** The client's timeout and retry options. The first retry prints a note, or the command would seem to hang. */
 function patience({ timeout }: CommonValues, note: (sentence: string) => void): ConnectOptions {
   const timeoutMs = timeout ?? timeoutMsDefault;
   let told = false;

@@ -3,7 +3,7 @@ interface PageWish {
   readonly cursor?: string;
 }
 
-/** The rows of page after page, at most `count`; gives back whether there are more. */
+/** Yields up to `count` rows from successive pages. Returns whether there are more. */
 export async function* pageByPage<Row>(
   count: number,
   limitMax: number,

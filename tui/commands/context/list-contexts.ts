@@ -1,13 +1,13 @@
 import { type ContextMark, markOf } from '../../client/context-mark.ts';
 import type { ContextStore } from '../../client/context-store.ts';
 
-/** A saved connection without its tokens, which stay in the file. */
+/** A saved context without its tokens. */
 export interface ListedContext extends ContextMark {
   readonly name: string;
   readonly current: boolean;
-  /** As they were named. */
+  /** Addresses that the user gave. */
   readonly nodes: readonly string[];
-  /** Others that the cluster has, as it said last. */
+  /** Further addresses, last learned from the cluster. */
   readonly learned: readonly string[];
   readonly username?: string | undefined;
   readonly loggedIn: boolean;

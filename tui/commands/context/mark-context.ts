@@ -2,13 +2,16 @@ import { type ContextColor, type ContextMark, markOf } from '../../client/contex
 import type { ContextStore } from '../../client/context-store.ts';
 import { findContext } from './find-context.ts';
 
-/** What is left out stays as it is. */
+/** Changes to a context's colour and protection. Omitted fields keep their value. */
 export interface WantedMark {
   readonly color?: ContextColor | 'none' | undefined;
   readonly protected?: boolean | undefined;
 }
 
-/** Gives what the context has then. @throws (rejects with) CommandError `context_not_found` */
+/**
+ * Changes a context's colour and protection, and returns the result.
+ * @throws (rejects with) CommandError `context_not_found`
+ */
 export async function markContext(store: ContextStore, name: string, wanted: WantedMark): Promise<ContextMark> {
   await findContext(store, name);
   const { contexts } = await store.change((all) => {

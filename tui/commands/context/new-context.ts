@@ -15,13 +15,14 @@ export function checkNodeAddress(node: string): void {
 
 interface Place {
   readonly nodes: readonly string[];
-  /** The file with the authority of their certificates. */
+  /** Path of the nodes' CA certificate. */
   readonly ca: string | undefined;
 }
 
 /**
- * A context that may be saved under this name.
- * @throws (rejects with) CommandError `usage`, `context_exists`; ChasquiError `invalid_request` when `ca` is no certificate
+ * Validates a new context and returns it, without saving it.
+ * @throws (rejects with) CommandError `usage`, `context_exists`; ChasquiError `invalid_request` when `ca` is no
+ * certificate
  */
 export async function newContext(store: ContextStore, name: string, { nodes, ca }: Place): Promise<Context> {
   checkContextName(name);

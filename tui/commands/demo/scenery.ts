@@ -1,7 +1,7 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
 import { hasCode } from '../connection/has-code.ts';
 
-/** Something that the demo makes when it is not there, and removes when it has made it. */
+/** A queue, topic or subscription of the demo. The demo removes only those that it created. */
 interface Piece {
   readonly info: (client: Chasqui, call: CallOptions) => Promise<unknown>;
   readonly make: (client: Chasqui, call: CallOptions) => Promise<unknown>;
@@ -20,7 +20,7 @@ const topic = (name: string, partitions: number): Piece => ({
   remove: ({ topics }, call) => topics.remove(name, call),
 });
 
-/** What nobody receives expires: the demo may run for long. */
+/** A demo subscription. Its messages expire, because the demo may run for long and some have no consumer. */
 const subscription = (name: string, filter: string): Piece => ({
   info: ({ subscriptions }, call) => subscriptions.info(name, call),
   make: ({ subscriptions }, call) => subscriptions.put(name, { filter, ttlMs: 300_000 }, call),
@@ -38,7 +38,7 @@ const scenery: readonly Piece[] = [
   subscription('demo.alarms', 'demo.sensors/+/alarm'),
 ];
 
-/** Makes what is not there; gives what it made. */
+/** Creates the missing demo resources and returns them. */
 export async function makeScenery(client: Chasqui, call: CallOptions): Promise<readonly Piece[]> {
   const made: Piece[] = [];
   for (const piece of scenery) {
@@ -53,7 +53,7 @@ export async function makeScenery(client: Chasqui, call: CallOptions): Promise<r
   return made;
 }
 
-/** Subscriptions before what they are about. What someone else has removed meanwhile is no failure. */
+/** Removes resources in reverse order, so subscriptions go before their topics. Ignores those that are already gone. */
 export async function removeScenery(client: Chasqui, made: readonly Piece[], call: CallOptions): Promise<void> {
   for (const piece of made.toReversed()) {
     try {

@@ -14,7 +14,7 @@ const order = (n: number) => ({
 });
 
 interface Source {
-  /** Where all of it goes, if that is a queue. */
+  /** The destination queue. Undefined for a topic. */
   readonly queue?: string;
   readonly perSecond: number;
   readonly send: (client: Chasqui, n: number) => Promise<unknown>;
@@ -49,7 +49,7 @@ export const sources: readonly Source[] = [
   },
 ];
 
-/** How long each message of a queue or subscription is worked on, and which of them go wrong. */
+/** A demo consumer: its time per message, and how often it fails. */
 interface Sink {
   readonly kind: 'queue' | 'subscription';
   readonly name: string;
@@ -66,10 +66,7 @@ export const sinks: readonly Sink[] = [
   { kind: 'subscription', name: 'demo.alarms', workMs: 1_500 },
 ];
 
-/**
- * Sends and receives until the signal fires, and goes on after an outage. What someone removes meanwhile is left alone; any
- * other failure ends it.
- */
+/** Sends and receives until the signal aborts. Survives outages and deleted resources. Any other failure ends it. */
 export async function runTraffic(client: Chasqui, signal: AbortSignal): Promise<void> {
   const failed = new AbortController();
   const over = AbortSignal.any([signal, failed.signal]);
@@ -82,12 +79,12 @@ export async function runTraffic(client: Chasqui, signal: AbortSignal): Promise<
     }),
   );
   await Promise.all(flows);
-  // When all is removed there is nothing to do but to wait.
+  // The flows also end if all their resources were deleted. Wait for the signal then.
   await pause(Number.POSITIVE_INFINITY, over);
   failed.signal.throwIfAborted();
 }
 
-/** The client has tried for a while when it gives up. */
+/** Pause before a failed flow restarts. It can be short, because the client has already retried. */
 const againMs = 1_000;
 
 async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): Promise<void> {
@@ -101,10 +98,10 @@ async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): P
   }
 }
 
-/** So many messages of a sink are worked on at once. */
+/** The concurrency of each demo consumer. */
 export const workers = 2;
 
-/** The flow swells and ebbs, as real ones do; over a while it is a quarter more than `perSecond`. */
+/** Sends at a rate that rises and falls like real traffic. The average is a quarter above `perSecond`. */
 async function produce(client: Chasqui, { perSecond, send }: Source, signal: AbortSignal): Promise<void> {
   for (let n = 0; !signal.aborted; n += 1) {
     await send(client, n);
@@ -127,7 +124,7 @@ async function consume(client: Chasqui, sink: Sink, signal: AbortSignal): Promis
   );
 }
 
-/** Ends at once when the signal fires. */
+/** Sleeps, and returns early when the signal aborts. */
 async function pause(ms: number, signal: AbortSignal): Promise<void> {
   await sleep(ms, signal).catch(() => {});
 }

@@ -10,12 +10,12 @@ import { feedLine } from '../queue/message-view.ts';
 interface Tail {
   readonly noun: string;
   readonly argument: Argument<string>;
-  /** What to watch, in examples. */
+  /** Arguments for the examples in the help. */
   readonly examples: readonly string[];
   open(client: Chasqui, name: string, options: FeedOptions): AsyncGenerator<FeedMessage, void, undefined>;
 }
 
-/** A feed on the terminal, of whatever has one. */
+/** Defines the `tail` command for queues, subscriptions or topics. */
 export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
   defineCommand({
     name: `${noun} tail`,
@@ -58,7 +58,7 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
     },
   });
 
-/** Fires when it lasts for so long; never without a time. */
+/** Aborts its signal after `ms` without a message. Never aborts if `ms` is undefined. */
 class Silence {
   readonly #aborter = new AbortController();
   readonly #ms: number | undefined;

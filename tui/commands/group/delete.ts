@@ -6,7 +6,7 @@ import { text } from '../print/view.ts';
 import { confirm, confirmFlag } from '../shell/confirm.ts';
 import type { GroupKind } from './group-kind.ts';
 
-/** `delete` alone is a word of the language. */
+/** The `delete` command. Its name is a reserved word in JavaScript. */
 export const deleteMessages = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} delete`,

@@ -4,22 +4,22 @@ import type { Argument, OptionSet } from '../option.ts';
 
 export type GroupView = Queue | Subscription;
 
-/** What delivers messages, as its commands speak of it: each verb is written once and made for queues and for subscriptions. */
+/** The differences between queue and subscription commands. Each shared verb is defined once and takes a kind. */
 export interface GroupKind {
-  /** First word of its commands. */
+  /** The first word of the commands. */
   readonly noun: 'queue' | 'sub';
-  /** In a sentence. */
+  /** The noun inside a sentence. */
   readonly word: 'queue' | 'subscription';
-  /** At the beginning of one. */
+  /** The noun at the start of a sentence. */
   readonly Word: 'Queue' | 'Subscription';
   readonly notFound: 'queue_not_found' | 'subscription_not_found';
   readonly argument: Argument<string>;
   /** A name for examples. */
   readonly example: string;
-  /** Beside those that all have. */
+  /** Extra options of this kind's `rm` command. */
   readonly rmOptions: OptionSet;
   groups(client: Chasqui): Groups<GroupView>;
   group(client: Chasqui, name: string): QueueClient | SubscriptionClient;
-  /** Everything that is known of one. */
+  /** The text that `info` prints. */
   details(view: GroupView): string;
 }

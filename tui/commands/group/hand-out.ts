@@ -22,24 +22,24 @@ interface HandOutOptions {
 
 interface Written {
   readonly message: ReceivedMessage;
-  /** How much was written to stdout by then, in bytes. */
+  /** Total bytes written to stdout, up to the end of this message. */
   readonly end: number;
   readonly at: number;
 }
 
 const settling = { timeoutMs: 30_000, backoff: { baseMs: 100, maxMs: 2_000 } };
 const lookEachMs = 200;
-/** A reader has mostly read a line after this, unless the pipe is full. */
+/** A line counts as read after this time, unless the pipe is full. */
 const readAfterMs = 1_000;
-/** A reader that only wants a few lines has mostly left after this. */
+/** Pause before the last line, so that a reader such as `head` can exit and make that write fail. */
 const leaveAfterMs = 250;
 
 /**
- * Messages on their way to stdout, and until they are settled.
+ * Tracks the messages that `receive` writes to stdout, and acks them once they count as read.
  *
- * A file or a terminal has a line once it is written. A pipe holds many lines that its reader may never take, and does not say
- * which. Its lines count as read when they must have left it, or after a second in which it was not full. A reader that has
- * left is noticed by the next write: then all that do not count as read are given back.
+ * For a file or a terminal, that is right after the write. A pipe buffers lines and does not tell which were read.
+ * There a line counts as read when a full buffer was written after it, or after a second in which the pipe was not
+ * full. If a write shows that the reader has exited, all unread messages are released.
  */
 export class HandOut {
   readonly #name: string;
@@ -48,9 +48,9 @@ export class HandOut {
   readonly #keeper: LeaseKeeper | undefined;
   readonly #pace = new Pace();
   readonly #timer: NodeJS.Timeout;
-  /** Fetched and not written. */
+  /** Messages that are fetched but not written yet. */
   #waiting: ReceivedMessage[] = [];
-  /** Written and not settled, the oldest first. */
+  /** Messages that are written but not settled yet, oldest first. */
   #written: Written[] = [];
   #isWriting = false;
   #fullAt = 0;
@@ -65,7 +65,7 @@ export class HandOut {
     this.#timer = setInterval(() => this.#ackRead(), lookEachMs);
   }
 
-  /** The reader of a pipe may be slow: leases are extended until it has the messages. */
+  /** With --ack and a pipe, leases are extended because the reader may be slow. */
   static async open(groups: Groups<GroupView>, name: string, options: HandOutOptions): Promise<HandOut> {
     const { context, ack, lease } = options;
     const isKept = ack && context.shell.pipeBytes > 0;
@@ -73,12 +73,15 @@ export class HandOut {
     return new HandOut(name, groups.messages, options, leaseMs);
   }
 
-  /** How many messages to fetch: as many as were written within the last moment. */
+  /** How many messages to fetch next. It follows the recent rate of writing. */
   get size(): number {
     return Math.max(1, this.#pace.recent);
   }
 
-  /** Gives out each delivery; one is written when the next one is asked for. `isAll`: no others wait in the queue. */
+  /**
+   * Yields each delivery. It counts as written when the caller asks for the next. `isAll` means that the queue is now
+   * empty.
+   */
   async *rows(batch: readonly Delivery[], isAll: boolean): AsyncGenerator<Delivery, void, undefined> {
     const { context, ack } = this.#options;
     this.#waiting = batch.map(
@@ -100,7 +103,10 @@ export class HandOut {
     }
   }
 
-  /** Everything is written, and the reader gets what is in the pipe. @throws CommandError that names leases that had ended */
+  /**
+   * Acks the remaining messages after the last write succeeded.
+   * @throws CommandError that names leases that had ended
+   */
   async finish(): Promise<void> {
     for (const { message } of this.#written.splice(0)) this.#ack(message);
     await this.#settler.idle();
@@ -110,7 +116,7 @@ export class HandOut {
     throw new CommandError('partly_done', `Written but not acked, because the lease had ended: ${ids}.`);
   }
 
-  /** Gives back everything that is not settled. */
+  /** Releases all unsettled messages. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     const left = [...this.#written.map(({ message }) => message), ...this.#waiting];

@@ -8,14 +8,14 @@ import type { CommandContext } from '../command.ts';
 interface InboxOptions {
   readonly leaseMs?: number;
   readonly consumer?: string;
-  /** How long one `fetch` waits; may be without end. */
+  /** How long one `fetch` waits. May be infinite. */
   readonly waitMs: number;
   readonly context: CommandContext;
 }
 
 const backoff: Backoff = { baseMs: 200, maxMs: 5_000 };
 
-/** Receives for as long as it takes, through times when no node can serve once one has answered. */
+/** Fetches messages for the `receive` command. Once a node has answered, it retries during outages. */
 export class PatientInbox {
   readonly #messages: GroupMessages;
   readonly #group: string;
@@ -29,7 +29,10 @@ export class PatientInbox {
     this.#options = options;
   }
 
-  /** Up to `max` messages; none when none came in time. @throws ChasquiError, or the reason of the context's signal */
+  /**
+   * Returns up to `max` messages, or none after `waitMs`.
+   * @throws ChasquiError, or the reason of the context's signal
+   */
   async fetch(max: number): Promise<Delivery[]> {
     const { waitMs, context, ...request } = this.#options;
     const deadline = performance.now() + waitMs;

@@ -7,9 +7,9 @@ import { countText, durationText } from '../print/units.ts';
 import { type ProgramEnd, runProgram } from './run-program.ts';
 
 interface RunnerOptions {
-  /** Messages to take, at most. */
+  /** Most messages to process. */
   readonly count: number | undefined;
-  /** Stop when there was nothing to do for so long, in ms. */
+  /** Stop after this many ms without work. */
   readonly timeout: number | undefined;
   readonly backoff: Backoff;
   readonly context: CommandContext;
@@ -40,7 +40,7 @@ export class ProgramRunner {
     this.#waitForWork();
   }
 
-  /** For the SDK's `work`: returns when the message is done or settled otherwise. */
+  /** The handler for the SDK's `work`. It settles the message itself. */
   async handle(message: ReceivedMessage, lost: AbortSignal): Promise<void> {
     const { count = Number.POSITIVE_INFINITY } = this.#options;
     if (this.#taken >= count) return message.release();
@@ -59,12 +59,12 @@ export class ProgramRunner {
     }
   }
 
-  /** A settlement that failed: the message comes again. */
+  /** Reports a failed settlement. The message will be delivered again. */
   heard(error: unknown, { id }: ReceivedMessage): void {
     this.#options.context.note(`${id}: ${(error as Error).message}`);
   }
 
-  /** After the work: says what was done. @throws when it did not end as it should, or nothing came in time */
+  /** Prints the summary. @throws if the work failed, was interrupted, or got no message in time */
   finish(): void {
     this.#cancelIdle();
     const { context, timeout } = this.#options;
@@ -92,7 +92,7 @@ export class ProgramRunner {
   async #run(message: ReceivedMessage, signal: AbortSignal): Promise<ProgramEnd> {
     const { shell, forced } = this.#options.context;
     const lost = new AbortController();
-    // The signal of a handler fires for a stop too; programs that run may then finish.
+    // The handler's signal also aborts on shutdown. Running programs may finish then, so only a lost lease stops them.
     signal.addEventListener('abort', () => this.stopped.aborted || lost.abort(), { once: true });
     const [command, ...args] = this.#program as [string, ...string[]];
     const env = {
@@ -126,7 +126,7 @@ export class ProgramRunner {
     context.note(`${id}, attempt ${attempt}: ${error}; ${isDead ? 'now a dead letter' : givenBack}${uncounted}`);
   }
 
-  /** A program that cannot be started would give back every message: stop at the first. */
+  /** Stops the work if the program cannot be started, because every other message would fail too. */
   #fail(error: unknown): void {
     if (!(error instanceof CommandError)) throw error;
     this.#failure = error;

@@ -8,8 +8,8 @@ export interface WrongLine {
 }
 
 /**
- * The leases that were typed. `-` stands for the ones on stdin: one a line, or the lines that `receive --json` writes. A wrong
- * line is the last item.
+ * Yields the leases in the arguments. `-` reads stdin: one lease per line, or the output of `receive --json`. Stops
+ * after an invalid line.
  */
 export async function* readLeases(
   typed: readonly string[],
@@ -34,7 +34,7 @@ export async function* readLeases(
   }
 }
 
-/** Undefined when there is none. */
+/** Extracts the lease from a line. Returns undefined if it has none. */
 function leaseOfLine(line: string): string | undefined {
   if (!line.startsWith('{')) return /^[\w.-]+$/.test(line) ? line : undefined;
   try {

@@ -13,7 +13,7 @@ import { HandOut } from './hand-out.ts';
 import { PatientInbox } from './patient-inbox.ts';
 
 const waitMsDefault = 5_000;
-/** How many are fetched at a time. */
+/** Most messages to fetch at a time. */
 const batchMax = 100;
 
 export const receive = (kind: GroupKind) =>
@@ -73,7 +73,7 @@ export const receive = (kind: GroupKind) =>
 function rawPayload(delivery: Delivery, asLine: boolean): Uint8Array {
   const bytes = payloadBytes(delivery);
   if (!asLine) return bytes;
-  // Text may have lines of its own; JSON can always do without.
+  // JSON means the same on one line. Other payloads keep their line breaks.
   const line = delivery.payloadBase64 === undefined ? Buffer.from(onOneLine(bytes.toString('utf8'))) : bytes;
   return Buffer.concat([line, Buffer.from('\n')]);
 }

@@ -59,7 +59,7 @@ export const redrive = (kind: GroupKind) =>
     },
   });
 
-/** Interrupted, it says how far it came, and ends as an interrupted command does. */
+/** Shows the progress of a redrive. On an interrupt, prints the count so far and throws. */
 async function followRedrive(steps: AsyncIterable<RedriveStep>, context: CommandContext): Promise<number> {
   const { signal } = context;
   using progress = new ProgressLine(context);

@@ -6,9 +6,9 @@ interface Program {
   readonly args: readonly string[];
   readonly stdin: Uint8Array;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Asks it to end: SIGTERM. */
+  /** Aborting it sends SIGTERM to the program. */
   readonly stop: AbortSignal;
-  /** Ends it: SIGKILL. */
+  /** Aborting it sends SIGKILL to the program. */
   readonly kill: AbortSignal;
 }
 
@@ -22,7 +22,8 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Runs a program to its end; its output is ours. It is in a process group of its own: a Ctrl-C at the terminal reaches us alone.
+ * Runs a program with our stdout and stderr. It gets its own process group, so Ctrl-C at the terminal does not reach
+ * it.
  * @throws CommandError `failure` when it cannot be started
  */
 export async function runProgram({ command, args, stdin, env, stop, kill }: Program): Promise<ProgramEnd> {

@@ -20,7 +20,7 @@ export const settledView = (): TextView<{ readonly lease: string } & Settled> =>
   });
 
 /**
- * Settles leases in batches; a row for each, in order. `requestOf` says what becomes of them.
+ * Settles leases in batches and yields a row for each, in order. `requestOf` builds the request of a batch.
  * @throws CommandError `partly_done` when a line of stdin has no lease, after the leases before it
  */
 export async function* settleLeases(
@@ -60,7 +60,7 @@ function wrongLineError(line: number, before: number): CommandError {
   );
 }
 
-/** After a lost answer a lease that has ended was most likely ended by ourselves. */
+/** Reports a stale lease after a lost response as `outcome_unknown`: our own first try probably settled it. */
 function explain(result: Settled | SettleRefused, repeated: boolean): Settled | SettleRefused {
   if (!repeated || !('error' in result) || result.error.code !== 'stale_lease') return result;
   const detail = 'An answer was lost and the lease has ended since: most likely this command settled it.';

@@ -3,7 +3,7 @@ import { reasonText } from './reason-text.ts';
 
 type Event = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error'>;
 
-/** What happened to a message, as one says it: `try 2 failed, given back by ana: no stock`. */
+/** Describes an event in a message's history: `try 2 failed, given back by ana: no stock`. */
 export function eventText(event: Event): string {
   const { error } = event;
   return `${happened(event)}${error === undefined ? '' : `: ${error}`}`;
@@ -20,7 +20,7 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
     case 'again':
       return 'delivered again by a seek';
     case 'dead': {
-      // Who gave it back last did not mean it to die.
+      // The last consumer only nacked the message, so the text must not say that they rejected it.
       const how = reason === 'attempts_exhausted' && by !== undefined ? `, given back${whose}` : `${why}${whose}`;
       return `dead letter after ${attempts} ${attempts === 1 ? 'try' : 'tries'}${how}`;
     }

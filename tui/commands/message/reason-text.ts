@@ -1,4 +1,4 @@
-/** Why a message died, as one says it; what a consumer wrote stays as it is. */
+/** Describes why a message became a dead letter. A consumer's own reason is shown unchanged. */
 export function reasonText(reason: string | undefined): string {
   return reason === 'attempts_exhausted' ? 'no tries left' : (reason ?? '');
 }

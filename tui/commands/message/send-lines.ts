@@ -18,7 +18,7 @@ interface LinesOptions {
   readonly contentType: string | undefined;
   readonly dedupId: string | undefined;
   readonly idempotencyKey: string;
-  /** A batch must be the same again for its key to recognise it, however the input happens to arrive. */
+  /** Whether to fill each batch. An idempotency key needs the same batches on every run, however the input arrives. */
   readonly fill: boolean;
 }
 
@@ -28,7 +28,7 @@ type RefusedLine = Refused & { readonly line: number };
 type ReadLine = (line: PayloadLine) => OutgoingJson;
 
 /**
- * Sends each line of the input as a message; a row for each, in order. It ends with the first line that cannot be sent.
+ * Sends each input line as a message and yields a row for each. Stops at the first line that cannot be sent.
  * @throws CommandError `partly_done` with the number of that line when others were sent
  */
 export async function* sendLines(
@@ -44,7 +44,7 @@ export async function* sendLines(
   const sender = new BatchSender(context, options);
   for await (const batch of gatherBatches(lines, options)) {
     const { messages, fault } = readBatch(batch, readLine);
-    // A part of a batch would use up the key of the whole.
+    // Sending part of a batch would use up the idempotency key of the whole batch.
     if (fault === undefined || !options.fill) yield* await sender.send(batch, messages);
     if (fault !== undefined) throw afterSending(sender.sent, fault, options);
   }
@@ -62,7 +62,7 @@ class BatchSender {
     this.#key = idempotencyKey;
   }
 
-  /** `messages` are the first of the `lines`. */
+  /** Sends one batch. `messages[i]` comes from `lines[i]`, and there may be more lines than messages. */
   async send(lines: readonly PayloadLine[], messages: readonly OutgoingJson[]): Promise<(Receipt | RefusedLine)[]> {
     if (messages.length === 0) return [];
     this.#batches += 1;
@@ -141,7 +141,7 @@ function afterSending(sent: number, fault: CommandError, { fill }: LinesOptions)
 }
 
 /**
- * All lines of a file, once each of them is known to be right. Other input may have no end: its lines are given out as they come.
+ * Validates a whole file, then returns its lines. A pipe may never end, so its lines are returned unchecked.
  * @throws CommandError that says which line is wrong
  */
 async function checkedLines(source: PayloadSource, readLine: ReadLine): Promise<AsyncIterable<PayloadLine[]>> {

@@ -13,7 +13,6 @@ import type { sendOptions } from './send-options.ts';
 
 type SendValues = ValuesOf<typeof sendOptions>;
 
-/** Where the messages go. */
 type Target = { readonly queue: string } | { readonly topic: string; readonly path?: string };
 
 export const receiptView = (verb: 'Sent' | 'Published'): TextView<Receipt> =>

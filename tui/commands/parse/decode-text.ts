@@ -11,11 +11,11 @@ const utf8Mark = Buffer.from('\ufeff');
 /** Bytes at the start of a file that tell its encoding. */
 const tellingBytes = 4;
 
-/** Whether more bytes are needed: the first line may be a short one, and must not wait for the next. */
+/** Whether detecting the encoding needs more bytes. A short first line must not wait for the next line. */
 const isUndecided = (start: Buffer): boolean =>
   start.length < tellingBytes && /^(?:.?$|[\0\xef\xfe\xff]|.\0)/s.test(start.toString('latin1'));
 
-/** By the byte order mark; UTF-16 also by the zeros between the first letters. */
+/** Detects the encoding by the byte order mark, or by the zero bytes between the first letters of UTF-16. */
 function encodingOf(bytes: Buffer): Encoding {
   const start = bytes.toString('latin1', 0, tellingBytes);
   return (['utf-16le', 'utf-16be'] as const).find((encoding) => utf16[encoding].test(start)) ?? 'utf-8';
@@ -24,7 +24,7 @@ function encodingOf(bytes: Buffer): Encoding {
 export const withoutMark = (bytes: Buffer): Buffer =>
   bytes[0] === utf8Mark[0] && bytes.indexOf(utf8Mark) === 0 ? bytes.subarray(utf8Mark.length) : bytes;
 
-/** A whole file as text in UTF-8 without a byte order mark, when it is text in UTF-8 or UTF-16; other bytes stay as they are. */
+/** Converts UTF-8 or UTF-16 text to UTF-8 without a byte order mark. Returns other bytes unchanged. */
 export function decodeText(bytes: Buffer): Buffer {
   const encoding = encodingOf(bytes);
   if (encoding === 'utf-8') return withoutMark(bytes);

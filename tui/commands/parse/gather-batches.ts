@@ -1,11 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 
-/** In base64 and with its field names a batch of this many bytes still fits. */
+/** Most payload bytes per batch. Half of the node's limit leaves space for base64 and field names. */
 const payloadBytesMax = limits.batchBytesMax / 2;
 
 /**
- * Batches that a node takes. What came together goes together, without waiting for more; with `fill` each batch is as full as
- * it can be, so that the same input always gives the same batches.
+ * Splits payloads into batches within the node's limits, without waiting for more input. With `fill` it waits until
+ * each batch is full, so the same input always gives the same batches.
  */
 export async function* gatherBatches<Payload extends { readonly length: number }>(
   groups: AsyncIterable<readonly Payload[]>,

@@ -1,6 +1,6 @@
 import { timeOf } from '../../../proto/typed-time.ts';
 
-/** RFC 3339 of a time as people type it; `undefined` when it is none. */
+/** Converts a typed time to RFC 3339. Returns `undefined` if it is not a time. */
 export function instantOf(typed: string, now: number): string | undefined {
   const ms = timeOf(typed, now);
   return ms === undefined ? undefined : new Date(ms).toISOString();
@@ -9,7 +9,10 @@ export function instantOf(typed: string, now: number): string | undefined {
 const earliestMs = Date.UTC(2000, 0);
 const yearMs = 366 * 24 * 3_600_000;
 
-/** RFC 3339 of a number that is a Unix time in seconds or milliseconds, from the year 2000 to a year from now. */
+/**
+ * Converts a Unix time in seconds or ms to RFC 3339. Returns `undefined` unless it lies between 2000 and a year from
+ * now.
+ */
 export function unixTime(digits: string, now = Date.now()): string | undefined {
   const ms = [Number(digits) * 1000, Number(digits)].find((each) => each >= earliestMs && each <= now + yearMs);
   return ms === undefined ? undefined : new Date(ms).toISOString().replace('.000Z', 'Z');

@@ -2,21 +2,24 @@ import { isNestedDeeper } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
 import { usageError } from '../command-error.ts';
 
-/** A payload as the REST contract takes it. In base64 its bytes arrive as they are, JSON too. */
+/** A payload for the REST API. Base64 keeps the exact bytes, also of JSON. */
 export interface OutgoingPayload {
   readonly payloadBase64: string;
   readonly contentType: string;
 }
 
 interface PayloadOptions {
-  /** Bytes as they are, whatever they look like. */
+  /** Whether --raw is set: the payload is never treated as JSON. */
   readonly raw: boolean;
   readonly contentType: string | undefined;
 }
 
 export const jsonType = /^application\/([^;]*\+)?json\b/i;
 
-/** JSON goes as JSON, other text as text, anything else as bytes; a content type or --raw decides instead. @throws CommandError `usage` */
+/**
+ * Chooses the content type: JSON, text or bytes. --content-type and --raw override the detection.
+ * @throws CommandError `usage`
+ */
 export function outgoingPayload(bytes: Uint8Array, { raw, contentType }: PayloadOptions): OutgoingPayload {
   const payloadBase64 = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
   const text = utf8Of(bytes);
@@ -35,7 +38,7 @@ export function outgoingPayload(bytes: Uint8Array, { raw, contentType }: Payload
   };
 }
 
-/** `undefined` when the bytes are not UTF-8. */
+/** Decodes UTF-8. Returns `undefined` for invalid bytes. */
 export function utf8Of(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -54,8 +57,8 @@ function isJson(text: string): boolean {
 }
 
 /**
- * Whether a payload goes as text that was perhaps meant as JSON: it begins like a list or an object, or is a number that JSON does not have.
- * Who gives a type or --raw knows what it is.
+ * Whether a text payload was probably meant as JSON: it begins with `[` or `{`, or is NaN or Infinity. Always false
+ * with --raw or --content-type.
  */
 export function isDoubtful(bytes: Uint8Array, payload: OutgoingPayload, { raw, contentType }: PayloadOptions): boolean {
   if (raw || contentType !== undefined || payload.contentType === 'application/json') return false;

@@ -25,7 +25,7 @@ export async function readPayload(source: PayloadSource): Promise<Buffer> {
 
 /** A line of the input that is a payload. */
 export interface PayloadLine {
-  /** From 1; lines that are left out count, too. */
+  /** The line number, from 1. Blank lines count too. */
   readonly number: number;
   readonly bytes: Uint8Array;
   /** Number of bytes. */
@@ -33,8 +33,8 @@ export interface PayloadLine {
 }
 
 /**
- * The lines of a text that are not blank, without their line ends; together those that came together.
- * A line that is larger than a payload may be the last one: nothing is read after it.
+ * Yields the non-blank lines without their line ends, grouped as they arrived. Reading may stop at a line that exceeds
+ * the payload limit.
  * @throws CommandError `usage`, `file_unreadable`
  */
 export async function* readPayloadLines(source: PayloadSource): AsyncGenerator<PayloadLine[], void, undefined> {
@@ -47,7 +47,7 @@ export async function* readPayloadLines(source: PayloadSource): AsyncGenerator<P
     number += count;
     if (lines.length > 0) yield lines;
     rest = whole.subarray(end);
-    // One byte more may be the carriage return of its end.
+    // One extra byte is allowed for the carriage return of a CRLF.
     if (rest.length > limits.payloadBytesMax + 1) {
       yield [{ number: number + 1, bytes: rest, length: rest.length }];
       return;
@@ -59,7 +59,7 @@ export async function* readPayloadLines(source: PayloadSource): AsyncGenerator<P
   if (lines.length > 0) yield lines;
 }
 
-/** Whole lines, each with its line feed; `before` is how many came earlier. */
+/** Splits bytes that end with a line feed. `before` is the number of earlier lines. */
 function splitLines(bytes: Buffer, before: number): { readonly lines: PayloadLine[]; readonly count: number } {
   const lines: PayloadLine[] = [];
   let [start, count] = [0, 0];

@@ -5,19 +5,19 @@ import { nextStep } from './next-step.ts';
 /** An error as a command reports it. */
 export interface ErrorReport {
   readonly code: string;
-  /** What happened and what to do. */
+  /** A text that names the problem and the way out. */
   readonly message: string;
   readonly exitCode: number;
-  /** Under which the node's log has more. */
+  /** The id to search for in the node's log. */
   readonly requestId?: string;
   readonly retryAfterMs?: number;
 }
 
-/** The fields of the SDK's `ChasquiError` that a person or a script needs. Known by shape: no command loads the SDK only to fail. */
+/** The shape of the SDK's `ChasquiError`. Matching by shape avoids loading the SDK just to report an error. */
 interface NodeError extends Error {
   readonly code: string;
   readonly detail?: string | undefined;
-  /** The thing that the node refused; absent if the client refused before asking. */
+  /** The request that the node refused. Absent if the client refused it before sending. */
   readonly about?: string | undefined;
   readonly requestId?: string | undefined;
   readonly retryAfterMs?: number | undefined;
@@ -38,9 +38,9 @@ export function describeError(error: unknown): ErrorReport {
 }
 
 function describeNodeError({ code, detail, about, requestId, retryAfterMs, issues = [] }: NodeError): ErrorReport {
-  // Any other code says itself what is wrong with the one field.
+  // Other codes concern one field, and their sentence already names it.
   const wrong = code === 'invalid_request' ? issues.filter(({ message }) => !detail?.includes(message)) : [];
-  // The sentence of the catalogue speaks of a body that a node has read, or of a broker that failed.
+  // The catalogue's sentence would blame the broker or a request body here, so only the detail is shown.
   const isSaidByDetail =
     detail !== undefined && (code === 'internal' || (code === 'invalid_request' && about === undefined));
   return {
@@ -59,7 +59,7 @@ export const describeRefusal = (code: string, detail: string | undefined): Error
   exitCode: exitCodeOf(code),
 });
 
-/** The catalogue's sentence, what is special about this case, and what to do. */
+/** Joins the catalogue's sentence, the detail and the suggested next step. */
 function refusalSentence(code: string, detail: string | undefined): string {
   if (!isErrorCode(code)) return detail ?? code;
   const { sentence } = errorCatalogue[code];

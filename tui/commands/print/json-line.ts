@@ -4,8 +4,8 @@ import { escapeBare, safeJson } from './safe-json.ts';
 import { withTextPayload } from './text-payload.ts';
 
 /**
- * A row as one line of JSON. A JSON payload in it stays as it was sent, except for its line breaks; only on a terminal characters that it
- * would obey are escaped.
+ * Formats a row as one JSON line. A JSON payload keeps its text, except for line breaks. On a terminal, control
+ * characters are escaped too.
  */
 export function jsonLine(row: unknown, isTerminal: boolean): string {
   const shown = withTextPayload(row);
@@ -16,7 +16,7 @@ export function jsonLine(row: unknown, isTerminal: boolean): string {
   return `{${fields.map(([name, value]) => `${safeJson(name)}:${name === 'payload' ? payload : safeJson(value)}`).join()}}`;
 }
 
-/** Not one of text, which has been made a string already. */
+/** Whether the row is a message with a JSON payload. Text messages also have `payload` at this point. */
 function hasJsonPayload(row: unknown): row is PayloadJson {
   const { id, contentType, payload } = (row ?? {}) as Record<string, unknown>;
   return payload !== undefined && typeof id === 'string' && !/^text\//i.test(String(contentType));

@@ -11,7 +11,7 @@ const nextSteps: Partial<Record<ErrorCode, string>> = {
   subscription_not_found: '`chasqui sub ls` lists them, `chasqui sub create` makes one.',
 };
 
-/** The command that helps, for who has come here by the command line. */
+/** Suggests the command that helps with an error. */
 export function nextStep(code: ErrorCode, detail: string | undefined): string | undefined {
   if (code !== 'unreachable') return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
   if (detail?.includes('authority')) return 'Name its authority with --ca FILE.';

@@ -4,7 +4,7 @@ import { safeText } from './safe-text.ts';
 const barCells = 24;
 const betweenMs = 100;
 
-/** How far something has come, on one line of stderr that is written again and again; nothing where nobody watches. */
+/** A progress bar on one line of stderr. It is shown only on a terminal. */
 export class ProgressLine implements Disposable {
   readonly #context: CommandContext;
   #shownAt = Number.NEGATIVE_INFINITY;
@@ -25,7 +25,7 @@ export class ProgressLine implements Disposable {
     shell.writeError(`\r\x1b[K${bar} ${Math.floor((100 * done) / Math.max(1, of))} %  ${safeText(detail)}`);
   }
 
-  /** Before something else is written there. */
+  /** Erases the bar. Call it before writing other output. */
   clear(): void {
     if (this.#isThere) this.#context.shell.writeError('\r\x1b[K');
     this.#isThere = false;

@@ -3,7 +3,7 @@ import { describeError, describeRefusal, type ErrorReport } from './describe-err
 import { safeJson } from './safe-json.ts';
 import { safeText } from './safe-text.ts';
 
-/** What became of one item when others may have succeeded. */
+/** A refused item of a batch. Other items may have succeeded. */
 export interface Refused {
   readonly id?: string | undefined;
   readonly lease?: string | undefined;
@@ -17,12 +17,12 @@ export function isRefused(row: unknown): row is Refused {
   return typeof error === 'object' && error !== null && typeof (error as { code?: unknown }).code === 'string';
 }
 
-/** One sentence and the code on stderr, as JSON with --json; gives back the exit code. */
+/** Prints an error on stderr, as JSON with --json. Returns the exit code. */
 export function reportError(error: unknown, shell: Shell, json: boolean): number {
   return write(describeError(error), '', shell, json);
 }
 
-/** The same for one item. */
+/** Prints a refused item on stderr. Returns the exit code. */
 export function reportRefused({ id, lease, line, error }: Refused, shell: Shell, json: boolean): number {
   const subject = id ?? lease ?? (line === undefined ? undefined : `line ${line}`);
   return write(describeRefusal(error.code, error.detail), subject === undefined ? '' : `${subject}: `, shell, json);

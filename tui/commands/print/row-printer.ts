@@ -3,7 +3,7 @@ import { safeLines } from './safe-lines.ts';
 import type { TableText } from './table-text.ts';
 import type { PlainView, TableView, TextView, View } from './view.ts';
 
-/** Writes rows one after the other; `write` resolves when the row is out. */
+/** Prints rows. `write` resolves when the row is written. */
 export interface RowPrinter<Row> {
   write(row: Row): Promise<void>;
   end(): Promise<void>;
@@ -12,18 +12,20 @@ export interface RowPrinter<Row> {
 export interface PrintTarget {
   readonly json: boolean;
   readonly quiet: boolean;
-  /** stdout is a terminal of this many columns. */
+  /** Whether stdout is a terminal. */
   readonly terminal: boolean;
   readonly columns: number;
   readonly styled: boolean;
   writeOut(text: string | Uint8Array): Promise<void>;
 }
 
-/** Rows that are measured before the first line of a table is written. */
+/** Number of rows that determine the column widths of a table. */
 const firstRows = 500;
 const nothing = async (): Promise<void> => {};
 
-/** A table or text for a person, one JSON object a line for a program; plain views are plain for both. */
+/**
+ * Chooses the output format: a table or text on a terminal, JSON lines in a pipe. Plain views print the same in both.
+ */
 export function rowPrinter<Row>(view: View<Row>, target: PrintTarget): RowPrinter<Row> {
   if (view.kind === 'plain' && !target.json) return plainPrinter(view, target);
   if (target.json || !target.terminal) {
@@ -52,7 +54,7 @@ function tablePrinter<Row>(view: TableView<Row>, target: PrintTarget): RowPrinte
   let lines: TableText<Row> | undefined;
   let waiting: Row[] = [];
   const flush = async (): Promise<void> => {
-    // Measuring text is slow to load, and most commands print no table.
+    // The module that measures text loads slowly, and most commands print no table.
     const { TableText } = await import('./table-text.ts');
     lines ??= new TableText(view.columns, { ...target, heading: !target.quiet });
     const rows = waiting;

@@ -1,4 +1,7 @@
-/** What JSON leaves bare and a terminal or the eye would obey: DEL, C1, separators, bidirectional and invisible format characters. */
+/**
+ * Characters that JSON does not escape but that can mislead a terminal or a reader: DEL, C1, separators, bidi and
+ * invisible characters.
+ */
 const bare = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}\u200b\u2060-\u206f\ufeff\ufff9-\ufffb\u{e0000}-\u{e007f}]/gu;
 
 function escapeUnits(character: string): string {
@@ -9,10 +12,10 @@ function escapeUnits(character: string): string {
   return escaped;
 }
 
-/** JSON text that no terminal obeys; to a parser it is the same. */
+/** Escapes the characters in JSON text that are unsafe on a terminal. The parsed value stays the same. */
 export const escapeBare = (json: string): string => json.replace(bare, escapeUnits);
 
-/** `value` as JSON on one line that no terminal obeys; to a parser it is the same value. */
+/** Encodes a value as one JSON line that is safe on a terminal. */
 export function safeJson(value: unknown): string {
   return escapeBare(JSON.stringify(value) ?? 'null');
 }

@@ -2,7 +2,7 @@ import { safeText } from './safe-text.ts';
 
 const lineOrTab = /(\n|\t)/;
 
-/** `safeText` for text of several lines: line feeds and tabs stay what they are. */
+/** Like `safeText`, but keeps line feeds and tabs. */
 export function safeLines(text: string): string {
   return text
     .split(lineOrTab)

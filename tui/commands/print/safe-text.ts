@@ -1,10 +1,10 @@
 /**
- * What a terminal would obey or hide instead of show: controls, bidi controls, zero-width and other invisible characters,
- * line separators. Variation selectors stay: they only choose between two pictures of one character.
+ * Characters that a terminal would execute or hide: controls, bidi controls, invisible characters and line separators.
+ * Variation selectors are allowed, because they only choose a glyph.
  */
 const unsafe = /[\p{Cc}\p{Bidi_Control}\u2028\u2029\ufff9-\ufffb[\p{Default_Ignorable_Code_Point}--[\ufe00-\ufe0f]]]/gv;
 
-/** Control characters have pictures of their own (␀ … ␟, ␡); what has none becomes the replacement character. */
+/** A visible symbol for an unsafe character: its control picture (␀ … ␟, ␡) or the replacement character. */
 function symbolOf(character: string): string {
   const code = character.codePointAt(0) ?? 0;
   if (code < 0x20) return String.fromCodePoint(0x2400 + code);
@@ -12,9 +12,8 @@ function symbolOf(character: string): string {
 }
 
 /**
- * `text` as it may be written to a terminal: every character that could move the cursor, change colours or titles, reverse
- * reading order or hide is replaced by one visible symbol of one column; so are lone surrogates. Newline and tab are
- * controls too: split or expand before calling. Nothing is removed, so the reader sees that something is there.
+ * Makes text safe for a terminal. Each control character, invisible character or lone surrogate becomes a visible
+ * symbol of one column. Line feeds and tabs are replaced too, so split the text first or use `safeLines`.
  */
 export function safeText(text: string): string {
   return text.toWellFormed().replace(unsafe, symbolOf);

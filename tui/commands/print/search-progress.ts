@@ -5,26 +5,26 @@ import { countText } from './units.ts';
 
 type Page = Pick<BrowsePage, 'looked' | 'cursor'> & { readonly messages: readonly unknown[] };
 
-/** How far a search has come that takes more than one call. */
+/** The progress bar of a search that needs several calls. */
 export class SearchProgress implements Disposable {
   readonly #line: ProgressLine;
   readonly #countAll: () => Promise<number>;
   #looked = 0;
   #total: number | undefined;
 
-  /** `countAll`: how many messages there are to look at; asked when it is needed first. */
+  /** `countAll` returns the number of messages to search. It is called at most once. */
   constructor(context: CommandContext, countAll: () => Promise<number>) {
     this.#line = new ProgressLine(context);
     this.#countAll = countAll;
   }
 
-  /** After each call. What it found is written in place of the line. */
+  /** Updates the bar after a page. Erases it if the page has matches to print. */
   async answered({ looked, messages, cursor }: Page): Promise<void> {
     this.#looked += looked ?? 0;
     if (messages.length > 0) this.#line.clear();
     if (messages.length > 0 || cursor === undefined) return;
     this.#total ??= await this.#countAll();
-    // Others may come meanwhile.
+    // New messages may have arrived since they were counted.
     const total = Math.max(this.#total, this.#looked);
     this.#line.show(this.#looked, total, `${countText(this.#looked, 'message')} looked at`);
   }

@@ -1,4 +1,4 @@
-/** These words as one command for a shell. */
+/** Quotes words and joins them into a shell command. */
 export const shellLine = (words: readonly string[]): string => words.map(quoted).join(' ');
 
 function quoted(word: string): string {

@@ -5,7 +5,7 @@ interface Row {
   readonly contentType?: unknown;
 }
 
-/** A message whose payload is text shows it as `payload`, as JSON does: nobody reads base64. The content type tells them apart. */
+/** Replaces `payloadBase64` of a text message with a readable `payload`. The content type tells it apart from JSON. */
 export function withTextPayload(row: unknown): unknown {
   const { payloadBase64, contentType } = (row ?? {}) as Row;
   if (typeof payloadBase64 !== 'string' || !/^text\//i.test(String(contentType))) return row;

@@ -31,13 +31,13 @@ export function bytesText(bytes: number): string {
   return `${amount.toFixed(power > 0 && amount < 9.95 ? 1 : 0)} ${byteUnits[power]}`;
 }
 
-/** All of them, as one would type it: `65536` → `64KiB`. */
+/** Formats an exact size as a user would type it: `65536` → `64KiB`. */
 export function sizeText(bytes: number): string {
   const power = [4, 3, 2, 1].find((each) => bytes > 0 && bytes % 1024 ** each === 0);
   return power === undefined ? String(bytes) : `${bytes / 1024 ** power}${byteUnits[power]}`;
 }
 
-/** Per second, with as many digits as mean something. */
+/** Formats a rate, with one decimal below 10. */
 export function rateText(perSecond: number): string {
   const text = perSecond.toFixed(perSecond < 10 ? 1 : 0);
   return text === '0.0' ? '0' : text;

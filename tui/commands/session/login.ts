@@ -12,7 +12,7 @@ import { findLocalNode } from '../up/local-node.ts';
 import { passwordStdin } from './password-option.ts';
 import { saveSession } from './save-session.ts';
 
-/** For what only makes later commands better. */
+/** Discovery after a login is optional, so its timeout is short. */
 const learnTimeoutMs = 2_000;
 
 interface LoggedIn {
@@ -63,7 +63,7 @@ export async function logInAs(username: string, password: string, context: Comma
   return { username, context: name, nodes: await learnNodes(name, context) };
 }
 
-/** As admin of the node that keeps its data there. */
+/** Logs in as admin with the session in a local node's data folder. */
 async function logInAsOwner(data: string, username: string | undefined, context: CommandContext): Promise<LoggedIn> {
   if (username !== undefined) throw usageError('Name a user, or log in as admin with --data: not both.');
   const node = await findLocalNode(data, context.signal);
@@ -76,7 +76,7 @@ async function logInAsOwner(data: string, username: string | undefined, context:
   return { username: admin!, context: name, nodes: [node.address] };
 }
 
-/** Has the context know all nodes from its first day. Being logged in does not hang on it. */
+/** Saves all of the cluster's nodes in the new context. The login succeeds even if this fails. */
 async function learnNodes(name: string, { common, call }: CommandContext): Promise<readonly string[]> {
   const { connect } = await import('../../client/client.ts');
   await using client = await connect({ context: name, timeoutMs: common.timeout ?? learnTimeoutMs });

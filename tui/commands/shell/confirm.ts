@@ -7,7 +7,7 @@ import { canAsk } from './shell.ts';
 export const confirmFlag = flag('Do not ask; needed without a terminal', { short: 'y' });
 
 /**
- * Before something is lost: asks at a terminal, needs --yes elsewhere. The question is only made when it is asked.
+ * Confirms a destructive action: asks at a terminal, and requires --yes elsewhere. Calls `question` only if it asks.
  * @throws CommandError `not_confirmed`
  */
 export async function confirm(

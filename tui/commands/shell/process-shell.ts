@@ -4,14 +4,14 @@ import { Writable } from 'node:stream';
 import { isInForeground } from './foreground.ts';
 import { ClosedPipe, type Interrupt, type Shell } from './shell.ts';
 
-/** npm passes a signal on to a child that the terminal has signalled already: within this time both are one. */
+/** Two signals within this time count as one: npm forwards a signal that the terminal has already sent to the child. */
 const sameSignalMs = 50;
 const signals: readonly Interrupt[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** The shell of this process. Make one: it listens to stdout and stderr. */
+/** The `Shell` of this process. Create only one, because it adds listeners to stdout and stderr. */
 export function processShell(): Shell {
   const { stdin, stdout, stderr, env } = process;
-  // Without a listener a reader that has gone ends the process with a stack trace; `writeOut` reports it instead.
+  // Without a listener, a closed pipe would crash the process with a stack trace. `writeOut` reports it instead.
   stdout.on('error', () => {});
   stderr.on('error', () => {});
   let written = 0;
@@ -73,14 +73,14 @@ export function processShell(): Shell {
   };
 }
 
-/** Size of a pipe's buffer: the default of Linux. */
+/** The buffer size of stdout, assuming Linux defaults. 0 if it is neither a pipe nor a socket. */
 function pipeBytes(): number {
   const kind = fstatSync(1, { throwIfNoEntry: false });
   if (kind?.isFIFO()) return 64 * 1024;
   return kind?.isSocket() ? 256 * 1024 : 0;
 }
 
-/** Also where stdin, stdout and stderr go elsewhere: whose shell it was started from sends a SIGHUP at its end. */
+/** Whether the process has a terminal, even with all streams redirected. Its shell then sends SIGHUP on exit. */
 function hasControllingTerminal(): boolean {
   try {
     closeSync(openSync('/dev/tty', 'r'));

@@ -4,13 +4,13 @@ import { CommandError, usageError } from '../command-error.ts';
 import { decodeText } from '../parse/decode-text.ts';
 import { canAsk } from './shell.ts';
 
-/** Passwords come from a prompt without echo or, line by line, from stdin: never from arguments, which other users can see. */
+/** Reads passwords from a hidden prompt or from stdin. Arguments are never used, because other users can see them. */
 export interface PasswordReader {
   /** @throws CommandError `usage` when there is neither a terminal nor --password-stdin, or a line is missing. */
   read(question: string): Promise<string>;
   /** Reads a password that may be missing: undefined for an empty answer, or if stdin has only one line, which is the next password. */
   readOptional(question: string): Promise<string | undefined>;
-  /** Asks twice at a terminal, so that a slip is noticed; one line of stdin. */
+  /** Reads a new password. A terminal asks twice to catch typos. Stdin gives one line. */
   readNew(question: string): Promise<string>;
 }
 
@@ -59,7 +59,7 @@ function fromLines({ shell }: CommandContext): PasswordReader {
   return { read, readOptional, readNew: read };
 }
 
-/** Two passwords and their line ends at most: whoever pipes a file in by mistake hears of it at once. */
+/** Space for two passwords with their line ends. A large file that is piped in by mistake fails at once. */
 const bytesMax = 2 * (limits.passwordBytesMax + 2);
 
 async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<string> {

@@ -1,7 +1,13 @@
-/** Set for the newer Node that an old one has started, so that a too old Node in node_modules is no endless loop. */
+/**
+ * Set when an old Node.js restarts the program under a newer one. It prevents an endless loop if that one is too old as
+ * well.
+ */
 export const secondNode = 'CHASQUI_SECOND_NODE';
 
-/** In the newer Node: when the process that started it is gone, so are the terminal's Ctrl-C and npm's SIGTERM. End as on those. */
+/**
+ * Makes the restarted process stop when its parent exits. Without the parent, Ctrl-C and npm's SIGTERM would not reach
+ * it.
+ */
 export function followFirstNode(): void {
   if (process.env[secondNode] === undefined) return;
   delete process.env[secondNode]; // Not for the programs that this one starts.

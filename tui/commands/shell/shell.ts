@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 
-/** Whoever read our stdout has gone (`| head -1`). */
+/** The reader of stdout has exited, as with `| head -1`. */
 export class ClosedPipe extends Error {
   constructor(cause: unknown) {
     super('The reader of stdout has gone.', { cause });
@@ -10,7 +10,7 @@ export class ClosedPipe extends Error {
 
 export type Interrupt = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
-/** Everything of the outside that a command may touch, so that a test can stand in for it. */
+/** A command's access to streams, environment and signals. Tests replace it. */
 export interface Shell {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdin: Readable;
@@ -25,17 +25,17 @@ export interface Shell {
     /** Whether stdout shows styles: a terminal, and NO_COLOR is not set. */
     readonly styled: boolean;
   };
-  /** How many bytes a pipe on stdout can hold until its reader takes them; 0 where stdout is no pipe. */
+  /** Buffer size of the pipe on stdout. 0 if stdout is not a pipe. */
   readonly pipeBytes: number;
   /** How many bytes were written to stdout. */
   written(): number;
   /** Resolves when it is written; rejects with `ClosedPipe` or another error of the stream. */
   writeOut(text: string | Uint8Array): Promise<void>;
-  /** Never fails: there is nowhere left to complain. */
+  /** Writes to stderr. Errors are ignored, because they could not be reported anywhere. */
   writeError(text: string): void;
   /**
-   * Asks on stderr and reads one line of the terminal; `undefined` at its end (Ctrl-D). Only when `canAsk`.
-   * Rejects when `signal` aborts; Ctrl-C counts as an interrupt.
+   * Prompts on stderr and reads one line. Requires `canAsk`. Returns `undefined` on Ctrl-D. Rejects when `signal`
+   * aborts. Ctrl-C counts as an interrupt.
    */
   ask(question: string, signal: AbortSignal): Promise<string | undefined>;
   /** Like `ask`, without echo. */
@@ -43,14 +43,14 @@ export interface Shell {
   /** Calls back on each SIGINT, SIGTERM or SIGHUP; returns the unsubscribe. */
   onInterrupt(listener: (signal: Interrupt) => void): () => void;
   /**
-   * Calls back on each SIGHUP, which then is no interrupt; returns the unsubscribe. Never where the process has a terminal: there it
-   * means that the terminal is gone.
+   * Calls back on each SIGHUP, which then no longer interrupts. Returns a function that unsubscribes. Does nothing if
+   * the process has a terminal, where SIGHUP means that the terminal was closed.
    */
   onReload(listener: () => void): () => void;
 }
 
-/** Questions may be asked: someone sees them and can answer. */
+/** Whether a user can see a prompt and answer it. */
 export const canAsk = (shell: Shell): boolean => shell.terminal.stdin && shell.terminal.stderr;
 
-/** The full screen may be taken. */
+/** Whether the full-screen UI can be opened. */
 export const hasScreen = ({ terminal }: Shell): boolean => terminal.stdin && terminal.stdout && terminal.foreground;

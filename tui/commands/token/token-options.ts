@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import { rightOptions } from '../grant/right-options.ts';
 import { duration, text } from '../option.ts';
 
-/** What a token for a program may do, and how long. */
+/** Options for the scope and the lifetime of a token. */
 export const tokenOptions = {
   for: text('pattern', 'Names of queues, topics and subscriptions: one, or how they begin and *; default all'),
   ...rightOptions,

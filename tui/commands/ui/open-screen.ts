@@ -7,11 +7,11 @@ import type { ViewName } from './views.ts';
 interface ScreenOptions {
   readonly client: Chasqui;
   readonly contextName: string;
-  /** Where the client leads, if it may be that no context does yet. */
+  /** The client's connection, in case it is not saved as a context yet. */
   readonly unsaved?: NamedContext | undefined;
-  /** Where the node is on this machine: logs in again whoever owns it, when the session has ended. */
+  /** Logs the owner of a local node in again after the session has ended. */
   readonly logInAsOwner?: (() => Promise<void>) | undefined;
-  /** Those that were started for this screen, if they are several. */
+  /** The nodes of a local cluster that was started with this screen. */
   readonly nodesHere?: NodesHere | undefined;
   /** A sentence about the node. */
   readonly nodeNote?: string | undefined;
@@ -19,13 +19,13 @@ interface ScreenOptions {
   readonly isReadOnly?: boolean | undefined;
   /** The broker that was started with this screen, and stops with it unless the user keeps it. */
   readonly startedHere?: 'node' | 'cluster' | undefined;
-  /** For what is to be said after the user has left. */
+  /** Prints a sentence after the screen has closed. */
   readonly note: (sentence: string) => void;
 }
 
 /**
- * Takes the terminal over until the user leaves. Resolves with whether what was started here is to keep running. Ink and React are loaded
- * here and nowhere before: they take a second.
+ * Runs the screen until the user quits. Returns whether the local broker should keep running. Ink and React are
+ * imported only here, because loading them takes a second.
  */
 export async function openScreen({ note, ...options }: ScreenOptions): Promise<{ readonly isKept: boolean }> {
   const mark = await markOfContext(options.contextName);

@@ -4,7 +4,7 @@ import type { Option } from '../option.ts';
 import { markOfContext } from './mark-of-context.ts';
 import type { ViewName } from './views.ts';
 
-/** Larger ones no terminal has. */
+/** Most columns or rows of a snapshot. No terminal has more. */
 const sideMax = 1_000;
 
 export const sizeOption: Option<{ columns: number; rows: number } | undefined> = {
@@ -26,7 +26,7 @@ interface SnapshotWanted {
   readonly readOnly: boolean;
 }
 
-/** One frame of the screen as text. Ink and React are loaded here and nowhere before. */
+/** Renders one frame of the screen as text. Loads Ink and React on demand. */
 export async function snapshot(wanted: SnapshotWanted, context: CommandContext): Promise<string> {
   const client = await context.client();
   const { takeSnapshot } = await import('../../snapshot.tsx');

@@ -48,7 +48,7 @@ export const ui = defineCommand({
   },
 });
 
-/** Whoever is not logged in there does so on the screen. */
+/** Opens the screen on the selected context. The screen asks for a login if needed. */
 async function openOnContext(
   context: CommandContext,
   shown: { readonly view: ViewName | undefined; readonly isReadOnly: boolean },
@@ -56,14 +56,14 @@ async function openOnContext(
   const { common, note, shell } = context;
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   const logInAsOwner = await ownerHere(unsaved, context);
-  // A client that was never logged in does not hear of it later.
+  // Log in first: a client that is created without a session never picks one up later.
   if (unsaved.context.refreshToken === undefined) await logInAsOwner?.().catch(() => {});
   const client = await context.client();
   const contextName = client.context ?? unsaved.name;
   await openScreen({ client, contextName, logInAsOwner, unsaved, note, ...shown });
 }
 
-/** Who names an address or a token wants that one. */
+/** The automatic admin login for a local node. Not used if the user gave a URL or a token. */
 async function ownerHere(saved: NamedContext, context: CommandContext): Promise<(() => Promise<void>) | undefined> {
   const { token, url } = context.common;
   const { CHASQUI_TOKEN, CHASQUI_URL } = context.shell.env;
@@ -71,14 +71,14 @@ async function ownerHere(saved: NamedContext, context: CommandContext): Promise<
   return await ownerOf(saved, localPlan(context).settings.data, context);
 }
 
-/** Where there is none, or none that answers, one is chosen or added on the screen. */
+/** Opens the list of contexts, where the user can choose or add a broker. */
 async function openOnContexts({ common, note, shell }: CommandContext, isReadOnly: boolean): Promise<void> {
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   await using client = await openAnonymousClient(unsaved.context, common, note);
   await openScreen({ client, contextName: unsaved.name, unsaved, note, view: 'contexts', isReadOnly });
 }
 
-/** Whether there is nothing to connect to but what could be started here. */
+/** Whether to offer starting a node: there is no context, or the local node is not running. */
 async function needsNode({ common, shell }: CommandContext): Promise<boolean> {
   if ((common.url ?? common.context ?? (shell.env.CHASQUI_URL || shell.env.CHASQUI_CONTEXT || undefined)) !== undefined)
     return false;

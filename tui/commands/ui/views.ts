@@ -1,9 +1,8 @@
 /**
- * What the screen can show, in the order of their keys: `0` is the first. Each has a list: that of `home` are queues and
- * subscriptions, that of `cluster` its nodes. `contexts` are those of this machine, whatever node answers.
+ * The screen's views, in the order of their keys from `0`. `home` lists queues and subscriptions, and `cluster` lists
+ * nodes. `contexts` lists local data and needs no node.
  */
 export const views = ['home', 'queues', 'topics', 'subscriptions', 'cluster', 'users', 'contexts'] as const;
 export type ViewName = (typeof views)[number];
 
-/** What the screen opens with. */
 export const firstView: ViewName = 'queues';

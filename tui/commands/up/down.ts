@@ -12,7 +12,7 @@ interface Stopped {
   readonly pid: number;
 }
 
-/** A node first waits for requests that run, then writes its last checkpoint. */
+/** Timeout for the stop. A node first finishes its requests, then writes a checkpoint. */
 const stopMs = 60_000;
 
 export const down = defineCommand({

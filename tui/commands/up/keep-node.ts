@@ -5,7 +5,7 @@ import { type ChildNode, startChild } from './start-child.ts';
 
 export type KeptNode = Pick<ChildNode, 'address' | 'endReason' | 'stop' | 'release'>;
 
-/** A node in a process of its own that is started again when it ends by itself: a screen is of no use without it. */
+/** Starts a node as a child process and restarts it after a crash, because the screen needs it. */
 export async function keepNode(settings: ServeSettings, { note, signal }: CommandContext): Promise<KeptNode> {
   const first = await startChild(settings, { signal });
   const { address } = first;
@@ -21,7 +21,7 @@ export async function keepNode(settings: ServeSettings, { note, signal }: Comman
   return { address, endReason: () => kept.running.endReason(), stop: () => kept.stop(), release };
 }
 
-/** Where any port would have done, the one that the screen knows. */
+/** Replaces port 0 with the port of the first start, which the screen is connected to. */
 function atAddress(settings: ServeSettings, address: string): ServeSettings {
   const [listen = '', ...others] = settings.listen;
   return others.length === 0 && new URL(listen).port === '0' ? { ...settings, listen: [address] } : settings;

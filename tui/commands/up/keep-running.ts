@@ -1,35 +1,35 @@
-/** A process of its own that serves. */
+/** A running server process. */
 interface Running {
-  /** Resolves when it is gone, whoever ended it. */
+  /** Resolves when the process has exited, for any reason. */
   readonly ended: Promise<void>;
   endReason(): string | undefined;
   stop(): Promise<void>;
 }
 
 interface Keeping<R extends Running> {
-  /** Where those who use it look for it. Rejects when it cannot be, or with the reason of the signal. */
+  /** Restarts the server at its old address. Rejects on failure or abort. */
   readonly startAgain: (signal: AbortSignal) => Promise<R>;
   readonly hasEnded: (why: string) => void;
   readonly servesAgain?: (running: R) => void;
   readonly isGivenUp: (why: string) => void;
-  /** In milliseconds; default: real time. */
+  /** A clock in ms, for tests. */
   readonly now?: () => number;
 }
 
 interface Kept<R extends Running> {
-  /** The newest. */
+  /** The most recently started process. */
   readonly running: R;
-  /** Ends it, and does not start it again. */
+  /** Stops the process without restarting it. */
   stop(): Promise<void>;
-  /** Leaves it alone from now on. */
+  /** Ends the supervision and leaves the process running. */
   leave(): void;
 }
 
-/** One that ends so soon after its start, so often in a row, is not started any more. */
+/** Restarts end after more than `soonMax` exits in a row, each within `soonMs` of its start. */
 const soonMs = 60_000;
 const soonMax = 5;
 
-/** Starts it again whenever it ends by itself. */
+/** Restarts a process whenever it exits unexpectedly. */
 export function keepRunning<R extends Running>(first: R, keeping: Keeping<R>): Kept<R> {
   const { hasEnded, isGivenUp, now = () => performance.now(), servesAgain, startAgain } = keeping;
   const stopping = new AbortController();

@@ -13,8 +13,8 @@ export const localContext = 'local';
 const tokenMs = 5_000;
 
 /**
- * Makes the context `local`, or that of another name, reach these nodes as admin: with the session it has, or with a new one
- * from the data folder of one of them.
+ * Saves a context that reaches these nodes as admin. Keeps its session if that still works. Otherwise takes a new one
+ * from the data folder.
  */
 export async function saveLocalContext(
   nodes: readonly string[],
@@ -28,7 +28,7 @@ export async function saveLocalContext(
   const { contexts } = await store.read();
   const saved = contexts[name];
   if (saved?.refreshToken !== undefined) {
-    // What was learned is of the node that was here before.
+    // The learned addresses belong to the node that this context pointed to before.
     const { learned, ca: _ca, cluster: _cluster, ...session } = saved;
     await store.save(name, { ...session, ...place });
     if (await worksAsAdmin(name, context)) return;
@@ -43,12 +43,12 @@ export async function saveLocalContext(
   }));
 }
 
-/** Who that is there. */
+/** The user that `serve --local-admin` keeps a session for. */
 const localAdmin = 'admin';
 
 /**
- * How the owner of this machine logs in again as admin to a context that leads to the node of this data folder; undefined
- * where it leads elsewhere, or is somebody else's.
+ * Returns a function that logs in again as admin through the data folder. Returns undefined if the context belongs to
+ * another node or user.
  */
 export async function ownerOf(
   { context: { nodes, username = localAdmin }, name }: NamedContext,
@@ -60,14 +60,17 @@ export async function ownerOf(
   return () => saveLocalContext([node.address], data, context, name);
 }
 
-/** `local`, or `local-2` and so on where that is the context of another node. A node that changed its port keeps its context. */
+/**
+ * The context name for a local node: `local`, or `local-2` and so on if another node has that name. A node keeps its
+ * context when its port changes.
+ */
 export async function localContextFor({ address, cluster }: LocalNode): Promise<string> {
   return freeName(localContext, await new ContextStore().read(), (context) =>
     context.cluster === undefined || cluster === undefined ? leadsTo(context, address) : context.cluster === cluster,
   );
 }
 
-/** The saved session may be of another node, or have ended. */
+/** Tests the saved session, which may have ended or belong to another node. */
 async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boolean> {
   const { connect } = await import('../../client/client.ts');
   await using client = await connect({ context: name });
@@ -80,7 +83,7 @@ async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boo
   }
 }
 
-/** The node writes it a moment after it begins to serve. */
+/** Reads the admin token. Polls, because the node writes the file shortly after it becomes ready. */
 async function readAdminToken(data: string, signal: AbortSignal): Promise<string> {
   const file = join(data, 'admin.token');
   const read = async (): Promise<string | undefined> => {

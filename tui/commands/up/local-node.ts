@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { CommandError } from '../command-error.ts';
 import { pollUntil } from './poll-until.ts';
 
-/** What a running node leaves in its data folder. */
+/** The content of node.json, which a running node keeps in its data folder. */
 export interface LocalNode {
   readonly address: string;
-  /** Whom to trust there, as PEM; undefined: whom everybody trusts. */
+  /** The node's CA certificate, as PEM, if the CA is private. */
   readonly ca?: string | undefined;
-  /** Id of its cluster; nodes of earlier versions do not tell it. */
+  /** Id of the node's cluster. Older versions do not write it. */
   readonly cluster?: string;
   readonly pid: number;
 }
@@ -16,7 +16,7 @@ export interface LocalNode {
 const startingMs = 10_000;
 const probeMs = 2_000;
 
-/** The node that serves this data folder, if there is one. One that is just starting is waited for. */
+/** Finds the node that runs on this data folder. Waits for a node that is still starting. */
 export async function findLocalNode(data: string, signal: AbortSignal): Promise<LocalNode | undefined> {
   const isDecided = async (): Promise<{ node: LocalNode | undefined } | undefined> => {
     const node = await readNote(data);
@@ -26,7 +26,7 @@ export async function findLocalNode(data: string, signal: AbortSignal): Promise<
   return (await pollUntil(isDecided, { deadlineMs: startingMs, signal }))?.node;
 }
 
-/** Whether a node serves at this address. `ca`: whom to trust there, as PEM. */
+/** Whether a node is ready at this address. `ca` is its CA certificate, as PEM. */
 export async function isReady(address: string, ca?: string): Promise<boolean> {
   const { get } = address.startsWith('https:') ? await import('node:https') : await import('node:http');
   return new Promise((resolve) => {
@@ -39,7 +39,7 @@ export async function isReady(address: string, ca?: string): Promise<boolean> {
   });
 }
 
-/** Reads the note that a running node keeps in its data folder; undefined without a node. @throws CommandError `file_unreadable` */
+/** Reads node.json in a data folder. Returns undefined if there is none. @throws CommandError `file_unreadable` */
 export async function readNote(data: string): Promise<LocalNode | undefined> {
   try {
     const note = JSON.parse(await readFile(join(data, 'node.json'), 'utf8')) as Partial<LocalNode>;

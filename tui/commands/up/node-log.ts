@@ -4,13 +4,13 @@ import { join } from 'node:path';
 const bytesMax = 8 * 1024 * 1024;
 const tailLines = 8;
 
-/** Where a program that `up` has started writes what it would have said to a terminal. */
+/** The log file for the output of a process that `up` starts. */
 export class NodeLog {
   readonly file: string;
   readonly descriptor: number;
   readonly #start: number;
 
-  /** A large log makes room for a new one; the one before is kept as `node.log.1`. */
+  /** Opens the log. A large log is first renamed, for example to `node.log.1`. */
   constructor(data: string, name = 'node.log') {
     mkdirSync(data, { recursive: true, mode: 0o700 });
     this.file = join(data, name);
@@ -19,7 +19,7 @@ export class NodeLog {
     this.descriptor = openSync(this.file, 'a', 0o600);
   }
 
-  /** The child has its own. */
+  /** Closes our descriptor. The child process keeps its own. */
   close(): void {
     closeSync(this.descriptor);
   }

@@ -6,11 +6,11 @@ import { isFree, usualAddress } from './usual-address.ts';
 /** The node that `up` would start. */
 export interface NodePlan {
   readonly settings: ServeSettings;
-  /** Nobody named an address: another port will do. */
+  /** Whether any port will do, because the user gave no address. */
   readonly anyPort: boolean;
 }
 
-/** A node for this machine, with a session for its owner. @throws CommandError `usage` */
+/** Plans a local node that keeps an admin session for its owner. @throws CommandError `usage` */
 export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']['env']): NodePlan {
   const env = nodeVariables(options, shellEnv);
   const anyPort = options.listen.length === 0 && (env[variableName('listen')] ?? '') === '';

@@ -7,7 +7,10 @@ interface PollOptions {
 
 const everyMs = 50;
 
-/** Asks until `find` gives something; `undefined` at the deadline. For what another process does and tells nobody. */
+/**
+ * Polls until `find` returns a value, or returns `undefined` at the deadline. Used for other processes, which send no
+ * notification.
+ */
 export async function pollUntil<T>(find: () => Promise<T | undefined>, options: PollOptions): Promise<T | undefined> {
   const deadline = performance.now() + options.deadlineMs;
   for (;;) {

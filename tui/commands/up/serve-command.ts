@@ -2,7 +2,7 @@ import { secretVariable } from '../serve/cluster-options.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { noFile, variableName } from '../serve/node-variables.ts';
 
-/** The options of `chasqui serve` that make these settings, but for the secret of a cluster. */
+/** The options of `chasqui serve` that reproduce these settings, except the cluster secret. */
 export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Readonly<Record<string, unknown>> {
   const { data, store, node, partitions, registration, logLevel, insecure, listen, localAdmin } = settings;
   const {
@@ -35,7 +35,10 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
   };
 }
 
-/** What follows `chasqui` to run a node with these settings, but for secrets: everyone on a machine sees arguments. */
+/**
+ * The arguments that run a node with these settings. Secrets are left out, because all users of a machine can see
+ * arguments.
+ */
 export function serveArguments(settings: ServeSettings): string[] {
   const secret = hasPassword(settings) ? { store: undefined } : {};
   const words = Object.entries({ ...serveOptions(settings), ...secret }).flatMap(([name, value]) => {
@@ -46,7 +49,7 @@ export function serveArguments(settings: ServeSettings): string[] {
   return ['serve', ...words];
 }
 
-/** All that a node is told is in its arguments, but for secrets. */
+/** The environment of a child node. Its only node settings are the secrets. All others are passed as arguments. */
 export function serveEnvironment(settings: ServeSettings, env: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
   const { cluster, store } = settings;
   const others = Object.entries(env).filter(([name]) => !name.startsWith('CHASQUI_NODE_'));
@@ -58,12 +61,12 @@ export function serveEnvironment(settings: ServeSettings, env: NodeJS.ProcessEnv
   };
 }
 
-/** The URL of a database server says who asks. */
+/** Whether the store is a database URL, which may contain credentials. */
 function hasPassword({ store }: ServeSettings): boolean {
   return store.includes('://');
 }
 
-/** One word for a shell. */
+/** Quotes one word for a shell. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

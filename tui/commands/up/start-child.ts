@@ -11,29 +11,29 @@ import { serveArguments, serveEnvironment } from './serve-command.ts';
 export interface ChildNode {
   readonly address: string;
   readonly pid: number;
-  /** Resolves when the process is gone, whoever ended it. */
+  /** Resolves when the process has exited, for any reason. */
   readonly ended: Promise<void>;
-  /** Ends it cleanly; resolves when the process is gone. */
+  /** Stops the node cleanly and waits for it to exit. */
   stop(): Promise<void>;
-  /** Lets it run on when this process ends. */
+  /** Lets the node keep running after this process exits. */
   release(): Promise<void>;
-  /** Why it ended by itself; `undefined` while it runs. */
+  /** The reason why the node exited. Undefined while it runs. */
   endReason(): string | undefined;
 }
 
 interface StartOptions {
   readonly signal: AbortSignal;
-  /** Called as soon as there is a process, whatever becomes of it. */
+  /** Called as soon as the process exists, even if it then fails to start. */
   readonly spawned?: (pid: number) => void;
 }
 
-/** Longer than a node may take to close. */
+/** Time between SIGTERM and SIGKILL. A clean stop takes less. */
 export const stopMs = 15_000;
 
 /**
- * Starts `chasqui serve` and waits until it serves. It ends with us even after kill -9, when its end of the channel closes, and is
- * in a process group of its own: a Ctrl-C at the terminal reaches us alone.
- * @throws CommandError `node_failed` with its last words, or the reason of the signal
+ * Starts `chasqui serve` and waits until it is ready. The node exits when our IPC channel closes, even after kill -9.
+ * It gets its own process group, so Ctrl-C at the terminal does not reach it.
+ * @throws CommandError `node_failed` with the node's error, or the reason of the signal
  */
 export async function startChild(settings: ServeSettings, { signal, spawned }: StartOptions): Promise<ChildNode> {
   const log = new NodeLog(settings.data);
@@ -70,7 +70,7 @@ export async function startChild(settings: ServeSettings, { signal, spawned }: S
   return { address: addresses[0]!, pid: child.pid!, ended, stop, release, endReason };
 }
 
-/** A command's last line says in a sentence why it ended; who is killed says nothing about that. */
+/** Finds the reason for a node's exit in its log. A killed node logs none, so the signal is named instead. */
 function lastWords(log: NodeLog, signal: NodeJS.Signals | null = null): string {
   const tail = log.tail();
   const said = tail.findLast((line) => line.startsWith('chasqui: '))?.replace(/^chasqui: (.*) \(\w+\)$/, '$1');

@@ -38,7 +38,7 @@ export async function upOnScreen(
 
 interface FoundNode {
   readonly address: string;
-  /** Set when it was started here, and is to be stopped here. */
+  /** Set if this command started the node and has to stop it. */
   readonly child?: KeptNode;
 }
 
@@ -53,7 +53,7 @@ async function attachOrStart(plan: NodePlan, context: CommandContext): Promise<F
     return { address: child.address, child };
   } catch (error) {
     context.signal.throwIfAborted();
-    // Someone else may have started one in the same moment.
+    // Another process may have started a node at the same moment.
     const other = await findLocalNode(data, context.signal);
     if (other === undefined) throw error;
     return other;

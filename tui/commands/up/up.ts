@@ -65,7 +65,7 @@ async function* announce(serving: Serving, context: CommandContext): AsyncGenera
   yield named;
 }
 
-/** Without it the node serves all the same. */
+/** Saves the context `local` and returns whether that worked. The node runs either way. */
 async function savedContext({ addresses, data }: Serving, context: CommandContext): Promise<boolean> {
   try {
     await saveLocalContext([addresses[0]!], data, context);

@@ -11,7 +11,7 @@ export async function rememberAddress(data: string, address: string): Promise<vo
   await writeFile(fileOf(data), `${address}\n`, { mode: 0o600 }).catch(() => {});
 }
 
-/** Undefined when there is no address yet, or another program uses it. */
+/** The address that this data folder used last. Undefined if there is none or it is taken. */
 export async function usualAddress(data: string): Promise<string | undefined> {
   const address = (await readFile(fileOf(data), 'utf8').catch(() => '')).trim();
   return /^https?:\/\/127\.0\.0\.1:\d+$/.test(address) && (await isFree(address)) ? address : undefined;

@@ -11,7 +11,7 @@ interface Alteration {
   readonly done: string | ((user: AlteredUser) => string);
 }
 
-/** One command that changes what a user may do. */
+/** Defines a command that applies a fixed change to a user. */
 export const alteration = ({ verb, patch, done, ...told }: Alteration): AnyCommand =>
   defineCommand({
     name: `user ${verb}`,

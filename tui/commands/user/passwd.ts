@@ -6,9 +6,9 @@ import { countOfTokens } from './count-of-tokens.ts';
 
 interface Changed {
   readonly username: string;
-  /** After a change of your own password: tokens for programs that stay. */
+  /** Number of tokens that stay valid after you change your own password. */
   readonly keptTokens?: number;
-  /** After a reset. */
+  /** Number of tokens that an admin's reset revoked. */
   readonly endedTokens?: number;
 }
 

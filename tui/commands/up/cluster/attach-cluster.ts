@@ -11,27 +11,30 @@ import {
   type ServingCluster,
 } from './cluster-note.ts';
 
-/** As long as another `up` may need to start. */
+/** How long to wait for another `up` to start its cluster. */
 const startingMs = 60_000;
-/** As long as a node and ZooKeeper may need to close. */
+/** How long to wait for leftover nodes and ZooKeeper to exit. */
 const endingMs = 30_000;
 
 export interface HeldCluster extends ServingCluster {
-  /** Of the `up` that holds it. */
+  /** Process id of the `up` that runs the cluster. */
   readonly pid: number;
 }
 
-/** The cluster that runs on this data folder, once it serves; else the right to start one. @throws CommandError `data_in_use` */
+/**
+ * Waits for the cluster that runs on this data folder. If there is none, claims the folder for a new one.
+ * @throws CommandError `data_in_use`
+ */
 export async function attachOrClaim(data: string, context: CommandContext): Promise<HeldCluster | ClusterClaim> {
   const claimed = await claimCluster(data);
   if (claimed.kind === 'held') return whenServing(data, claimed.note, context);
-  // Should they stay, the note stays as well: it names them for whoever comes next.
+  // If leftover processes do not exit, cluster.json keeps listing them for the next `up`.
   await untilGone(claimed.leftBehind, context);
   await claimed.claim.beginAnew();
   return claimed.claim;
 }
 
-/** The cluster that someone else runs on this data folder; undefined when nobody does. @throws CommandError `data_in_use` */
+/** Finds the cluster that another process runs on this data folder. @throws CommandError `data_in_use` */
 export async function findRunningCluster(data: string, context: CommandContext): Promise<HeldCluster | undefined> {
   const note = await readHeldNote(data);
   return note && whenServing(data, note, context);
@@ -54,7 +57,7 @@ async function whenServing(data: string, held: ClusterNote, { signal, note }: Co
   throw new CommandError('data_in_use', `${data} is in use: process ${held.pid} ${what}.`);
 }
 
-/** An earlier `up` was killed: what it had started is about to end. */
+/** Waits until the child processes of a killed `up` have exited. */
 async function untilGone(processes: readonly ClusterProcess[], { signal, note }: CommandContext): Promise<void> {
   const left = () => processes.filter(({ pid }) => isAlive(pid));
   const text = () =>

@@ -12,18 +12,18 @@ export interface Member {
 
 interface MembersOptions {
   readonly secret: Secret;
-  /** Called when one ended that should not have. */
+  /** Called when a node exits unexpectedly. */
   readonly lost: (...sentences: readonly string[]) => void;
-  /** Called as soon as one that is started again has a process. */
+  /** Called as soon as a restarted node has a process. */
   readonly spawned: (name: string, pid: number) => void;
-  /** Called when it serves. */
+  /** Called when a restarted node is ready. */
   readonly serves: (name: string, pid: number) => Promise<void>;
 }
 
-/** The nodes of a cluster on this machine: says when one has ended, and starts it again when asked to. */
+/** The node processes of a local cluster. Reports their exits and restarts them on request. */
 export class ClusterMembers implements NodesHere {
   readonly commands: NodesHere['commands'];
-  /** Resolves with the reason when none is left. */
+  /** Resolves with the reason when the last node has exited. */
   readonly over: Promise<Error>;
   readonly #options: MembersOptions;
   readonly #members: Map<string, Member>;
@@ -42,7 +42,7 @@ export class ClusterMembers implements NodesHere {
     for (const member of members) this.#watch(member);
   }
 
-  /** @throws CommandError `node_failed` when it runs, or cannot */
+  /** Restarts a node. @throws CommandError `node_failed` if it is still running or cannot start */
   readonly start = (name: string): Promise<void> => {
     const begun = this.#starts.get(name);
     if (begun !== undefined) return begun;
@@ -51,7 +51,7 @@ export class ClusterMembers implements NodesHere {
     return start;
   };
 
-  /** Resolves when all are gone. */
+  /** Stops all nodes and waits for them to exit. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await Promise.allSettled(this.#starts.values());

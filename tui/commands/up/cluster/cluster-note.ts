@@ -18,20 +18,20 @@ export interface NodePlace {
   readonly data: string;
 }
 
-/** What a cluster on this machine leaves in its data folder, from its first process on. */
+/** The content of cluster.json, which describes the local cluster in a data folder. */
 export interface ClusterNote {
-  /** Of the `up` that holds it. */
+  /** Process id of the `up` that runs the cluster. */
   readonly pid: number;
   /** ms since 1970. */
   readonly startedAt: number;
   readonly processes: readonly ClusterProcess[];
-  /** Once all serve. */
+  /** Set once all nodes are ready. */
   readonly serving?: ServingCluster;
 }
 
 export interface ServingCluster {
   readonly coordinator: string;
-  /** Not there when it was started by someone else. */
+  /** Absent if the cluster uses an external ZooKeeper. */
   readonly zookeeper?: { readonly address: string; readonly pid: number; readonly data: string };
   readonly nodes: readonly NodePlace[];
 }
@@ -40,7 +40,10 @@ const claimMs = 10_000;
 const bootedAt = (): number => Date.now() - uptime() * 1_000;
 const fileOf = (data: string): string => join(data, 'cluster.json');
 
-/** Undefined where there is none, or half of one, or one from before this machine was started: its pids are others' by now. */
+/**
+ * Reads cluster.json. Ignores an incomplete file, and a file from before the last boot, whose process ids may have been
+ * reused.
+ */
 export async function readClusterNote(data: string): Promise<ClusterNote | undefined> {
   try {
     const note = JSON.parse(await readFile(fileOf(data), 'utf8')) as Partial<ClusterNote>;
@@ -51,13 +54,16 @@ export async function readClusterNote(data: string): Promise<ClusterNote | undef
   }
 }
 
-/** Of a cluster that someone holds at this moment. */
+/** Reads cluster.json if its `up` process is still running. */
 export async function readHeldNote(data: string): Promise<ClusterNote | undefined> {
   const note = await readClusterNote(data);
   return note !== undefined && isHeld(note) ? note : undefined;
 }
 
-/** Our own pid is of one that ran before us, in a container say. */
+/**
+ * Whether another live process runs the cluster. Our own pid in the file comes from an earlier run, as happens in
+ * containers.
+ */
 const isHeld = ({ pid }: ClusterNote): boolean => pid !== process.pid && isAlive(pid);
 
 export type Claimed =
@@ -65,7 +71,7 @@ export type Claimed =
   /** `leftBehind`: processes of an earlier `up` that was killed; they may not have ended yet. */
   | { readonly kind: 'ours'; readonly claim: ClusterClaim; readonly leftBehind: readonly ClusterProcess[] };
 
-/** Makes the data folder ours, unless another process that lives has it: nothing else guards the data of ZooKeeper. */
+/** Claims the data folder unless a live process has it. Nothing else protects ZooKeeper's data from a second server. */
 export async function claimCluster(data: string): Promise<Claimed> {
   await mkdir(data, { recursive: true, mode: 0o700 });
   return withFileLock(`${fileOf(data)}.lock`, claimMs, async () => {
@@ -77,7 +83,7 @@ export async function claimCluster(data: string): Promise<Claimed> {
   });
 }
 
-/** The note of a cluster that is ours. */
+/** Maintains cluster.json for the cluster that this process runs. */
 export class ClusterClaim {
   readonly #file: string;
   readonly #startedAt = Date.now();
@@ -90,13 +96,13 @@ export class ClusterClaim {
     this.#processes = processes;
   }
 
-  /** What an earlier one left behind has ended. */
+  /** Forgets the processes of an earlier `up` after they have exited. */
   async beginAnew(): Promise<void> {
     this.#processes = [];
     await this.write();
   }
 
-  /** One that has been started: should we be killed, whoever comes next waits for it. */
+  /** Records a child process. If we are killed, the next `up` waits for it to exit. */
   async add(name: string, pid: number): Promise<void> {
     this.#processes = [...this.#processes, { name, pid }];
     await this.write();
@@ -107,7 +113,7 @@ export class ClusterClaim {
     await this.write();
   }
 
-  /** One of those that serve has ended, and does so again where it was. */
+  /** Records the new process id of a restarted node or ZooKeeper. */
   async servesAgain(name: string, pid: number): Promise<void> {
     const { nodes, zookeeper, ...rest } = this.#serving!;
     await this.serves({
@@ -130,7 +136,7 @@ export class ClusterClaim {
     return this.#written;
   }
 
-  /** All of it has ended. */
+  /** Removes the file after all processes have exited. */
   async release(): Promise<void> {
     await this.#written.catch(() => {});
     await rm(this.#file, { force: true });

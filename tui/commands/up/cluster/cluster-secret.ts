@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 const secretBytes = 32;
 
-/** The file with the secret of the cluster in this folder; made once, and readable by its owner alone. */
+/** Returns the path of the cluster's secret file. Creates the file if needed, readable only by its owner. */
 export async function ensureClusterSecret(data: string): Promise<string> {
   const file = join(data, 'cluster.secret');
   if (await isThere(file)) return file;
@@ -14,7 +14,7 @@ export async function ensureClusterSecret(data: string): Promise<string> {
   return file;
 }
 
-/** An empty one is none: what ZooKeeper holds could never be read with it. */
+/** An empty file counts as missing: no data in ZooKeeper can depend on an empty secret. */
 async function isThere(file: string): Promise<boolean> {
   try {
     return (await readFile(file, 'utf8')).trim() !== '';

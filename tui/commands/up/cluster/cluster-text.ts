@@ -2,18 +2,18 @@ import type { CommandContext } from '../../command.ts';
 import { details } from '../../print/view.ts';
 import type { ServingCluster } from './cluster-note.ts';
 
-/** A cluster that serves. */
+/** The output of `up` for a running cluster. */
 export interface ClusterRow extends ServingCluster {
   readonly data: string;
-  /** Of the `up` that holds it. */
+  /** Process id of the `up` that runs the cluster. */
   readonly pid: number;
-  /** Name of the context that was saved for it. */
+  /** Name of the context that was saved for the cluster. */
   readonly context?: string;
-  /** It had been started before, by someone else. */
+  /** Whether another process had already started the cluster. */
   readonly attached?: boolean;
 }
 
-/** Where it is and how to reach it. */
+/** Describes the cluster's addresses and how to connect. */
 export function clusterText({ coordinator, zookeeper, nodes, data, pid, context, attached }: ClusterRow): string {
   const urls = nodes.map(({ address }) => address).join(',');
   return details([
@@ -25,7 +25,7 @@ export function clusterText({ coordinator, zookeeper, nodes, data, pid, context,
   ]);
 }
 
-/** In a pipe stdout has it as JSON; whoever reads the log wants it too. */
+/** Repeats the description on stderr if stdout is JSON, so that a log has it in readable form. */
 export function noteCluster(row: ClusterRow, { shell, note }: CommandContext): void {
   if (shell.terminal.stdout) return;
   for (const line of clusterText(row).split('\n')) note(line);

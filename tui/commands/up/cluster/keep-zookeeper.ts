@@ -2,7 +2,7 @@ import { keepRunning } from '../keep-running.ts';
 import type { LocalZooKeeper } from './start-zookeeper.ts';
 
 interface Keeping {
-  /** On the same address: the nodes know no other. Rejects when it cannot be, or with the reason of the signal. */
+  /** Restarts ZooKeeper at the same address, the only one that the nodes know. Rejects on failure or abort. */
   readonly startAgain: (signal: AbortSignal) => Promise<LocalZooKeeper>;
   readonly tell: (sentence: string) => void;
 }
@@ -11,7 +11,7 @@ const toRunning = ({ address, endReason, process }: LocalZooKeeper) => {
   return { address, endReason, ended: process.ended, stop: () => process.stop() };
 };
 
-/** Starts ZooKeeper again whenever it ends: without it nobody takes over what a node led that ends, too. */
+/** Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders. */
 export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: Keeping): { stop(): Promise<void> } {
   return keepRunning(toRunning(first), {
     startAgain: async (signal) => toRunning(await startAgain(signal)),

@@ -1,7 +1,7 @@
-/** Nodes of a cluster that were started on this machine with the screen, and end with it. */
+/** The nodes of a local cluster that starts and stops with the screen. */
 export interface NodesHere {
-  /** What starts each of them in a shell, by its name. */
+  /** The shell command that starts each node, by node name. */
   readonly commands: ReadonlyMap<string, string>;
-  /** Starts one that has ended where clients look for it; resolves when it serves. */
+  /** Restarts a node at its old address. Resolves when it is ready. */
   readonly start: (name: string) => Promise<void>;
 }

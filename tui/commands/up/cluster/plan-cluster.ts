@@ -13,22 +13,22 @@ type Key = keyof NodeOptions;
 export interface ClusterPlan {
   readonly names: readonly string[];
   readonly data: string;
-  /** Undefined: a ZooKeeper is started. */
+  /** URL of an external ZooKeeper. If undefined, `up` starts one. */
   readonly coordinator: string | undefined;
-  /** Where the secret was said to be; neither: it is made. */
+  /** The configured secret file. Without it and `secret`, a secret is generated. */
   readonly secretFile: string | undefined;
   readonly secret: string | undefined;
-  /** Variables that say what only one node can be. */
+  /** Environment variables that are ignored because they apply to a single node. */
   readonly unused: readonly string[];
   settings(name: string, coordinator: string, secret: Secret): ServeSettings;
 }
 
-/** One of both. */
+/** The cluster secret, as a file path or a value. */
 export type Secret = { readonly file: string } | { readonly value: string };
 
 export const nodesMax = 7;
 
-/** What only one node can be told. Each of several has its own, and none is reached by others than this machine. */
+/** Options that --nodes refuses. Each node gets its own values and listens on loopback only. */
 const ofOneNode: readonly Key[] = [
   ...(['node', 'listen', 'store', 'insecure', 'expectNodes'] as const),
   ...(['peerListen', 'peerAdvertise', 'peerCa', 'peerCert', 'peerKey'] as const),
@@ -65,7 +65,7 @@ export function planCluster(count: number, typed: NodeOptions, env: Env): Cluste
   if (plan.coordinator === 'standalone:')
     throw usageError('--nodes needs a ZooKeeper: leave --coordinator out, or name one.');
   const anySecret = plan.secretFile === undefined ? { value: 'any' } : { file: plan.secretFile };
-  // Whatever is wrong is said before anything is started.
+  // Validate the settings before any process starts.
   const { cluster } = plan.settings('n1', plan.coordinator ?? 'zookeeper://127.0.0.1', anySecret);
   if (cluster!.copies > count)
     throw usageError(`--copies ${cluster!.copies} with --nodes ${count}: there are not so many.`);

@@ -4,22 +4,22 @@ import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
 import type { NodeLog } from '../node-log.ts';
 
-/** A program that is not ours and ends with us. */
+/** An external program that exits when this process does. */
 export interface FollowingChild {
-  /** Of the program itself. */
+  /** Process id of the program, not of its wrapper shell. */
   readonly pid: number;
   readonly hasEnded: boolean;
-  /** The signal that ended it, as far as is known. */
+  /** The signal that killed the program, if known. */
   readonly endSignal: string | undefined;
-  /** Resolves when it is gone, whoever ended it. */
+  /** Resolves when the program has exited, for any reason. */
   readonly ended: Promise<void>;
-  /** Ends it with SIGTERM, and after ten seconds with SIGKILL. */
+  /** Sends SIGTERM, and SIGKILL after ten seconds. */
   stop(): Promise<void>;
 }
 
 /**
- * The program has no channel to us, so a shell holds the other end of a pipe: when this process is gone, by kill -9 too, the
- * pipe ends, and the shell ends the program. The first line is the program's pid.
+ * A wrapper script for a program that has no IPC channel to us. It watches a pipe from this process, which closes even
+ * after kill -9, and then stops the program. Its first output line is the program's pid.
  */
 const follow = `
 exec 3<&0
@@ -42,7 +42,10 @@ kill "$watcher" 2>/dev/null
 exit "$status"
 `;
 
-/** Starts a program whose end is bound to ours, in a group of its own: a Ctrl-C at the terminal reaches us alone. */
+/**
+ * Starts a program that exits with this process. It gets its own process group, so Ctrl-C at the terminal does not
+ * reach it.
+ */
 export async function runWithParent(command: readonly string[], log: NodeLog): Promise<FollowingChild> {
   const shell = spawn('sh', ['-c', follow, 'sh', ...command], {
     stdio: ['pipe', 'pipe', log.descriptor],
@@ -75,7 +78,7 @@ export async function runWithParent(command: readonly string[], log: NodeLog): P
   };
 }
 
-/** A shell ends with 128 and the number of the signal that ended its program. */
+/** Decodes a shell's exit status: 128 plus the number of the signal that killed its program. */
 function signalIn(status: unknown): string | undefined {
   return Object.entries(constants.signals).find(([, number]) => status === 128 + number)?.[0];
 }

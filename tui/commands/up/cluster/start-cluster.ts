@@ -12,10 +12,10 @@ import { keepZooKeeper } from './keep-zookeeper.ts';
 import type { ClusterPlan, Secret } from './plan-cluster.ts';
 import { type LocalZooKeeper, startZooKeeper } from './start-zookeeper.ts';
 
-/** Also on a machine that is busy. */
+/** Timeout for starting all nodes, long enough for a busy machine. */
 const startMs = 120_000;
 
-/** Nodes and, unless there was one, a ZooKeeper on this machine. */
+/** The local nodes, and ZooKeeper unless it is external. */
 export interface LocalCluster {
   readonly serving: ServingCluster;
   readonly members: Pick<ClusterMembers, 'commands' | 'over' | 'start'>;
@@ -27,11 +27,14 @@ interface StartOptions {
   readonly plan: ClusterPlan;
   readonly claim: ClusterClaim;
   readonly context: CommandContext;
-  /** Called when a process ended that should not have. */
+  /** Called when a process exits unexpectedly. */
   readonly lost: (...sentences: readonly string[]) => void;
 }
 
-/** Resolves when all nodes serve. When that is not to be nothing is left. @throws CommandError, or the reason of the signal */
+/**
+ * Starts the cluster and waits until all nodes are ready. On failure it stops every process again.
+ * @throws CommandError, or the reason of the signal
+ */
 export async function startCluster(options: StartOptions): Promise<LocalCluster> {
   const { plan, context } = options;
   const secret = await secretOf(plan);
@@ -85,7 +88,10 @@ function startingAgain(
   };
 }
 
-/** All at once, for the first nodes of a cluster wait for each other. When one cannot, none is left. */
+/**
+ * Starts all nodes in parallel, because the first nodes of a cluster wait for each other. If one fails, all are
+ * stopped.
+ */
 async function startNodes(all: readonly ServeSettings[], { claim, context }: StartOptions): Promise<Member[]> {
   const givingUp = new AbortController();
   const late = setTimeout(() => givingUp.abort(tooLate(all)), startMs);

@@ -8,7 +8,7 @@ import { pollUntil } from '../poll-until.ts';
 import type { ZooKeeperProgram } from './find-zookeeper.ts';
 import { type FollowingChild, runWithParent } from './run-with-parent.ts';
 
-/** A server of ZooKeeper for the nodes of this machine. */
+/** A ZooKeeper server for a local cluster. */
 export interface LocalZooKeeper {
   /** `127.0.0.1:PORT` */
   readonly address: string;
@@ -19,21 +19,21 @@ export interface LocalZooKeeper {
 
 interface ZooKeeperPlace {
   readonly program: ZooKeeperProgram;
-  /** Kept from one start to the next. */
+  /** ZooKeeper's data folder. It is kept between starts. */
   readonly data: string;
-  /** Default: one that is free. */
+  /** Default: a free port. */
   readonly port?: number;
   readonly signal: AbortSignal;
-  /** Called with each process, whatever becomes of it. */
+  /** Called for each spawned process, even if it fails to start. */
   readonly spawned: (pid: number) => Promise<void>;
 }
 
 const startMs = 60_000;
 const answerMs = 2_000;
-/** How often another port is tried: it cannot choose one itself, and somebody else may be faster. */
+/** Number of ports to try. ZooKeeper cannot pick a free port itself, and another program may take ours first. */
 const startsMax = 3;
 
-/** Starts it and waits until it answers. @throws CommandError `node_failed`, or the reason of the signal */
+/** Starts ZooKeeper and waits until it answers. @throws CommandError `node_failed`, or the reason of the signal */
 export async function startZooKeeper(place: ZooKeeperPlace): Promise<LocalZooKeeper> {
   for (let start = 1; ; start++) {
     const server = await spawnZooKeeper(place);
@@ -63,7 +63,7 @@ async function spawnZooKeeper({ program, data, port: wanted, spawned }: ZooKeepe
   await spawned(process.pid);
   return {
     ...{ address: `127.0.0.1:${port}`, data, process },
-    // Who is killed says nothing about that, and what was said before is about something else.
+    // A killed process logs no reason, so its last lines would mislead.
     endReason: () =>
       process.endSignal === undefined
         ? `see ${log.file}: ${log.tail().join(' / ')}`
@@ -71,7 +71,7 @@ async function spawnZooKeeper({ program, data, port: wanted, spawned }: ZooKeepe
   };
 }
 
-/** A session of a node lasts ten seconds, which ZooKeeper allows from half a second a tick on. */
+/** The text of zoo.cfg. Nodes use sessions of ten seconds, which need a `tickTime` of at least 500 ms. */
 function configuration(data: string, port: number): string {
   const lines = [
     ...[`dataDir=${data}`, `clientPort=${port}`, 'clientPortAddress=127.0.0.1', 'tickTime=500'],
@@ -81,7 +81,7 @@ function configuration(data: string, port: number): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** Few znodes: little memory is enough. */
+/** The command that runs ZooKeeper. A small heap is enough for the few znodes. */
 function javaCommand({ java, classPath }: ZooKeeperProgram, logs: string, config: string): string[] {
   const settings = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', `-Dzookeeper.log.dir=${logs}`];
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
@@ -96,7 +96,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** False when it has ended, or the time is over. */
+/** Waits until ZooKeeper answers. Returns false if it exits or times out. */
 async function answers({ address, process }: LocalZooKeeper, signal: AbortSignal): Promise<boolean> {
   const isDecided = async (): Promise<boolean | undefined> => {
     if (process.hasEnded) return false;
@@ -106,7 +106,7 @@ async function answers({ address, process }: LocalZooKeeper, signal: AbortSignal
   return decided === true && !process.hasEnded;
 }
 
-/** What a server says of itself; nothing when there is none, or it does not serve yet. */
+/** Returns ZooKeeper's answer to `srvr`, or an empty text if it is not up yet. */
 async function ask(port: number): Promise<string> {
   const socket = connect(port, '127.0.0.1');
   socket.setTimeout(answerMs, () => socket.destroy());

@@ -14,7 +14,7 @@ import { type LocalCluster, startCluster } from './start-cluster.ts';
 
 type Rows = AsyncGenerator<ClusterRow, void, undefined>;
 
-/** Runs several nodes on this machine, or finds those that run: with the screen where there is a terminal, else in the foreground. */
+/** Starts a local cluster or attaches to a running one. Opens the screen if there is a terminal. */
 export async function* upCluster(plan: ClusterPlan, context: CommandContext): Rows {
   for (const name of plan.unused) context.note(`${name} is for one node: it is not used here`);
   const found = await attachOrClaim(plan.data, context);
@@ -22,7 +22,7 @@ export async function* upCluster(plan: ClusterPlan, context: CommandContext): Ro
   else yield* upAttached(found, plan, context);
 }
 
-/** Someone else's is left as it is. */
+/** Attaches to a cluster that another process runs, and never stops it. */
 export async function* upAttached(
   held: HeldCluster,
   { data, names }: { readonly data: string; readonly names?: readonly string[] },
@@ -47,7 +47,7 @@ async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: Co
     const lost = (...sentences: readonly string[]) => {
       const isShown = onScreen && cluster !== undefined;
       if (isShown) losses.push(...sentences);
-      // The screen shows what was said last, and the newest first in its log.
+      // Reversed for the screen, which shows the last note and lists the newest first.
       for (const sentence of isShown ? sentences.toReversed() : sentences) context.note(sentence);
     };
     cluster = await startCluster({ plan, claim, context, lost });
@@ -107,7 +107,7 @@ async function* announced(row: ClusterRow, context: CommandContext): Rows {
   yield named;
 }
 
-/** Resolves when it is to be stopped. @throws CommandError `node_failed` when no node is left */
+/** Resolves when the signal aborts. @throws CommandError `node_failed` when no node is left */
 function endOf({ members: { over } }: LocalCluster, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal.aborted) resolve();

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { CommandError } from './commands/command-error.ts';
 import type { Parsed } from './commands/parse-arguments.ts';
 import { reportError } from './commands/print/report-error.ts';
-import { safeLines } from './commands/print/safe-lines.ts';
+import { safeLines } from './commands/print/safe-text.ts';
 import { loadCommands, nouns } from './commands/registry.ts';
 import { runCommand } from './commands/run-command.ts';
 import { processShell } from './commands/shell/process-shell.ts';

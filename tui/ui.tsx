@@ -6,7 +6,7 @@ import type { ContextMark } from './client/context-mark.ts';
 import { CommandError } from './commands/command-error.ts';
 import type { NamedContext } from './commands/connection/context-of.ts';
 import type { ViewName } from './commands/ui/views.ts';
-import type { NodesHere } from './commands/up/cluster/nodes-here.ts';
+import type { NodesHere } from './commands/up/cluster/cluster-members.ts';
 import { RowStandIns } from './components/row-stand-ins.ts';
 import { UiContext, type Ui as UiParts } from './hooks/use-ui.ts';
 import type { KeyContext, QuitReason } from './keys/action.ts';

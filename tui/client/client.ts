@@ -2,7 +2,7 @@
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
-import { Reject } from './reject.ts';
+import { Reject } from './worker.ts';
 
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type { Grant, GrantPage, NewServiceToken, ServiceToken } from '../../proto/http/access.ts';
@@ -75,10 +75,9 @@ export type { OutgoingMessage } from './outgoing-message.ts';
 export type { QueueClient } from './queue-client.ts';
 export type { ReceiveLoop } from './receive-loop.ts';
 export type { ReceivedMessage } from './received-message.ts';
-export type { RedriveOptions, RedriveStep } from './redrive-letters.ts';
+export type { RedriveOptions, RedriveStep } from './redrive-at-rate.ts';
 export type { SubscriptionClient } from './subscription-client.ts';
-export type { ReadOptions, TopicClient } from './topic-client.ts';
-export type { TopicMessage } from './topic-message.ts';
+export type { ReadOptions, TopicClient, TopicMessage } from './topic-client.ts';
 export type { CallOptions, Retry } from './transport.ts';
 export type { Handler, WorkOptions } from './worker.ts';
 export { Chasqui, ChasquiError, connect, Reject };

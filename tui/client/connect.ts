@@ -4,9 +4,8 @@ import { AuthorizedCalls } from './authorized-calls.ts';
 import type { Backoff } from './backoff.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { type Context, ContextStore } from './context-store.ts';
+import { type Context, ContextStore, readAuthority } from './context-store.ts';
 import { NodeDiscovery, type OnLearned } from './node-discovery.ts';
-import { readAuthority } from './read-authority.ts';
 import {
   fixedToken,
   type HeldTokens,

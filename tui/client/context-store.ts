@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, X509Certificate } from 'node:crypto';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -166,4 +166,19 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 
 function damaged(file: string, why: string): ChasquiError {
   return new ChasquiError('invalid_request', { detail: `The file ${file} is damaged: ${why}. Repair or remove it.` });
+}
+
+/**
+ * Reads a CA certificate from a PEM file.
+ * @throws (rejects with) ChasquiError `invalid_request` when there is none in the file
+ */
+export async function readAuthority(file: string): Promise<string> {
+  try {
+    const text = await readFile(file, 'utf8');
+    new X509Certificate(text);
+    return text;
+  } catch (cause) {
+    const detail = `${file} is no certificate of an authority: ${(cause as Error).message}.`;
+    throw new ChasquiError('invalid_request', { detail, cause });
+  }
 }

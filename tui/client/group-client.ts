@@ -11,15 +11,15 @@ import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../
 import { limits } from '../../proto/limits.ts';
 import type { Backoff } from './backoff.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { eitherSignal } from './either-signal.ts';
 import type { SearchOptions } from './group-messages.ts';
 import type { Groups } from './groups.ts';
 import { Inbox, type ReceiveOptions } from './inbox.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { ReceiveLoop } from './receive-loop.ts';
 import { ReceivedMessage } from './received-message.ts';
-import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-letters.ts';
-import type { Settlers } from './settlers.ts';
+import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
+import type { Settlers } from './settler.ts';
+import { eitherSignal } from './timers.ts';
 import type { CallOptions } from './transport.ts';
 import { type Handler, Worker, type WorkOptions } from './worker.ts';
 

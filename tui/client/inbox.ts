@@ -1,7 +1,6 @@
 import type { Settled } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
 import type { GroupMessages } from './group-messages.ts';
-import { Pace } from './pace.ts';
 import { Patience, type PatienceOptions } from './patience.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement, Settler } from './settler.ts';
@@ -102,4 +101,23 @@ export async function releaseAll(messages: Iterable<ReceivedMessage>): Promise<v
 
 function request<T extends Record<string, unknown>>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
+}
+
+/** The time window over which settlements are counted. */
+const momentMs = 50;
+
+/** Measures how fast a program settles messages. The result limits prefetching. */
+export class Pace {
+  #settledAt: number[] = [];
+
+  settled(): void {
+    this.#settledAt.push(performance.now());
+  }
+
+  /** Number of messages settled within the window. */
+  get recent(): number {
+    const since = performance.now() - momentMs;
+    this.#settledAt = this.#settledAt.filter((at) => at >= since);
+    return this.#settledAt.length;
+  }
 }

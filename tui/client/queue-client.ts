@@ -4,8 +4,7 @@ import type { FeedMessage, FeedOptions, OpenFeed } from './feed.ts';
 import { GroupClient, type GroupParts } from './group-client.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import type { Queues } from './queues.ts';
-import { sendAll } from './send-all.ts';
-import type { Sender } from './sender.ts';
+import { type Sender, sendAll } from './sender.ts';
 import type { CallOptions } from './transport.ts';
 
 /** Dependencies shared by all queue handles of one client. */

@@ -1,9 +1,8 @@
 import { limits } from '../../proto/limits.ts';
-import { eitherSignal, unlessAborted } from './either-signal.ts';
 import { type Inbox, releaseAll } from './inbox.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { ReceivedMessage } from './received-message.ts';
-import { after } from './timers.ts';
+import { after, eitherSignal, unlessAborted } from './timers.ts';
 
 export interface ReceiveLoopParts {
   readonly inbox: Inbox;

@@ -1,5 +1,8 @@
 import { limits } from '../../proto/limits.ts';
-import { askPatiently, type Pause } from './ask-patiently.ts';
+import { ChasquiError } from './chasqui-error.ts';
+import type { Groups } from './groups.ts';
+import { isOpen, isPassingRefusal } from './retry-rules.ts';
+import { sleep } from './timers.ts';
 
 /** A page of dead letter ids, and the number of dead letters searched to find them. */
 export interface LetterPage {
@@ -105,5 +108,97 @@ async function redriveBatch(redriving: Redriving, ids: readonly string[], wasOpe
     let count = 0;
     for (const id of ids) count += await redriveBatch(redriving, [id], isOwn);
     return count;
+  }
+}
+
+/** The clock and the cancellation state of a long job. Tests supply their own. */
+export interface Pause {
+  readonly now: () => number;
+  /** Waits for `ms`. Returns early when the job is cancelled. */
+  readonly wait: (ms: number) => Promise<void>;
+  readonly isWanted: () => boolean;
+}
+
+/** How long to retry: enough time to restart a node or ZooKeeper. */
+const patienceMs = 600_000;
+const againMs = 1_000;
+
+/**
+ * Retries an idempotent step of a long job, so that an unattended job survives an outage. `isAgain` tells the step that
+ * an earlier try may have succeeded. Rejects with the last error.
+ */
+export async function askPatiently<T>(pause: Pause, ask: (isAgain: boolean) => Promise<T>): Promise<T> {
+  const until = pause.now() + patienceMs;
+  for (let isAgain = false; ; ) {
+    try {
+      return await ask(isAgain);
+    } catch (error) {
+      if (!isPassing(error) || pause.now() >= until) throw error;
+      isAgain ||= isOpen(error);
+      await rest(pause);
+      if (!pause.isWanted()) throw error;
+    }
+  }
+}
+
+function isPassing(error: unknown): error is ChasquiError {
+  return error instanceof ChasquiError && (isOpen(error) || isPassingRefusal(error));
+}
+
+async function rest({ now, wait, isWanted }: Pause): Promise<void> {
+  const notBefore = now() + againMs;
+  while (isWanted() && now() < notBefore) await wait(notBefore - now());
+}
+
+export interface RedriveOptions {
+  /** Ids of the dead letters. Default: all current dead letters. */
+  readonly ids?: readonly string[] | undefined;
+  /** Redrive only dead letters that match this search. Cannot be combined with `ids`. */
+  readonly search?: string | undefined;
+  /** Most messages per second. Default: no limit. */
+  readonly perSecond?: number | undefined;
+  /** Stops the redrive. The remaining messages stay dead letters. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The progress of a redrive. */
+export interface RedriveStep {
+  readonly redriven: number;
+  /** Number of dead letters processed or searched, out of `total`. */
+  readonly looked: number;
+  readonly total: number;
+}
+
+interface Counted {
+  readonly counts: { readonly dead: number };
+}
+
+/** Redrives a group's dead letters in batches and yields the progress after each. */
+export async function* redriveLetters(
+  groups: Groups<Counted>,
+  name: string,
+  { ids, search, perSecond = Number.POSITIVE_INFINITY, signal }: RedriveOptions,
+): AsyncGenerator<RedriveStep, void, undefined> {
+  const { messages } = groups;
+  const total = ids?.length ?? (await groups.info(name, { signal })).counts.dead;
+  const query = { state: 'dead', ...(search === undefined ? {} : { search }) } as const;
+  const pause: Pause = {
+    now: () => performance.now(),
+    wait: (ms) => sleep(ms, signal).catch(() => {}),
+    isWanted: () => signal?.aborted !== true,
+  };
+  const read: Parameters<typeof deadLetterPages>[1] = ({ limit, cursor }) =>
+    messages.browse(name, { ...query, limit, ...(cursor === undefined ? {} : { cursor }) }, { signal });
+  const steps = redriveAtRate({
+    ...pause,
+    pages: ids === undefined ? deadLetterPages(total, read, pause) : [{ ids, looked: total }],
+    perSecond,
+    // No signal here: a batch that has started must finish to be counted.
+    redrive: async (batch) => (await messages.redrive(name, batch)).redriven,
+  });
+  let redriven = 0;
+  for await (const { count, looked } of steps) {
+    redriven += count;
+    yield { redriven, looked, total: Math.max(total, looked) };
   }
 }

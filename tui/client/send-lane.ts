@@ -5,12 +5,11 @@ import { limits } from '../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../proto/partition-hash.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
 import { ChasquiError, errorOfItem } from './chasqui-error.ts';
-import { unlessAborted } from './either-signal.ts';
 import { Gatherer } from './gatherer.ts';
 import type { Place } from './leaders.ts';
 import type { Messages, SendAnswer } from './messages.ts';
 import { isOpen, isPassingRefusal } from './retry-rules.ts';
-import { sleep } from './timers.ts';
+import { sleep, unlessAborted } from './timers.ts';
 import type { CallOptions } from './transport.ts';
 
 /** The destination of messages: a queue or a topic. */

@@ -1,11 +1,10 @@
 import type { Receipt } from '../../proto/http/messages.ts';
 import type { PurgeResult } from '../../proto/http/queues.ts';
-import type { Topic, TopicOptionsPatch } from '../../proto/http/topics.ts';
+import type { Topic, TopicMessage as TopicMessageJson, TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from './feed.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
-import { sendAll } from './send-all.ts';
-import type { Sender } from './sender.ts';
-import { TopicMessage } from './topic-message.ts';
+import { PublishedMessage } from './published-message.ts';
+import { type Sender, sendAll } from './sender.ts';
 import type { Topics } from './topics.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -106,5 +105,25 @@ export class TopicClient {
    */
   remove(options?: CallOptions): Promise<void> {
     return this.#topics.remove(this.name, options);
+  }
+}
+
+/** A message that a topic retains, consumed or not. */
+export class TopicMessage extends PublishedMessage {
+  readonly #json: TopicMessageJson;
+
+  constructor(json: TopicMessageJson) {
+    super(json);
+    this.#json = json;
+  }
+
+  /** The position in the partition. Pass it as `from` to read from here. */
+  get offset(): number {
+    return this.#json.offset;
+  }
+
+  /** The message in the format of the REST API. */
+  toJSON(): TopicMessageJson {
+    return this.#json;
   }
 }

@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { Reject } from './reject.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
 import { problem } from './test/scripted-node.ts';
 import { ScriptedQueue } from './test/scripted-queue.ts';
 import { withClient } from './test/with-client.ts';
+import { Reject } from './worker.ts';
 
 test('returning acks, throwing gives back with a growing pause, throwing Reject makes a dead letter', async () => {
   const queue = new ScriptedQueue('jobs');

@@ -2,7 +2,6 @@ import { type Backoff, backoffMs } from './backoff.ts';
 import { type Inbox, type ReceiveOptions, releaseAll } from './inbox.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { ReceivedMessage } from './received-message.ts';
-import { Reject } from './reject.ts';
 
 /**
  * Processes one message. Return to ack it, throw to retry it after a pause, or throw `Reject` to make it a dead letter.
@@ -147,5 +146,13 @@ export class Worker {
     if (this.#stopping) return () => message.release();
     const delayMs = backoffMs(this.#options.backoff ?? nackBackoff, message.attempt);
     return () => message.nack({ delayMs, error: text });
+  }
+}
+
+/** Throw this from a `work` handler to make the message a dead letter at once, with this reason. */
+export class Reject extends Error {
+  constructor(reason: string, options: { cause?: unknown } = {}) {
+    super(reason, options);
+    this.name = 'Reject';
   }
 }

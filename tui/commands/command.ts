@@ -1,5 +1,5 @@
 import type { CallOptions, Chasqui } from '../client/client.ts';
-import type { CommonValues } from './common-options.ts';
+import { type CommonValues, commonOptions, outputOptions } from './common-options.ts';
 import type { ArgumentSet, ArgumentsOf, OptionSet, ValuesOf } from './option.ts';
 import type { Refused } from './print/report-error.ts';
 import type { View } from './print/view.ts';
@@ -54,3 +54,13 @@ export type AnyCommand = Command<ArgumentSet, OptionSet, unknown>;
 export const defineCommand = <A extends ArgumentSet, O extends OptionSet, Row>(
   command: Command<A, O, Row>,
 ): AnyCommand => command as unknown as AnyCommand;
+
+/** All options of a command, the common ones too. */
+export const optionsOf = (command: AnyCommand): OptionSet => ({
+  ...(command.client ? commonOptions : outputOptions),
+  ...command.options,
+});
+
+/** `queue send` → `queue` and `send`; a command of one word has no verb. */
+export const nounAndVerb = ({ name }: AnyCommand): [noun: string, verb: string | undefined] =>
+  name.split(' ') as [string, string | undefined];

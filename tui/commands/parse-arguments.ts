@@ -10,7 +10,6 @@ import { CommandError, usageError } from './command-error.ts';
 import { type CommonValues, commonOptions, connectionOptions, outputOptions } from './common-options.ts';
 import { exitCodes } from './exit-codes.ts';
 import { type Argument, type Option, type OptionSet, optionName } from './option.ts';
-import { meantVerb } from './other-words.ts';
 
 /** A parsed command line. */
 export type Parsed =
@@ -212,4 +211,19 @@ function hintOf(
   const other = meantVerb(noun, verb, names);
   const meant = other === undefined ? names.filter((name) => name.endsWith(` ${noun}`)) : [other];
   return meant.length === 0 ? '' : ` (Did you mean ${meant.slice(0, 3).join(', ')}?)`;
+}
+
+/** Maps the verbs of other brokers and tools to ours, for suggestions. */
+const ours: Readonly<Record<string, string>> = {
+  ...{ list: 'ls', show: 'info', describe: 'info', stats: 'info', status: 'info' },
+  ...{ new: 'create', add: 'create', declare: 'create', delete: 'rm', remove: 'rm', clear: 'purge', edit: 'update' },
+  ...{ push: 'send', publish: 'send', put: 'send', pub: 'publish', send: 'publish', produce: 'publish' },
+  ...{ get: 'receive', pop: 'receive', consume: 'receive', subscribe: 'receive', peek: 'browse', watch: 'tail' },
+  ...{ retry: 'redrive', replay: 'redrive', requeue: 'redrive', journey: 'status', trace: 'status' },
+};
+
+/** Suggests our verb for a synonym, if the noun has that verb. */
+function meantVerb(noun: string, verb: string, names: readonly string[]): string | undefined {
+  const meant = Object.hasOwn(ours, verb) ? ours[verb] : undefined;
+  return meant !== undefined && names.includes(`${noun} ${meant}`) ? meant : undefined;
 }

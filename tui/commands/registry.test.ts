@@ -1,11 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { nounAndVerb, optionsOf } from './command.ts';
 import { bashCompletion } from './completion/bash-completion.ts';
 import { fishCompletion } from './completion/fish-completion.ts';
-import { nounAndVerb, optionsOf } from './completion/options-of.ts';
 import { optionName } from './option.ts';
 import { type Parsed, parseArguments } from './parse-arguments.ts';
 import { loadCommands, nouns } from './registry.ts';
@@ -30,23 +29,13 @@ function wordsOf(line: string): string[] {
   return end < 0 ? words : words.slice(0, end);
 }
 
-test('every file of a verb is in the registry and every command has its file', () => {
-  const folders = readdirSync(import.meta.dirname, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  const files = new Set(
-    folders.flatMap(({ name }) => readdirSync(join(import.meta.dirname, name)).map((file) => `${name}/${file}`)),
-  );
-  const folderOf: Record<string, string> = {
-    down: 'up',
-    register: 'session',
-    login: 'session',
-    logout: 'session',
-    whoami: 'session',
-  };
-  for (const command of registry) {
-    const [noun, verb] = nounAndVerb(command);
-    const file = verb === undefined ? `${folderOf[noun] ?? noun}/${noun}` : `${noun}/${verb}`;
-    const isThere = [file, `group/${verb}`].some((place) => files.has(`${place}.js`) || files.has(`${place}.ts`));
-    assert.ok(isThere, `${command.name} is not in ${file}.ts`);
+test('every command is registered under its own name', async () => {
+  for (const { name } of registry) {
+    const found = await loadCommands(name.split(' '));
+    assert.ok(
+      found.some((command) => command.name === name),
+      name,
+    );
   }
 });
 

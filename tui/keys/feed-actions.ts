@@ -1,5 +1,6 @@
 import { feedListHeight } from '../layout/arrange-feeds.ts';
-import { type FeedOf, feedName } from '../state/feed-state.ts';
+import type { FeedOf } from '../state/broker-port.ts';
+import { feedName } from '../state/feed-state.ts';
 import { feedPlaces, panesOf } from '../state/panes-of.ts';
 import { selectedGroup, selectedTopic } from '../state/selectors.ts';
 import { fieldOf } from '../state/text-field.ts';

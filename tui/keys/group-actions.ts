@@ -1,8 +1,8 @@
 import { formatCount } from '../layout/format-quantity.ts';
 import type { FormName } from '../state/form-spec.ts';
 import { openForm } from '../state/forms.ts';
-import { type Group, groupName, selectedGroup } from '../state/selectors.ts';
-import { nameOf } from '../state/subject.ts';
+import { groupName, selectedGroup } from '../state/selectors.ts';
+import { type Group, nameOf } from '../state/subject.ts';
 import type { Choice, UiState } from '../state/ui-state.ts';
 import type { Action, KeyContext } from './action.ts';
 import { askFirst } from './ask-first.ts';

@@ -1,6 +1,5 @@
-import type { ConcernPlace } from '../state/concerns.ts';
 import { isGroup } from '../state/subject.ts';
-import type { UiState } from '../state/ui-state.ts';
+import type { ConcernPlace, UiState } from '../state/ui-state.ts';
 import { type Action, always, type KeyContext } from './action.ts';
 import { all, answered } from './require.ts';
 

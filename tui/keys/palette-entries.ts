@@ -1,5 +1,5 @@
 import { limits } from '../../proto/limits.ts';
-import type { FeedOf } from '../state/feed-state.ts';
+import type { FeedOf } from '../state/broker-port.ts';
 import { viewOf } from '../state/reduce-lists.ts';
 import type { Subject } from '../state/subject.ts';
 import type { Dialog, UiState } from '../state/ui-state.ts';

@@ -1,9 +1,8 @@
 import { formatCount } from '../layout/format-quantity.ts';
-import type { DeadLetters } from '../state/dead-letters.ts';
 import { chosenRows } from '../state/marks.ts';
 import { selectedGroup } from '../state/selectors.ts';
 import { nameOf } from '../state/subject.ts';
-import type { UiState } from '../state/ui-state.ts';
+import type { DeadLetters, UiState } from '../state/ui-state.ts';
 import type { Action, KeyContext } from './action.ts';
 import { askFirst } from './ask-first.ts';
 import { askRedrive, askRedriveChosen } from './ask-redrive.ts';

@@ -5,7 +5,8 @@ import { formatAge, formatCount, formatLeft, formatRate, formatShort } from '../
 import { sparkline } from '../layout/sparkline.ts';
 import { whyOf } from '../state/dead-letters.ts';
 import { type RateSamples, samplesKept, samplesOf } from '../state/rates-history.ts';
-import { type Group, nodeNow } from '../state/selectors.ts';
+import { nodeNow } from '../state/selectors.ts';
+import type { Group } from '../state/subject.ts';
 import { type MessagesState, messageTabs, type UiState } from '../state/ui-state.ts';
 import { fitLine, type Line, lineWidth, span } from '../theme/line.ts';
 import type { AboutMessages } from './about-messages.ts';

@@ -3,8 +3,7 @@ import { concernsHeight, type Panes } from '../layout/arrange-panes.ts';
 import { fitText } from '../layout/fit-text.ts';
 import { formatCount } from '../layout/format-quantity.ts';
 import { wrapWords } from '../layout/wrap-text.ts';
-import type { Concern } from '../state/concerns.ts';
-import type { UiState } from '../state/ui-state.ts';
+import type { Concern, UiState } from '../state/ui-state.ts';
 import { fitLine, type Line, span } from '../theme/line.ts';
 
 /** What needs attention, the worst first. */

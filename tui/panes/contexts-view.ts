@@ -1,4 +1,4 @@
-import type { ListedContext } from '../commands/context/list-contexts.ts';
+import type { ListedContext } from '../commands/context/contexts.ts';
 import type { Framed } from '../components/frame-lines.ts';
 import type { Panes } from '../layout/arrange-panes.ts';
 import type { UiState } from '../state/ui-state.ts';

@@ -6,11 +6,11 @@ import { causesHeight, lettersHeight, type Panes, scrollTop } from '../layout/ar
 import { truncateText } from '../layout/fit-text.ts';
 import { formatAge, formatCount } from '../layout/format-quantity.ts';
 import { wrapWords } from '../layout/wrap-text.ts';
-import { type Cause, type DeadLetters, whyOf } from '../state/dead-letters.ts';
+import { whyOf } from '../state/dead-letters.ts';
 import { bodyBesideMessage } from '../state/panes-of.ts';
 import { nodeNow } from '../state/selectors.ts';
 import { nameOf } from '../state/subject.ts';
-import type { MessageRow, UiState } from '../state/ui-state.ts';
+import type { Cause, DeadLetters, MessageRow, UiState } from '../state/ui-state.ts';
 import { fitLine, type Line, span } from '../theme/line.ts';
 import {
   idColumn,

@@ -1,5 +1,4 @@
-import { eventText } from '../commands/message/event-text.ts';
-import { reasonText } from '../commands/message/reason-text.ts';
+import { eventText, reasonText } from '../commands/message/event-text.ts';
 import { formatAge, formatCount, formatLeft } from '../layout/format-quantity.ts';
 import { wrapWords } from '../layout/wrap-text.ts';
 import type { MessagePlace } from '../state/broker-port.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../proto/limits.ts';
-import { rightOptions } from '../commands/grant/right-options.ts';
-import { tokenOptions } from '../commands/token/token-options.ts';
+import { rightOptions } from '../commands/grant/grant-commands.ts';
+import { tokenOptions } from '../commands/token/token-commands.ts';
 import { FieldProblem, type FieldSpec, type FormSpec } from './form-spec.ts';
 import type { Rights } from './operation.ts';
 import { optionField, readOption } from './option-fields.ts';

@@ -1,6 +1,6 @@
 import type { Grant, NewServiceToken, ServiceToken } from '../../proto/http/access.ts';
+import type { ShownError } from './broker-port.ts';
 import { followSelection, moveSelection } from './follow-selection.ts';
-import type { ShownError } from './ui-state.ts';
 
 /** What somebody may do beside what everybody may, or what their programs may. */
 export interface AccessList<Item> {

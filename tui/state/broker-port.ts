@@ -6,11 +6,9 @@ import type { PutSubscription, SeekResult, Subscription, SubscriptionStart } fro
 import type { CreateTopic, Topic, TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { UserPatch } from '../../proto/http/users.ts';
 import type { MessageOptions } from '../../proto/options.ts';
-import type { NodesHere } from '../commands/up/cluster/nodes-here.ts';
-import type { FeedOf } from './feed-state.ts';
-import type { ListWish } from './list-state.ts';
+import type { NodesHere } from '../commands/up/cluster/cluster-members.ts';
+import type { Listing, ListWish } from './list-state.ts';
 import type { GroupName } from './subject.ts';
-import type { ShownError } from './ui-state.ts';
 import type { UserAccount } from './user-account.ts';
 
 /** A payload as it was sent: JSON text, or bytes that are anything else. */
@@ -101,13 +99,6 @@ export interface StatsRequest {
 export interface ListRequest extends ListWish {
   readonly limit: number;
   readonly signal: AbortSignal;
-}
-
-/** `start` stand before `items` in the list that was asked for, which has `total`. */
-export interface Listing<Item> {
-  readonly items: readonly Item[];
-  readonly start: number;
-  readonly total: number;
 }
 
 export interface MessagePage {
@@ -220,3 +211,12 @@ export interface BrokerPort {
    */
   readonly demo: (signal: AbortSignal, onBegun: () => void) => Promise<boolean>;
 }
+
+/** An error as it is shown: its code of the catalogue and a sentence. */
+export interface ShownError {
+  readonly code: string;
+  readonly sentence: string;
+}
+
+/** What a feed looks at: what a queue accepts, or what is published under the addresses that match a filter. */
+export type FeedOf = { readonly queue: string } | { readonly filter: string };

@@ -10,7 +10,6 @@ import { runTraffic } from '../commands/demo/traffic.ts';
 import type {
   BrokerPort,
   ListedMessage,
-  Listing,
   ListRequest,
   OutgoingMessage,
   SentMessage,
@@ -18,6 +17,7 @@ import type {
   Settlement,
   StatsRequest,
 } from './broker-port.ts';
+import type { Listing } from './list-state.ts';
 import { instant, toLeased, toListed, toUndelivered } from './listed-message.ts';
 import { showError } from './outcome.ts';
 import type { GroupName } from './subject.ts';

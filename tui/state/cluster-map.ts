@@ -1,6 +1,6 @@
 import type { Cluster } from '../../proto/http/cluster.ts';
 import { limits } from '../../proto/limits.ts';
-import type { ShownError } from './ui-state.ts';
+import type { ShownError } from './broker-port.ts';
 
 export type ClusterNode = Cluster['nodes'][number];
 export type Partition = Cluster['partitions'][number];

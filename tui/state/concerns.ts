@@ -3,34 +3,9 @@ import { bytesText } from '../commands/print/units.ts';
 import { formatCount } from '../layout/format-quantity.ts';
 import { type ClusterMap, storesOf, type Trouble, troubleOf } from './cluster-map.ts';
 import { followSelection, moveSelection } from './follow-selection.ts';
-import type { Subject } from './subject.ts';
 import { type TopGroup, waitingIn } from './top-group.ts';
 import type { UiEvent } from './ui-event.ts';
-import type { UiState } from './ui-state.ts';
-
-/** Something that someone should look at. */
-export interface Concern {
-  /** Stays the same while it lasts. */
-  readonly id: string;
-  readonly tone: 'danger' | 'warn';
-  /** What it is about, in a word or two. */
-  readonly about: string;
-  readonly text: string;
-  /** Where it is seen. */
-  readonly place: ConcernPlace;
-}
-
-export type ConcernPlace =
-  | { readonly subject: Subject; readonly tab: BrowseState }
-  /** A place in the map of the cluster; undefined: its nodes. */
-  | { readonly partitionIndex: number | undefined };
-
-export interface ConcernsState {
-  /** The worst first. */
-  readonly all: readonly Concern[];
-  readonly selected: string | undefined;
-  readonly top: number;
-}
+import type { Concern, ConcernsState, UiState } from './ui-state.ts';
 
 export const noConcerns: ConcernsState = { all: [], selected: undefined, top: 0 };
 

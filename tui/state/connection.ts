@@ -1,19 +1,5 @@
 import type { UiEvent } from './ui-event.ts';
-import type { ShownError } from './ui-state.ts';
-
-/**
- * connecting → live on the first answer; live → lost on a failed call; lost → live on the next answer. What was last
- * known stays on the screen while the connection is lost, marked with its age.
- */
-export interface Connection {
-  readonly phase: 'connecting' | 'live' | 'lost';
-  readonly error: ShownError | undefined;
-  /** When the last answer came, by this machine's clock. */
-  readonly answeredAt: number | undefined;
-  /** When it became live last. */
-  readonly liveSince: number | undefined;
-  readonly retryAt: number | undefined;
-}
+import type { Connection } from './ui-state.ts';
 
 export const notConnected: Connection = {
   phase: 'connecting',

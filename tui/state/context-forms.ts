@@ -1,5 +1,5 @@
 import { type ContextMark, contextColors } from '../client/context-mark.ts';
-import { checkContextName, checkNodeAddress } from '../commands/context/new-context.ts';
+import { checkContextName, checkNodeAddress } from '../commands/context/contexts.ts';
 import { FieldProblem, type FieldSpec, type FormSpec } from './form-spec.ts';
 import { readPassword } from './user-forms.ts';
 

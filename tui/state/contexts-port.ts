@@ -1,6 +1,5 @@
 import type { ContextMark } from '../client/context-mark.ts';
-import type { ListedContext } from '../commands/context/list-contexts.ts';
-import type { WantedMark } from '../commands/context/mark-context.ts';
+import type { ListedContext, WantedMark } from '../commands/context/contexts.ts';
 import type { BrokerPort } from './broker-port.ts';
 
 /** What a form says of a context that is to be saved. */

@@ -1,10 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ListedMessage } from './broker-port.ts';
-import { type DeadLetters, reduceDeadLetters } from './dead-letters.ts';
+import { reduceDeadLetters } from './dead-letters.ts';
 import { chosenRows } from './marks.ts';
 import { jsonPayload } from './test/json-payload.ts';
 import type { UiEvent } from './ui-event.ts';
+import type { DeadLetters } from './ui-state.ts';
 
 const of = { kind: 'queue', name: 'orders' } as const;
 

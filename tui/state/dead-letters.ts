@@ -1,38 +1,10 @@
-import { reasonText } from '../commands/message/reason-text.ts';
+import { reasonText } from '../commands/message/event-text.ts';
 import type { ListedMessage } from './broker-port.ts';
 import { followSelection, moveSelection } from './follow-selection.ts';
 import { keepMarks, toggleMarks } from './marks.ts';
 import { type GroupName, isSame } from './subject.ts';
 import type { UiEvent } from './ui-event.ts';
-import type { ShownError } from './ui-state.ts';
-
-/** Why messages died, and how many of those that were read. */
-export interface Cause {
-  /** Undefined: any. */
-  readonly text: string | undefined;
-  readonly count: number;
-}
-
-/** loading → loaded | failed, and again with each reading; what was read before stays on the screen meanwhile. */
-export interface DeadLetters {
-  readonly of: GroupName;
-  readonly phase: 'loading' | 'loaded' | 'failed';
-  readonly error: ShownError | undefined;
-  readonly all: readonly ListedMessage[];
-  /** There are others that were not read. */
-  readonly more: boolean;
-  /** All of them first, then the most frequent. */
-  readonly causes: readonly Cause[];
-  readonly cause: string | undefined;
-  /** What the node looks for in them; empty: all. */
-  readonly search: string;
-  /** Those of the cause. */
-  readonly visible: readonly ListedMessage[];
-  readonly marked: ReadonlySet<string>;
-  readonly selected: string | undefined;
-  /** First row on the screen. */
-  readonly top: number;
-}
+import type { DeadLetters } from './ui-state.ts';
 
 export function openDeadLetters(of: GroupName): DeadLetters {
   return {

@@ -1,6 +1,7 @@
 import { firstView } from '../commands/ui/views.ts';
+import { initialState } from './initial-state.ts';
 import type { UiEvent } from './ui-event.ts';
-import { initialState, type UiState } from './ui-state.ts';
+import type { UiState } from './ui-state.ts';
 
 /** The screen on another broker: nothing of the one before is left on it but the log of what was done, and what was typed. */
 export function enterContext(state: UiState, event: Extract<UiEvent, { type: 'context-entered' }>): UiState {

@@ -1,8 +1,4 @@
-import type { ListedMessage } from './broker-port.ts';
-import type { ShownError } from './ui-state.ts';
-
-/** What a feed looks at: what a queue accepts, or what is published under the addresses that match a filter. */
-export type FeedOf = { readonly queue: string } | { readonly filter: string };
+import type { FeedOf, ListedMessage, ShownError } from './broker-port.ts';
 
 /** As it is written in titles: filters are quoted. */
 export function feedName(of: FeedOf): string {

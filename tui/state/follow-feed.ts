@@ -1,6 +1,6 @@
-import type { BrokerPort } from './broker-port.ts';
+import type { BrokerPort, FeedOf } from './broker-port.ts';
 import type { Clock } from './clock.ts';
-import type { FeedArrival, FeedOf } from './feed-state.ts';
+import type { FeedArrival } from './feed-state.ts';
 import { showError } from './outcome.ts';
 import type { Store } from './store.ts';
 import type { UiEvent } from './ui-event.ts';

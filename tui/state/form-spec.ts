@@ -1,11 +1,10 @@
 import type { Grant } from '../../proto/http/access.ts';
 import type { Topic } from '../../proto/http/topics.ts';
-import type { ListedContext } from '../commands/context/list-contexts.ts';
+import type { ListedContext } from '../commands/context/contexts.ts';
 import type { ListedMessage } from './broker-port.ts';
 import type { ClusterNode, Partition } from './cluster-map.ts';
 import type { LeasedHere, Operation } from './operation.ts';
-import type { Group } from './selectors.ts';
-import type { Subject } from './subject.ts';
+import type { Group, Subject } from './subject.ts';
 
 export type FormName =
   | 'create-queue'

@@ -1,4 +1,4 @@
-import type { Pause } from '../client/ask-patiently.ts';
+import type { Pause } from '../client/redrive-at-rate.ts';
 
 /** How a long operation tells how far it is, and hears whether to go on. */
 export interface Progress<Change> extends Pause {

@@ -3,16 +3,7 @@ import { counted } from './outcome.ts';
 import { guardedName } from './protected-form.ts';
 import { nameOf } from './subject.ts';
 import type { UiEvent } from './ui-event.ts';
-
-/** An operation that goes on beside all else: held back → running. */
-export interface Job {
-  readonly operation: Operation;
-  /** Until then it can be taken back, by this machine's clock; undefined: it runs. */
-  readonly dueAt: number | undefined;
-  /** While it runs: how far it is, of 0 when that is not known. */
-  readonly done: number;
-  readonly total: number;
-}
+import type { Job } from './ui-state.ts';
 
 /** So long somebody who confirmed it can still take it back. */
 export const holdBackMs = 5_000;

@@ -1,5 +1,4 @@
-import type { Listing } from './broker-port.ts';
-import type { ListEnd, Named } from './list-state.ts';
+import type { ListEnd, Listing, Named } from './list-state.ts';
 import { namePattern } from './text-pattern.ts';
 
 /** What a list may be ordered by beside the name: every key puts the largest first. */

@@ -1,5 +1,3 @@
-import type { Listing } from './broker-port.ts';
-
 export interface Named {
   readonly name: string;
 }
@@ -94,4 +92,11 @@ interface RowOfList {
 export function rowOf({ part, selected, visible }: ListState<Named>): RowOfList {
   const index = visible.findIndex(({ name }) => name === selected);
   return { row: index < 0 ? undefined : index + 1 + (part?.start ?? 0), count: part?.found ?? visible.length };
+}
+
+/** `start` stand before `items` in the list that was asked for, which has `total`. */
+export interface Listing<Item> {
+  readonly items: readonly Item[];
+  readonly start: number;
+  readonly total: number;
 }

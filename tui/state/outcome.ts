@@ -1,9 +1,9 @@
 import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import { CommandError } from '../commands/command-error.ts';
 import { formatCount } from '../layout/format-quantity.ts';
+import type { ShownError } from './broker-port.ts';
 import type { Place } from './contexts-port.ts';
 import type { UiEvent } from './ui-event.ts';
-import type { ShownError } from './ui-state.ts';
 
 /** What an operation came to: one sentence for the status line, and what it changes on the screen. */
 export interface Outcome {

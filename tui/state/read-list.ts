@@ -1,5 +1,5 @@
-import type { BrokerPort, Listing, ListRequest } from './broker-port.ts';
-import type { Named } from './list-state.ts';
+import type { BrokerPort, ListRequest } from './broker-port.ts';
+import type { Listing, Named } from './list-state.ts';
 
 /** Those that may be too long for one answer. */
 export type ListName = 'queues' | 'topics' | 'subscriptions' | 'users';

@@ -1,11 +1,12 @@
 import { type AccessEvent, reduceAccess } from './access.ts';
+import type { ShownError } from './broker-port.ts';
 import { editChoice } from './choice-field.ts';
 import { draftName, forms, openForm } from './forms.ts';
 import { inspect } from './inspect.ts';
 import { isLoggedOut } from './selectors.ts';
 import { editField, emptyField, fieldOf } from './text-field.ts';
 import type { UiEvent } from './ui-event.ts';
-import type { Dialog, FormDialog, ShownError, UiState } from './ui-state.ts';
+import type { Dialog, FormDialog, UiState } from './ui-state.ts';
 
 type Inspector = Extract<Dialog, { kind: 'inspector' }>;
 type DialogState = Pick<UiState, 'dialogs' | 'drafts' | 'quitAsked'>;

@@ -1,12 +1,11 @@
 import type { Queue } from '../../proto/http/queues.ts';
 import type { Subscription } from '../../proto/http/subscriptions.ts';
 import type { Topic } from '../../proto/http/topics.ts';
-import type { ListedContext } from '../commands/context/list-contexts.ts';
+import type { ListedContext } from '../commands/context/contexts.ts';
 import type { ViewName } from '../commands/ui/views.ts';
-import type { Listing } from './broker-port.ts';
 import type { ClusterNode } from './cluster-map.ts';
 import type { ListEvent, Weights } from './list-event.ts';
-import { type ListState, listedMax, type Named } from './list-state.ts';
+import { type Listing, type ListState, listedMax, type Named } from './list-state.ts';
 import { reduceList } from './reduce-list.ts';
 import { type GroupName, keyOf, type Subject } from './subject.ts';
 import { type Ages, type TopGroup, topGroups, waitingIn } from './top-group.ts';

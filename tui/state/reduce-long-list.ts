@@ -1,8 +1,15 @@
 import { nameMatcher } from '../../proto/name-matcher.ts';
-import type { Listing } from './broker-port.ts';
 import { followSelection, moveSelection } from './follow-selection.ts';
 import { compareBy, type ListEvent, matches, nextSort, type Weights } from './list-event.ts';
-import { type ListEnd, type ListPart, type ListState, missesForgiven, type Named, namesOf } from './list-state.ts';
+import {
+  type ListEnd,
+  type Listing,
+  type ListPart,
+  type ListState,
+  missesForgiven,
+  type Named,
+  namesOf,
+} from './list-state.ts';
 
 /** So near to an end of what is known more is read: a few pages, so that whoever moves on finds it there. */
 const rowsAhead = 150;

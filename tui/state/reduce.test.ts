@@ -3,10 +3,11 @@ import * as assert from 'uvu/assert';
 import type { Queue, Stats } from '../../proto/http/queues.ts';
 import type { LeasedMessage, ListedMessage } from './broker-port.ts';
 import { openForm } from './forms.ts';
+import { initialState } from './initial-state.ts';
 import { reduce } from './reduce.ts';
 import { jsonPayload } from './test/json-payload.ts';
 import type { UiEvent } from './ui-event.ts';
-import { type FormDialog, initialState, type UiState } from './ui-state.ts';
+import type { FormDialog, UiState } from './ui-state.ts';
 
 const a = { kind: 'queue', name: 'a' } as const;
 const start = Date.parse('2026-01-01T12:00:00Z');

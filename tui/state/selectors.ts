@@ -2,17 +2,14 @@ import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import type { Queue } from '../../proto/http/queues.ts';
 import type { Subscription } from '../../proto/http/subscriptions.ts';
 import type { Topic } from '../../proto/http/topics.ts';
-import type { ListedContext } from '../commands/context/list-contexts.ts';
+import type { ListedContext } from '../commands/context/contexts.ts';
 import type { ViewName } from '../commands/ui/views.ts';
 import type { ClusterNode, Partition } from './cluster-map.ts';
 import type { ListState, Named } from './list-state.ts';
 import { chosenRows } from './marks.ts';
 import type { SubjectRates } from './rates-history.ts';
-import { type GroupName, isGroup, isSame, type Subject } from './subject.ts';
+import { type Group, type GroupName, isGroup, isSame, type Subject } from './subject.ts';
 import type { FormDialog, HeldLease, MessageRow, UiState } from './ui-state.ts';
-
-/** A queue or a subscription, with what it shows of itself. */
-export type Group = (Queue | Subscription) & GroupName;
 
 type Lists = Pick<UiState, ViewName | 'view'>;
 

@@ -6,6 +6,7 @@ import type { BrokerPort } from './broker-port.ts';
 import type { Clock } from './clock.ts';
 import type { ContextsPort, Place } from './contexts-port.ts';
 import type { Progress } from './in-batches.ts';
+import { initialState } from './initial-state.ts';
 import { isJob } from './job.ts';
 import { isAboutContexts, type Operation } from './operation.ts';
 import type { Outcome } from './outcome.ts';
@@ -17,7 +18,7 @@ import { endJobs, pauseOf, startJob } from './start-job.ts';
 import { createStore, type Store } from './store.ts';
 import { applyOutcome, logOutcome, tellOutcome } from './tell-outcome.ts';
 import type { UiEvent } from './ui-event.ts';
-import { type FormDialog, initialState, type UiState } from './ui-state.ts';
+import type { FormDialog, UiState } from './ui-state.ts';
 import { startVisit, type Visit } from './visit.ts';
 
 /** The state of the screen, kept current, and the one way from it to the broker. */

@@ -4,13 +4,13 @@ import type { Clock } from './clock.ts';
 import { commandOf } from './command-of.ts';
 import type { ContextsPort } from './contexts-port.ts';
 import type { Progress } from './in-batches.ts';
-import { holdBackMs, isHeldBack, type Job, jobText } from './job.ts';
+import { holdBackMs, isHeldBack, jobText } from './job.ts';
 import type { Operation } from './operation.ts';
 import { perform } from './perform.ts';
 import type { Store } from './store.ts';
 import { logOutcome, tellOutcome } from './tell-outcome.ts';
 import type { UiEvent } from './ui-event.ts';
-import type { UiState } from './ui-state.ts';
+import type { Job, UiState } from './ui-state.ts';
 
 interface Tools {
   readonly store: Store<UiState, UiEvent>;

@@ -1,3 +1,6 @@
+import type { Queue } from '../../proto/http/queues.ts';
+import type { Subscription } from '../../proto/http/subscriptions.ts';
+
 /** What delivers messages: a queue or a subscription. What is done with one is done with the other in the same way. */
 export interface GroupName {
   readonly kind: 'queue' | 'subscription';
@@ -25,3 +28,6 @@ export const keyOf = ({ kind, name }: Subject): string => `${kind} ${name}`;
 export function nameOf({ kind, name }: Subject): string {
   return `the ${kind} ${name}`;
 }
+
+/** A queue or a subscription, with what it shows of itself. */
+export type Group = (Queue | Subscription) & GroupName;

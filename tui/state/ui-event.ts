@@ -4,20 +4,19 @@ import type { Consumer, Queue, Stats } from '../../proto/http/queues.ts';
 import type { Subscription } from '../../proto/http/subscriptions.ts';
 import type { Topic } from '../../proto/http/topics.ts';
 import type { ContextMark } from '../client/context-mark.ts';
-import type { ListedContext } from '../commands/context/list-contexts.ts';
+import type { ListedContext } from '../commands/context/contexts.ts';
 import type { ViewName } from '../commands/ui/views.ts';
 import type { Size } from '../layout/arrange-panes.ts';
 import type { AccessEvent } from './access.ts';
-import type { LeasedMessage, ListedMessage, Listing, MessagePlace } from './broker-port.ts';
-import type { FeedArrival, FeedOf } from './feed-state.ts';
-import type { Job } from './job.ts';
-import type { ListEnd } from './list-state.ts';
+import type { FeedOf, LeasedMessage, ListedMessage, MessagePlace, ShownError } from './broker-port.ts';
+import type { FeedArrival } from './feed-state.ts';
+import type { ListEnd, Listing } from './list-state.ts';
 import type { Operation } from './operation.ts';
 import type { GroupName, Subject } from './subject.ts';
 import type { TextEdit } from './text-field.ts';
 import type { Ages } from './top-group.ts';
 import type { Typed } from './typed.ts';
-import type { Dialog, Done, FormDialog, PaneName, PayloadView, ShownError, StatusLine, UiState } from './ui-state.ts';
+import type { Dialog, Done, FormDialog, Job, PaneName, PayloadView, StatusLine, UiState } from './ui-state.ts';
 import type { UserAccount } from './user-account.ts';
 
 /** What was asked for of a list; `wish` tells which wish it answers. */

@@ -4,22 +4,17 @@ import type { Consumer, Queue, Stats } from '../../proto/http/queues.ts';
 import type { Subscription } from '../../proto/http/subscriptions.ts';
 import type { Topic } from '../../proto/http/topics.ts';
 import type { ContextMark } from '../client/context-mark.ts';
-import type { ListedContext } from '../commands/context/list-contexts.ts';
+import type { ListedContext } from '../commands/context/contexts.ts';
 import type { ViewName } from '../commands/ui/views.ts';
 import type { Size } from '../layout/arrange-panes.ts';
 import type { AccessDialog } from './access.ts';
-import type { LeasedMessage, ListedMessage, MessagePlace, Payload } from './broker-port.ts';
-import { type ClusterMap, type ClusterNode, emptyMap } from './cluster-map.ts';
-import { type ConcernsState, noConcerns } from './concerns.ts';
-import { type Connection, notConnected } from './connection.ts';
-import type { DeadLetters } from './dead-letters.ts';
+import type { LeasedMessage, ListedMessage, MessagePlace, Payload, ShownError } from './broker-port.ts';
+import type { ClusterMap, ClusterNode } from './cluster-map.ts';
 import type { FeedState } from './feed-state.ts';
-import { noFeeds } from './feeds.ts';
 import type { FormName, FormSubject } from './form-spec.ts';
-import type { Job } from './job.ts';
-import { emptyList, type ListState } from './list-state.ts';
+import type { ListState } from './list-state.ts';
 import type { Operation } from './operation.ts';
-import { noHistory, type RatesHistory } from './rates-history.ts';
+import type { RatesHistory } from './rates-history.ts';
 import type { GroupName, Subject } from './subject.ts';
 import type { TextField } from './text-field.ts';
 import type { Ages, TopGroup } from './top-group.ts';
@@ -33,12 +28,6 @@ import type { UserAccount } from './user-account.ts';
 export type PaneName = 'list' | 'messages';
 
 export const messageTabs = ['ready', 'leased', 'scheduled', 'dead'] as const satisfies readonly BrowseState[];
-
-/** An error as it is shown: its code of the catalogue and a sentence. */
-export interface ShownError {
-  readonly code: string;
-  readonly sentence: string;
-}
 
 /** A message of the list; `lease` is there when this screen holds it. */
 export interface MessageRow extends ListedMessage {
@@ -241,74 +230,78 @@ export interface UiState {
   readonly quitAsked: boolean;
 }
 
-export function initialState(given: {
-  readonly size: Size;
-  readonly now: number;
-  readonly contextName: string;
-  readonly mark?: ContextMark | undefined;
-  readonly isReadOnly?: boolean | undefined;
-  readonly nodeNote: string | undefined;
-  readonly address: string;
-  readonly startCommands?: UiState['startCommands'] | undefined;
-  readonly startedHere?: 'node' | 'cluster' | undefined;
-  readonly view: ViewName;
-}): UiState {
-  return {
-    ...given,
-    mark: given.mark ?? {},
-    startCommands: given.startCommands ?? new Map(),
-    startedHere: given.startedHere && { what: given.startedHere, context: given.contextName },
-    isReadOnly: given.isReadOnly ?? false,
-    clockSkewMs: 0,
-    nodeName: undefined,
-    connection: notConnected,
-    node: undefined,
-    history: noHistory,
-    stamp: '',
-    lastView: undefined,
-    focus: 'list',
-    isZoomed: false,
-    zoomDepth: 0,
-    home: { ...emptyList, sort: 'backlog' },
-    concerns: noConcerns,
-    queues: emptyList,
-    ages: undefined,
-    topics: emptyList,
-    subscriptions: emptyList,
-    cluster: emptyList,
-    users: emptyList,
-    contexts: emptyList,
-    usersError: undefined,
-    map: emptyMap,
-    messages: {
-      of: undefined,
-      tab: 'ready',
-      from: 'newest',
-      search: '',
-      phase: 'loading',
-      error: undefined,
-      fetched: [],
-      more: false,
-      visible: [],
-      marked: new Set(),
-      selected: undefined,
-      top: 0,
-    },
-    leases: [],
-    consumers: undefined,
-    ...noFeeds,
-    deadLetters: undefined,
-    dialogs: [],
-    drafts: {},
-    commandsRun: [],
-    pipedTo: [],
-    waiting: undefined,
-    typedAhead: [],
-    jobs: [],
-    status: undefined,
-    log: [],
-    refreshes: 0,
-    touches: 0,
-    quitAsked: false,
-  };
+/** Something that someone should look at. */
+export interface Concern {
+  /** Stays the same while it lasts. */
+  readonly id: string;
+  readonly tone: 'danger' | 'warn';
+  /** What it is about, in a word or two. */
+  readonly about: string;
+  readonly text: string;
+  /** Where it is seen. */
+  readonly place: ConcernPlace;
+}
+
+export type ConcernPlace =
+  | { readonly subject: Subject; readonly tab: BrowseState }
+  /** A place in the map of the cluster; undefined: its nodes. */
+  | { readonly partitionIndex: number | undefined };
+
+export interface ConcernsState {
+  /** The worst first. */
+  readonly all: readonly Concern[];
+  readonly selected: string | undefined;
+  readonly top: number;
+}
+
+/**
+ * connecting → live on the first answer; live → lost on a failed call; lost → live on the next answer. What was last
+ * known stays on the screen while the connection is lost, marked with its age.
+ */
+export interface Connection {
+  readonly phase: 'connecting' | 'live' | 'lost';
+  readonly error: ShownError | undefined;
+  /** When the last answer came, by this machine's clock. */
+  readonly answeredAt: number | undefined;
+  /** When it became live last. */
+  readonly liveSince: number | undefined;
+  readonly retryAt: number | undefined;
+}
+
+/** Why messages died, and how many of those that were read. */
+export interface Cause {
+  /** Undefined: any. */
+  readonly text: string | undefined;
+  readonly count: number;
+}
+
+/** loading → loaded | failed, and again with each reading; what was read before stays on the screen meanwhile. */
+export interface DeadLetters {
+  readonly of: GroupName;
+  readonly phase: 'loading' | 'loaded' | 'failed';
+  readonly error: ShownError | undefined;
+  readonly all: readonly ListedMessage[];
+  /** There are others that were not read. */
+  readonly more: boolean;
+  /** All of them first, then the most frequent. */
+  readonly causes: readonly Cause[];
+  readonly cause: string | undefined;
+  /** What the node looks for in them; empty: all. */
+  readonly search: string;
+  /** Those of the cause. */
+  readonly visible: readonly ListedMessage[];
+  readonly marked: ReadonlySet<string>;
+  readonly selected: string | undefined;
+  /** First row on the screen. */
+  readonly top: number;
+}
+
+/** An operation that goes on beside all else: held back → running. */
+export interface Job {
+  readonly operation: Operation;
+  /** Until then it can be taken back, by this machine's clock; undefined: it runs. */
+  readonly dueAt: number | undefined;
+  /** While it runs: how far it is, of 0 when that is not known. */
+  readonly done: number;
+  readonly total: number;
 }

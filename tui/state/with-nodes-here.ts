@@ -1,4 +1,4 @@
-import type { NodesHere } from '../commands/up/cluster/nodes-here.ts';
+import type { NodesHere } from '../commands/up/cluster/cluster-members.ts';
 import type { BrokerPort } from './broker-port.ts';
 
 /** The broker that these nodes are. */

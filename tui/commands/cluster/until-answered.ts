@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { askPatiently } from '../../client/ask-patiently.ts';
 import type { CallOptions } from '../../client/client.ts';
+import { askPatiently } from '../../client/redrive-at-rate.ts';
 import type { CommandContext } from '../command.ts';
 
 /** A node has so long to answer before another one is asked, unless --timeout says otherwise. */

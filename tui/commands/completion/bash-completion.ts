@@ -1,7 +1,6 @@
-import type { AnyCommand } from '../command.ts';
+import { type AnyCommand, nounAndVerb, optionsOf } from '../command.ts';
 import type { NamedThing } from '../option.ts';
 import { optionName } from '../option.ts';
-import { nounAndVerb, optionsOf } from './options-of.ts';
 
 /** Generates the bash script that completes nouns, verbs, options, choices and resource names. */
 export function bashCompletion(commands: readonly AnyCommand[]): string {

@@ -1,7 +1,6 @@
-import type { AnyCommand } from '../command.ts';
+import { type AnyCommand, nounAndVerb, optionsOf } from '../command.ts';
 import type { NamedThing, Option } from '../option.ts';
 import { optionName } from '../option.ts';
-import { nounAndVerb, optionsOf } from './options-of.ts';
 
 const seen = (...words: string[]): string => `__fish_seen_subcommand_from ${words.join(' ')}`;
 const quote = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;

@@ -1,6 +1,7 @@
-import type { Context, ContextStore } from '../../client/context-store.ts';
+import type { Chasqui, Credentials } from '../../client/client.ts';
+import { type Context, ContextStore, type Contexts } from '../../client/context-store.ts';
+import type { CallOptions } from '../../client/transport.ts';
 import type { CommonValues } from '../common-options.ts';
-import { freeName, leadsTo } from './free-name.ts';
 import { authorityOf, nodesOf } from './open-client.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -39,3 +40,31 @@ async function savedOrNew({ url, context }: CommonValues, env: Env, store: Conte
 
 /** `http://10.0.0.1:7470` → `10.0.0.1:7470`. */
 const nameOf = (url: string): string => (URL.canParse(url) ? new URL(url).host : url);
+
+/** Returns the first of `wanted`, `wanted-2`, `wanted-3` … that is unused or already belongs to this node. */
+export function freeName(wanted: string, { contexts }: Contexts, isOfThisNode: (context: Context) => boolean): string {
+  for (let count = 1; ; count += 1) {
+    const name = count === 1 ? wanted : `${wanted}-${count}`;
+    if (!Object.hasOwn(contexts, name) || isOfThisNode(contexts[name]!)) return name;
+  }
+}
+
+/** Whether the context has a node at this address. */
+export function leadsTo({ nodes, learned = [] }: Context, address: string): boolean {
+  return [...nodes, ...learned].some((node) => originOf(node) === originOf(address));
+}
+
+const originOf = (address: string): string => (URL.canParse(address) ? new URL(address).origin : address);
+
+/** Logs in and saves the session in the context. */
+export async function saveSession(
+  client: Chasqui,
+  { name, context: { nodes, learned = [], ca } }: NamedContext,
+  credentials: Credentials,
+  { makeCurrent, ...call }: CallOptions & { readonly makeCurrent: boolean },
+): Promise<void> {
+  const tokens = await client.sessions.logIn(credentials, call);
+  const place = { nodes, learned, ...(ca === undefined ? {} : { ca }) };
+  const { username } = credentials;
+  await new ContextStore().save(name, { ...place, username, ...tokens }, { makeCurrent });
+}

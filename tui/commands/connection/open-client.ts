@@ -1,5 +1,5 @@
 import type { Chasqui, ConnectOptions } from '../../client/client.ts';
-import type { Context } from '../../client/context-store.ts';
+import type { Context, Contexts } from '../../client/context-store.ts';
 import { usageError } from '../command-error.ts';
 import type { CommonValues } from '../common-options.ts';
 import { durationText } from '../print/units.ts';
@@ -47,7 +47,7 @@ async function connectionOf({ url, ca, token, context }: Where, env: Env): Promi
 
 async function authorityFor(nodes: readonly string[]): Promise<string | undefined> {
   const { ContextStore } = await import('../../client/context-store.ts');
-  const { savedAuthority } = await import('./saved-authority.ts');
+
   const saved = await new ContextStore().read().catch(() => undefined); // --url also works if the saved contexts are damaged.
   return saved && savedAuthority(nodes, saved);
 }
@@ -56,7 +56,7 @@ async function authorityFor(nodes: readonly string[]): Promise<string | undefine
 export async function authorityOf(file: string | undefined, env: Env): Promise<string | undefined> {
   const named = file ?? (env.CHASQUI_CA || undefined);
   if (named === undefined) return undefined;
-  const { readAuthority } = await import('../../client/read-authority.ts');
+  const { readAuthority } = await import('../../client/context-store.ts');
   return readAuthority(named);
 }
 
@@ -75,4 +75,18 @@ function patience({ timeout }: CommonValues, note: (sentence: string) => void): 
       note(`${error.message.replace(/(; try again)?\.$/, '')}; trying again for up to ${durationText(timeoutMs)}`);
     },
   };
+}
+
+/**
+ * The certificate authority for typed addresses, as PEM: that of the saved context with such an address. Otherwise that of the
+ * current context, which may be the same cluster.
+ */
+function savedAuthority(nodes: readonly string[], { current, contexts }: Contexts): string | undefined {
+  const hosts = nodes.filter((url) => url.startsWith('https:') && URL.canParse(url)).map((url) => new URL(url).host);
+  if (hosts.length === 0) return undefined;
+  const leadsThere = ({ nodes, learned = [] }: Context): boolean =>
+    [...nodes, ...learned].some((url) => URL.canParse(url) && hosts.includes(new URL(url).host));
+  const known = Object.values(contexts).find((context) => context.ca !== undefined && leadsThere(context));
+  if (known !== undefined) return known.ca;
+  return current === undefined ? undefined : contexts[current]?.ca;
 }

@@ -1,7 +1,7 @@
 import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Chasqui } from '../../client/client.ts';
-import { Reject } from '../../client/reject.ts';
 import { sleep } from '../../client/timers.ts';
+import { Reject } from '../../client/worker.ts';
 import { isMissing } from './scenery.ts';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;

@@ -2,6 +2,7 @@ import type { Chasqui, FeedMessage, FeedMessageJson, FeedOptions } from '../../c
 import { after } from '../../client/timers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
+import type { GroupKind } from '../group/group-kind.ts';
 import { type Argument, duration, integer } from '../option.ts';
 import { durationText } from '../print/units.ts';
 import { text } from '../print/view.ts';
@@ -82,3 +83,11 @@ class Silence {
     this.#cancel();
   }
 }
+
+export const tail = (kind: GroupKind) =>
+  tailCommand({
+    noun: kind.noun,
+    argument: kind.argument,
+    examples: [kind.example, `${kind.example} --json | jq -c '.payload'`],
+    open: (client, name, options) => kind.group(client, name).feed(options),
+  });

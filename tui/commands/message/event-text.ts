@@ -1,5 +1,4 @@
 import type { MessageEvent } from '../../../proto/http/messages.ts';
-import { reasonText } from './reason-text.ts';
 
 type Event = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error'>;
 
@@ -31,4 +30,9 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
     case 'expired':
       return `${type}${whose}`;
   }
+}
+
+/** Describes why a message became a dead letter. A consumer's own reason is shown unchanged. */
+export function reasonText(reason: string | undefined): string {
+  return reason === 'attempts_exhausted' ? 'no tries left' : (reason ?? '');
 }

@@ -1,6 +1,6 @@
-import { errorCatalogue, isErrorCode } from '../../../proto/error-catalogue.ts';
+import { type ErrorCode, errorCatalogue, isErrorCode } from '../../../proto/error-catalogue.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
-import { nextStep } from './next-step.ts';
+import { defaultUrl } from '../connection/context-of.ts';
 
 /** An error as a command reports it. */
 export interface ErrorReport {
@@ -66,4 +66,25 @@ function refusalSentence(code: string, detail: string | undefined): string {
   const said = detail === undefined || detail === sentence ? sentence : `${sentence} ${detail}`;
   const next = nextStep(code, detail);
   return next === undefined ? said : `${said.replace(/\.$/, '')}. ${next}`;
+}
+
+const logIn = '`chasqui login` does, and saves a context; it is not used where --url or CHASQUI_URL is given.';
+
+const nextSteps: Partial<Record<ErrorCode, string>> = {
+  unauthenticated: logIn,
+  invalid_refresh_token: logIn,
+  queue_not_found: '`chasqui queue ls` lists them, `chasqui queue create` makes one.',
+  topic_not_found: '`chasqui topic ls` lists them, `chasqui topic create` makes one.',
+  subscription_not_found: '`chasqui sub ls` lists them, `chasqui sub create` makes one.',
+};
+
+/** Suggests the command that helps with an error. */
+function nextStep(code: ErrorCode, detail: string | undefined): string | undefined {
+  if (code !== 'unreachable') return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
+  if (detail?.includes('authority')) return 'Name its authority with --ca FILE.';
+  if (!detail?.includes('refused')) return undefined;
+  const [address = defaultUrl] =
+    /http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:\d+)?(?=: connection refused)/.exec(detail) ?? [];
+  const start = address === defaultUrl ? 'chasqui up' : `chasqui up --listen ${address}`;
+  return `\`${start}\` starts a node here, \`chasqui context ls\` shows where else you were.`;
 }

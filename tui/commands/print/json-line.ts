@@ -1,7 +1,7 @@
 import { onOneLine } from '../../../proto/json-format.ts';
 import { type PayloadJson, payloadBytes } from '../../client/payload-bytes.ts';
-import { escapeBare, safeJson } from './safe-json.ts';
-import { withTextPayload } from './text-payload.ts';
+import { utf8Of } from '../parse/payload.ts';
+import { escapeBare, safeJson } from './safe-text.ts';
 
 /**
  * Formats a row as one JSON line. A JSON payload keeps its text, except for line breaks. On a terminal, control
@@ -20,4 +20,21 @@ export function jsonLine(row: unknown, isTerminal: boolean): string {
 function hasJsonPayload(row: unknown): row is PayloadJson {
   const { id, contentType, payload } = (row ?? {}) as Record<string, unknown>;
   return payload !== undefined && typeof id === 'string' && !/^text\//i.test(String(contentType));
+}
+
+interface Row {
+  readonly payloadBase64?: unknown;
+  readonly contentType?: unknown;
+}
+
+/** Replaces `payloadBase64` of a text message with a readable `payload`. The content type tells it apart from JSON. */
+function withTextPayload(row: unknown): unknown {
+  const { payloadBase64, contentType } = (row ?? {}) as Row;
+  if (typeof payloadBase64 !== 'string' || !/^text\//i.test(String(contentType))) return row;
+  const text = utf8Of(Buffer.from(payloadBase64, 'base64'));
+  if (text === undefined) return row;
+  const fields = Object.entries(row as Row);
+  return Object.fromEntries(
+    fields.map(([name, value]) => (name === 'payloadBase64' ? ['payload', text] : [name, value])),
+  );
 }

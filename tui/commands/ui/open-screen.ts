@@ -1,7 +1,7 @@
 import type { Chasqui } from '../../client/client.ts';
 import type { NamedContext } from '../connection/context-of.ts';
-import type { NodesHere } from '../up/cluster/nodes-here.ts';
-import { markOfContext } from './mark-of-context.ts';
+import { markOfContext } from '../context/contexts.ts';
+import type { NodesHere } from '../up/cluster/cluster-members.ts';
 import type { ViewName } from './views.ts';
 
 interface ScreenOptions {

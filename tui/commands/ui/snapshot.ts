@@ -1,7 +1,7 @@
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { markOfContext } from '../context/contexts.ts';
 import type { Option } from '../option.ts';
-import { markOfContext } from './mark-of-context.ts';
 import type { ViewName } from './views.ts';
 
 /** Most columns or rows of a snapshot. No terminal has more. */

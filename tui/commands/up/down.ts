@@ -4,8 +4,8 @@ import { text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
 import { readHeldNote } from './cluster/cluster-note.ts';
 import { isAlive, type LocalNode, readNote } from './local-node.ts';
+import { isFree } from './plan-node.ts';
 import { pollUntil } from './poll-until.ts';
-import { isFree } from './usual-address.ts';
 
 interface Stopped {
   readonly data: string;

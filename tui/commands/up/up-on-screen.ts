@@ -1,14 +1,15 @@
 import { join } from 'node:path';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
+import type { ServeSettings } from '../serve/node-options.ts';
 import { openScreen } from '../ui/open-screen.ts';
 import type { ViewName } from '../ui/views.ts';
-import { type KeptNode, keepNode } from './keep-node.ts';
+import { keepRunning } from './keep-running.ts';
 import { localContext, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './local-node.ts';
-import { type NodePlan, withFreePort } from './plan-node.ts';
+import { type NodePlan, rememberAddress, withFreePort } from './plan-node.ts';
 import { shellWord } from './serve-command.ts';
-import { rememberAddress } from './usual-address.ts';
+import { type ChildNode, startChild } from './start-child.ts';
 
 /**
  * Opens the screen on the node of this data folder. Starts one if there is none, and stops it afterwards unless the user wants to keep it.
@@ -71,4 +72,28 @@ async function stopChild(child: KeptNode, data: string, { note }: CommandContext
   if (reason !== undefined) note(`the node had ended: ${reason}`);
   await child.stop();
   if (reason === undefined) note(`node stopped, data kept in ${data}`);
+}
+
+export type KeptNode = Pick<ChildNode, 'address' | 'endReason' | 'stop' | 'release'>;
+
+/** Starts a node as a child process and restarts it after a crash, because the screen needs it. */
+async function keepNode(settings: ServeSettings, { note, signal }: CommandContext): Promise<KeptNode> {
+  const first = await startChild(settings, { signal });
+  const { address } = first;
+  const kept = keepRunning(first, {
+    startAgain: (stopped) => startChild(atAddress(settings, address), { signal: stopped }),
+    hasEnded: (why) => note(`The node has ended, and is started again: ${why}`),
+    isGivenUp: (why) => note(`The node is not started again: ${why}`),
+  });
+  const release = () => {
+    kept.leave();
+    return kept.running.release();
+  };
+  return { address, endReason: () => kept.running.endReason(), stop: () => kept.stop(), release };
+}
+
+/** Replaces port 0 with the port of the first start, which the screen is connected to. */
+function atAddress(settings: ServeSettings, address: string): ServeSettings {
+  const [listen = '', ...others] = settings.listen;
+  return others.length === 0 && new URL(listen).port === '0' ? { ...settings, listen: [address] } : settings;
 }

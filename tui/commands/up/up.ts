@@ -11,9 +11,8 @@ import { nodesMax, planCluster } from './cluster/plan-cluster.ts';
 import { upAttached, upCluster } from './cluster/up-cluster.ts';
 import { localContext, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './local-node.ts';
-import { type NodePlan, planNode, withFreePort } from './plan-node.ts';
+import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
 import { upOnScreen } from './up-on-screen.ts';
-import { rememberAddress } from './usual-address.ts';
 
 export const up = defineCommand({
   name: 'up',

@@ -1,5 +1,5 @@
 import { ChasquiError } from '../../client/chasqui-error.ts';
-import type { ListedContext } from '../../commands/context/list-contexts.ts';
+import type { ListedContext } from '../../commands/context/contexts.ts';
 import type { ContextsPort, Place } from '../contexts-port.ts';
 import { FakeBroker } from './fake-broker.ts';
 import type { ManualClock } from './manual-clock.ts';

@@ -1,5 +1,4 @@
-import type { ListedMessage } from '../broker-port.ts';
-import type { FeedOf } from '../feed-state.ts';
+import type { FeedOf, ListedMessage } from '../broker-port.ts';
 import { reaches } from './fake-things.ts';
 
 /** One who follows a feed of the fake broker. */

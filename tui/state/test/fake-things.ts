@@ -2,7 +2,8 @@ import type { Queue } from '../../../proto/http/queues.ts';
 import type { Subscription } from '../../../proto/http/subscriptions.ts';
 import type { Topic } from '../../../proto/http/topics.ts';
 import { groupOptions, withDefaults } from '../../../proto/options.ts';
-import type { ListedMessage, Listing, ListRequest, OutgoingMessage, Payload } from '../broker-port.ts';
+import type { ListedMessage, ListRequest, OutgoingMessage, Payload } from '../broker-port.ts';
+import type { Listing } from '../list-state.ts';
 import { namePattern } from '../text-pattern.ts';
 
 type Mutable<Options> = { -readonly [Name in keyof Options]: Options[Name] };

@@ -1,9 +1,9 @@
 import { CommandError } from '../../command-error.ts';
+import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
+import { serveArguments, shellWord } from '../serve-command.ts';
 import { type ChildNode, startChild } from '../start-child.ts';
-import type { NodesHere } from './nodes-here.ts';
 import type { Secret } from './plan-cluster.ts';
-import { restartCommand } from './restart-command.ts';
 
 export interface Member {
   readonly settings: ServeSettings;
@@ -87,4 +87,19 @@ export class ClusterMembers implements NodesHere {
       }
     });
   }
+}
+
+/** The command line that restarts a node at its old address. */
+function restartCommand(settings: ServeSettings, address: string, secret: Secret): string {
+  const words = ['chasqui', ...serveArguments({ ...settings, listen: [address] })];
+  if ('file' in secret) return [...words, `--cluster-secret-file=${secret.file}`].map(shellWord).join(' ');
+  return [`${secretVariable}=…`, ...words.map(shellWord)].join(' ');
+}
+
+/** The nodes of a local cluster that starts and stops with the screen. */
+export interface NodesHere {
+  /** The shell command that starts each node, by node name. */
+  readonly commands: ReadonlyMap<string, string>;
+  /** Restarts a node at its old address. Resolves when it is ready. */
+  readonly start: (name: string) => Promise<void>;
 }

@@ -1,8 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../../broker/test/rig/wait-until.ts';
-import { keepZooKeeper } from './keep-zookeeper.ts';
-import type { LocalZooKeeper } from './start-zookeeper.ts';
+import { keepZooKeeper, type LocalZooKeeper } from './start-zookeeper.ts';
 
 class Server implements LocalZooKeeper {
   readonly address = '127.0.0.1:2181';

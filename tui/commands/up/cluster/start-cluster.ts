@@ -1,16 +1,16 @@
+import { randomBytes } from 'node:crypto';
+import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
+import { rememberAddress, usualAddress } from '../plan-node.ts';
 import { startChild } from '../start-child.ts';
-import { rememberAddress, usualAddress } from '../usual-address.ts';
 import { ClusterMembers, type Member } from './cluster-members.ts';
 import type { ClusterClaim, NodePlace, ServingCluster } from './cluster-note.ts';
-import { ensureClusterSecret } from './cluster-secret.ts';
 import { provideZooKeeper } from './find-zookeeper.ts';
-import { keepZooKeeper } from './keep-zookeeper.ts';
 import type { ClusterPlan, Secret } from './plan-cluster.ts';
-import { type LocalZooKeeper, startZooKeeper } from './start-zookeeper.ts';
+import { keepZooKeeper, type LocalZooKeeper, startZooKeeper } from './start-zookeeper.ts';
 
 /** Timeout for starting all nodes, long enough for a busy machine. */
 const startMs = 120_000;
@@ -159,4 +159,26 @@ function keepAll(
       await zookeeper?.stop();
     },
   };
+}
+
+const secretBytes = 32;
+
+/** Returns the path of the cluster's secret file. Creates the file if needed, readable only by its owner. */
+async function ensureClusterSecret(data: string): Promise<string> {
+  const file = join(data, 'cluster.secret');
+  if (await isThere(file)) return file;
+  const draft = `${file}.${process.pid}`;
+  await writeFile(draft, `${randomBytes(secretBytes).toString('base64url')}\n`, { mode: 0o600, flush: true });
+  await rename(draft, file);
+  return file;
+}
+
+/** An empty file counts as missing: no data in ZooKeeper can depend on an empty secret. */
+async function isThere(file: string): Promise<boolean> {
+  try {
+    return (await readFile(file, 'utf8')).trim() !== '';
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+    throw error;
+  }
 }

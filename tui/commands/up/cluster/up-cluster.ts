@@ -6,9 +6,9 @@ import { openScreen } from '../../ui/open-screen.ts';
 import { localContext, saveLocalContext } from '../local-context.ts';
 import { isReady } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
+import type { NodesHere } from './cluster-members.ts';
 import { ClusterClaim } from './cluster-note.ts';
 import { type ClusterRow, noteCluster } from './cluster-text.ts';
-import type { NodesHere } from './nodes-here.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import { type LocalCluster, startCluster } from './start-cluster.ts';
 

@@ -1,16 +1,50 @@
+import type { User } from '../../client/client.ts';
 import { ContextStore } from '../../client/context-store.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { contextOf } from '../connection/context-of.ts';
+import { contextOf, saveSession } from '../connection/context-of.ts';
+import { hasCode } from '../connection/has-code.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
-import { optional, text } from '../option.ts';
-import { text as textView } from '../print/view.ts';
+import { flag, one, optional, text } from '../option.ts';
+import { shellLine } from '../print/shell-line.ts';
+import { details, text as textView } from '../print/view.ts';
 import { passwordReader } from '../shell/read-password.ts';
 import { canAsk } from '../shell/shell.ts';
 import { localContextFor, saveLocalContext } from '../up/local-context.ts';
 import { findLocalNode } from '../up/local-node.ts';
-import { passwordStdin } from './password-option.ts';
-import { saveSession } from './save-session.ts';
+
+const passwordStdin = flag('Read the password from stdin instead of asking');
+
+export const register = defineCommand({
+  name: 'register',
+  summary: 'Create an account',
+  details: 'Where registration is closed an admin who is logged in makes one for somebody else.',
+  arguments: { username: one('Name of the user') },
+  options: { passwordStdin },
+  examples: ['chasqui register ana', 'chasqui register ci --password-stdin < password-file'],
+  client: true,
+  view: (_options, { url, context }) =>
+    textView(({ username }: User) => {
+      const where = [
+        ...(url === undefined ? [] : ['--url', url]),
+        ...(context === undefined ? [] : ['--context', context]),
+      ];
+      return `User ${username} registered. Log in with: ${shellLine(['chasqui', 'login', username, ...where])}`;
+    }),
+  async run({ args: { username }, options, context }) {
+    const { shell, common, call, note } = context;
+    const where = await contextOf(common, shell.env, new ContextStore());
+    const password = await passwordReader(context, options.passwordStdin).readNew('Password');
+    await using client = await openAnonymousClient(where.context, common, note);
+    try {
+      return await client.users.register({ username, password }, call);
+    } catch (error) {
+      const token = common.token || shell.env.CHASQUI_TOKEN || where.context.refreshToken || where.context.accessToken;
+      if (!token || !hasCode(error, 'registration_closed')) throw error;
+      return await (await context.client()).users.register({ username, password }, call);
+    }
+  },
+});
 
 /** Discovery after a login is optional, so its timeout is short. */
 const learnTimeoutMs = 2_000;
@@ -91,3 +125,58 @@ async function askUsername({ shell, signal }: CommandContext, saved: string | un
   if (username === undefined) throw usageError('No user was named.');
   return username;
 }
+
+interface LoggedOut {
+  readonly context?: string;
+}
+
+export const logout = defineCommand({
+  name: 'logout',
+  summary: 'End the session; its tokens are void at once',
+  arguments: {},
+  options: {},
+  examples: ['chasqui logout', 'chasqui logout --context here'],
+  client: true,
+  view: () =>
+    textView(({ context }: LoggedOut) =>
+      context === undefined ? 'Logged out.' : `Logged out; context ${context} keeps its address.`,
+    ),
+  async run({ context: { client, call } }): Promise<LoggedOut> {
+    const opened = await client();
+    await opened.sessions.logOut(call);
+    const name = opened.context;
+    if (name === undefined) return {};
+    await new ContextStore().change((all) => {
+      const { accessToken, expiresAt, refreshToken, ...emptied } = all.contexts[name] ?? { nodes: opened.nodes };
+      return { ...all, contexts: { ...all.contexts, [name]: emptied } };
+    });
+    return { context: name };
+  },
+});
+
+interface Self extends User {
+  readonly context?: string | undefined;
+  readonly nodes: readonly string[];
+}
+
+export const whoami = defineCommand({
+  name: 'whoami',
+  summary: 'Show who is logged in, and where',
+  arguments: {},
+  options: {},
+  examples: ['chasqui whoami'],
+  client: true,
+  view: () =>
+    textView(({ username, admin, createdAt, context, nodes }: Self) =>
+      details([
+        ['user', admin ? `${username} (admin)` : username],
+        ['created', createdAt],
+        ['context', context],
+        ['nodes', nodes.join(', ')],
+      ]),
+    ),
+  async run({ context }) {
+    const client = await context.client();
+    return { ...(await client.users.me(context.call)), context: client.context, nodes: client.nodes };
+  },
+});

@@ -1,0 +1,94 @@
+import { type ContextColor, type ContextMark, markOf } from '../../client/context-mark.ts';
+import { type Context, ContextStore } from '../../client/context-store.ts';
+import { CommandError, usageError } from '../command-error.ts';
+import { authorityOf } from '../connection/open-client.ts';
+
+/** A saved context without its tokens. */
+export interface ListedContext extends ContextMark {
+  readonly name: string;
+  readonly current: boolean;
+  /** Addresses that the user gave. */
+  readonly nodes: readonly string[];
+  /** Further addresses, last learned from the cluster. */
+  readonly learned: readonly string[];
+  readonly username?: string | undefined;
+  readonly loggedIn: boolean;
+}
+
+export async function listContexts(store: ContextStore): Promise<readonly ListedContext[]> {
+  const { current, contexts } = await store.read();
+  return Object.entries(contexts).map(([name, context]) => {
+    const { nodes, learned = [], username, refreshToken, accessToken } = context;
+    const loggedIn = (refreshToken ?? accessToken) !== undefined;
+    return { name, current: name === current, nodes, learned, username, loggedIn, ...markOf(context) };
+  });
+}
+
+/** @throws CommandError `context_not_found` */
+export async function findContext(store: ContextStore, name: string): Promise<Context> {
+  const { contexts } = await store.read();
+  if (Object.hasOwn(contexts, name)) return contexts[name]!;
+  throw new CommandError('context_not_found', `There is no context ${name}; see chasqui context ls.`);
+}
+
+/** @throws CommandError `usage` */
+export function checkContextName(name: string): void {
+  if (!/^[A-Za-z0-9._:@-]{1,128}$/.test(name)) throw usageError(`"${name}" is not a name: A-Z a-z 0-9 . _ : @ - only.`);
+}
+
+/** @throws CommandError `usage` */
+export function checkNodeAddress(node: string): void {
+  if (URL.canParse(node) && /^https?:$/.test(new URL(node).protocol)) return;
+  throw usageError(`"${node}" is not the address of a node: write http://HOST:PORT.`);
+}
+
+interface Place {
+  readonly nodes: readonly string[];
+  /** Path of the nodes' CA certificate. */
+  readonly ca: string | undefined;
+}
+
+/**
+ * Validates a new context and returns it, without saving it.
+ * @throws (rejects with) CommandError `usage`, `context_exists`; ChasquiError `invalid_request` when `ca` is no
+ * certificate
+ */
+export async function newContext(store: ContextStore, name: string, { nodes, ca }: Place): Promise<Context> {
+  checkContextName(name);
+  for (const node of nodes) checkNodeAddress(node);
+  const { contexts } = await store.read();
+  if (Object.hasOwn(contexts, name)) throw new CommandError('context_exists', `There is a context ${name} already.`);
+  const authority = await authorityOf(ca, {});
+  return { nodes, ...(authority === undefined ? {} : { ca: authority }) };
+}
+
+/** Changes to a context's colour and protection. Omitted fields keep their value. */
+export interface WantedMark {
+  readonly color?: ContextColor | 'none' | undefined;
+  readonly protected?: boolean | undefined;
+}
+
+/**
+ * Changes a context's colour and protection, and returns the result.
+ * @throws (rejects with) CommandError `context_not_found`
+ */
+export async function markContext(store: ContextStore, name: string, wanted: WantedMark): Promise<ContextMark> {
+  await findContext(store, name);
+  const { contexts } = await store.change((all) => {
+    const { color: before, ...rest } = all.contexts[name]!;
+    const color = wanted.color ?? before;
+    const context = {
+      ...rest,
+      ...(color === undefined || color === 'none' ? {} : { color }),
+      ...(wanted.protected === undefined ? {} : { protected: wanted.protected }),
+    };
+    return { ...all, contexts: { ...all.contexts, [name]: context } };
+  });
+  return markOf(contexts[name]);
+}
+
+/** The colour and protection of a saved context. A connection by URL has neither. */
+export async function markOfContext(name: string): Promise<ContextMark> {
+  const { contexts } = await new ContextStore().read();
+  return Object.hasOwn(contexts, name) ? markOf(contexts[name]) : {};
+}

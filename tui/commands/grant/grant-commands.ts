@@ -1,0 +1,89 @@
+import { limits } from '../../../proto/limits.ts';
+import type { Grant } from '../../client/client.ts';
+import { defineCommand } from '../command.ts';
+import { usageError } from '../command-error.ts';
+import { pageByPage } from '../connection/page-by-page.ts';
+import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
+import { defined } from '../parse/defined.ts';
+import { table, text as textView } from '../print/view.ts';
+
+/** The flags for the rights of a grant or a token. */
+export const rightOptions = {
+  publish: flag('To send'),
+  consume: flag('To receive, settle and read'),
+  admin: flag('To create, change, purge and delete'),
+};
+
+const names = ['publish', 'consume', 'admin'] as const;
+
+/** Lists the rights whose flags are set. @throws CommandError `usage` when there is none */
+export function toRights(typed: ValuesOf<typeof rightOptions>): (typeof names)[number][] {
+  const rights = names.filter((name) => typed[name]);
+  if (rights.length === 0) throw usageError('Say what for: --publish, --consume, --admin.');
+  return rights;
+}
+
+export const ls = defineCommand({
+  name: 'grant ls',
+  summary: 'List who has which rights',
+  arguments: { username: optional('Whose; default all, for admins') },
+  options: {
+    name: text('name', 'Only rights to the queue, topic or subscription of this name; for its owner and admins'),
+    count: integer('At most so many'),
+  },
+  examples: ['chasqui grant ls', 'chasqui grant ls ana', 'chasqui grant ls --name bills'],
+  client: true,
+  view: () =>
+    table<Grant>('Nothing is granted.', [
+      { title: 'USER', cell: ({ username }) => username },
+      { title: 'NAMES', cell: ({ pattern }) => pattern },
+      { title: 'RIGHTS', cell: ({ rights }) => rights.join(' ') },
+      { title: 'CREATED', cell: ({ createdAt }) => createdAt },
+    ]),
+  async *run({ args: { username }, options: { name, count = Number.POSITIVE_INFINITY }, context: { client, call } }) {
+    const { grants } = await client();
+    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
+      const { grants: rows, cursor } = await grants.list({ ...defined({ username, name }), ...page }, call);
+      return { rows, cursor };
+    });
+  },
+});
+
+export const add = defineCommand({
+  name: 'grant add',
+  summary: 'Let a user use what is private, or change what others own',
+  details: [
+    'You give rights to exactly the name of what you own; an admin gives rights to any names. Quote a *, or the shell replaces it.',
+    'The rights replace those that were granted for the same pattern before. Rights to exactly one name end when the queue, topic or subscription of that name is deleted.',
+  ].join('\n'),
+  arguments: {
+    username: one('Who'),
+    pattern: one('Name of queues, topics and subscriptions, or how names begin and *'),
+  },
+  options: rightOptions,
+  examples: ["chasqui grant add ana 'orders.*' --publish --consume", 'chasqui grant add ana bills --admin'],
+  client: true,
+  view: () => textView(({ username, pattern, rights }: Grant) => `${username} may ${rights.join(', ')}: ${pattern}.`),
+  async run({ args: { username, pattern }, options, context: { client, call } }) {
+    return (await client()).grants.put(username, pattern, toRights(options), call);
+  },
+});
+
+interface Revoked {
+  readonly username: string;
+  readonly pattern: string;
+}
+
+export const rm = defineCommand({
+  name: 'grant rm',
+  summary: 'Take a grant back',
+  arguments: { username: one('Whose'), pattern: one('As it was granted') },
+  options: {},
+  examples: ["chasqui grant rm ana 'orders.*'"],
+  client: true,
+  view: () => textView(({ username, pattern }: Revoked) => `Nothing is granted to ${username} for ${pattern}.`),
+  async run({ args, context: { client, call } }): Promise<Revoked> {
+    await (await client()).grants.remove(args.username, args.pattern, call);
+    return args;
+  },
+});

@@ -1,0 +1,73 @@
+import { limits } from '../../../proto/limits.ts';
+import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
+import { defineCommand } from '../command.ts';
+import { rightOptions, toRights } from '../grant/grant-commands.ts';
+import { duration, flag, one, text } from '../option.ts';
+import { defined } from '../parse/defined.ts';
+import { plain, table, text as textView, type View } from '../print/view.ts';
+
+/** Options for the scope and the lifetime of a token. */
+export const tokenOptions = {
+  for: text('pattern', 'Names of queues, topics and subscriptions: one, or how they begin and *; default all'),
+  ...rightOptions,
+  expires: duration('So long it lives; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
+};
+
+export const ls = defineCommand({
+  name: 'token ls',
+  summary: 'List your tokens for programs',
+  arguments: {},
+  options: {},
+  examples: ['chasqui token ls'],
+  client: true,
+  view: () =>
+    table<ServiceToken>('You have no tokens; chasqui token create makes one.', [
+      { title: 'ID', cell: ({ id }) => id },
+      { title: 'NAME', cell: ({ name }) => name },
+      { title: 'FOR', cell: ({ pattern }) => pattern },
+      { title: 'RIGHTS', cell: ({ rights }) => rights.join(' ') },
+      { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
+    ]),
+  async *run({ context: { client, call } }) {
+    yield* await (await client()).tokens.list(call);
+  },
+});
+
+export const create = defineCommand({
+  name: 'token create',
+  summary: 'Make a token for a program',
+  details: [
+    'It acts as you, and does no more than it is told here. It ends when it expires or is removed, and when an admin disables you or resets your password.',
+    'The program has it in CHASQUI_TOKEN. It is never shown again.',
+  ].join('\n'),
+  arguments: { name: one('What it is for') },
+  options: {
+    ...tokenOptions,
+    raw: flag('Write only the token, also in a pipe'),
+  },
+  examples: [
+    "chasqui token create shop --for 'orders.*' --publish",
+    'export CHASQUI_TOKEN=$(chasqui token create worker --consume --expires 7d --raw)',
+  ],
+  client: true,
+  view: ({ raw }): View<NewServiceToken> =>
+    raw ? plain(({ token }) => `${token}\n`) : textView(({ token }: NewServiceToken) => token),
+  async run({ args: { name }, options, context: { client, call } }) {
+    const wish = defined({ pattern: options.for, lifetimeMs: options.expires });
+    return (await client()).tokens.create({ name, rights: toRights(options), ...wish }, call);
+  },
+});
+
+export const rm = defineCommand({
+  name: 'token rm',
+  summary: 'Remove a token: it is worth nothing at once',
+  arguments: { id: one('As chasqui token ls shows it') },
+  options: {},
+  examples: ['chasqui token rm mS2dQ0s6R1yqgIhJtQm9aQ'],
+  client: true,
+  view: () => textView(({ id }: { readonly id: string }) => `Token ${id} is worth nothing any more.`),
+  async run({ args: { id }, context: { client, call } }) {
+    await (await client()).tokens.remove(id, call);
+    return { id };
+  },
+});

@@ -1,1 +1,0 @@
-export const countOfTokens = (count: number): string => `${count} ${count === 1 ? 'token' : 'tokens'}`;

@@ -1,0 +1,132 @@
+import { limits } from '../../../proto/limits.ts';
+import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
+import { type AnyCommand, defineCommand } from '../command.ts';
+import { pageByPage } from '../connection/page-by-page.ts';
+import { namesOptions } from '../names-options.ts';
+import { flag, integer, one, optional } from '../option.ts';
+import { defined } from '../parse/defined.ts';
+import { countText } from '../print/units.ts';
+import { type TableView, table, text } from '../print/view.ts';
+import { passwordReader } from '../shell/read-password.ts';
+
+const userTable: TableView<User> = table('There are no users.', [
+  { title: 'NAME', cell: ({ username }) => username },
+  { title: 'RIGHTS', cell: ({ admin, disabled }) => (disabled ? 'disabled' : admin ? 'admin' : '') },
+  { title: 'CREATED', cell: ({ createdAt }) => createdAt },
+]);
+
+export const ls = defineCommand({
+  name: 'user ls',
+  summary: 'List users; for admins',
+  arguments: {},
+  options: { ...namesOptions, count: integer('At most so many') },
+  examples: ['chasqui user ls', "chasqui user ls --json | jq -r 'select(.admin).username'"],
+  client: true,
+  view: () => userTable,
+  async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
+    const { users } = await client();
+    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
+      const { users: rows, cursor } = await users.list({ ...defined(query), ...page }, call);
+      return { rows, cursor };
+    });
+  },
+});
+
+interface Alteration {
+  readonly verb: string;
+  readonly summary: string;
+  readonly details?: string;
+  readonly patch: UserPatch;
+  readonly done: string | ((user: AlteredUser) => string);
+}
+
+/** Defines a command that applies a fixed change to a user. */
+const alteration = ({ verb, patch, done, ...told }: Alteration): AnyCommand =>
+  defineCommand({
+    name: `user ${verb}`,
+    ...told,
+    arguments: { username: one('Name of the user', 'user') },
+    options: {},
+    examples: [`chasqui user ${verb} ana`],
+    client: true,
+    view: () => text((user: AlteredUser) => `${user.username} ${typeof done === 'string' ? done : done(user)}.`),
+    async run({ args: { username }, context: { client, call } }) {
+      return (await client()).users.update(username, patch, call);
+    },
+  });
+
+export const disable = alteration({
+  verb: 'disable',
+  summary: 'Lock a user out; for admins',
+  details:
+    'The sessions and tokens of the user end at once, and messages that the user holds are ready again. Queues, topics and subscriptions stay.',
+  patch: { disabled: true },
+  done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} have ended`,
+});
+
+export const enable = alteration({
+  verb: 'enable',
+  summary: 'Let a disabled user in again; for admins',
+  patch: { disabled: false },
+  done: 'may log in',
+});
+
+export const promote = alteration({
+  verb: 'promote',
+  summary: 'Make a user an admin; for admins',
+  patch: { admin: true },
+  done: 'is an admin',
+});
+
+export const demote = alteration({
+  verb: 'demote',
+  summary: 'Make an admin a user like others; for admins',
+  patch: { admin: false },
+  done: 'is no admin',
+});
+
+interface Changed {
+  readonly username: string;
+  /** Number of tokens that stay valid after you change your own password. */
+  readonly keptTokens?: number;
+  /** Number of tokens that an admin's reset revoked. */
+  readonly endedTokens?: number;
+}
+
+export const passwd = defineCommand({
+  name: 'user passwd',
+  summary: 'Change your own password or, as an admin, reset that of another user',
+  details: [
+    'After a change your other sessions end, and your tokens for programs stay. After a reset all sessions and tokens of the user end.',
+    'An admin needs no current password: press Enter, or give only the new one on stdin.',
+  ].join('\n'),
+  arguments: { username: optional('Whose; default your own', 'user') },
+  options: {
+    passwordStdin: flag(
+      'Read the current and the new password from stdin, a line each; for another user only the new one',
+    ),
+  },
+  examples: ['chasqui user passwd', 'chasqui user passwd ana'],
+  client: true,
+  view: () =>
+    text(({ username, keptTokens, endedTokens = 0 }: Changed) =>
+      keptTokens === undefined
+        ? `Password of ${username} reset; all sessions and ${countText(endedTokens, 'token')} have ended.`
+        : `Password of ${username} changed; other sessions have ended, ${countText(keptTokens, 'token')} for programs stay.`,
+    ),
+  async run({ args, options, context }): Promise<Changed> {
+    const { users, tokens } = await context.client();
+    const { username, admin } = await users.me(context.call);
+    const reader = passwordReader(context, options.passwordStdin);
+    if (args.username !== undefined && args.username !== username) {
+      const password = await reader.readNew(`New password of ${args.username}`);
+      return users.update(args.username, { password }, context.call);
+    }
+    const currentPassword = admin
+      ? await reader.readOptional('Current password (an admin may leave it empty)')
+      : await reader.read('Current password');
+    const newPassword = await reader.readNew('New password');
+    await users.changePassword({ ...(currentPassword ? { currentPassword } : {}), newPassword }, context.call);
+    return { username, keptTokens: (await tokens.list(context.call)).length };
+  },
+});

@@ -35,7 +35,7 @@ test('whoever knows no node that runs, and wants none here, names another one', 
     withTemporaryFolder(async (folder) => {
       const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
       await withTmuxTerminal({ size: narrow, command: `${chasqui} ui; echo left $?; cat`, env }, async (terminal) => {
-        await terminal.until(/Start one on this machine\?/);
+        await terminal.until(/Start one here\?/);
         await terminal.type('n\r');
         const shown = await terminal.until(/ (✖|●) [\s\S]*No context is saved yet/);
         // Another node may run where one does by default, and asks who is there.

@@ -51,8 +51,8 @@ export class ServiceTokens {
   }
 
   /** Creates a token. The result contains its secret, which is never shown again. */
-  create(wish: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
-    const body = encodeJson(wish);
+  create(request: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
+    const body = encodeJson(request);
     return this.#calls.ask({ ...options, method: 'POST', path: accessPaths.tokens, body, repeatable: false });
   }
 

@@ -4,7 +4,7 @@ import type { TokenSource } from './token-source.ts';
 import type { Answer, Call, Transport } from './transport.ts';
 
 /** Errors that a new token may fix: the token expired, or the user logged in again in another window. */
-const worthAnother: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
+const renewable: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
 
 /** Adds the access token to each call. When a node refuses the token, renews it and retries once. */
 export class AuthorizedCalls {
@@ -29,7 +29,7 @@ export class AuthorizedCalls {
     try {
       return await this.#transport.call(withToken(call, token));
     } catch (error) {
-      if (token === undefined || !(error instanceof ChasquiError) || !worthAnother.has(error.code)) throw error;
+      if (token === undefined || !(error instanceof ChasquiError) || !renewable.has(error.code)) throw error;
       const renewed = await this.#tokens.renew(token);
       if (renewed === undefined) throw error;
       return this.#transport.call(withToken(call, renewed));

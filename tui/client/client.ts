@@ -66,7 +66,7 @@ export type {
 export type { Backoff } from './backoff.ts';
 export type { Issue } from './chasqui-error.ts';
 export type { ConnectOptions } from './connect.ts';
-export type { CreateOptions } from './create-unless-there.ts';
+export type { CreateOptions } from './create-if-not-exists.ts';
 export type { FeedMessage, FeedOptions } from './feed.ts';
 export type { BatchOptions, LoopOptions } from './group-client.ts';
 export type { ReceiveOptions } from './inbox.ts';

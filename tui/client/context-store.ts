@@ -144,7 +144,8 @@ function parseContexts(text: string, file: string): Contexts {
     throw damaged(file, 'it is not JSON');
   }
   if (!isRecord(value) || !isRecord(value.contexts)) throw damaged(file, 'it has no `contexts`');
-  if (value.current !== undefined && typeof value.current !== 'string') throw damaged(file, '`current` is no text');
+  if (value.current !== undefined && typeof value.current !== 'string')
+    throw damaged(file, '`current` is not a string');
   for (const [name, context] of Object.entries(value.contexts))
     if (!isContext(context)) throw damaged(file, `the context ${JSON.stringify(name)} has a field of the wrong kind`);
   return value as unknown as Contexts;
@@ -178,7 +179,7 @@ export async function readAuthority(file: string): Promise<string> {
     new X509Certificate(text);
     return text;
   } catch (cause) {
-    const detail = `${file} is no certificate of an authority: ${(cause as Error).message}.`;
+    const detail = `${file} is not a CA certificate: ${(cause as Error).message}.`;
     throw new ChasquiError('invalid_request', { detail, cause });
   }
 }

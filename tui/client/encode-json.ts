@@ -10,7 +10,7 @@ const hidesContent =
  */
 export function encodeJson(value: unknown, path = ''): string {
   if (typeof value === 'number' && !Number.isFinite(value))
-    throw wrongField(path, `is ${value}, which JSON has no way to write`);
+    throw wrongField(path, `is ${value}, which JSON cannot represent`);
   let json: string | undefined;
   try {
     json = JSON.stringify(value);

@@ -70,8 +70,8 @@ test('the table of what is asked again: where, when, and what must not be', asyn
     assert.is(reading.outcome, ofRead === 'never' ? code : 'done');
     const writing = await afterFirst(problem(code), write);
     assert.equal([code, writing.again], [code, ofWrite]);
-    const isOpen = retryRules[code]?.done === 'maybe';
-    const refused = isOpen ? 'outcome_unknown' : code;
+    const mayHaveHappened = retryRules[code]?.done === 'maybe';
+    const refused = mayHaveHappened ? 'outcome_unknown' : code;
     assert.is(writing.outcome, ofWrite === 'never' ? refused : 'done', code);
     if (ofRead !== 'never') assert.ok(reading.elsewhere, `${code}: the same node was asked again`);
   }

@@ -2,8 +2,8 @@ import type { FeedMessage as FeedMessageJson, FeedPage } from '../../proto/http/
 import { feedPaths } from '../../proto/http/paths.ts';
 import { limits } from '../../proto/limits.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
-import { Patience, type PatienceOptions } from './patience.ts';
 import { PublishedMessage } from './published-message.ts';
+import { RetryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import { sleep } from './timers.ts';
 
 export interface FeedOptions {
@@ -63,7 +63,7 @@ export type OpenFeed = (of: FeedOf, options: FeedOptions) => AsyncGenerator<Feed
 export async function* followFeed(
   calls: AuthorizedCalls,
   of: FeedOf,
-  options: FeedOptions & PatienceOptions,
+  options: FeedOptions & RetryBudgetOptions,
 ): AsyncGenerator<FeedMessage, void, undefined> {
   const { signal, onDropped } = options;
   for await (const { messages, dropped, gap } of pagesOf(calls, of, options)) {
@@ -79,23 +79,23 @@ export async function* followFeed(
 async function* pagesOf(
   calls: AuthorizedCalls,
   of: FeedOf,
-  { waitMs = limits.waitMsDefault, pauseMs = 0, onOpen, ...options }: FeedOptions & PatienceOptions,
+  { waitMs = limits.waitMsDefault, pauseMs = 0, onOpen, ...options }: FeedOptions & RetryBudgetOptions,
 ): AsyncGenerator<FeedPage, void, undefined> {
   const { signal } = options;
-  const patience = new Patience(options);
+  const retries = new RetryBudget(options);
   let cursor: string | undefined;
   while (!signal.aborted) {
     const query = { ...of, cursor, waitMs: cursor === undefined ? 0 : waitMs };
     try {
       const page = await pollFeed(calls, query, signal);
-      patience.answered();
+      retries.answered();
       if (cursor === undefined) onOpen?.();
       cursor = page.cursor;
       yield page;
       if (pauseMs > 0) await sleep(pauseMs, signal).catch(() => {});
     } catch (error) {
       if (signal.aborted) return;
-      await patience.pauseAfter(error);
+      await retries.pauseAfter(error);
     }
   }
 }

@@ -33,11 +33,10 @@ function sentenceOf({ status, header, body }: HttpAnswer): string {
     return `${proxy} refused the request as too large: raise its limit for bodies, or send less at once.`;
   if (status === 414 || status === 431) return `${proxy} refused the headers of the request as too large.`;
   if (status === 429) return `${proxy} refused the request: too many at once.`;
-  if (status >= 502 && status <= 504)
-    return `${proxy} answered with status ${status}: it got no answer of a Chasqui node.`;
+  if (status >= 502 && status <= 504) return `${proxy} answered with status ${status}: no Chasqui node answered it.`;
   const title = shown(/<title[^>]*>([^<]*)/i.exec(body.toString('utf8'))?.[1] ?? '');
   const what = [name, title === '' ? '' : JSON.stringify(title)].filter((one) => one !== '').join(' ');
-  const who = what === '' ? 'Something that is no Chasqui node' : `Something else than a Chasqui node, ${what},`;
+  const who = what === '' ? 'A server that is not a Chasqui node' : `A server that is not a Chasqui node, ${what},`;
   const to = location === undefined ? '' : ` and leads to ${shown(location)}`;
   return `${who} answered with status ${status}${to}. Is this the address of a node?`;
 }

@@ -24,7 +24,7 @@ import type { CallOptions } from './transport.ts';
 import { type Handler, Worker, type WorkOptions } from './worker.ts';
 
 /** State that all consumers of one client share. */
-export interface ReceivingParts {
+export interface ConsumerContext {
   readonly backoff: Backoff;
   readonly timeoutMs: number;
   /** Fires when the client closes. */
@@ -34,10 +34,10 @@ export interface ReceivingParts {
 }
 
 /** Dependencies shared by all queue handles, or all subscription handles, of one client. */
-export interface GroupParts<View> {
+export interface GroupDependencies<View> {
   readonly groups: Groups<View>;
   readonly settlers: Settlers;
-  readonly receiving: ReceivingParts;
+  readonly receiving: ConsumerContext;
 }
 
 export interface LoopOptions extends ReceiveOptions {
@@ -64,9 +64,9 @@ export class GroupClient<View extends GroupFacts> {
   readonly name: string;
   readonly #groups: Groups<View>;
   readonly #settlers: Settlers;
-  readonly #receiving: ReceivingParts;
+  readonly #receiving: ConsumerContext;
 
-  constructor(name: string, { groups, settlers, receiving }: GroupParts<View>) {
+  constructor(name: string, { groups, settlers, receiving }: GroupDependencies<View>) {
     this.name = name;
     this.#groups = groups;
     this.#settlers = settlers;

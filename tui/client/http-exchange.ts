@@ -138,16 +138,16 @@ interface SystemError extends Error {
   readonly code?: string;
 }
 
-const strangeAuthority = 'its certificate is of an authority that is not known here';
+const unknownAuthority = 'its certificate is signed by an unknown authority';
 /** Readable explanations of connection errors. */
 const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   ENOTFOUND: 'no such host',
-  ERR_SSL_WRONG_VERSION_NUMBER: 'it speaks no TLS, so write http://',
-  DEPTH_ZERO_SELF_SIGNED_CERT: strangeAuthority,
-  SELF_SIGNED_CERT_IN_CHAIN: strangeAuthority,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: strangeAuthority,
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: strangeAuthority,
+  ERR_SSL_WRONG_VERSION_NUMBER: 'it does not use TLS, so write http://',
+  DEPTH_ZERO_SELF_SIGNED_CERT: unknownAuthority,
+  SELF_SIGNED_CERT_IN_CHAIN: unknownAuthority,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: unknownAuthority,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: unknownAuthority,
 };
 
 function describe(error: Error): string {

@@ -1,8 +1,8 @@
 import type { Settled } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
 import type { GroupMessages } from './group-messages.ts';
-import { Patience, type PatienceOptions } from './patience.ts';
 import { ReceivedMessage } from './received-message.ts';
+import { RetryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import type { Settlement, Settler } from './settler.ts';
 
 export interface ReceiveOptions {
@@ -18,7 +18,7 @@ export interface ReceiveOptions {
   readonly retryForMs?: number | undefined;
 }
 
-export type InboxOptions = ReceiveOptions & PatienceOptions;
+export type InboxOptions = ReceiveOptions & RetryBudgetOptions;
 
 /**
  * Fetches messages from one queue or subscription, and retries during outages.
@@ -31,10 +31,10 @@ export class Inbox {
   readonly #messages: GroupMessages;
   readonly #settler: Settler;
   readonly #options: InboxOptions;
-  readonly #patience: Patience;
+  readonly #retries: RetryBudget;
   readonly #pace = new Pace();
   /** Whether the last response contained redelivered messages. More may follow, so prefetching is off. */
-  #isCareful = false;
+  #sawRedelivery = false;
   #watched: { readonly lease: string; readonly answered: () => void } | undefined;
 
   constructor(group: string, messages: GroupMessages, settler: Settler, options: InboxOptions) {
@@ -42,12 +42,12 @@ export class Inbox {
     this.#messages = messages;
     this.#settler = settler;
     this.#options = options;
-    this.#patience = new Patience(options);
+    this.#retries = new RetryBudget(options);
   }
 
   /** How many messages to fetch for a program that can handle `now` at once and may hold `max`. */
   sizeOf(now: number, max: number): number {
-    const size = this.#isCareful ? now : Math.min(Math.max(now, this.#pace.recent), max);
+    const size = this.#sawRedelivery ? now : Math.min(Math.max(now, this.#pace.recent), max);
     return Math.min(size, limits.receiveMax);
   }
 
@@ -59,8 +59,8 @@ export class Inbox {
   async fetch(now: number, max: number): Promise<ReceivedMessage[]> {
     const messages = await this.#receive(this.sizeOf(now, max));
     if (messages.length === 0) return messages;
-    this.#isCareful = messages.some(({ attempt }) => attempt > 1);
-    if (this.#isCareful && messages.length > now) await releaseAll(messages.splice(now));
+    this.#sawRedelivery = messages.some(({ attempt }) => attempt > 1);
+    if (this.#sawRedelivery && messages.length > now) await releaseAll(messages.splice(now));
     return messages;
   }
 
@@ -70,10 +70,10 @@ export class Inbox {
       const deliveries = await this.#messages.receive(this.#group, request({ max, waitMs, leaseMs, consumer }), {
         signal,
       });
-      this.#patience.answered();
+      this.#retries.answered();
       return deliveries.map((delivery) => new ReceivedMessage(this.#group, delivery, this.#settle));
     } catch (error) {
-      if (!signal.aborted) await this.#patience.pauseAfter(error);
+      if (!signal.aborted) await this.#retries.pauseAfter(error);
       return [];
     }
   }
@@ -104,7 +104,7 @@ function request<T extends Record<string, unknown>>(fields: T): { [K in keyof T]
 }
 
 /** The time window over which settlements are counted. */
-const momentMs = 50;
+const windowMs = 50;
 
 /** Measures how fast a program settles messages. The result limits prefetching. */
 export class Pace {
@@ -116,7 +116,7 @@ export class Pace {
 
   /** Number of messages settled within the window. */
   get recent(): number {
-    const since = performance.now() - momentMs;
+    const since = performance.now() - windowMs;
     this.#settledAt = this.#settledAt.filter((at) => at >= since);
     return this.#settledAt.length;
   }

@@ -5,7 +5,7 @@ import { parseNodeAddress } from './node-address.ts';
 export type Place = { readonly queue: string } | { readonly partition: number };
 
 /** Partition leaders as reported by a node. */
-export interface ToldLeaders {
+export interface ReportedLeaders {
   readonly partitionCount: number;
   /** Partition → the address of the node that leads it. */
   readonly addresses: ReadonlyMap<number, string>;
@@ -19,7 +19,7 @@ export class Leaders {
   #partitionCount = 0;
   #urls: ReadonlyMap<number, string> = new Map();
 
-  learn({ partitionCount, addresses }: ToldLeaders): void {
+  learn({ partitionCount, addresses }: ReportedLeaders): void {
     const known = [...addresses].map(([partition, address]) => [partition, parseNodeAddress(address)?.url] as const);
     this.#partitionCount = partitionCount;
     this.#urls = new Map(known.filter((one): one is [number, string] => one[1] !== undefined));

@@ -63,7 +63,7 @@ export class Messages extends GroupMessages {
     const call = { ...options, method: 'POST', path: messagePaths.all, body, isAnswer: hasResults } as const;
     const answer = await this.#calls.call(call);
     if (!hasResults(answer.body))
-      throw new ChasquiError('outcome_unknown', { detail: 'The answer is not one of a Chasqui node.' });
+      throw new ChasquiError('outcome_unknown', { detail: 'The answer did not come from a Chasqui node.' });
     return { results: answer.body.results, repeated: answer.repeated };
   }
 

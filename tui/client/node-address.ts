@@ -16,19 +16,19 @@ export function parseNodeAddress(text: string): NodeAddress | undefined {
 }
 
 /**
- * Whether the client may send its token to an address learned from the node at `teller`. The address must be as safe
+ * Whether the client may send its token to an address learned from the node at `reporter`. The address must be as safe
  * from eavesdropping as the configured ones. It must also mean the same machine to that node and to the client.
  */
-export function mayLearn(learned: NodeAddress, teller: NodeAddress, given: readonly NodeAddress[]): boolean {
+export function mayLearn(learned: NodeAddress, reporter: NodeAddress, given: readonly NodeAddress[]): boolean {
   const { hostname } = new URL(learned.origin);
   // A wildcard address does not say how to reach the node.
   if (hostname === '0.0.0.0' || hostname === '[::]') return false;
-  if (isLoopback(learned) && !isLoopback(teller)) return false;
-  return secrecyOf(learned) >= secrecyAskedBy(given);
+  if (isLoopback(learned) && !isLoopback(reporter)) return false;
+  return protectionOf(learned) >= requiredProtection(given);
 }
 
 /** Protection from eavesdropping: 0 for plain HTTP over a network, 1 for loopback, 2 for TLS. */
-function secrecyOf(address: NodeAddress): number {
+function protectionOf(address: NodeAddress): number {
   if (address.origin.startsWith('https:')) return 2;
   return isLoopback(address) ? 1 : 0;
 }
@@ -37,8 +37,8 @@ function secrecyOf(address: NodeAddress): number {
  * The protection that learned addresses need: TLS if any configured address has it, otherwise the weakest configured
  * level.
  */
-function secrecyAskedBy(given: readonly NodeAddress[]): number {
-  const levels = given.map(secrecyOf);
+function requiredProtection(given: readonly NodeAddress[]): number {
+  const levels = given.map(protectionOf);
   return levels.includes(2) ? 2 : Math.min(...levels);
 }
 

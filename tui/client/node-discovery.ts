@@ -33,7 +33,7 @@ export class NodeDiscovery implements NodeWatcher {
   #dueAt = 0;
   #asking: Promise<void> | undefined;
   #known: string;
-  #telling: Promise<void> = Promise.resolve();
+  #saving: Promise<void> = Promise.resolve();
   readonly #mayLearn: boolean;
 
   constructor(calls: AuthorizedCalls, transport: Transport, options: DiscoveryOptions) {
@@ -78,21 +78,21 @@ export class NodeDiscovery implements NodeWatcher {
   async close(): Promise<void> {
     if (this.#asking !== undefined && this.#onLearned !== undefined) await this.#linger(this.#asking);
     this.#closing.abort();
-    await this.#telling;
+    await this.#saving;
   }
 
-  #learn({ nodes = [], partitions = [], partitionCount }: Cluster, teller: string): void {
+  #learn({ nodes = [], partitions = [], partitionCount }: Cluster, reporter: string): void {
     if (!this.#mayLearn || this.#closing.signal.aborted) return;
     const told = nodes.map(({ address, live, draining = false }) => ({ address, isPreferred: live && !draining }));
     // An empty node list means that the responding node does not know the cluster.
     const addressOf = new Map(nodes.map(({ name, address }) => [name, address]));
     const addresses = new Map(partitions.map(({ partition, leader }) => [partition, addressOf.get(leader) ?? '']));
-    if (told.length > 0) this.#transport.learn(told, { partitionCount, addresses }, teller);
+    if (told.length > 0) this.#transport.learn(told, { partitionCount, addresses }, reporter);
     const { learned } = this.#transport;
     if (textOf(learned) === this.#known) return;
     this.#known = textOf(learned);
     // If saving fails, the next client learns the addresses again.
-    this.#telling = this.#telling.then(() => this.#onLearned?.(learned)).catch(nothing);
+    this.#saving = this.#saving.then(() => this.#onLearned?.(learned)).catch(nothing);
   }
 
   async #linger(asking: Promise<void>): Promise<void> {

@@ -3,7 +3,7 @@ import { Node } from './node.ts';
 import { mayLearn, type NodeAddress, parseNodeAddress } from './node-address.ts';
 
 /** A cluster member as reported by a node. */
-export interface ToldNode {
+export interface ReportedNode {
   readonly address: string;
   /** Whether the node is up and not draining. */
   readonly isPreferred: boolean;
@@ -58,7 +58,7 @@ export class NodeList {
 
   /** The address of a node that is believed to be up. If all are down, the first address. */
   get answering(): string {
-    return (this.#nodes.find(({ rests }) => !rests) ?? this.#nodes[0]!).url;
+    return (this.#nodes.find(({ isDown }) => !isDown) ?? this.#nodes[0]!).url;
   }
 
   /** Addresses learned from the cluster. */
@@ -71,9 +71,10 @@ export class NodeList {
    * ends first.
    */
   next(tried: ReadonlySet<Node>, best?: string): Node {
-    const fresh = this.#nodes.filter((node) => !tried.has(node));
-    const wanted = fresh.find(({ url, rests, isPreferred }) => url === best && !rests && isPreferred);
-    const chosen = wanted ?? this.#choose(fresh.length > 0 ? fresh : this.#nodes);
+    const usable = this.#usable();
+    const fresh = usable.filter((node) => !tried.has(node));
+    const wanted = fresh.find(({ url, isDown, isPreferred }) => url === best && !isDown && isPreferred);
+    const chosen = wanted ?? this.#choose(fresh.length > 0 ? fresh : usable);
     if (wanted === undefined) this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
     for (const node of this.#nodes) if (node !== chosen) node.probe();
     return chosen;
@@ -81,13 +82,18 @@ export class NodeList {
 
   /** Whether an untried node is worth an immediate retry. */
   hasOther(tried: ReadonlySet<Node>): boolean {
-    const awake = this.#nodes.filter((node) => !node.rests);
-    return (awake.length > 0 ? awake : this.#nodes).some((node) => !tried.has(node));
+    return this.#usable().some((node) => !tried.has(node));
+  }
+
+  /** The healthy nodes, or all if none is healthy. A failed node may be frozen, and trying it would cost seconds. */
+  #usable(): readonly Node[] {
+    const healthy = this.#nodes.filter((node) => !node.isDown);
+    return healthy.length > 0 ? healthy : this.#nodes;
   }
 
   /** Replaces the learned nodes with the reported ones. Skips unsafe addresses. */
-  learn(told: readonly ToldNode[], tellerUrl: string): void {
-    const teller = toAddress(tellerUrl);
+  learn(told: readonly ReportedNode[], reporterUrl: string): void {
+    const reporter = toAddress(reporterUrl);
     const given = this.#given.map(({ address }) => address);
     const preferred = new Map<string, boolean>();
     const learned: Learned[] = [];
@@ -96,7 +102,7 @@ export class NodeList {
       if (address === undefined || preferred.has(address.url)) continue;
       preferred.set(address.url, isPreferred);
       const isGiven = given.some(({ url }) => url === address.url);
-      if (!isGiven && mayLearn(address, teller, given)) learned.push({ address, isPreferred });
+      if (!isGiven && mayLearn(address, reporter, given)) learned.push({ address, isPreferred });
     }
     for (const node of this.#given) node.isPreferred = preferred.get(node.url) ?? true;
     this.#replaceLearned(learned.slice(0, nodesMax - given.length));
@@ -115,9 +121,9 @@ export class NodeList {
   #choose(candidates: readonly Node[]): Node {
     const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
     const choice = inTurn.filter((node) => candidates.includes(node));
-    const awake = choice.filter((node) => !node.rests);
-    const best = awake.find((node) => node.isPreferred) ?? awake[0];
-    return best ?? choice.reduce((first, node) => (node.restUntil < first.restUntil ? node : first));
+    const healthy = choice.filter((node) => !node.isDown);
+    const best = healthy.find((node) => node.isPreferred) ?? healthy[0];
+    return best ?? choice.reduce((first, node) => (node.cooldownUntil < first.cooldownUntil ? node : first));
   }
 
   #replaceLearned(learned: readonly Learned[]): void {
@@ -130,11 +136,11 @@ export class NodeList {
     });
     this.#nodes = [...this.#given, ...nodes];
     this.#turn %= this.#nodes.length;
-    for (const node of before.values()) this.#letGo(node);
+    for (const node of before.values()) this.#retire(node);
   }
 
   /** Closes a node's connections after its running calls have finished. */
-  #letGo(node: Node): void {
+  #retire(node: Node): void {
     this.#leaving.add(node);
     const forget = () => this.#leaving.delete(node);
     node.pool.close().then(forget, forget);

@@ -8,7 +8,7 @@ import type { NodeAddress } from './node-address.ts';
 import { SilenceWatch } from './silence-watch.ts';
 
 /** How long a failed node is avoided. */
-const resting: Backoff = { baseMs: 500, maxMs: 10_000 };
+const cooldown: Backoff = { baseMs: 500, maxMs: 10_000 };
 const connectTimeoutMs = 3_000;
 const probeTimeoutMs = 2_000;
 
@@ -25,7 +25,7 @@ export class Node {
   /** The reason for the last failure. */
   trouble: string | undefined;
   #failures = 0;
-  #restUntil = 0;
+  #cooldownUntil = 0;
   #probing = false;
 
   /** `ca` is a PEM certificate to trust in addition to the public CAs. */
@@ -40,13 +40,13 @@ export class Node {
     return this.address.url;
   }
 
-  get rests(): boolean {
+  get isDown(): boolean {
     return this.#failures > 0;
   }
 
   /** End of the cooldown, in `performance.now()` ms. */
-  get restUntil(): number {
-    return this.#restUntil;
+  get cooldownUntil(): number {
+    return this.#cooldownUntil;
   }
 
   /**
@@ -55,9 +55,9 @@ export class Node {
    */
   failed(why: string, atLeastMs = 0): void {
     this.trouble = why;
-    if (this.rests && performance.now() < this.#restUntil) return;
+    if (this.isDown && performance.now() < this.#cooldownUntil) return;
     this.#failures++;
-    this.#restUntil = performance.now() + Math.max(atLeastMs, backoffMs(resting, this.#failures));
+    this.#cooldownUntil = performance.now() + Math.max(atLeastMs, backoffMs(cooldown, this.#failures));
   }
 
   answered(): void {
@@ -68,7 +68,7 @@ export class Node {
 
   /** Checks in the background whether a failed node is ready again, once its cooldown is over. */
   probe(): void {
-    if (!this.rests || this.#probing || performance.now() < this.#restUntil) return;
+    if (!this.isDown || this.#probing || performance.now() < this.#cooldownUntil) return;
     this.#probing = true;
     void this.#probe().finally(() => {
       this.#probing = false;

@@ -89,6 +89,7 @@ function text(value: unknown, name: string, bytesMax: number): string {
 function encodeHeaders(value: unknown): string {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw wrongField('/headers', 'is not an object');
+  if (Symbol.iterator in value) throw wrongField('/headers', 'is not a plain object: use Object.fromEntries(headers)');
   const entries = Object.entries(value);
   if (entries.length > limits.headersMax) throw wrongField('/headers', `has more than ${limits.headersMax} fields`);
   let bytes = 0;

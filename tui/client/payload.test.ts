@@ -114,6 +114,8 @@ test('a value that would arrive as another one is refused, with its path', () =>
         const plain = await rejection(client.messages.send([{ queue: 'q', payload }]));
         assert.equal([plain.code, plain.issues[0]?.path], ['invalid_request', `/messages/0${path}`]);
       }
+      const headers = new Map([['a', 'b']]) as never;
+      assert.match((await rejection(client.queue('q').send({ payload: 1, headers }))).message, /Object\.fromEntries/);
       assert.is(node.askedOf('/v1/messages').length, 0);
     },
   ));

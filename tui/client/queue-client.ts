@@ -1,14 +1,14 @@
 import type { Receipt } from '../../proto/http/messages.ts';
 import type { Queue } from '../../proto/http/queues.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from './feed.ts';
-import { GroupClient, type GroupParts } from './group-client.ts';
+import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import type { Queues } from './queues.ts';
 import { type Sender, sendAll } from './sender.ts';
 import type { CallOptions } from './transport.ts';
 
 /** Dependencies shared by all queue handles of one client. */
-export interface QueueParts extends GroupParts<Queue> {
+export interface QueueDependencies extends GroupDependencies<Queue> {
   readonly groups: Queues;
   readonly sender: Sender;
   readonly feed: OpenFeed;
@@ -16,9 +16,9 @@ export interface QueueParts extends GroupParts<Queue> {
 
 /** A handle for one queue. It holds no resources, so you can create as many as you like. */
 export class QueueClient extends GroupClient<Queue> {
-  readonly #parts: QueueParts;
+  readonly #parts: QueueDependencies;
 
-  constructor(name: string, parts: QueueParts) {
+  constructor(name: string, parts: QueueDependencies) {
     super(name, parts);
     this.#parts = parts;
   }

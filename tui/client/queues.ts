@@ -1,7 +1,7 @@
 import { queuePaths } from '../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../proto/http/queues.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
-import { type CreateOptions, createUnlessThere } from './create-unless-there.ts';
+import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
 import { encodeJson } from './encode-json.ts';
 import { Groups } from './groups.ts';
 import type { CallOptions } from './transport.ts';
@@ -20,7 +20,7 @@ export class Queues extends Groups<Queue> {
     if (!ifNotExists) return create();
     const { name, ...wanted } = queue;
     const find = () => this.info(name, options);
-    return createUnlessThere({ create, find, exists: 'queue_exists', wanted, optionsOf: (found) => found.options });
+    return createIfNotExists({ create, find, exists: 'queue_exists', wanted, optionsOf: (found) => found.options });
   }
 
   /** Returns one page of queues. Pass its `cursor` to get the next page. The last page has none. */

@@ -1,7 +1,7 @@
 import { limits } from '../../proto/limits.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import type { Groups } from './groups.ts';
-import { isOpen, isPassingRefusal } from './retry-rules.ts';
+import { isTemporaryRefusal, mayHaveHappened } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
 /** A page of dead letter ids, and the number of dead letters searched to find them. */
@@ -94,8 +94,8 @@ export async function* deadLetterPages(
 const dealtWith: readonly unknown[] = ['not_dead', 'message_not_found', 'message_gone'];
 
 /** Redrives a batch. If another client has redriven or deleted one of its messages, redrives the others singly. */
-async function redriveBatch(redriving: Redriving, ids: readonly string[], wasOpen = false): Promise<number> {
-  let isOwn = wasOpen;
+async function redriveBatch(redriving: Redriving, ids: readonly string[], mayBeDone = false): Promise<number> {
+  let isOwn = mayBeDone;
   try {
     return await askPatiently(redriving, (isAgain) => {
       // After a lost response, a message that is no longer dead was probably redriven by our own earlier try.
@@ -133,16 +133,16 @@ export async function askPatiently<T>(pause: Pause, ask: (isAgain: boolean) => P
     try {
       return await ask(isAgain);
     } catch (error) {
-      if (!isPassing(error) || pause.now() >= until) throw error;
-      isAgain ||= isOpen(error);
+      if (!isTemporary(error) || pause.now() >= until) throw error;
+      isAgain ||= mayHaveHappened(error);
       await rest(pause);
       if (!pause.isWanted()) throw error;
     }
   }
 }
 
-function isPassing(error: unknown): error is ChasquiError {
-  return error instanceof ChasquiError && (isOpen(error) || isPassingRefusal(error));
+function isTemporary(error: unknown): error is ChasquiError {
+  return error instanceof ChasquiError && (mayHaveHappened(error) || isTemporaryRefusal(error));
 }
 
 async function rest({ now, wait, isWanted }: Pause): Promise<void> {

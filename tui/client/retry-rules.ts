@@ -16,11 +16,11 @@ export interface RetryRule {
    *
    * `later`: after a pause, because the whole cluster is affected.
    *
-   * `whenSaid`: only if the node names a pause. Otherwise a person has to free space first.
+   * `retryAfter`: only if the node names a pause. Otherwise a person has to free space first.
    */
-  readonly again: 'elsewhere' | 'others' | 'later' | 'whenSaid';
+  readonly again: 'elsewhere' | 'others' | 'later' | 'retryAfter';
   /** Whether the node is avoided for a while. */
-  readonly rests?: true;
+  readonly avoidsNode?: true;
 }
 
 /** The error of one try and its retry rule. */
@@ -32,9 +32,9 @@ export interface Failure {
 
 /** The retry rule for each error code. Other codes are final. */
 export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
-  shutting_down: { done: 'no', again: 'elsewhere', rests: true },
+  shutting_down: { done: 'no', again: 'elsewhere', avoidsNode: true },
   catalog_unavailable: { done: 'no', again: 'elsewhere' },
-  storage_failed: { done: 'no', again: 'others', rests: true },
+  storage_failed: { done: 'no', again: 'others', avoidsNode: true },
   // A lagging node that does not know a new session yet gives the same error as for an ended session.
   invalid_token: { done: 'no', again: 'others' },
   invalid_refresh_token: { done: 'no', again: 'others' },
@@ -42,8 +42,8 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
   not_enough_replicas: { done: 'no', again: 'later' },
   too_many_requests: { done: 'no', again: 'later' },
   request_timeout: { done: 'no', again: 'later' },
-  limit_reached: { done: 'no', again: 'whenSaid' },
-  storage_full: { done: 'no', again: 'whenSaid' },
+  limit_reached: { done: 'no', again: 'retryAfter' },
+  storage_full: { done: 'no', again: 'retryAfter' },
   outcome_unknown: { done: 'maybe', again: 'elsewhere' },
   timed_out: { done: 'maybe', again: 'elsewhere' },
   unreachable: { done: 'maybe', again: 'elsewhere' },
@@ -53,7 +53,7 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
 export const lostRule = (wasSent: boolean): RetryRule => ({
   done: wasSent ? 'maybe' : 'no',
   again: 'elsewhere',
-  rests: true,
+  avoidsNode: true,
 });
 
 /**
@@ -66,15 +66,15 @@ export const foreignRule = (status: number): RetryRule | undefined =>
     : {
         done: status >= 500 ? 'maybe' : 'no',
         again: status === 429 || (status >= 502 && status <= 504) ? 'elsewhere' : 'others',
-        rests: true,
+        avoidsNode: true,
       };
 
 /** Whether the call had no effect and may succeed unchanged a little later. */
-export function isPassingRefusal({ code, retryAfterMs }: ChasquiError): boolean {
+export function isTemporaryRefusal({ code, retryAfterMs }: ChasquiError): boolean {
   const rule = retryRules[code];
   if (rule?.done !== 'no') return false;
   return rule.again === 'elsewhere' || rule.again === 'later' || retryAfterMs !== undefined;
 }
 
 /** Whether the call may have taken effect. An idempotent retry finds out. */
-export const isOpen = ({ code }: ChasquiError): boolean => retryRules[code]?.done === 'maybe';
+export const mayHaveHappened = ({ code }: ChasquiError): boolean => retryRules[code]?.done === 'maybe';

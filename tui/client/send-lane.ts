@@ -4,11 +4,11 @@ import type { Receipt, Refused } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../proto/partition-hash.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
+import { Batcher } from './batcher.ts';
 import { ChasquiError, errorOfItem } from './chasqui-error.ts';
-import { Gatherer } from './gatherer.ts';
 import type { Place } from './leaders.ts';
 import type { Messages, SendAnswer } from './messages.ts';
-import { isOpen, isPassingRefusal } from './retry-rules.ts';
+import { isTemporaryRefusal, mayHaveHappened } from './retry-rules.ts';
 import { sleep, unlessAborted } from './timers.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -60,7 +60,7 @@ export interface SendLaneOptions {
 }
 
 /** The batch that is being sent. */
-interface Course {
+interface InFlight {
   readonly batch: readonly Unsent[];
   /** Messages in the current request. Empty before the first request. */
   request: readonly Unsent[];
@@ -76,7 +76,7 @@ type Verdict = 'done' | 'renumber' | 'repeat';
 /** Errors that mean that the sequence number does not fit the broker's state for this producer. */
 const numberLost: ReadonlySet<ErrorCode> = new Set(['unknown_producer', 'sequence_stale', 'sequence_gap']);
 /** Errors with which one bad message fails the whole request. */
-const unfit: ReadonlySet<ErrorCode> = new Set([
+const spoilsBatch: ReadonlySet<ErrorCode> = new Set([
   'invalid_json',
   'invalid_request',
   'invalid_name',
@@ -95,70 +95,70 @@ const unfit: ReadonlySet<ErrorCode> = new Set([
 export class SendLane {
   readonly #messages: Messages;
   readonly #options: SendLaneOptions;
-  readonly #gatherer: Gatherer<Unsent>;
+  readonly #batcher: Batcher<Unsent>;
   readonly #nextNumber = new Map<number, number>();
   /** Partitions that have accepted a message from this producer. Only they allow gaps in the sequence. */
   readonly #knownAt = new Set<number>();
   #producerId = newProducerId();
   #partitionCount: number | undefined;
-  #course: Course | undefined;
+  #inFlight: InFlight | undefined;
   /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
 
   constructor(messages: Messages, options: SendLaneOptions) {
     this.#messages = messages;
     this.#options = options;
-    this.#gatherer = new Gatherer(
+    this.#batcher = new Batcher(
       (waiting) => batchSize(waiting, this.#batchMax),
       (batch) => this.#deliver(batch),
     );
   }
 
   add(item: Unsent): void {
-    this.#gatherer.add(item);
+    this.#batcher.add(item);
   }
 
   idle(): Promise<void> {
-    return this.#gatherer.idle();
+    return this.#batcher.idle();
   }
 
   /** Cancels a message. If it was not sent yet, it never will be. */
   giveUp(item: Unsent, error: unknown): void {
     this.#reject(item, error);
-    const course = this.#course;
-    if (course === undefined || !course.batch.includes(item)) return;
-    const mustGoWithout = !item.sent && course.request.includes(item);
-    if (mustGoWithout || course.batch.every(({ done }) => done)) course.aborter.abort(givenUp);
+    const inFlight = this.#inFlight;
+    if (inFlight === undefined || !inFlight.batch.includes(item)) return;
+    const mustGoWithout = !item.sent && inFlight.request.includes(item);
+    if (mustGoWithout || inFlight.batch.every(({ done }) => done)) inFlight.aborter.abort(givenUp);
   }
 
   async #deliver(batch: readonly Unsent[]): Promise<void> {
-    const course: Course = { batch: this.#stillWanted(batch), request: [], aborter: new AbortController() };
-    this.#course = course;
-    course.request = await this.#withPlaces(course.batch, course.aborter.signal);
-    if (course.request.length > 0) await this.#send(course);
-    this.#course = undefined;
+    const inFlight: InFlight = { batch: this.#stillWanted(batch), request: [], aborter: new AbortController() };
+    this.#inFlight = inFlight;
+    inFlight.request = await this.#routable(inFlight.batch, inFlight.aborter.signal);
+    if (inFlight.request.length > 0) await this.#send(inFlight);
+    this.#inFlight = undefined;
   }
 
-  async #send(course: Course): Promise<void> {
+  async #send(inFlight: InFlight): Promise<void> {
     const refused: Unsent[] = [];
     const producerId = this.#producerId;
-    this.#number(course.request);
-    for (let tries = 0; course.request.length > 0; tries++) {
-      const answer = await this.#request(producerId, course, tries > 0);
+    this.#number(inFlight.request);
+    for (let tries = 0; inFlight.request.length > 0; tries++) {
+      const answer = await this.#request(producerId, inFlight, tries > 0);
       if (answer === undefined) {
-        this.#gatherer.putBack(refused);
+        this.#batcher.putBack(refused);
         return;
       }
       const unknown: Unsent[] = [];
       const repeated = tries > 0 || answer.repeated;
-      const delayMs = this.#sort(producerId, course.request, answer.results, repeated, { refused, unknown });
-      course.request = unknown;
+      const delayMs = this.#sort(producerId, inFlight.request, answer.results, repeated, { refused, unknown });
+      inFlight.request = unknown;
       if (delayMs === undefined) continue;
       const pauseMs = Math.max(delayMs, backoffMs(this.#options.backoff, tries + 1));
-      await sleep(pauseMs, course.aborter.signal).catch(() => {});
+      await sleep(pauseMs, inFlight.aborter.signal).catch(() => {});
     }
     if (refused.length === 0) this.#batchMax = Math.min(limits.batchMessagesMax, this.#batchMax * 2);
-    this.#gatherer.putBack(refused);
+    this.#batcher.putBack(refused);
   }
 
   /**
@@ -182,7 +182,7 @@ export class SendLane {
       }
       const { name, isTopic } = item.route;
       const error = errorOfItem(result.error, `${isTopic ? 'topic' : 'queue'} ${name}`);
-      this.#forgetWhatIsLost(item, error);
+      this.#dropStaleState(item, error);
       const verdict = this.#judge(item, error, repeated);
       if (verdict === 'done') continue;
       item.sent = verdict === 'repeat';
@@ -203,7 +203,7 @@ export class SendLane {
   }
 
   /** Fetches missing partition counts. Returns the messages that can be routed and rejects the others. */
-  async #withPlaces(batch: readonly Unsent[], signal: AbortSignal): Promise<readonly Unsent[]> {
+  async #routable(batch: readonly Unsent[], signal: AbortSignal): Promise<readonly Unsent[]> {
     if (batch.length === 0) return batch;
     try {
       this.#partitionCount ??= await unlessAborted(this.#options.partitionCount({ signal }), signal);
@@ -211,9 +211,9 @@ export class SendLane {
       this.#failed(batch, error, false);
       return [];
     }
-    const strange = batch.filter(({ route }) => route.spread === undefined);
-    const routes = new Set(strange.map(({ route }) => route));
-    await Promise.all([...routes].map((route) => this.#learnSpread(route, strange, signal)));
+    const unrouted = batch.filter(({ route }) => route.spread === undefined);
+    const routes = new Set(unrouted.map(({ route }) => route));
+    await Promise.all([...routes].map((route) => this.#learnSpread(route, unrouted, signal)));
     // The program may have cancelled some messages meanwhile.
     return batch.filter((item) => !item.done && item.route.spread !== undefined);
   }
@@ -242,9 +242,9 @@ export class SendLane {
   }
 
   /** Sends one request. Returns `undefined` if it failed as a whole: its messages are then rejected or queued again. */
-  async #request(producerId: string, course: Course, sentBefore: boolean): Promise<SendAnswer | undefined> {
-    const { request: batch } = course;
-    const { signal } = course.aborter;
+  async #request(producerId: string, inFlight: InFlight, sentBefore: boolean): Promise<SendAnswer | undefined> {
+    const { request: batch } = inFlight;
+    const { signal } = inFlight.aborter;
     try {
       const call = {
         repeatable: true,
@@ -268,50 +268,50 @@ export class SendLane {
 
   #failed(batch: readonly Unsent[], error: unknown, sentBefore: boolean): void {
     if (error === givenUp) {
-      this.#beginAgain();
-      this.#gatherer.putBack(batch.filter(({ done }) => !done));
+      this.#resetProducer();
+      this.#batcher.putBack(batch.filter(({ done }) => !done));
       return;
     }
     if (sentBefore && !isUnknown(error)) {
       for (const item of batch) this.#reject(item, unknownOutcome(error));
       return;
     }
-    if (batch.length > 1 && error instanceof ChasquiError && unfit.has(error.code)) {
+    if (batch.length > 1 && error instanceof ChasquiError && spoilsBatch.has(error.code)) {
       this.#batchMax = Math.ceil(batch.length / 2);
       // No partition saw these numbers. A partition that does not know this producer refuses a sequence that does not
       // start at 0.
-      this.#beginAgain();
-      this.#gatherer.putBack(batch);
+      this.#resetProducer();
+      this.#batcher.putBack(batch);
       return;
     }
     for (const item of batch) this.#reject(item, error);
     // Messages queued behind this batch may have timed out too. They were never sent, so their outcome is known.
     const oldest = performance.now() - this.#options.timeoutMs;
     const notSent = isUnknown(error) ? new ChasquiError('unreachable', { detail: error.message, cause: error }) : error;
-    for (const item of this.#gatherer.takeOut((one) => one.since <= oldest)) this.#reject(item, notSent);
+    for (const item of this.#batcher.takeOut((one) => one.since <= oldest)) this.#reject(item, notSent);
   }
 
   #judge(item: Unsent, error: ChasquiError, repeated: boolean): Verdict {
     const inTime = performance.now() + (error.retryAfterMs ?? 0) < item.since + this.#options.timeoutMs;
-    if (isOpen(error)) return inTime ? 'repeat' : this.#reject(item, unknownOutcome(error));
+    if (mayHaveHappened(error)) return inTime ? 'repeat' : this.#reject(item, unknownOutcome(error));
     // An earlier try may have been accepted, so a new number could create a duplicate.
     const isLost = numberLost.has(error.code) || isPlaceLost(item, error);
     if (isLost && repeated) return this.#reject(item, unknownOutcome(error));
-    if (!isLost && !isPassingRefusal(error)) return this.#reject(item, error);
+    if (!isLost && !isTemporaryRefusal(error)) return this.#reject(item, error);
     if (!inTime) return this.#reject(item, repeated ? unknownOutcome(error) : error);
     if (repeated) return 'repeat';
     // A partition that does not know this producer refuses a sequence that does not start at 0. If that refusal were
     // lost, the outcome would be unknown.
-    if (!this.#knownAt.has(item.partition)) this.#beginAgain();
+    if (!this.#knownAt.has(item.partition)) this.#resetProducer();
     return 'renumber';
   }
 
-  #forgetWhatIsLost(item: Unsent, error: ChasquiError): void {
-    if (numberLost.has(error.code)) this.#beginAgain();
+  #dropStaleState(item: Unsent, error: ChasquiError): void {
+    if (numberLost.has(error.code)) this.#resetProducer();
     if (isPlaceLost(item, error)) forgetPlace(item.route);
   }
 
-  #beginAgain(): void {
+  #resetProducer(): void {
     this.#producerId = newProducerId();
     this.#nextNumber.clear();
     this.#knownAt.clear();

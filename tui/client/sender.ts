@@ -33,7 +33,7 @@ export class Sender {
   readonly #topics = new Map<string, Route>();
   #unsentBytes = 0;
   #isClosed = false;
-  readonly #wantRoom: (() => void)[] = [];
+  readonly #capacityWaiters: (() => void)[] = [];
 
   constructor(messages: Messages, options: SenderOptions) {
     this.#options = options;
@@ -41,13 +41,13 @@ export class Sender {
   }
 
   /** Whether the send buffer can take another message. */
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#unsentBytes < this.#options.unsentBytesMax;
   }
 
   /** Resolves when the send buffer can take another message. */
   async room(): Promise<void> {
-    while (!this.hasRoom) await new Promise<void>((resolve) => this.#wantRoom.push(resolve));
+    while (!this.hasCapacity) await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve));
   }
 
   /** @throws (rejects with) ChasquiError; `limit_reached` when too much is waiting to be sent. */
@@ -90,7 +90,7 @@ export class Sender {
 
   #take(route: Route, key: string, text: string, options: CallOptions | undefined): Promise<Receipt> {
     if (this.#isClosed) throw closedError();
-    if (!this.hasRoom)
+    if (!this.hasCapacity)
       throw new ChasquiError('limit_reached', {
         detail: `${this.#options.unsentBytesMax} bytes wait to be sent already: await some sends first.`,
       });
@@ -136,7 +136,8 @@ export class Sender {
 
   #release(item: Unsent): void {
     this.#unsentBytes -= item.bytes + overheadBytes;
-    if (this.#wantRoom.length > 0 && this.hasRoom) for (const resolve of this.#wantRoom.splice(0)) resolve();
+    if (this.#capacityWaiters.length > 0 && this.hasCapacity)
+      for (const resolve of this.#capacityWaiters.splice(0)) resolve();
   }
 }
 
@@ -167,7 +168,7 @@ async function sendList(
 ): Promise<Receipt[]> {
   const sent: Promise<Receipt>[] = [];
   for (const message of messages) {
-    if (!sender.hasRoom) await sender.room();
+    if (!sender.hasCapacity) await sender.room();
     const one = send(message?.payload instanceof Blob ? await readBlob(message) : message);
     // The result is awaited below. Until then a rejection must not count as unhandled.
     one.catch(() => {});

@@ -1,10 +1,10 @@
 import type { Settled, SettleRefused, SettleRequest } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
+import { Batcher } from './batcher.ts';
 import { ChasquiError, errorOfItem } from './chasqui-error.ts';
-import { Gatherer } from './gatherer.ts';
 import type { GroupMessages } from './group-messages.ts';
-import { isOpen, isPassingRefusal } from './retry-rules.ts';
+import { isTemporaryRefusal, mayHaveHappened } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
 /** An action on one lease. */
@@ -53,7 +53,7 @@ export class Settler {
   readonly #group: string;
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
-  readonly #gatherer: Gatherer<Pending>;
+  readonly #batcher: Batcher<Pending>;
   /** Pending retries and outcome lookups. */
   readonly #pausing = new Set<Promise<void>>();
 
@@ -61,7 +61,7 @@ export class Settler {
     this.#group = group;
     this.#messages = messages;
     this.#options = options;
-    this.#gatherer = new Gatherer(
+    this.#batcher = new Batcher(
       (waiting) => Math.min(waiting.length, limits.settleMax),
       (batch) => this.#deliver(batch),
     );
@@ -72,23 +72,23 @@ export class Settler {
     const timeoutMs = settlement.kind === 'release' ? releaseTimeoutMs : this.#options.timeoutMs;
     const until = performance.now() + timeoutMs;
     return new Promise((resolve, reject) =>
-      this.#gatherer.add({ settlement, until, resolve, reject, repeated: false, failures: 0 }),
+      this.#batcher.add({ settlement, until, resolve, reject, repeated: false, failures: 0 }),
     );
   }
 
   async idle(): Promise<void> {
-    await this.#gatherer.idle();
+    await this.#batcher.idle();
     while (this.#pausing.size > 0) {
       await Promise.all(this.#pausing);
-      await this.#gatherer.idle();
+      await this.#batcher.idle();
     }
   }
 
   async #deliver(batch: readonly Pending[]): Promise<void> {
     const sorted = kinds.flatMap((kind) => batch.filter((pending) => pending.settlement.kind === kind));
     try {
-      const isParting = batch.every(({ settlement }) => settlement.kind === 'release');
-      const options = isParting ? { timeoutMs: releaseTimeoutMs } : {};
+      const onlyReleases = batch.every(({ settlement }) => settlement.kind === 'release');
+      const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : {};
       const { results, repeated } = await this.#messages.settle(this.#group, requestOf(batch), options);
       for (const [at, pending] of sorted.entries()) {
         pending.repeated ||= repeated;
@@ -108,7 +108,7 @@ export class Settler {
     const temporary = batch.filter(({ settlement }) => settlement.kind === 'nack' && settlement.temporary);
     if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || temporary.length === 0) return false;
     for (const pending of temporary) pending.settlement = { kind: 'release', lease: pending.settlement.lease };
-    this.#gatherer.putBack(batch);
+    this.#batcher.putBack(batch);
     return true;
   }
 
@@ -121,10 +121,10 @@ export class Settler {
       result === undefined
         ? new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per lease.' })
         : errorOfItem(result.error);
-    pending.repeated ||= isOpen(error);
-    if ((isOpen(error) || isPassingRefusal(error)) && this.#again(pending, error)) return;
+    pending.repeated ||= mayHaveHappened(error);
+    if ((mayHaveHappened(error) || isTemporaryRefusal(error)) && this.#again(pending, error)) return;
     if (!pending.repeated) pending.reject(error);
-    else if (error.code === 'stale_lease') this.#beside(this.#lookUp(pending, error));
+    else if (error.code === 'stale_lease') this.#track(this.#lookUp(pending, error));
     else pending.reject(unknownOutcome(error));
   }
 
@@ -136,7 +136,7 @@ export class Settler {
     else reject(unknownOutcome(error));
   }
 
-  #beside(work: Promise<void>): void {
+  #track(work: Promise<void>): void {
     const tracked = work.then(() => {
       this.#pausing.delete(tracked);
     });
@@ -147,7 +147,7 @@ export class Settler {
   #again(pending: Pending, { retryAfterMs = 0 }: ChasquiError): boolean {
     const delayMs = Math.max(retryAfterMs, backoffMs(this.#options.backoff, ++pending.failures));
     if (performance.now() + delayMs > pending.until) return false;
-    this.#beside(sleep(delayMs).then(() => this.#gatherer.add(pending)));
+    this.#track(sleep(delayMs).then(() => this.#batcher.add(pending)));
     return true;
   }
 }

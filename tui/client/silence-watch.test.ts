@@ -6,6 +6,7 @@ import { SilenceWatch } from './silence-watch.ts';
 import { gate } from './test/gate.ts';
 import type { Asked, Scripted } from './test/scripted-node.ts';
 import { withCluster } from './test/with-cluster.ts';
+import { unlessAborted } from './timers.ts';
 
 /** Of two nodes the first that is asked `path` answers nothing more, or only that path. */
 async function askedAt(
@@ -60,6 +61,13 @@ test('a slow call is not sent again while its node still answers', async () => {
 test('a node that left the cluster, and so cannot be asked any more, counts as silent', async () => {
   const watch = new SilenceWatch(() => Promise.reject(new Error('The connections are closed.')));
   await new Promise<void>((silent) => watch.watch(1, silent));
+});
+
+test('a node that was already silent before a call is probed without a second quiet period', async () => {
+  const watch = new SilenceWatch(() => Promise.reject(new Error('frozen')));
+  const { promise: silent, resolve } = Promise.withResolvers<void>();
+  const stop = watch.watch(3_600_000, resolve);
+  await unlessAborted(silent, AbortSignal.timeout(30_000)).finally(stop);
 });
 
 test.run();

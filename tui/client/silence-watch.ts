@@ -1,43 +1,46 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** The answer to the small question may take this many steps of this many ms. */
+/** A probe times out after `steps` × `stepMs`. */
 const steps = 4;
 const stepMs = 250;
 
 /**
- * Notices while calls wait that their node has stopped answering: its process is frozen, or the network is gone without a word.
- * A slow call alone says nothing, so the node is asked something small beside it. Calls that wait at the same time share the question.
+ * Detects a frozen node or a silently broken network while calls are waiting, within about two seconds. A slow call
+ * proves nothing, so a small probe is sent beside it. Concurrent calls share the probe.
  */
 export class SilenceWatch {
-  /** Rejects also where the node cannot be asked any more, because it has left the cluster. */
+  /** Sends the probe. Also rejects if the node has left the cluster and its pool is closed. */
   readonly #ask: (signal: AbortSignal) => Promise<unknown>;
-  #heardAt = 0;
+  #heardAt = Number.NEGATIVE_INFINITY;
   #asking: Promise<boolean> | undefined;
 
   constructor(ask: (signal: AbortSignal) => Promise<unknown>) {
     this.#ask = ask;
   }
 
-  /** The node has answered a call. */
+  /** Records that the node answered a call. */
   heard(): void {
     this.#heardAt = performance.now();
   }
 
-  /** Asks the node after each `quietMs` without an answer to anything, and calls back once when it says nothing. Returns how to stop. */
+  /**
+   * Probes the node after each `quietMs` without any response. Calls back once if a probe fails. Returns a function
+   * that stops watching.
+   */
   watch(quietMs: number, callback: () => void): () => void {
-    const since = performance.now();
     let isOver = false;
     let timer: NodeJS.Timeout;
     const look = async () => {
-      const isQuiet = quietFor(Math.max(since, this.#heardAt)) >= quietMs;
+      const isQuiet = quietFor(this.#heardAt) >= quietMs;
       const answers = !isQuiet || (await this.#answers());
       if (isOver) return;
       if (answers) lookAgain();
       else callback();
     };
     const lookAgain = () => {
-      const leftMs = quietMs - quietFor(Math.max(since, this.#heardAt));
-      timer = setTimeout(look, Math.max(1, leftMs));
+      const leftMs = quietMs - quietFor(this.#heardAt);
+      // Silence before this call counts too, or a call that failed over would wait twice. Quick calls need no probe.
+      timer = setTimeout(look, Math.max(Math.min(stepMs, quietMs), leftMs));
     };
     lookAgain();
     return () => {
@@ -59,7 +62,7 @@ export class SilenceWatch {
       () => true,
       () => false,
     );
-    // In steps: a program that was busy itself loses only one of them, and then reads what has come.
+    // Wait in steps: if our own event loop was blocked, only one step is lost and the response is still read.
     for (let step = 0; step < steps; step++) {
       const answers = await Promise.race([answer, sleep(stepMs)]);
       if (answers === true) this.heard();

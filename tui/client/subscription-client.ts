@@ -1,11 +1,11 @@
 import type { PutSubscription, SeekResult, Subscription, SubscriptionStart } from '../../proto/http/subscriptions.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from './feed.ts';
-import { GroupClient, type GroupParts } from './group-client.ts';
+import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Subscriptions } from './subscriptions.ts';
 import type { CallOptions } from './transport.ts';
 
 /** Dependencies shared by all subscription handles of one client. */
-export interface SubscriptionParts extends GroupParts<Subscription> {
+export interface SubscriptionDependencies extends GroupDependencies<Subscription> {
   readonly groups: Subscriptions;
   readonly feed: OpenFeed;
 }
@@ -15,7 +15,7 @@ export class SubscriptionClient extends GroupClient<Subscription> {
   readonly #subscriptions: Subscriptions;
   readonly #feed: OpenFeed;
 
-  constructor(name: string, parts: SubscriptionParts) {
+  constructor(name: string, parts: SubscriptionDependencies) {
     super(name, parts);
     this.#subscriptions = parts.groups;
     this.#feed = parts.feed;
@@ -25,8 +25,8 @@ export class SubscriptionClient extends GroupClient<Subscription> {
    * Creates the subscription, or updates its options if it exists.
    * @throws ChasquiError `invalid_filter`, `topic_not_found`, `subscription_exists`, …
    */
-  put(wish: PutSubscription, options?: CallOptions): Promise<Subscription> {
-    return this.#subscriptions.put(this.name, wish, options);
+  put(request: PutSubscription, options?: CallOptions): Promise<Subscription> {
+    return this.#subscriptions.put(this.name, request, options);
   }
 
   /**

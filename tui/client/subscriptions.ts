@@ -24,8 +24,8 @@ export class Subscriptions extends Groups<Subscription> {
    * @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`, `subscription_exists` when it has
    * another filter or start, `forbidden` when it is someone else's.
    */
-  put(name: string, wish: PutSubscription, options: CallOptions = {}): Promise<Subscription> {
-    const body = encodeJson(wish);
+  put(name: string, request: PutSubscription, options: CallOptions = {}): Promise<Subscription> {
+    const body = encodeJson(request);
     return this.calls.ask({ ...options, method: 'PUT', path: this.paths.one(name), body, repeatable: true });
   }
 

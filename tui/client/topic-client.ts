@@ -9,7 +9,7 @@ import type { Topics } from './topics.ts';
 import type { CallOptions } from './transport.ts';
 
 /** Dependencies shared by all topic handles of one client. */
-export interface TopicParts {
+export interface TopicDependencies {
   readonly topics: Topics;
   readonly sender: Sender;
   readonly feed: OpenFeed;
@@ -31,7 +31,7 @@ export class TopicClient {
   readonly #sender: Sender;
   readonly #feed: OpenFeed;
 
-  constructor(name: string, { topics, sender, feed }: TopicParts) {
+  constructor(name: string, { topics, sender, feed }: TopicDependencies) {
     this.name = name;
     this.#topics = topics;
     this.#sender = sender;

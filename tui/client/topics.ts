@@ -10,7 +10,7 @@ import type {
   TopicPage,
 } from '../../proto/http/topics.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
-import { type CreateOptions, createUnlessThere } from './create-unless-there.ts';
+import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
 import { encodeJson } from './encode-json.ts';
 import type { CallOptions } from './transport.ts';
 
@@ -31,7 +31,7 @@ export class Topics {
     const { name, ...wanted } = topic;
     const find = () => this.info(name, options);
     const optionsOf = (found: Topic) => ({ ...found.options, partitions: found.partitions.length });
-    return createUnlessThere({ create, find, exists: 'topic_exists', wanted, optionsOf });
+    return createIfNotExists({ create, find, exists: 'topic_exists', wanted, optionsOf });
   }
 
   /** Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has none. */

@@ -4,18 +4,20 @@ import { type Backoff, backoffMs } from './backoff.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from './chasqui-error.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import { ExchangeError, exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
-import { Leaders, type Place, type ToldLeaders } from './leaders.ts';
+import { Leaders, type Place, type ReportedLeaders } from './leaders.ts';
 import type { Node } from './node.ts';
-import { type KnownNodes, NodeList, type ToldNode } from './node-list.ts';
+import { type KnownNodes, NodeList, type ReportedNode } from './node-list.ts';
 import { type Failure, lostRule, retryRules } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
 export interface CallOptions {
-  /** Ends the call early: it rejects with the reason of the signal. */
+  /** Cancels the call. It then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** For the whole call with all its retries, in ms; default 30 s. */
+  /** Timeout of the call including its retries, in ms. Default 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** By which nodes log it and errors name it: 1 to 128 printable ASCII characters. Each request has one of its own otherwise. */
+  /**
+   * An id for the node's log and for errors: 1 to 128 printable ASCII characters. By default each request gets its own.
+   */
   readonly requestId?: string | undefined;
 }
 
@@ -27,37 +29,39 @@ export interface Call extends CallOptions {
   /** JSON text. */
   readonly body?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Having it done twice is the same as once, so it may be sent again after a lost answer. `once`: to one other node. */
+  /**
+   * Whether the call is idempotent and may be retried after a lost response. `once` allows one retry at another node.
+   */
   readonly repeatable: boolean | 'once';
-  /** How long the node may wait on purpose (long-poll), in ms. */
+  /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
-  /** The node that leads there is asked first, where that is known: another one would have to ask it. */
+  /** A routing hint: this partition's leader is tried first, which saves a hop. */
   readonly place?: Place | undefined;
   /** Called at each try when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
-  /** Which answers beside 2xx are no error; none unless this says so. */
+  /** Accepts a response as a result although its status is not 2xx. */
   readonly isAnswer?: ((body: unknown) => boolean) | undefined;
 }
 
 export interface Answer {
   readonly status: number;
-  /** Parsed JSON; `undefined` when there was none, also where a proxy ended a long-poll early (status 504). */
+  /** The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status 504). */
   readonly body: unknown;
-  /** The body as it came. */
+  /** The raw body. */
   readonly bytes: Buffer;
-  /** The call had been sent before and its answer was lost: what this answer reports may have been done then. */
+  /** Whether an earlier try lost its response. That try may have had the effect that this response reports. */
   readonly repeated: boolean;
-  /** Address of the node that gave it. */
+  /** Address of the node that responded. */
   readonly node: string;
-  /** When, by the clock of the node: an HTTP date. */
+  /** The response's `Date` header. */
   readonly sentAt: string | undefined;
 }
 
-/** What happened to one try: heard by `onRetry` before the next one. */
+/** A failed try, passed to `onRetry` before the next one. */
 export interface Retry {
   readonly node: string;
   readonly error: ChasquiError;
-  /** Of this call, from 1. */
+  /** Number of failed tries of this call, from 1. */
   readonly failures: number;
   readonly delayMs: number;
 }
@@ -68,32 +72,32 @@ export interface TransportOptions {
   readonly onRetry?: ((retry: Retry) => void) | undefined;
 }
 
-/** Hears how the nodes do. */
+/** Observes successes and failures of nodes. */
 export interface NodeWatcher {
   answered(): void;
-  /** One failed: the cluster may not be what it was. */
+  /** Called when a node fails. The cluster's members or leaders may have changed. */
   lost(): void;
 }
 
-/** How far a call has come. */
-interface Course {
+/** The retry state of one call. */
+interface RetryState {
   readonly deadline: number;
-  /** Since the last pause, and the last one before it. */
+  /** Nodes tried since the last pause, plus the last node before that pause. */
   readonly tried: Set<Node>;
   pauses: number;
-  /** A call that may be sent again once has been. */
+  /** Whether a call with `repeatable: 'once'` has used its retry. */
   isRepeated: boolean;
 }
 
 const json = { 'content-type': 'application/json' };
-/** A node that does not answer within this, beside `waitMs`, counts as lost. */
+/** Timeout of one try, in addition to `waitMs`. */
 const attemptTimeoutMs = 10_000;
-/** A node that is quiet for so long is asked whether it still answers: for a call, and for one that waits on purpose. */
+/** A node is probed after this long without a response, during a normal call and during a long-poll. */
 const quietMs = { call: 1_000, poll: 2_000 } as const;
-/** That a node did not answer within less says nothing about it. */
-const tellingMs = 1_000;
+/** A timeout shorter than this does not mark the node as failed. */
+const conclusiveMs = 1_000;
 
-/** Calls on a list of nodes: in turn, with failover, and with retries that never do a thing twice. */
+/** Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an effect. */
 export class Transport {
   readonly #nodes: NodeList;
   readonly #leaders = new Leaders();
@@ -106,7 +110,7 @@ export class Transport {
     this.#options = options;
   }
 
-  /** All that it uses. */
+  /** The address of a node that is believed to be up. */
   get answering(): string {
     return this.#nodes.answering;
   }
@@ -115,7 +119,7 @@ export class Transport {
     return this.#nodes.urls;
   }
 
-  /** Those of them that nodes told of. */
+  /** URLs learned from the cluster. */
   get learned(): readonly string[] {
     return this.#nodes.learned;
   }
@@ -124,30 +128,35 @@ export class Transport {
     this.#watcher = watcher;
   }
 
-  /** Takes over which nodes the one at `teller` says there are, and what they lead. */
-  learn(told: readonly ToldNode[], leaders: ToldLeaders, teller: string): void {
+  /** Stores the nodes and leaders that the node at `reporter` reported. */
+  learn(told: readonly ReportedNode[], leaders: ReportedLeaders, reporter: string): void {
     if (this.#closed) return;
-    this.#nodes.learn(told, teller);
+    this.#nodes.learn(told, reporter);
     this.#leaders.learn(leaders);
   }
 
   /** @throws ChasquiError, or the reason of `signal`. */
   async call(call: Call): Promise<Answer> {
     const timeoutMs = call.timeoutMs ?? this.#options.timeoutMs + (call.waitMs ?? 0);
-    const course: Course = { deadline: performance.now() + timeoutMs, tried: new Set(), pauses: 0, isRepeated: false };
+    const retry: RetryState = {
+      deadline: performance.now() + timeoutMs,
+      tried: new Set(),
+      pauses: 0,
+      isRepeated: false,
+    };
     let repeated = false;
     let before: ChasquiError | undefined;
     for (let failures = 1; ; failures++) {
       call.signal?.throwIfAborted();
       if (this.#closed) throw closedError();
-      const node = this.#nodes.next(course.tried, this.#leaders.urlOf(call.place));
-      const outcome = await this.#try(node, call, course.deadline);
+      const node = this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
+      const outcome = await this.#try(node, call, retry.deadline);
       if (!('error' in outcome)) return { ...outcome, repeated, node: node.url };
       call.signal?.throwIfAborted();
       const { error, rule } = outcome;
       repeated ||= rule?.done === 'maybe';
-      const delayMs = this.#delayMs(node, outcome, call, course);
-      if (delayMs === undefined || performance.now() + delayMs >= course.deadline)
+      const delayMs = this.#delayMs(node, outcome, call, retry);
+      if (delayMs === undefined || performance.now() + delayMs >= retry.deadline)
         throw this.#finalError(call, error, before, repeated);
       before = error;
       this.#options.onRetry?.({ node: node.url, error, failures, delayMs });
@@ -160,27 +169,30 @@ export class Transport {
     await this.#nodes.close();
   }
 
-  /** When to try again: at once, where a node is left that can do better, or after a wait that grows; `undefined` for never. */
-  #delayMs(node: Node, { error, rule }: Failure, call: Call, course: Course): number | undefined {
-    course.tried.add(node);
-    if (rule === undefined || this.#closed || (rule.done === 'maybe' && !this.#mayRepeat(call, course)))
+  /**
+   * The delay before the next try: 0 if another node may do better, otherwise a growing pause. `undefined` means no
+   * retry.
+   */
+  #delayMs(node: Node, { error, rule }: Failure, call: Call, retry: RetryState): number | undefined {
+    retry.tried.add(node);
+    if (rule === undefined || this.#closed || (rule.done === 'maybe' && !this.#mayRepeat(call, retry)))
       return undefined;
     const oneByOne = rule.again === 'elsewhere' || rule.again === 'others';
-    if (oneByOne && this.#nodes.hasOther(course.tried)) return 0;
-    const untilSaid = rule.again === 'others' || rule.again === 'whenSaid';
-    if (untilSaid && error.retryAfterMs === undefined) return undefined;
-    course.tried.clear();
-    course.tried.add(node);
-    const backoff = backoffMs(this.#options.backoff, ++course.pauses);
-    // How long one node is away says nothing of the others, which may be back before.
+    if (oneByOne && this.#nodes.hasOther(retry.tried)) return 0;
+    const needsRetryAfter = rule.again === 'others' || rule.again === 'retryAfter';
+    if (needsRetryAfter && error.retryAfterMs === undefined) return undefined;
+    retry.tried.clear();
+    retry.tried.add(node);
+    const backoff = backoffMs(this.#options.backoff, ++retry.pauses);
+    // One node's Retry-After applies to that node only. Other nodes may be back sooner.
     return oneByOne && this.#nodes.urls.length > 1 ? backoff : Math.max(backoff, error.retryAfterMs ?? 0);
   }
 
-  #mayRepeat({ repeatable }: Call, course: Course): boolean {
+  #mayRepeat({ repeatable }: Call, retry: RetryState): boolean {
     if (repeatable !== 'once') return repeatable;
-    const isFirst = !course.isRepeated;
-    course.isRepeated = true;
-    return isFirst && this.#nodes.hasOther(course.tried);
+    const isFirst = !retry.isRepeated;
+    retry.isRepeated = true;
+    return isFirst && this.#nodes.hasOther(retry.tried);
   }
 
   async #try(
@@ -189,7 +201,7 @@ export class Transport {
     deadline: number,
   ): Promise<Pick<Answer, 'status' | 'body' | 'bytes' | 'sentAt'> | Failure> {
     const left = deadline - performance.now();
-    // Who may not ask again waits for the answer as long as it can.
+    // A call that cannot be retried waits until its deadline.
     const timeoutMs = call.repeatable === true ? Math.min(left, attemptTimeoutMs + (call.waitMs ?? 0)) : left;
     const begun = performance.now();
     try {
@@ -203,20 +215,23 @@ export class Transport {
         onSent: call.onSent,
         onSilence: this.#onSilence(node, call),
       });
-      return this.#judge(node, call, answer, performance.now() - begun);
+      return this.#classify(node, call, answer, performance.now() - begun);
     } catch (error) {
       return this.#lost(node, error, timeoutMs);
     }
   }
 
-  /** Undefined where nothing is won by giving up early: there is no other node, or the call must not be sent again. */
+  /**
+   * Watches for a frozen node. Returns undefined if failover is impossible: there is no other node, or the call cannot
+   * be retried.
+   */
   #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: Call): HttpRequest['onSilence'] {
     if (this.#nodes.urls.length === 1 || repeatable === false) return undefined;
     const isPoll = waitMs > 0;
     return (callback) => silence.watch(isPoll ? quietMs.poll : quietMs.call, callback);
   }
 
-  #judge(node: Node, call: Call, answer: HttpAnswer, tookMs: number) {
+  #classify(node: Node, call: Call, answer: HttpAnswer, tookMs: number) {
     const { status, body: bytes } = answer;
     const body = parse(bytes.toString('utf8'));
     const sentAt = answer.header('date');
@@ -227,7 +242,7 @@ export class Transport {
     if (isCutPoll(answer, body, call, tookMs)) return { status, body: undefined, bytes, sentAt };
     const about = `${call.method} ${call.path}`;
     const { error, rule } = isProblem(body) ? refusalOf(status, body, about) : foreignFailure(answer, about);
-    if (rule?.rests) this.#failed(node, error);
+    if (rule?.avoidsNode) this.#failed(node, error);
     else this.#answered(node);
     return { error, rule };
   }
@@ -238,11 +253,11 @@ export class Transport {
     if (isRefusedByUndici(lost.cause)) return { error: new ChasquiError('invalid_request', options), rule: undefined };
     const code = lost.reason === 'timed out' && lost.wasSent ? 'timed_out' : 'unreachable';
     const error = new ChasquiError(code, options);
-    const isTelling =
+    const isConclusive =
       lost.reason === 'failed' ||
       lost.reason === 'does not answer' ||
-      (lost.reason === 'timed out' && timeoutMs >= tellingMs);
-    if (isTelling) this.#failed(node, error, lost.message);
+      (lost.reason === 'timed out' && timeoutMs >= conclusiveMs);
+    if (isConclusive) this.#failed(node, error, lost.message);
     return { error, rule: lostRule(lost.wasSent) };
   }
 
@@ -256,9 +271,12 @@ export class Transport {
     this.#watcher?.lost();
   }
 
-  /** After a lost answer a write has an unknown outcome; a read, or what was never sent, was just not possible. */
+  /**
+   * The error after the last try. A write with a lost response is `outcome_unknown`. A read or an unsent request is
+   * `unreachable`.
+   */
   #finalError(call: Call, last: ChasquiError, before: ChasquiError | undefined, repeated: boolean): ChasquiError {
-    // The try that the deadline cut off says less than the one before it.
+    // If the deadline cut off the last try, the error before it is more informative.
     const error = last.code === 'timed_out' && before !== undefined ? before : last;
     const options = { cause: error, requestId: error.requestId };
     if (repeated && call.method !== 'GET') {
@@ -280,17 +298,17 @@ function headersOf({ body, headers, requestId }: Call): Record<string, string> {
   };
 }
 
-/** A header or a path that HTTP cannot carry: a token with a line break, say. */
+/** Whether undici refused a header or a path, for example a token with a line break. */
 function isRefusedByUndici(cause: unknown): boolean {
   return cause instanceof errors.InvalidArgumentError;
 }
 
-/** Nodes answer JSON or nothing: a page of text is from something else. */
+/** Nodes answer with JSON or an empty body. A 2xx response with other text comes from another server. */
 function isSuccess(status: number, body: unknown, call: Call): boolean {
   return (status >= 200 && status < 300 && typeof body !== 'string') || call.isAnswer?.(body) === true;
 }
 
-/** A proxy waited for less long than the node was asked to. Nothing had come, and the node hears that nobody waits any more. */
+/** Whether a proxy ended a long-poll early. No message had arrived, and the node sees the connection close. */
 function isCutPoll({ status }: HttpAnswer, body: unknown, { waitMs = 0 }: Call, tookMs: number): boolean {
   return status === 504 && !isProblem(body) && tookMs < waitMs;
 }
@@ -300,7 +318,7 @@ function refusalOf(status: number, problem: Problem, about: string): Failure {
   return { error, rule: retryRules[error.code] };
 }
 
-/** @throws SyntaxError: a cut answer counts as lost. */
+/** @throws SyntaxError for truncated JSON, which then counts as a lost response. */
 function parse(text: string): unknown {
   if (text === '') return undefined;
   const first = text[0];

@@ -10,9 +10,9 @@ export const outputOptions = {
 export const connectionOptions = {
   url: text(
     'url',
-    'Addresses of nodes, with commas between, instead of the context (CHASQUI_URL); one is enough, the others are learned',
+    'Comma-separated node addresses, instead of the context (CHASQUI_URL); one is enough, the others are learned',
   ),
-  ca: text('file', "Authority of the nodes' certificates, when it is none that everybody trusts (CHASQUI_CA)"),
+  ca: text('file', 'CA certificate of the nodes, for a private CA (CHASQUI_CA)'),
   token: text('token', 'Access token, instead of the context (CHASQUI_TOKEN)'),
   context: text('name', 'Saved connection to use (CHASQUI_CONTEXT)', { names: 'context' }),
   timeout: duration('How long to wait for the answer; default 10s'),

@@ -214,7 +214,7 @@ function hintOf(
 }
 
 /** Maps the verbs of other brokers and tools to ours, for suggestions. */
-const ours: Readonly<Record<string, string>> = {
+const synonyms: Readonly<Record<string, string>> = {
   ...{ list: 'ls', show: 'info', describe: 'info', stats: 'info', status: 'info' },
   ...{ new: 'create', add: 'create', declare: 'create', delete: 'rm', remove: 'rm', clear: 'purge', edit: 'update' },
   ...{ push: 'send', publish: 'send', put: 'send', pub: 'publish', send: 'publish', produce: 'publish' },
@@ -224,6 +224,6 @@ const ours: Readonly<Record<string, string>> = {
 
 /** Suggests our verb for a synonym, if the noun has that verb. */
 function meantVerb(noun: string, verb: string, names: readonly string[]): string | undefined {
-  const meant = Object.hasOwn(ours, verb) ? ours[verb] : undefined;
+  const meant = Object.hasOwn(synonyms, verb) ? synonyms[verb] : undefined;
   return meant !== undefined && names.includes(`${noun} ${meant}`) ? meant : undefined;
 }

@@ -74,4 +74,13 @@ test('a program that works on messages gets the payload as it was sent', () =>
     assert.is(await readFile(file, 'utf8'), text);
   }));
 
+test('a whole file that is not JSON keeps its encoding and its byte order mark', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    for (const stdin of [Buffer.from('\ufeffa;b\r\n'), Buffer.from('\ufeffa;b\r\n', 'utf16le')]) {
+      await run('queue send q -', { stdin });
+      assert.is((await run('queue receive q --raw --ack')).out, stdin.toString('latin1'));
+    }
+  }));
+
 test.run();

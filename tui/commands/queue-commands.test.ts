@@ -68,7 +68,7 @@ test('a person sees tables and sentences, a quiet one only the rows', () =>
     );
     assert.match((await run('stats', { terminal })).out, /1 queues, 0 messages/);
     assert.match((await run('cluster status', { terminal })).out, /^cluster .*\ncoordinator +standalone\nnode node1 /);
-    assert.is((await run('queue consumers q', { terminal })).out, 'Nobody receives from this queue now.\n');
+    assert.is((await run('queue consumers q', { terminal })).out, 'This queue has no consumers.\n');
   }));
 
 test('lists say how old the oldest message of each is when they are asked to', () =>
@@ -359,7 +359,7 @@ test('browsing shows as many as asked for and says when there are more', () =>
     );
     const some = succeeded(await rig.run('queue browse q'));
     assert.is(some.rows.length, 100);
-    assert.is(some.err, 'There are more; see further with --count.\n');
+    assert.is(some.err, 'There are more; raise --count to see them.\n');
   }));
 
 test('stats follow what changes', () =>

@@ -5,7 +5,7 @@ type Load = () => Promise<AnyCommand>;
 type Verbs = Readonly<Record<string, () => Promise<(kind: GroupKind) => AnyCommand>>>;
 
 /** Management verbs that queues and subscriptions share. */
-const steering: Verbs = {
+const managing: Verbs = {
   info: async () => (await import('./group/manage-commands.ts')).info,
   update: async () => (await import('./group/manage-commands.ts')).update,
   rm: async () => (await import('./group/manage-commands.ts')).rm,
@@ -51,7 +51,7 @@ const registry: Readonly<Record<string, Load>> = {
   whoami: async () => (await import('./session/session-commands.ts')).whoami,
   'queue create': async () => (await import('./queue/create.ts')).create,
   'queue ls': async () => (await import('./queue/ls.ts')).ls,
-  ...groupCommands('queue', steering),
+  ...groupCommands('queue', managing),
   'queue send': async () => (await import('./queue/send.ts')).send,
   ...groupCommands('queue', receiving),
   'topic create': async () => (await import('./topic/create.ts')).create,
@@ -66,7 +66,7 @@ const registry: Readonly<Record<string, Load>> = {
   'sub create': async () => (await import('./sub/create.ts')).create,
   'sub seek': async () => (await import('./sub/seek.ts')).seek,
   'sub ls': async () => (await import('./sub/ls.ts')).ls,
-  ...groupCommands('sub', steering),
+  ...groupCommands('sub', managing),
   ...groupCommands('sub', receiving),
   'message status': async () => (await import('./message/status.ts')).status,
   stats: async () => (await import('./stats/stats.ts')).stats,
@@ -110,10 +110,10 @@ export const nouns: Readonly<Record<string, string>> = {
   message: 'Follow single messages',
   cluster: 'Look at the nodes',
   storage: 'The store of a node',
-  cert: 'Certificates that nodes know each other by',
-  user: 'Your account, and those of others',
-  grant: 'Who may use what is private, and alter what is of others',
-  token: 'Tokens for programs, which do no more than you let them',
+  cert: 'Certificates for TLS between nodes',
+  user: 'Manage user accounts',
+  grant: 'Rights of users to queues, topics and subscriptions',
+  token: 'Tokens with limited rights, for programs',
   context: 'Saved connections',
 };
 

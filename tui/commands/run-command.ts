@@ -54,7 +54,7 @@ function listenForInterrupts(shell: Shell) {
   const first = new AbortController();
   const second = new AbortController();
   const { promise: forced, reject } = Promise.withResolvers<never>();
-  forced.catch(() => {}); // Nobody waits for it when the command has ended before.
+  forced.catch(() => {}); // Avoids an unhandled rejection after the command has ended.
   let grace: NodeJS.Timeout | undefined;
   let isAskedToStop = false;
   const stopListening = shell.onInterrupt((signal) => {

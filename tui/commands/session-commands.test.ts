@@ -47,7 +47,7 @@ test('whoever has the data folder logs in as admin, and makes accounts where reg
       const registered = await run('register eve --password-stdin', { stdin: password });
       assert.is(succeeded(registered).rows[0].admin, false);
       succeeded(await run(`login eve --password-stdin --url ${url}`, { stdin: password }));
-      assert.is((await run('register bob --password-stdin', { stdin: password })).exitCode, 5, 'eve is no admin');
+      assert.is((await run('register bob --password-stdin', { stdin: password })).exitCode, 5, 'eve is not an admin');
       assert.is((await run(['login', 'eve', '--data', data])).exitCode, 2);
     },
     { registration: 'closed', localAdmin: true },
@@ -254,7 +254,7 @@ test('an admin disables a user, lets them in again with another password, and ma
       succeeded(await run('user enable eve --context local'));
       succeeded(await run('user passwd eve --password-stdin --context local', { stdin: 'another password' }));
       succeeded(await logIn('another password'));
-      assert.is((await run('user ls --context eve')).exitCode, 5, 'eve is no admin');
+      assert.is((await run('user ls --context eve')).exitCode, 5, 'eve is not an admin');
       succeeded(await run('user promote eve --context local'));
       const listed = succeeded(await run('user ls --context eve')).rows;
       assert.equal(
@@ -281,7 +281,7 @@ test('a user uses what is private by a grant, and a program by a token that can 
       const eve = (command: string) => run(`${command} --context eve`);
       assert.is((await eve('queue send orders.eu a')).exitCode, 5);
       assert.equal(succeeded(await eve('queue ls')).rows, []);
-      assert.is((await eve('grant add eve * --consume')).exitCode, 5, 'eve is no admin');
+      assert.is((await eve('grant add eve * --consume')).exitCode, 5, 'eve is not an admin');
       succeeded(await run('grant add eve orders.* --publish --consume --context local'));
       assert.equal(succeeded(await eve('grant ls eve')).rows[0].rights, ['publish', 'consume']);
       succeeded(await eve('queue send orders.eu a'));

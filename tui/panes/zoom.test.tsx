@@ -20,13 +20,13 @@ test(
 test('a message that is looked at may have all the room, too', () =>
   withScreen({ columns: 120, rows: 40, given: busyBroker }, async ({ type, frame }) => {
     await type(`jjj\t${enter}`);
-    assert.match(frame(), /Queues 7/);
+    assert.match(frame(), /\[ready 40\]/);
     await type('+');
-    assert.not.match(frame(), /Queues 7/);
+    assert.not.match(frame(), /\[ready 40\]/);
     await type('+');
     assert.match(frame(), /It has all the room already/);
     await type('_');
-    assert.match(frame(), /Queues 7/);
+    assert.match(frame(), /\[ready 40\]/);
   }));
 
 test.run();

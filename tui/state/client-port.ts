@@ -5,7 +5,7 @@ import type { ListPlace } from '../../proto/http/shared.ts';
 import { limits } from '../../proto/limits.ts';
 import { errorOfItem } from '../client/chasqui-error.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
-import { makeScenery, removeScenery } from '../commands/demo/scenery.ts';
+import { createDemoResources, removeDemoResources } from '../commands/demo/demo-resources.ts';
 import { runTraffic } from '../commands/demo/traffic.ts';
 import type {
   BrokerPort,
@@ -49,12 +49,12 @@ export function clientPort(client: Chasqui, asked: CallOptions = {}): BrokerPort
     ...messageCalls(client, asked),
     feed: (request) => feedOf(client, request),
     demo: async (signal, onBegun) => {
-      const made = await makeScenery(client, {});
+      const made = await createDemoResources(client, {});
       onBegun();
       try {
         await runTraffic(client, signal);
       } finally {
-        await removeScenery(client, made, {});
+        await removeDemoResources(client, made, {});
       }
       return made.length > 0;
     },

@@ -17,7 +17,10 @@ const restMs = 250;
 /** Whoever jumps there has it read again: this is what they see until then. */
 const againMs = 10_000;
 
-/** Keeps both ends of a long list at hand while it is shown, so that a jump there waits for nothing. Gives the stop. */
+/**
+ * Caches both ends of a long list, so that a jump there shows rows at once. Only for the order by name: any other
+ * order makes the node scan all its queues. Returns a function that stops polling.
+ */
 export function pollEnds(store: Store<UiState, UiEvent>, port: BrokerPort, clock: Clock): () => void {
   const stops = names.map((name) =>
     keepCurrent({

@@ -30,11 +30,11 @@ test('a context is saved once a node has answered, and each that does not is tol
     );
     assert.match(
       await refusalOf(contexts.add({ ...wanted, nodes: [url.replace('http', 'https')] }, 'r1')),
-      /^unreachable: https:\S+: it speaks no TLS, so write http:\/\/\.$/,
+      /^unreachable: https:\S+: it does not use TLS, so write http:\/\/\.$/,
     );
     assert.match(
       await refusalOf(contexts.add({ ...wanted, nodes: [url], ca: '/nowhere.pem' }, 'r1')),
-      /invalid_request: \/nowhere\.pem is no certificate of an authority: ENOENT/,
+      /invalid_request: \/nowhere\.pem is not a CA certificate: ENOENT/,
     );
     assert.match(
       await refusalOf(contexts.add({ ...wanted, name: 'ana', nodes: [url] }, 'r1')),

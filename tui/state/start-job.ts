@@ -22,7 +22,10 @@ interface Tools {
 /** So many at once: more than anybody keeps in mind. */
 const jobsMax = 20;
 
-/** Does it beside all else; what cannot be undone only after a while in which it can be taken back. */
+/**
+ * Runs an operation in the background. A destructive one first waits here for five seconds, without any request.
+ * So undo needs no support in the log, and a screen that exits or crashes meanwhile has deleted nothing.
+ */
 export function startJob(tools: Tools, operation: Operation): void {
   const { store, clock } = tools;
   const { jobs } = store.state();

@@ -18,7 +18,10 @@ import { nameOf } from './subject.ts';
 import type { UiEvent } from './ui-event.ts';
 import type { HeldLease, UiState } from './ui-state.ts';
 
-/** The screen on one context: what keeps it current, and what has to end when it goes to another one. */
+/**
+ * The screen's connection to one broker. All its polls start and stop together, and late responses reach only the log.
+ * The state is rebuilt on a switch, so no key can act on data of the previous broker.
+ */
 export interface Visit {
   readonly port: BrokerPort;
   readonly contexts: ContextsPort;

@@ -16,8 +16,12 @@ export const completionOf = (load: () => Promise<AnyCommand[]>, nouns: Readonly<
     details: 'The script asks the node of the current context for the names of queues and the like as you type them.',
     arguments: { shell: optionalChoice(shells, 'Your shell') },
     options: {
-      names: choice('what', namedThings, 'Print names of these instead, as the scripts do; none when no node answers'),
-      prefix: text('text', 'Only names that begin so'),
+      names: choice(
+        'what',
+        namedThings,
+        'Print the names of this kind instead, for the scripts; nothing if no node answers',
+      ),
+      prefix: text('text', 'Only names with this prefix'),
     },
     examples: [
       'source <(chasqui completion bash)',

@@ -4,7 +4,7 @@ import type { CommandContext } from '../command.ts';
 import type { NamedThing } from '../option.ts';
 
 /** The timeout is short because the user is waiting at a prompt. */
-const patienceMs = 1_000;
+const timeoutMs = 1_000;
 const namesMax = 100;
 
 /**
@@ -13,18 +13,18 @@ const namesMax = 100;
  */
 const isPlain = (name: string): boolean => /^[A-Za-z0-9._][A-Za-z0-9._:@-]*$/.test(name);
 
-interface Wish {
+interface NameQuery {
   readonly prefix: string;
   readonly limit: number;
 }
-type List = (client: Chasqui, wish: Wish, call: CallOptions) => Promise<readonly string[]>;
+type List = (client: Chasqui, request: NameQuery, call: CallOptions) => Promise<readonly string[]>;
 
 const lists: Readonly<Record<Exclude<NamedThing, 'context'>, List>> = {
-  queue: async ({ queues }, wish, call) => (await queues.list(wish, call)).queues.map(({ name }) => name),
-  topic: async ({ topics }, wish, call) => (await topics.list(wish, call)).topics.map(({ name }) => name),
-  sub: async ({ subscriptions }, wish, call) =>
-    (await subscriptions.list(wish, call)).subscriptions.map(({ name }) => name),
-  user: async ({ users }, wish, call) => (await users.list(wish, call)).users.map(({ username }) => username),
+  queue: async ({ queues }, request, call) => (await queues.list(request, call)).queues.map(({ name }) => name),
+  topic: async ({ topics }, request, call) => (await topics.list(request, call)).topics.map(({ name }) => name),
+  sub: async ({ subscriptions }, request, call) =>
+    (await subscriptions.list(request, call)).subscriptions.map(({ name }) => name),
+  user: async ({ users }, request, call) => (await users.list(request, call)).users.map(({ username }) => username),
   node: async (client, _wish, call) => (await client.cluster(call)).nodes.map(({ name }) => name),
 };
 
@@ -38,9 +38,9 @@ export async function liveNames(thing: NamedThing, prefix: string, context: Comm
 
 async function list(thing: NamedThing, prefix: string, context: CommandContext): Promise<readonly string[]> {
   if (thing === 'context') return Object.keys((await new ContextStore().read()).contexts);
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(patienceMs)]);
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(timeoutMs)]);
   const { promise: late, reject } = Promise.withResolvers<never>();
   signal.addEventListener('abort', reject, { once: true });
-  const wish = { prefix, limit: namesMax };
-  return Promise.race([late, context.client().then((client) => lists[thing](client, wish, { signal }))]);
+  const request = { prefix, limit: namesMax };
+  return Promise.race([late, context.client().then((client) => lists[thing](client, request, { signal }))]);
 }

@@ -13,7 +13,7 @@ export const timeoutMsDefault = 10_000;
 /** Creates the client that the options and the environment select. Makes no request. */
 export async function openClient(common: CommonValues, env: Env, note: (sentence: string) => void): Promise<Chasqui> {
   const { connect } = await import('../../client/client.ts');
-  return connect({ ...(await connectionOf(common, env)), ...patience(common, note) });
+  return connect({ ...(await connectionOf(common, env)), ...retryOptions(common, note) });
 }
 
 /** A client without a token, to register and log in with. */
@@ -23,7 +23,7 @@ export async function openAnonymousClient(
   note: (sentence: string) => void,
 ): Promise<Chasqui> {
   const { connect } = await import('../../client/client.ts');
-  return connect({ nodes: [...nodes, ...learned], ca, ...patience(common, note) });
+  return connect({ nodes: [...nodes, ...learned], ca, ...retryOptions(common, note) });
 }
 
 /**
@@ -64,7 +64,7 @@ export async function authorityOf(file: string | undefined, env: Env): Promise<s
 export const nodesOf = (url: string): string[] => url.split(',').map((one) => one.trim());
 
 /** The client's timeout and retry options. The first retry prints a note, or the command would seem to hang. */
-function patience({ timeout }: CommonValues, note: (sentence: string) => void): ConnectOptions {
+function retryOptions({ timeout }: CommonValues, note: (sentence: string) => void): ConnectOptions {
   const timeoutMs = timeout ?? timeoutMsDefault;
   let told = false;
   return {

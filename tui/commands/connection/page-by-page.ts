@@ -1,4 +1,4 @@
-interface PageWish {
+interface PageRequest {
   readonly limit: number;
   readonly cursor?: string;
 }
@@ -7,7 +7,7 @@ interface PageWish {
 export async function* pageByPage<Row>(
   count: number,
   limitMax: number,
-  ask: (wish: PageWish) => Promise<{ readonly rows: readonly Row[]; readonly cursor?: string | undefined }>,
+  ask: (request: PageRequest) => Promise<{ readonly rows: readonly Row[]; readonly cursor?: string | undefined }>,
 ): AsyncGenerator<Row, boolean, undefined> {
   let left = count;
   let cursor: string | undefined;

@@ -28,14 +28,14 @@ test('over TLS a context remembers whom to trust, for --url as well; who was not
         const stranger = await run(`queue ls --url ${url} --timeout 1s`);
         process.env.CHASQUI_CONFIG_DIR = join(home, 'config');
         assert.is(stranger.exitCode, 7, stranger.err);
-        assert.match(stranger.err, /its certificate is of an authority that is not known here/);
+        assert.match(stranger.err, /its certificate is signed by an unknown authority/);
         assert.is((await run(`cluster status --url ${url} --ca ${made.ca} --context x`)).exitCode, 2);
         assert.is((await run(`queue ls --url ${url} --ca ${join(home, 'missing')}`)).exitCode, 2);
 
         const contexts = savedContexts();
         const screen = { name: 'screen', ca: undefined };
         for (const [nodes, reason] of [
-          [[url], /certificate is of an authority that is not known here\. CA names the file/],
+          [[url], /certificate is signed by an unknown authority\. CA names the file/],
           [[url.replace('https', 'http')], /Perhaps it speaks TLS: then write https/],
         ] as const)
           await assertRejects(contexts.add({ ...screen, nodes }, 'r1'), reason);

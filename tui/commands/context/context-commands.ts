@@ -11,7 +11,7 @@ import { findContext, type ListedContext, listContexts, markContext, newContext 
 export const ls = defineCommand({
   name: 'context ls',
   summary: 'List saved connections',
-  details: 'NODES are as they were named, and stay; LEARNED are the others that the cluster had when it was used last.',
+  details: 'NODES are the addresses that you gave. LEARNED are the other nodes that the cluster last reported.',
   arguments: {},
   options: {},
   examples: ['chasqui context ls'],
@@ -60,8 +60,8 @@ export const add = defineCommand({
   arguments: { context: one('Name of the context'), url: many('Addresses of nodes') },
   options: {
     use: flag('Make it the current one'),
-    ca: text('file', "Authority of the nodes' certificates, when it is none that everybody trusts"),
-    ifNotExists: flag('Succeed when there is one of this name already'),
+    ca: text('file', 'CA certificate of the nodes, for a private CA'),
+    ifNotExists: flag('Succeed if it already exists'),
   },
   examples: ['chasqui context add test http://10.0.0.7:7470', 'chasqui login ana --context test'],
   client: false,
@@ -88,13 +88,13 @@ interface Marked extends ContextMark {
 
 export const mark = defineCommand({
   name: 'context mark',
-  summary: 'Tell a saved connection apart on the screen, and guard it',
+  summary: 'Give a saved connection a colour, or protect it',
   details:
-    'Where a context is protected the screen deletes and purges only after the name of the thing was written out. Commands are not touched: they ask for --yes.',
+    'In a protected context, the screen makes you type the name before it deletes or purges. Commands are not affected: they ask, or need --yes.',
   arguments: { context: one('Name of the context') },
   options: {
-    color: choice('color', [...contextColors, 'none'], 'Of its name on the screen'),
-    protected: choice('yes|no', ['yes', 'no'], 'Whether names are written out before anything is deleted'),
+    color: choice('color', [...contextColors, 'none'], 'Colour of its name on the screen'),
+    protected: choice('yes|no', ['yes', 'no'], 'Whether you must type a name to delete on the screen'),
   },
   examples: ['chasqui context mark production --color red --protected yes'],
   client: false,
@@ -115,7 +115,7 @@ export const rm = defineCommand({
   name: 'context rm',
   summary: 'Forget a saved connection',
   arguments: { context: one('Name of the context', 'context') },
-  options: { yes: confirmFlag, ifExists: flag('Succeed when there is none') },
+  options: { yes: confirmFlag, ifExists: flag('Succeed if it does not exist') },
   examples: ['chasqui context rm test --yes'],
   client: false,
   view: () =>

@@ -37,7 +37,7 @@ test('it makes traffic until Ctrl-C, and leaves nothing behind', () =>
     demo.shell.interrupt();
     const { exitCode, err, out } = await demo.ended;
     assert.equal([exitCode, out], [130, '']);
-    assert.match(err, /chasqui ui shows it[\s\S]*What it made is removed/);
+    assert.match(err, /chasqui ui shows it[\s\S]*Demo data removed/);
     assert.equal(await everything(chasqui), []);
   }));
 
@@ -45,7 +45,7 @@ test('with --keep what it made stays, and the next demo leaves that alone', () =
   withDemo('demo --keep --for 6s', async ({ chasqui, demo, run }) => {
     const { exitCode, err } = await demo.ended;
     assert.is(exitCode, 0);
-    assert.match(err, /What it made is kept/);
+    assert.match(err, /Demo data kept/);
     const kept = await everything(chasqui);
     assert.is(kept.length, 8);
     assert.ok(kept.every((name) => name.startsWith('demo.')));

@@ -2,7 +2,7 @@ import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { sleep } from '../../client/timers.ts';
 import { Reject } from '../../client/worker.ts';
-import { isMissing } from './scenery.ts';
+import { isMissing } from './demo-resources.ts';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;
 const rooms = ['roof', 'cellar', 'kitchen'] as const;

@@ -22,11 +22,11 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
     name: `${noun} tail`,
     summary: 'Watch messages as they come in, without receiving them',
     details:
-      'Shows what is accepted from now on, until Ctrl-C. What comes in faster than it is written is left out, and a note says how many that were.',
+      'Shows new messages until Ctrl-C. If they arrive faster than they can be printed, some are skipped and a note says how many.',
     arguments: { name: argument },
     options: {
-      count: integer('End after so many'),
-      timeout: duration('End when nothing came for so long, with exit code 8 when nothing came at all'),
+      count: integer('Stop after this many messages'),
+      timeout: duration('Stop after this time without a message; exit code 8 if none came at all'),
     },
     examples: examples.map((what) => `chasqui ${noun} tail ${what}`),
     client: true,
@@ -35,8 +35,8 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
     async *run({ args: { name }, options, context }) {
       const { count = Number.POSITIVE_INFINITY, timeout } = options;
       const client = await context.client();
-      const silence = new Silence(timeout);
-      const signal = AbortSignal.any([context.signal, silence.signal]);
+      const idle = new IdleTimeout(timeout);
+      const signal = AbortSignal.any([context.signal, idle.signal]);
       const onDropped = (dropped: number | undefined) => {
         context.note(
           dropped === undefined ? 'Some messages may be missing here.' : `${dropped} messages are missing here.`,
@@ -49,10 +49,10 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
           yield message.toJSON();
           shown += 1;
           if (shown >= count) return;
-          silence.broken();
+          idle.restart();
         }
       } finally {
-        silence.end();
+        idle.end();
       }
       context.signal.throwIfAborted();
       if (shown === 0) throw new CommandError('nothing_received', `Nothing came within ${durationText(timeout ?? 0)}.`);
@@ -60,21 +60,21 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
   });
 
 /** Aborts its signal after `ms` without a message. Never aborts if `ms` is undefined. */
-class Silence {
+class IdleTimeout {
   readonly #aborter = new AbortController();
   readonly #ms: number | undefined;
   #cancel: () => void = () => {};
 
   constructor(ms: number | undefined) {
     this.#ms = ms;
-    this.broken();
+    this.restart();
   }
 
   get signal(): AbortSignal {
     return this.#aborter.signal;
   }
 
-  broken(): void {
+  restart(): void {
     this.end();
     if (this.#ms !== undefined) this.#cancel = after(this.#ms, () => this.#aborter.abort());
   }

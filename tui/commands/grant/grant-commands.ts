@@ -19,17 +19,17 @@ const names = ['publish', 'consume', 'admin'] as const;
 /** Lists the rights whose flags are set. @throws CommandError `usage` when there is none */
 export function toRights(typed: ValuesOf<typeof rightOptions>): (typeof names)[number][] {
   const rights = names.filter((name) => typed[name]);
-  if (rights.length === 0) throw usageError('Say what for: --publish, --consume, --admin.');
+  if (rights.length === 0) throw usageError('Give at least one right: --publish, --consume, --admin.');
   return rights;
 }
 
 export const ls = defineCommand({
   name: 'grant ls',
   summary: 'List who has which rights',
-  arguments: { username: optional('Whose; default all, for admins') },
+  arguments: { username: optional('Name of the user; default all, for admins') },
   options: {
     name: text('name', 'Only rights to the queue, topic or subscription of this name; for its owner and admins'),
-    count: integer('At most so many'),
+    count: integer('Maximum number to list'),
   },
   examples: ['chasqui grant ls', 'chasqui grant ls ana', 'chasqui grant ls --name bills'],
   client: true,
@@ -51,14 +51,14 @@ export const ls = defineCommand({
 
 export const add = defineCommand({
   name: 'grant add',
-  summary: 'Let a user use what is private, or change what others own',
+  summary: 'Give a user rights to queues, topics and subscriptions',
   details: [
-    'You give rights to exactly the name of what you own; an admin gives rights to any names. Quote a *, or the shell replaces it.',
+    'Owners grant rights to the exact names that they own. Admins may use any pattern. Quote a *, or the shell replaces it.',
     'The rights replace those that were granted for the same pattern before. Rights to exactly one name end when the queue, topic or subscription of that name is deleted.',
   ].join('\n'),
   arguments: {
-    username: one('Who'),
-    pattern: one('Name of queues, topics and subscriptions, or how names begin and *'),
+    username: one('Name of the user'),
+    pattern: one('Name of a queue, topic or subscription, or a prefix followed by *'),
   },
   options: rightOptions,
   examples: ["chasqui grant add ana 'orders.*' --publish --consume", 'chasqui grant add ana bills --admin'],
@@ -76,8 +76,8 @@ interface Revoked {
 
 export const rm = defineCommand({
   name: 'grant rm',
-  summary: 'Take a grant back',
-  arguments: { username: one('Whose'), pattern: one('As it was granted') },
+  summary: 'Remove a grant',
+  arguments: { username: one('Name of the user'), pattern: one('The pattern of the grant') },
   options: {},
   examples: ["chasqui grant rm ana 'orders.*'"],
   client: true,

@@ -18,9 +18,9 @@ export const browse = (kind: GroupKind) =>
     summary: 'Look at messages without receiving them',
     arguments: { name: kind.argument },
     options: {
-      state: choice('state', ['ready', 'leased', 'scheduled', 'dead'], 'Which ones; default ready'),
+      state: choice('state', ['ready', 'leased', 'scheduled', 'dead'], 'State of the messages; default ready'),
       search: searchOption,
-      count: integer(`At most so many; default ${countDefault}`),
+      count: integer(`Maximum number to list; default ${countDefault}`),
     },
     examples: [
       `chasqui ${kind.noun} browse ${kind.example}`,
@@ -47,7 +47,7 @@ export const browse = (kind: GroupKind) =>
         await progress.answered(answer);
         return { rows: answer.messages, cursor: answer.cursor };
       });
-      if (isMore) context.note(`There are more; see further with --count.`);
+      if (isMore) context.note(`There are more; raise --count to see them.`);
     },
   });
 

@@ -50,7 +50,7 @@ export const rm = (kind: GroupKind) =>
     arguments: { name: kind.argument },
     options: {
       yes: confirmFlag,
-      ifExists: flag('Succeed when there is none'),
+      ifExists: flag('Succeed if it does not exist'),
       ...kind.rmOptions,
     },
     examples: [`chasqui ${kind.noun} rm ${kind.example}`, `chasqui ${kind.noun} rm ${kind.example} --yes --if-exists`],
@@ -81,11 +81,11 @@ const scopes = ['waiting', 'dead', 'all'] as const;
 export const purge = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} purge`,
-    summary: `Drop the messages of a ${kind.word}`,
+    summary: `Delete the messages of a ${kind.word}`,
     details:
       'Waiting messages are those that are ready, leased or scheduled; dead letters are kept unless --scope says so.',
     arguments: { name: kind.argument },
-    options: { yes: confirmFlag, scope: choice('which', scopes, 'What to drop; default waiting') },
+    options: { yes: confirmFlag, scope: choice('which', scopes, 'Messages to delete; default waiting') },
     examples: [
       `chasqui ${kind.noun} purge ${kind.example}`,
       `chasqui ${kind.noun} purge ${kind.example} --scope dead --yes`,
@@ -111,8 +111,8 @@ export const purge = (kind: GroupKind) =>
 export const pause = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} pause`,
-    summary: `Hand out nothing until the ${kind.word} is resumed`,
-    details: 'Messages are taken, and what is leased may be settled. Receivers wait.',
+    summary: `Pause delivery from a ${kind.word}`,
+    details: 'Sending and settling still work. Consumers wait.',
     arguments: { name: kind.argument },
     options: {},
     examples: [`chasqui ${kind.noun} pause ${kind.example}`],
@@ -127,7 +127,7 @@ export const pause = (kind: GroupKind) =>
 export const resume = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} resume`,
-    summary: `Hand out messages of a paused ${kind.word} again`,
+    summary: `Resume delivery from a paused ${kind.word}`,
     arguments: { name: kind.argument },
     options: {},
     examples: [`chasqui ${kind.noun} resume ${kind.example}`],
@@ -145,18 +145,18 @@ interface Paused {
 }
 
 const pausedView = ({ Word }: GroupKind) =>
-  text(({ name, paused }: Paused) => `${Word} ${name} ${paused ? 'is paused' : 'hands out messages'}.`);
+  text(({ name, paused }: Paused) => `${Word} ${name} ${paused ? 'is paused' : 'delivers messages'}.`);
 
 export const consumers = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} consumers`,
-    summary: `List who receives from a ${kind.word} now`,
+    summary: `List the consumers of a ${kind.word}`,
     arguments: { name: kind.argument },
     options: {},
     examples: [`chasqui ${kind.noun} consumers ${kind.example}`],
     client: true,
     view: () =>
-      table<Consumer>(`Nobody receives from this ${kind.word} now.`, [
+      table<Consumer>(`This ${kind.word} has no consumers.`, [
         { title: 'CONSUMER', cell: ({ consumer }) => consumer },
         { title: 'USER', cell: ({ user }) => user },
         { title: 'WAITING', align: 'right', cell: ({ waiting }) => String(waiting) },
@@ -172,7 +172,7 @@ export const consumers = (kind: GroupKind) =>
 export const deleteMessages = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} delete`,
-    summary: `Drop single messages of a ${kind.word}`,
+    summary: `Delete single messages of a ${kind.word}`,
     arguments: { name: kind.argument, id: many('Ids of messages') },
     options: { yes: confirmFlag },
     examples: [`chasqui ${kind.noun} delete ${kind.example} 7-1234 --yes`],

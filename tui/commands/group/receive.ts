@@ -13,7 +13,7 @@ import { durationText } from '../print/units.ts';
 import { plain, text as textView, type View } from '../print/view.ts';
 import { deliveryText } from '../queue/message-view.ts';
 import type { GroupKind } from './group-kind.ts';
-import { HandOut } from './hand-out.ts';
+import { OutputAcker } from './output-acker.ts';
 
 const waitMsDefault = 5_000;
 /** Most messages to fetch at a time. */
@@ -23,17 +23,17 @@ export const receive = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} receive`,
     summary: 'Receive messages',
-    details: `A message stays leased until it is settled (${kind.noun} ack, nack, reject, release) or its lease ends; --ack acks each one once it is written. A pipe does not tell which lines its reader has taken, so there it does so after about a second. A program that may fail, or stop before the end, is safe with ${kind.noun} work. With nothing in time the exit code is 8.`,
+    details: `A message stays leased until it is settled (${kind.noun} ack, nack, reject, release) or its lease ends; --ack acks each one once it is written. A pipe does not tell which lines its reader has taken, so there the ack comes after about a second. Use ${kind.noun} work for a program that may fail or stop early. The exit code is 8 if no message arrives in time.`,
     arguments: { name: kind.argument },
     options: {
-      count: integer('How many; default 1, without end with --follow'),
-      follow: flag('Go on until Ctrl-C'),
+      count: integer('Number of messages; default 1, unlimited with --follow'),
+      follow: flag('Keep receiving until Ctrl-C'),
       ack: flag('Ack each message once it is written'),
       timeout: duration(
-        `How long to wait for the next message; default ${durationText(waitMsDefault)}, without end with --follow`,
+        `How long to wait for the next message; default ${durationText(waitMsDefault)}, unlimited with --follow`,
       ),
       lease: duration(`How long a message is held; default the ${kind.word}'s`),
-      consumer: text('name', 'Name to be seen under; default the user'),
+      consumer: text('name', 'Name in the list of consumers; default the user name'),
       raw: flag('Write only the payload, as it is; with several messages one a line'),
     },
     examples: [
@@ -54,21 +54,21 @@ export const receive = (kind: GroupKind) =>
       const waitMs = options.timeout ?? (follow ? Number.POSITIVE_INFINITY : waitMsDefault);
       const groups = kind.groups(await context.client());
       const { messages } = groups;
-      const inbox = new PatientInbox(messages, name, { ...defined({ leaseMs: lease, consumer }), waitMs, context });
-      const handOut = await HandOut.open(groups, name, { context, ack, lease });
+      const inbox = new RetryingInbox(messages, name, { ...defined({ leaseMs: lease, consumer }), waitMs, context });
+      const acker = await OutputAcker.open(groups, name, { context, ack, lease });
       try {
         let left = count;
         while (left > 0) {
-          const size = Math.min(left, handOut.size, batchMax);
+          const size = Math.min(left, acker.size, batchMax);
           const batch = await inbox.fetch(size);
           if (batch.length === 0) break;
-          yield* handOut.rows(batch, batch.length < size);
+          yield* acker.rows(batch, batch.length < size);
           left -= batch.length;
         }
         if (left === count) throw new CommandError('nothing_received', `Nothing came within ${durationText(waitMs)}.`);
-        await handOut.finish();
+        await acker.finish();
       } finally {
-        await handOut.close();
+        await acker.close();
       }
     },
   });
@@ -92,7 +92,7 @@ interface InboxOptions {
 const backoff: Backoff = { baseMs: 200, maxMs: 5_000 };
 
 /** Fetches messages for the `receive` command. Once a node has answered, it retries during outages. */
-class PatientInbox {
+class RetryingInbox {
   readonly #messages: GroupMessages;
   readonly #group: string;
   readonly #options: InboxOptions;

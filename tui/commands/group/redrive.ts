@@ -11,13 +11,12 @@ import { searchOption } from '../search-option.ts';
 import type { GroupKind } from './group-kind.ts';
 
 const rate: Option<number | undefined> = {
-  describe:
-    'At most so many in a time: 100/s, 30/m; default all at once. Ctrl-C stops, and leaves the others as they are',
+  describe: 'Rate limit, such as 100/s or 30/m; default none. Ctrl-C stops and leaves the rest as dead letters',
   placeholder: 'rate',
   absent: undefined,
   parse: (typed) => {
     const perSecond = rateOf(typed);
-    if (perSecond === undefined) throw usageError(`"${typed}" is no rate; write it like 100/s, 30/m or 5/h.`);
+    if (perSecond === undefined) throw usageError(`"${typed}" is not a rate; write it like 100/s, 30/m or 5/h.`);
     return perSecond;
   },
 };

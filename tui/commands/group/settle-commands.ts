@@ -34,8 +34,8 @@ export const nack = (kind: GroupKind) =>
     details: 'After the last attempt the message goes to the dead letters.',
     arguments: { name: kind.argument, lease: leasesArgument(kind) },
     options: {
-      delay: duration('Hand them out again only after this time'),
-      error: text('text', 'What went wrong; kept with the message'),
+      delay: duration('Deliver them again only after this time'),
+      error: text('text', 'Error text to store with the message'),
     },
     examples: [`chasqui ${kind.noun} nack ${kind.example} LEASE --delay 30s --error "no stock"`],
     client: true,
@@ -53,7 +53,7 @@ export const reject = (kind: GroupKind) =>
     name: `${kind.noun} reject`,
     summary: 'Move messages to the dead letters',
     arguments: { name: kind.argument, lease: leasesArgument(kind) },
-    options: { reason: text('text', 'Why; kept with the message') },
+    options: { reason: text('text', 'Reason to store with the message') },
     examples: [`chasqui ${kind.noun} reject ${kind.example} LEASE --reason "unknown customer"`],
     client: true,
     view: settledView,
@@ -68,7 +68,7 @@ export const reject = (kind: GroupKind) =>
 export const extend = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} extend`,
-    summary: 'Keep leases for longer',
+    summary: 'Extend leases',
     arguments: { name: kind.argument, lease: leasesArgument(kind) },
     options: { by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`) },
     examples: [`chasqui ${kind.noun} extend ${kind.example} LEASE --by 5m`],

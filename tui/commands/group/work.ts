@@ -10,16 +10,16 @@ export const work = (kind: GroupKind) =>
     summary: 'Run a program for each message',
     details: [
       'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_KEY and CHASQUI_ADDRESS are in its environment.',
-      'Exit code 0 acks the message. 75 says that the message is not to blame, as when a database is away: it is given back at once, then after pauses from 1 s to 1 min, and no attempt is counted. Any other code gives it back after a pause that doubles with each attempt; the last attempt makes it a dead letter.',
+      'Exit code 0 acks the message. 75 means a temporary failure, such as a database outage: the message is retried at once, then after pauses from 1 s to 1 min, and no attempt is counted. Any other code gives it back after a pause that doubles with each attempt; the last attempt makes it a dead letter.',
       'Leases are extended while programs run. Ctrl-C or SIGTERM takes no more messages and waits for the running programs; a second one kills them. After SIGTERM the exit code is 0.',
     ].join('\n'),
     arguments: { name: kind.argument, command: many('Program and its arguments, after --') },
     options: {
       concurrency: integer('How many programs run at once; default 1'),
-      count: integer('End after so many messages'),
-      timeout: duration('End when there was nothing to do for so long; otherwise it goes on until Ctrl-C'),
+      count: integer('Stop after this many messages'),
+      timeout: duration('Stop after this time without work; otherwise at Ctrl-C'),
       lease: duration(`How long a message is held before it is extended; default the ${kind.word}'s`),
-      consumer: text('name', 'Name to be seen under; default the user'),
+      consumer: text('name', 'Name in the list of consumers; default the user name'),
     },
     examples: [
       `chasqui ${kind.noun} work ${kind.example} -- sh -c 'jq .n >> numbers'`,

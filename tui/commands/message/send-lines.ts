@@ -5,7 +5,7 @@ import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';
-import { isDoubtful, jsonType, outgoingPayload } from '../parse/payload.ts';
+import { jsonType, looksLikeBrokenJson, outgoingPayload } from '../parse/payload.ts';
 import { type PayloadLine, type PayloadSource, payloadTooLarge, readPayloadLines } from '../parse/read-payload.ts';
 import { countText } from '../print/units.ts';
 
@@ -92,7 +92,7 @@ function lineReader({ note }: CommandContext, { fields, raw, contentType }: Line
     try {
       if (bytes.length > limits.payloadBytesMax) throw payloadTooLarge();
       const payload = outgoingPayload(bytes, { raw, contentType });
-      if (!isNoted && isDoubtful(bytes, payload, { raw, contentType })) {
+      if (!isNoted && looksLikeBrokenJson(bytes, payload, { raw, contentType })) {
         isNoted = true;
         note(
           `Line ${number} begins like JSON but is not valid JSON, so it is sent as text. --raw sends every line as text; --content-type application/json refuses lines that are not JSON.`,

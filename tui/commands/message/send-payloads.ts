@@ -5,7 +5,7 @@ import type { CommandContext } from '../command.ts';
 import type { ValuesOf } from '../option.ts';
 import { readFlags } from '../option-flags.ts';
 import { decodeText } from '../parse/decode-text.ts';
-import { isDoubtful, jsonType, type OutgoingPayload, outgoingPayload } from '../parse/payload.ts';
+import { jsonType, looksLikeBrokenJson, type OutgoingPayload, outgoingPayload } from '../parse/payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
@@ -21,7 +21,7 @@ export const receiptView = (verb: 'Sent' | 'Published'): TextView<Receipt> =>
     return `${verb} ${id}, ${copies} ${copies === 1 ? 'copy' : 'copies'}.`;
   });
 
-/** Sends one payload, or each line of the input; a row for each, in order. */
+/** Sends one payload, or each line of the input. Yields a row for each message. */
 export async function* sendPayloads(
   context: CommandContext,
   target: Target,
@@ -46,16 +46,17 @@ export async function* sendPayloads(
   yield* await sendBatch(context, [{ ...fields, ...payload }], idempotencyKey);
 }
 
-/** The payload of a whole file. Where it may be JSON, it is read as Windows saves text. */
+/** The payload of a whole file. JSON with a byte order mark or in UTF-16 is converted. Other files keep their bytes. */
 function filePayload({ note }: CommandContext, bytes: Buffer, options: SendValues): OutgoingPayload {
   const { raw, contentType } = options;
   const mayBeJson = !raw && (contentType === undefined || jsonType.test(contentType));
-  const payload = outgoingPayload(mayBeJson ? decodeText(bytes) : bytes, options);
-  if (isDoubtful(bytes, payload, options))
+  const decoded = mayBeJson ? decodeText(bytes) : bytes;
+  const payload = outgoingPayload(decoded, options);
+  if (looksLikeBrokenJson(decoded, payload, options))
     note(
       'The payload begins like JSON but is not valid JSON, so it is sent as text. --lines sends each line as a message.',
     );
-  return payload;
+  return decoded === bytes || jsonType.test(payload.contentType) ? payload : outgoingPayload(bytes, options);
 }
 
 function sharedFields(target: Target, options: SendValues): SharedFields {

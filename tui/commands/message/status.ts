@@ -12,14 +12,14 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
   const why = reason === undefined ? '' : `, ${reason}`;
   return [
     [`${kind} ${name}`, `${state}${holder}, ${attempts} failed attempts${end}${why}`],
-    ...(eventsMissing ? [['', 'what happened before this is not in the log any more, or too far back'] as const] : []),
+    ...(eventsMissing ? [['', 'earlier events are no longer in the log, or too far back'] as const] : []),
     ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),
   ];
 }
 
 export const status = defineCommand({
   name: 'message status',
-  summary: 'Say where a message is, and what happened to it',
+  summary: 'Show the state and the history of a message',
   arguments: { id: one('Id of the message, like 7-1234') },
   options: {},
   examples: ['chasqui message status 7-1234', "chasqui message status 7-1234 --json | jq -r '.groups[].state'"],

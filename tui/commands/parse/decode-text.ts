@@ -9,15 +9,15 @@ const utf16 = {
 };
 const utf8Mark = Buffer.from('\ufeff');
 /** Bytes at the start of a file that tell its encoding. */
-const tellingBytes = 4;
+const signatureBytes = 4;
 
 /** Whether detecting the encoding needs more bytes. A short first line must not wait for the next line. */
 const isUndecided = (start: Buffer): boolean =>
-  start.length < tellingBytes && /^(?:.?$|[\0\xef\xfe\xff]|.\0)/s.test(start.toString('latin1'));
+  start.length < signatureBytes && /^(?:.?$|[\0\xef\xfe\xff]|.\0)/s.test(start.toString('latin1'));
 
 /** Detects the encoding by the byte order mark, or by the zero bytes between the first letters of UTF-16. */
 function encodingOf(bytes: Buffer): Encoding {
-  const start = bytes.toString('latin1', 0, tellingBytes);
+  const start = bytes.toString('latin1', 0, signatureBytes);
   return (['utf-16le', 'utf-16be'] as const).find((encoding) => utf16[encoding].test(start)) ?? 'utf-8';
 }
 
@@ -64,7 +64,7 @@ function decode(decoder: TextDecoder, piece: Buffer | undefined): Buffer {
     return Buffer.from(piece === undefined ? decoder.decode() : decoder.decode(piece, { stream: true }));
   } catch {
     throw usageError(
-      `The input begins as ${decoder.encoding.toUpperCase()} text and does not go on so; save it as UTF-8.`,
+      `The input begins as ${decoder.encoding.toUpperCase()} text but has invalid bytes; save it as UTF-8.`,
     );
   }
 }

@@ -5,6 +5,6 @@ import { usageError } from '../command-error.ts';
 export function parseDuration(text: string): number {
   const ms = durationOf(text);
   if (ms === undefined) throw usageError(`"${text}" is not a duration; write it like 30s, 5m, 2h or 250ms.`);
-  if (ms === Number.POSITIVE_INFINITY) throw usageError(`"${text}" is too long a time.`);
+  if (ms === Number.POSITIVE_INFINITY) throw usageError(`"${text}" is too long.`);
   return ms;
 }

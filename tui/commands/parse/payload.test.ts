@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../command-error.ts';
-import { isDoubtful, outgoingPayload } from './payload.ts';
+import { looksLikeBrokenJson, outgoingPayload } from './payload.ts';
 
 const guessed = { raw: false, contentType: undefined };
 const bytes = (text: string) => Buffer.from(text);
@@ -54,7 +54,7 @@ test('JSON that is nested deeper than a node takes is refused', () => {
 
 test('text that begins like a list or an object, or is a number that JSON does not have, was perhaps meant as JSON', () => {
   const doubtful = (text: string, options = guessed) =>
-    isDoubtful(bytes(text), outgoingPayload(bytes(text), options), options);
+    looksLikeBrokenJson(bytes(text), outgoingPayload(bytes(text), options), options);
   for (const text of ['[', ' {"n":1},', '[info] started', 'NaN', '-Infinity,']) {
     assert.ok(doubtful(text), text);
     assert.not(doubtful(text, { ...guessed, raw: true }), text);

@@ -60,7 +60,11 @@ function isJson(text: string): boolean {
  * Whether a text payload was probably meant as JSON: it begins with `[` or `{`, or is NaN or Infinity. Always false
  * with --raw or --content-type.
  */
-export function isDoubtful(bytes: Uint8Array, payload: OutgoingPayload, { raw, contentType }: PayloadOptions): boolean {
+export function looksLikeBrokenJson(
+  bytes: Uint8Array,
+  payload: OutgoingPayload,
+  { raw, contentType }: PayloadOptions,
+): boolean {
   if (raw || contentType !== undefined || payload.contentType === 'application/json') return false;
   const start = Buffer.from(bytes.subarray(0, 100)).toString('latin1');
   return /^\s*(?:[[{]|-?(?:NaN|Infinity)\s*,?\s*$)/.test(start);

@@ -68,7 +68,7 @@ function refusalSentence(code: string, detail: string | undefined): string {
   return next === undefined ? said : `${said.replace(/\.$/, '')}. ${next}`;
 }
 
-const logIn = '`chasqui login` does, and saves a context; it is not used where --url or CHASQUI_URL is given.';
+const logIn = '`chasqui login` logs in and saves a context. With --url or CHASQUI_URL, the context is not used.';
 
 const nextSteps: Partial<Record<ErrorCode, string>> = {
   unauthenticated: logIn,
@@ -86,5 +86,5 @@ function nextStep(code: ErrorCode, detail: string | undefined): string | undefin
   const [address = defaultUrl] =
     /http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:\d+)?(?=: connection refused)/.exec(detail) ?? [];
   const start = address === defaultUrl ? 'chasqui up' : `chasqui up --listen ${address}`;
-  return `\`${start}\` starts a node here, \`chasqui context ls\` shows where else you were.`;
+  return `\`${start}\` starts a node here, \`chasqui context ls\` lists your saved connections.`;
 }

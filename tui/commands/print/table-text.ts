@@ -6,7 +6,7 @@ import type { Column } from './view.ts';
 const gap = '  ';
 const ellipsis = '…';
 
-/** Cuts `text` to `width` columns; what was cut shows as an ellipsis. */
+/** Truncates `text` to `width` columns, ending with an ellipsis. */
 export function fitText(text: string, width: number): string {
   if (stringWidth(text) <= width) return text;
   let kept = '';
@@ -27,7 +27,7 @@ interface TableOptions {
   readonly heading: boolean;
 }
 
-/** Writes rows under aligned headings; the widths are those of the first rows, later and wider cells push theirs aside. */
+/** Formats a table. The first rows set the column widths. A wider cell in a later row shifts the rest of that row. */
 export class TableText<Row> {
   readonly #columns: readonly Column<Row>[];
   readonly #options: TableOptions;
@@ -38,7 +38,7 @@ export class TableText<Row> {
     this.#options = options;
   }
 
-  /** Lines with their line feeds; the first call has the heading. */
+  /** Formats rows as lines. The first call includes the heading. */
   render(rows: readonly Row[]): string {
     const cells = rows.map((row) => this.#columns.map((column) => safeText(column.cell(row))));
     if (this.#widths !== undefined) return this.#lines(cells);

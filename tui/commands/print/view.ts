@@ -1,4 +1,4 @@
-/** How rows are shown to a person. Text is made harmless where it is written, so a view may use what strangers wrote as it is. */
+/** Describes how a command's rows are shown. The printer escapes all text, so a view may include untrusted text. */
 export type View<Row> = TableView<Row> | TextView<Row> | PlainView<Row>;
 
 export interface Column<Row> {
@@ -12,7 +12,7 @@ export interface Column<Row> {
 export interface TableView<Row> {
   readonly kind: 'table';
   readonly columns: readonly Column<Row>[];
-  /** A sentence instead of a table without rows. */
+  /** The sentence to print if there are no rows. */
   readonly empty: string;
 }
 
@@ -22,7 +22,7 @@ export interface TextView<Row> {
   readonly show: (row: Row) => string;
 }
 
-/** The same in a pipe as on a terminal: a script, a payload. */
+/** Output that is the same in a pipe and on a terminal, such as a script or a payload. */
 export interface PlainView<Row> {
   readonly kind: 'plain';
   readonly show: (row: Row) => string | Uint8Array;

@@ -18,7 +18,7 @@ const passwordStdin = flag('Read the password from stdin instead of asking');
 export const register = defineCommand({
   name: 'register',
   summary: 'Create an account',
-  details: 'Where registration is closed an admin who is logged in makes one for somebody else.',
+  details: 'If registration is closed, only a logged-in admin can create accounts.',
   arguments: { username: one('Name of the user') },
   options: { passwordStdin },
   examples: ['chasqui register ana', 'chasqui register ci --password-stdin < password-file'],
@@ -60,7 +60,7 @@ export const login = defineCommand({
   summary: 'Log in and save the connection as a context',
   details: [
     'The context is the one that --context names, or the current one; with --url alone it is named after the address. It becomes the current one.',
-    'With --data you are admin: whoever may read the data folder of a node needs no password. The context is local, or local-2 and so on where that name belongs to another node; --context names another one.',
+    'With --data you log in as admin without a password. This needs read access to the data folder of the node. The context is local, or local-2 and so on where that name belongs to another node; --context names another one.',
   ].join('\n'),
   arguments: { username: optional('Name of the user') },
   options: {
@@ -119,7 +119,7 @@ async function learnNodes(name: string, { common, call }: CommandContext): Promi
 }
 
 async function askUsername({ shell, signal }: CommandContext, saved: string | undefined): Promise<string> {
-  if (!canAsk(shell)) throw usageError('Without a terminal to ask at, name the user: chasqui login USER.');
+  if (!canAsk(shell)) throw usageError('Without a terminal, name the user: chasqui login USER.');
   const typed = (await shell.ask(saved === undefined ? 'User: ' : `User [${saved}]: `, signal))?.trim();
   const username = typed === '' ? saved : typed;
   if (username === undefined) throw usageError('No user was named.');
@@ -132,7 +132,7 @@ interface LoggedOut {
 
 export const logout = defineCommand({
   name: 'logout',
-  summary: 'End the session; its tokens are void at once',
+  summary: 'End the session and revoke its tokens',
   arguments: {},
   options: {},
   examples: ['chasqui logout', 'chasqui logout --context here'],

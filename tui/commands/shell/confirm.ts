@@ -16,7 +16,7 @@ export async function confirm(
   question: () => string | Promise<string>,
 ): Promise<void> {
   if (yes) return;
-  if (!canAsk(shell)) throw new CommandError('not_confirmed', 'Without a terminal to ask at, this needs --yes.');
+  if (!canAsk(shell)) throw new CommandError('not_confirmed', 'Without a terminal, this needs --yes.');
   const answer = await shell.ask(`${safeText(await question())} [y/N] `, signal);
   if (/^y(es)?$/i.test(answer?.trim() ?? '')) return;
   throw new CommandError('not_confirmed', 'Nothing was changed.');

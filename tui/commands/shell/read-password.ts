@@ -20,8 +20,7 @@ export function passwordReader(context: CommandContext, fromStdin: boolean): Pas
 
 function fromPrompt({ shell, signal }: CommandContext): PasswordReader {
   const readOptional = async (question: string): Promise<string | undefined> => {
-    if (!canAsk(shell))
-      throw usageError('Without a terminal to ask at, the password comes from stdin: use --password-stdin.');
+    if (!canAsk(shell)) throw usageError('Without a terminal, the password comes from stdin: use --password-stdin.');
     return (await shell.askSecret(`${question}: `, signal)) || undefined;
   };
   const read = async (question: string): Promise<string> => {

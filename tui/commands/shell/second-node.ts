@@ -10,7 +10,7 @@ export const secondNode = 'CHASQUI_SECOND_NODE';
  */
 export function followFirstNode(): void {
   if (process.env[secondNode] === undefined) return;
-  delete process.env[secondNode]; // Not for the programs that this one starts.
+  delete process.env[secondNode]; // Child processes must not inherit it.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
   process.channel?.unref();
 }

@@ -8,9 +8,9 @@ import { plain, table, text as textView, type View } from '../print/view.ts';
 
 /** Options for the scope and the lifetime of a token. */
 export const tokenOptions = {
-  for: text('pattern', 'Names of queues, topics and subscriptions: one, or how they begin and *; default all'),
+  for: text('pattern', 'Name of a queue, topic or subscription, or a prefix followed by *; default all'),
   ...rightOptions,
-  expires: duration('So long it lives; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
+  expires: duration('Lifetime; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
 };
 
 export const ls = defineCommand({
@@ -37,10 +37,10 @@ export const create = defineCommand({
   name: 'token create',
   summary: 'Make a token for a program',
   details: [
-    'It acts as you, and does no more than it is told here. It ends when it expires or is removed, and when an admin disables you or resets your password.',
-    'The program has it in CHASQUI_TOKEN. It is never shown again.',
+    'The token acts as you, limited to the rights given here. It ends when it expires or is removed, and when an admin disables you or resets your password.',
+    'Pass it to the program in CHASQUI_TOKEN. It is shown only once.',
   ].join('\n'),
-  arguments: { name: one('What it is for') },
+  arguments: { name: one('Name of the token') },
   options: {
     ...tokenOptions,
     raw: flag('Write only the token, also in a pipe'),
@@ -53,19 +53,19 @@ export const create = defineCommand({
   view: ({ raw }): View<NewServiceToken> =>
     raw ? plain(({ token }) => `${token}\n`) : textView(({ token }: NewServiceToken) => token),
   async run({ args: { name }, options, context: { client, call } }) {
-    const wish = defined({ pattern: options.for, lifetimeMs: options.expires });
-    return (await client()).tokens.create({ name, rights: toRights(options), ...wish }, call);
+    const request = defined({ pattern: options.for, lifetimeMs: options.expires });
+    return (await client()).tokens.create({ name, rights: toRights(options), ...request }, call);
   },
 });
 
 export const rm = defineCommand({
   name: 'token rm',
-  summary: 'Remove a token: it is worth nothing at once',
-  arguments: { id: one('As chasqui token ls shows it') },
+  summary: 'Revoke a token at once',
+  arguments: { id: one('Id of the token, from chasqui token ls') },
   options: {},
   examples: ['chasqui token rm mS2dQ0s6R1yqgIhJtQm9aQ'],
   client: true,
-  view: () => textView(({ id }: { readonly id: string }) => `Token ${id} is worth nothing any more.`),
+  view: () => textView(({ id }: { readonly id: string }) => `Token ${id} is revoked.`),
   async run({ args: { id }, context: { client, call } }) {
     await (await client()).tokens.remove(id, call);
     return { id };

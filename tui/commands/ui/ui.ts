@@ -19,10 +19,10 @@ export const ui = defineCommand({
   name: 'ui',
   summary: 'Open the screen on the current context',
   details:
-    'What the program opens when no command is named. When no node is known, or the local one does not run, it offers to start one. Whoever is not logged in does so on the screen, or makes an account there.',
+    'This is the default command. If no broker is running, it offers to start one. You can log in or register on the screen.',
   arguments: {},
   options: {
-    view: choice('name', views, 'What the list shows at first'),
+    view: choice('name', views, 'The view to open'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     snapshot: flag('Print the screen once, without a terminal, and end'),
     size: sizeOption,
@@ -90,10 +90,7 @@ async function needsNode({ common, shell }: CommandContext): Promise<boolean> {
 }
 
 async function wantsNode({ shell, signal }: CommandContext): Promise<boolean> {
-  const answer = await shell.ask(
-    'No node is known that runs. Start one on this machine? With n you name another one. [Y/n] ',
-    signal,
-  );
+  const answer = await shell.ask('No broker is running. Start one here? (n: connect to another) [Y/n] ', signal);
   if (answer !== undefined) return /^(y(es)?)?$/i.test(answer.trim());
   throw new CommandError('no_context', 'There is no node to look at: use chasqui up, or chasqui login --url URL.');
 }

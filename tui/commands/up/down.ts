@@ -18,7 +18,7 @@ const stopMs = 60_000;
 export const down = defineCommand({
   name: 'down',
   summary: 'Stop the node or cluster that runs on a data folder of this machine',
-  details: 'Requests that run are finished first, and all data stays. chasqui up starts it again.',
+  details: 'Running requests finish first, and all data stays. chasqui up starts it again.',
   arguments: {},
   options: { data: storeOptions.data, config: storeOptions.config },
   examples: ['chasqui down', 'chasqui down --data ./try-it'],

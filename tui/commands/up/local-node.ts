@@ -46,7 +46,7 @@ export async function readNote(data: string): Promise<LocalNode | undefined> {
     return typeof note.address === 'string' && typeof note.pid === 'number' ? (note as LocalNode) : undefined;
   } catch (error) {
     refuseWithoutRight(error, data);
-    return undefined; // No node, or one that was cut off: starting another says what is wrong.
+    return undefined; // The file is missing or truncated. Starting a node reports any real problem.
   }
 }
 

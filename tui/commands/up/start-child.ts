@@ -50,9 +50,9 @@ export async function startChild(settings: ServeSettings, { signal, spawned }: S
   const stop = async (): Promise<void> => {
     if (hasEnded()) return;
     child.kill('SIGTERM');
-    const impatience = setTimeout(() => child.kill('SIGKILL'), stopMs);
+    const killTimer = setTimeout(() => child.kill('SIGKILL'), stopMs);
     await ended;
-    clearTimeout(impatience);
+    clearTimeout(killTimer);
   };
   const release = async (): Promise<void> => {
     await new Promise((sent) => child.send(stayMessage, sent));
@@ -64,17 +64,19 @@ export async function startChild(settings: ServeSettings, { signal, spawned }: S
     await stop();
     throw signal.aborted ? signal.reason : error;
   });
-  if (first === undefined) throw new CommandError('node_failed', lastWords(log));
+  if (first === undefined) throw new CommandError('node_failed', exitReason(log));
   const [{ addresses }] = first as [{ readonly addresses: readonly string[] }];
-  const endReason = (): string | undefined => (hasEnded() ? lastWords(log, child.signalCode) : undefined);
+  const endReason = (): string | undefined => (hasEnded() ? exitReason(log, child.signalCode) : undefined);
   return { address: addresses[0]!, pid: child.pid!, ended, stop, release, endReason };
 }
 
 /** Finds the reason for a node's exit in its log. A killed node logs none, so the signal is named instead. */
-function lastWords(log: NodeLog, signal: NodeJS.Signals | null = null): string {
+function exitReason(log: NodeLog, signal: NodeJS.Signals | null = null): string {
   const tail = log.tail();
   const said = tail.findLast((line) => line.startsWith('chasqui: '))?.replace(/^chasqui: (.*) \(\w+\)$/, '$1');
   const more = `see ${log.file}`;
   if (said === undefined && signal !== null) return `${signal} ended it (${more})`;
-  return said === undefined ? `The node ended without a word; ${more}: ${tail.join(' / ')}` : `${said} (${more})`;
+  return said === undefined
+    ? `The node exited without an error message; ${more}: ${tail.join(' / ')}`
+    : `${said} (${more})`;
 }

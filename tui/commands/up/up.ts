@@ -19,13 +19,13 @@ export const up = defineCommand({
   summary: 'Start a node here, or find the one that runs, and open the screen on it',
   details: [
     'Leaving the screen stops a node that was started for it; the data stays. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen.',
-    'The context local is made to reach it as admin.',
-    'With --nodes it is a cluster on this machine, over a ZooKeeper that is started, too, or named with --coordinator. Of two nodes both have every message before it is confirmed: no disk is the only one, but sends stop while one is away. Three go on without one.',
+    'The context local is saved, logged in as admin.',
+    '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. Two nodes both store each message before it is confirmed, so sends stop while one is down. Three nodes keep working without one.',
   ].join('\n'),
   arguments: {},
   options: {
     ...nodeOptions,
-    nodes: integer(`Start so many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
+    nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
   },
   examples: ['chasqui up', 'chasqui up --data ./try-it', 'chasqui up --nodes 3'],
   client: false,

@@ -19,7 +19,7 @@ export const ls = defineCommand({
   name: 'user ls',
   summary: 'List users; for admins',
   arguments: {},
-  options: { ...namesOptions, count: integer('At most so many') },
+  options: { ...namesOptions, count: integer('Maximum number to list') },
   examples: ['chasqui user ls', "chasqui user ls --json | jq -r 'select(.admin).username'"],
   client: true,
   view: () => userTable,
@@ -32,7 +32,7 @@ export const ls = defineCommand({
   },
 });
 
-interface Alteration {
+interface UserChange {
   readonly verb: string;
   readonly summary: string;
   readonly details?: string;
@@ -41,10 +41,10 @@ interface Alteration {
 }
 
 /** Defines a command that applies a fixed change to a user. */
-const alteration = ({ verb, patch, done, ...told }: Alteration): AnyCommand =>
+const patchCommand = ({ verb, patch, done, ...help }: UserChange): AnyCommand =>
   defineCommand({
     name: `user ${verb}`,
-    ...told,
+    ...help,
     arguments: { username: one('Name of the user', 'user') },
     options: {},
     examples: [`chasqui user ${verb} ana`],
@@ -55,7 +55,7 @@ const alteration = ({ verb, patch, done, ...told }: Alteration): AnyCommand =>
     },
   });
 
-export const disable = alteration({
+export const disable = patchCommand({
   verb: 'disable',
   summary: 'Lock a user out; for admins',
   details:
@@ -64,25 +64,25 @@ export const disable = alteration({
   done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} have ended`,
 });
 
-export const enable = alteration({
+export const enable = patchCommand({
   verb: 'enable',
   summary: 'Let a disabled user in again; for admins',
   patch: { disabled: false },
   done: 'may log in',
 });
 
-export const promote = alteration({
+export const promote = patchCommand({
   verb: 'promote',
   summary: 'Make a user an admin; for admins',
   patch: { admin: true },
   done: 'is an admin',
 });
 
-export const demote = alteration({
+export const demote = patchCommand({
   verb: 'demote',
-  summary: 'Make an admin a user like others; for admins',
+  summary: 'Make an admin an ordinary user; for admins',
   patch: { admin: false },
-  done: 'is no admin',
+  done: 'is not an admin',
 });
 
 interface Changed {
@@ -100,7 +100,7 @@ export const passwd = defineCommand({
     'After a change your other sessions end, and your tokens for programs stay. After a reset all sessions and tokens of the user end.',
     'An admin needs no current password: press Enter, or give only the new one on stdin.',
   ].join('\n'),
-  arguments: { username: optional('Whose; default your own', 'user') },
+  arguments: { username: optional('Name of the user; default your own', 'user') },
   options: {
     passwordStdin: flag(
       'Read the current and the new password from stdin, a line each; for another user only the new one',

@@ -65,8 +65,8 @@ async function untilGone(processes: readonly ClusterProcess[], { signal, note }:
       .map(({ name, pid }) => `${name} (process ${pid})`)
       .join(', ');
   if (left().length === 0) return;
-  note(`waiting until what was started here before has ended: ${text()}`);
+  note(`waiting for processes of an earlier start to exit: ${text()}`);
   const gone = await pollUntil(async () => left().length === 0 || undefined, { deadlineMs: endingMs, signal });
   if (gone === undefined)
-    throw new CommandError('data_in_use', `What was started here before still runs: ${text()}; end it first.`);
+    throw new CommandError('data_in_use', `Processes of an earlier start still run: ${text()}. Stop them first.`);
 }

@@ -54,13 +54,13 @@ test('one that cannot be started, or ends at once each time, is given up with a 
   const refused = keep(() => Promise.reject(new Error('no port')));
   refused.servers[0]!.end();
   await waitUntil('it is given up', () => refused.told.length === 2);
-  assert.match(refused.told[1]!, /^ZooKeeper stays away, .*: no port$/);
+  assert.match(refused.told[1]!, /^ZooKeeper stays down, .*: no port$/);
   await refused.kept.stop();
 
   const { kept, servers, told } = keep();
   await waitUntil('it is given up', () => {
     servers.at(-1)!.end();
-    return told.some((text) => text.startsWith('ZooKeeper stays away'));
+    return told.some((text) => text.startsWith('ZooKeeper stays down'));
   });
   assert.is(servers.length, 6);
   await kept.stop();

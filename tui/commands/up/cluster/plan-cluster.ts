@@ -68,6 +68,6 @@ export function planCluster(count: number, typed: NodeOptions, env: Env): Cluste
   // Validate the settings before any process starts.
   const { cluster } = plan.settings('n1', plan.coordinator ?? 'zookeeper://127.0.0.1', anySecret);
   if (cluster!.copies > count)
-    throw usageError(`--copies ${cluster!.copies} with --nodes ${count}: there are not so many.`);
+    throw usageError(`--copies ${cluster!.copies} with --nodes ${count}: each copy needs its own node.`);
   return plan;
 }

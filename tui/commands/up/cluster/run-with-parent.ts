@@ -52,13 +52,13 @@ export async function runWithParent(command: readonly string[], log: NodeLog): P
     detached: true,
   });
   const stdin = shell.stdin!;
-  stdin.on('error', () => {}); // It ended first.
+  stdin.on('error', () => {}); // The shell may have exited already.
   let hasEnded = false;
   let endSignal: string | undefined;
   const ended = once(shell, 'exit').then(([status]: unknown[]) => {
     hasEnded = true;
     endSignal = signalIn(status);
-    stdin.destroy(); // The watcher, if it is still there, has nobody to watch.
+    stdin.destroy(); // Ends the script's watcher, if it still runs.
   });
   const first = once(createInterface(shell.stdout!), 'line');
   const line = await Promise.race([first.then(([text]) => text as string), ended]);

@@ -134,7 +134,7 @@ function describe(coordinator: string, members: readonly Member[], zookeeper?: L
   return { coordinator, zookeeper: { address, pid: process.pid, data }, nodes };
 }
 
-interface Parts {
+interface Processes {
   readonly members: readonly Member[];
   readonly secret: Secret;
   readonly zookeeper: { stop(): Promise<void> } | undefined;
@@ -142,7 +142,7 @@ interface Parts {
 
 function keepAll(
   serving: ServingCluster,
-  { members: first, secret, zookeeper }: Parts,
+  { members: first, secret, zookeeper }: Processes,
   { claim, lost }: StartOptions,
 ): LocalCluster {
   const members = new ClusterMembers(first, {

@@ -139,6 +139,6 @@ export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: Keepi
     startAgain: async (signal) => toRunning(await startAgain(signal)),
     hasEnded: (why) => tell(`ZooKeeper has ended, the nodes go on, and it is started again: ${why}`),
     servesAgain: ({ address }) => tell(`ZooKeeper serves again at ${address}`),
-    isGivenUp: (why) => tell(`ZooKeeper stays away, so nothing is repaired until all is stopped and started: ${why}`),
+    isGivenUp: (why) => tell(`ZooKeeper stays down, so failover does not work until you restart the cluster: ${why}`),
   });
 }

@@ -113,7 +113,7 @@ test('kill -9 of up leaves no process behind, and the next up waits for them and
     await client.queue('orders').send({ payload: 'kept' });
     first.up.child.kill('SIGKILL');
     const second = await rig.up('--nodes', '3');
-    assert.match(second.up.err(), 'waiting until what was started here before has ended: ');
+    assert.match(second.up.err(), 'waiting for processes of an earlier start to exit: ');
     const earlier = [first.row.zookeeper!, ...first.row.nodes].map(({ pid }) => pid);
     assert.equal(
       rig.left().filter((pid) => earlier.includes(pid)),

@@ -2,32 +2,32 @@ import type { CallOptions, Chasqui } from '../../client/client.ts';
 import { hasCode } from '../connection/has-code.ts';
 
 /** A queue, topic or subscription of the demo. The demo removes only those that it created. */
-interface Piece {
+interface DemoResource {
   readonly info: (client: Chasqui, call: CallOptions) => Promise<unknown>;
   readonly make: (client: Chasqui, call: CallOptions) => Promise<unknown>;
   readonly remove: (client: Chasqui, call: CallOptions) => Promise<void>;
 }
 
-const queue = (name: string, maxAttempts: number): Piece => ({
+const queue = (name: string, maxAttempts: number): DemoResource => ({
   info: ({ queues }, call) => queues.info(name, call),
   make: ({ queues }, call) => queues.create({ name, maxAttempts }, call),
   remove: ({ queues }, call) => queues.remove(name, call),
 });
 
-const topic = (name: string, partitions: number): Piece => ({
+const topic = (name: string, partitions: number): DemoResource => ({
   info: ({ topics }, call) => topics.info(name, call),
   make: ({ topics }, call) => topics.create({ name, partitions, retentionMs: 3_600_000 }, call),
   remove: ({ topics }, call) => topics.remove(name, call),
 });
 
 /** A demo subscription. Its messages expire, because the demo may run for long and some have no consumer. */
-const subscription = (name: string, filter: string): Piece => ({
+const subscription = (name: string, filter: string): DemoResource => ({
   info: ({ subscriptions }, call) => subscriptions.info(name, call),
   make: ({ subscriptions }, call) => subscriptions.put(name, { filter, ttlMs: 300_000 }, call),
   remove: ({ subscriptions }, call) => subscriptions.remove(name, call),
 });
 
-const scenery: readonly Piece[] = [
+const resources: readonly DemoResource[] = [
   queue('demo.orders', 3),
   queue('demo.mail', 5),
   queue('demo.thumbnails', 5),
@@ -39,25 +39,29 @@ const scenery: readonly Piece[] = [
 ];
 
 /** Creates the missing demo resources and returns them. */
-export async function makeScenery(client: Chasqui, call: CallOptions): Promise<readonly Piece[]> {
-  const made: Piece[] = [];
-  for (const piece of scenery) {
+export async function createDemoResources(client: Chasqui, call: CallOptions): Promise<readonly DemoResource[]> {
+  const made: DemoResource[] = [];
+  for (const resource of resources) {
     try {
-      await piece.info(client, call);
+      await resource.info(client, call);
     } catch (error) {
       if (!isMissing(error)) throw error;
-      await piece.make(client, call);
-      made.push(piece);
+      await resource.make(client, call);
+      made.push(resource);
     }
   }
   return made;
 }
 
 /** Removes resources in reverse order, so subscriptions go before their topics. Ignores those that are already gone. */
-export async function removeScenery(client: Chasqui, made: readonly Piece[], call: CallOptions): Promise<void> {
-  for (const piece of made.toReversed()) {
+export async function removeDemoResources(
+  client: Chasqui,
+  made: readonly DemoResource[],
+  call: CallOptions,
+): Promise<void> {
+  for (const resource of made.toReversed()) {
     try {
-      await piece.remove(client, call);
+      await resource.remove(client, call);
     } catch (error) {
       if (!isMissing(error)) throw error;
     }

@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
  * Collects items into batches without a timer. When idle, it sends at the end of the current event loop turn. Items
  * added while a batch is in flight form the next batch. Batches go one at a time, in order.
  */
-export class Gatherer<Item> {
+export class Batcher<Item> {
   readonly #sizeOf: (waiting: readonly Item[]) => number;
   readonly #deliver: (batch: Item[]) => Promise<void>;
   #waiting: Item[] = [];

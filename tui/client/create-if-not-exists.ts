@@ -20,7 +20,7 @@ interface Creation<View> {
 }
 
 /** Creates a queue or topic, or returns the existing one if its options match. */
-export async function createUnlessThere<View>(creation: Creation<View>): Promise<View> {
+export async function createIfNotExists<View>(creation: Creation<View>): Promise<View> {
   const { create, find, exists, wanted, optionsOf } = creation;
   try {
     return await create();
@@ -31,7 +31,7 @@ export async function createUnlessThere<View>(creation: Creation<View>): Promise
     const other = Object.keys(wanted).find((key) => wanted[key] !== undefined && wanted[key] !== options[key]);
     if (other === undefined) return found;
     const { about, status, requestId } = error;
-    const detail = `Its ${other} is ${options[other]}, not ${wanted[other]}.`;
+    const detail = `It already exists with ${other} ${options[other]}, not ${wanted[other]}.`;
     throw new ChasquiError(exists, { about, status, requestId, detail, cause: error });
   }
 }

@@ -23,10 +23,10 @@ test('with ifNotExists and other options the error names the first difference', 
     const again = { ifNotExists: true };
     await queues.create({ name: 'jobs', maxAttempts: 3 });
     const queue = await rejection(queues.create({ name: 'jobs', private: false, maxAttempts: 5, ttlMs: 9 }, again));
-    assert.equal([queue.code, queue.detail], ['queue_exists', 'Its maxAttempts is 3, not 5.']);
+    assert.equal([queue.code, queue.detail], ['queue_exists', 'It already exists with maxAttempts 3, not 5.']);
     await topics.create({ name: 'sales', partitions: 2 });
     const topic = await rejection(topics.create({ name: 'sales', partitions: 4 }, again));
-    assert.equal([topic.code, topic.detail], ['topic_exists', 'Its partitions is 2, not 4.']);
+    assert.equal([topic.code, topic.detail], ['topic_exists', 'It already exists with partitions 2, not 4.']);
   }));
 
 test.run();

@@ -11,7 +11,7 @@ import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { GroupView } from './group-kind.ts';
 
-interface HandOutOptions {
+interface OutputAckerOptions {
   readonly context: CommandContext;
   /** Whether to ack messages: `--ack`. */
   readonly ack: boolean;
@@ -40,9 +40,9 @@ const leaveAfterMs = 250;
  * There a line counts as read when a full buffer was written after it, or after a second in which the pipe was not
  * full. If a write shows that the reader has exited, all unread messages are released.
  */
-export class HandOut {
+export class OutputAcker {
   readonly #name: string;
-  readonly #options: HandOutOptions;
+  readonly #options: OutputAckerOptions;
   readonly #settler: Settler;
   readonly #keeper: LeaseKeeper | undefined;
   readonly #pace = new Pace();
@@ -56,7 +56,7 @@ export class HandOut {
   readonly #lost = new Set<string>();
   #failure: unknown;
 
-  private constructor(name: string, messages: GroupMessages, options: HandOutOptions, leaseMs: number | undefined) {
+  private constructor(name: string, messages: GroupMessages, options: OutputAckerOptions, leaseMs: number | undefined) {
     this.#name = name;
     this.#options = options;
     this.#settler = new Settler(name, messages, settling);
@@ -65,11 +65,11 @@ export class HandOut {
   }
 
   /** With --ack and a pipe, leases are extended because the reader may be slow. */
-  static async open(groups: Groups<GroupView>, name: string, options: HandOutOptions): Promise<HandOut> {
+  static async open(groups: Groups<GroupView>, name: string, options: OutputAckerOptions): Promise<OutputAcker> {
     const { context, ack, lease } = options;
     const isKept = ack && context.shell.pipeBytes > 0;
     const leaseMs = isKept ? (lease ?? (await groups.info(name, context.call)).options.leaseMs) : undefined;
-    return new HandOut(name, groups.messages, options, leaseMs);
+    return new OutputAcker(name, groups.messages, options, leaseMs);
   }
 
   /** How many messages to fetch next. It follows the recent rate of writing. */
@@ -88,8 +88,8 @@ export class HandOut {
     );
     if (ack) for (const message of this.#waiting) this.#keeper?.hold(message, () => this.#lost.add(message.id));
     for (const [index, delivery] of batch.entries()) {
-      const tells = ack && context.shell.pipeBytes > 0 && isAll && index > 0 && index === batch.length - 1;
-      if (tells) await sleep(leaveAfterMs, context.signal);
+      const testsReader = ack && context.shell.pipeBytes > 0 && isAll && index > 0 && index === batch.length - 1;
+      if (testsReader) await sleep(leaveAfterMs, context.signal);
       this.#isWriting = true;
       yield delivery;
       this.#isWriting = false;

@@ -2,7 +2,7 @@ import { type Backoff, backoffMs } from './backoff.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { sleep } from './timers.ts';
 
-export interface PatienceOptions {
+export interface RetryBudgetOptions {
   readonly signal: AbortSignal;
   readonly backoff: Backoff;
   /** How long to keep trying until the first answer, in ms. */
@@ -12,14 +12,14 @@ export interface PatienceOptions {
 }
 
 /** Decides how long a consumer or a feed retries after temporary failures. */
-export class Patience {
-  readonly #options: PatienceOptions;
+export class RetryBudget {
+  readonly #options: RetryBudgetOptions;
   #failures = 0;
   #triedSince = performance.now();
   #askedSince = this.#triedSince;
   #answered = false;
 
-  constructor(options: PatienceOptions) {
+  constructor(options: RetryBudgetOptions) {
     this.#options = options;
   }
 

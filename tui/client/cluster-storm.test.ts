@@ -19,13 +19,13 @@ const queues = 6;
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 const queueOf = (payload: number): string => `q${payload % queues}`;
 
-/** Three nodes before one log. Which partitions have no leader, which requests are done late, which nodes are up: the dice say. */
+/** Three scripted nodes that share one log. Lost leaders, late requests and crashes come at random. */
 class StormyCluster {
   readonly log = new ScriptedLog();
   readonly #roll: Roll;
-  /** Requests whose client was cut off and which are done later all the same. */
+  /** Requests that take effect later, although their connection was cut. */
   readonly #late: (() => void)[] = [];
-  /** Partitions without a leader, and for how many requests still. */
+  /** Maps each leaderless partition to the number of requests until it has a leader again. */
   readonly #leaderless = new Map<number, number>();
   #moving: Promise<void> = Promise.resolve();
 
@@ -33,7 +33,7 @@ class StormyCluster {
     this.#roll = roll;
   }
 
-  /** All that was begun has come to its end. */
+  /** Resolves when all pending work has finished. */
   async settled(): Promise<void> {
     await this.#moving;
     for (const doIt of this.#late.splice(0)) doIt();
@@ -63,7 +63,7 @@ class StormyCluster {
     return fates[this.#roll(25)]?.() ?? this.#accept(asked);
   }
 
-  /** What befalls the cluster, whoever asks. */
+  /** Injects faults that do not depend on the request. */
   #misfortunes(nodes: readonly MemberNode[]): void {
     if (this.#roll(4) === 0) this.#late.shift()?.();
     for (const [partition, left] of this.#leaderless) {
@@ -74,7 +74,7 @@ class StormyCluster {
     if (this.#roll(15) === 0) this.#move(nodes[this.#roll(nodes.length)]!, nodes);
   }
 
-  /** Kills a node, or brings it back: the last one at another address. One that the client was given stays. */
+  /** Kills or restarts a node. The last node restarts at a new address. One configured node always stays up. */
   #move(node: MemberNode, nodes: readonly MemberNode[]): void {
     this.#moving = this.#moving.then(async () => {
       if (!node.isUp) await (node === nodes.at(-1) ? node.start() : node.restart());
@@ -87,7 +87,7 @@ class StormyCluster {
     return { drop: true };
   }
 
-  /** Partition by partition: done, or refused where there is no leader; of `unknownAs` done without the node knowing. */
+  /** Accepts messages, except in leaderless partitions. With `unknownAs`, accepted messages get that error. */
   #accept(asked: Asked, unknownAs?: 'outcome_unknown'): Scripted {
     const partitionAt = (message: Message) => partitionOfQueue(message.queue, 32);
     const all: Message[] = asked.body.messages;
@@ -106,7 +106,7 @@ class StormyCluster {
   }
 }
 
-/** Sends in order, some while others are on their way; gives back the outcomes in the same order. */
+/** Sends in order, partly concurrently. Returns the outcomes in the same order. */
 async function sendAll(client: Chasqui, roll: Roll) {
   const sent: Promise<unknown>[] = [];
   for (let payload = 0; payload < messagesPerSeed; payload++) {
@@ -151,12 +151,12 @@ function judge(seed: number, log: ScriptedLog, outcomes: readonly PromiseSettled
   }
 }
 
-test('whatever befalls three nodes, each message is there once, in order, and confirmed', async () => {
+test('under random faults of three nodes, each message is confirmed and stored once, in order', async () => {
   const seeds = Number(process.env.STORM_SEEDS ?? 10);
   for (let seed = 1; seed <= seeds; seed++) await storm(seed);
 });
 
-test('the same with a seed of today', async () => {
+test('messages also survive the faults of a fresh seed', async () => {
   const seed = Number(process.env.STORM_SEED ?? Math.floor(Math.random() * 2 ** 31));
   console.log(`STORM_SEED=${seed}`);
   await storm(seed);

@@ -47,7 +47,7 @@ test('a context can be forgotten; without the current one there is none', () =>
     assert.equal(await store.read(), { contexts: {} });
   }));
 
-test('names of every kind are only names', () =>
+test('unusual context names have no special meaning', () =>
   withStore(async (store) => {
     for (const name of ['__proto__', 'constructor', 'ä b']) await store.save(name, local);
     for (const name of ['__proto__', 'constructor', 'ä b']) assert.equal((await store.get(name)).context, local);
@@ -74,7 +74,7 @@ test('a damaged file is named, and left as it is', () =>
     }
   }));
 
-test('changes that meet follow each other', () =>
+test('concurrent changes are applied one after the other', () =>
   withStore(async (store) => {
     const names = Array.from({ length: 20 }, (_, n) => `c${n}`);
     await Promise.all(names.map((name) => new ContextStore(store.folder).save(name, local)));
@@ -108,7 +108,7 @@ test('a client of a context saves what it renews, and the next client uses it', 
       withStore((store) =>
         withEnvironment({ CHASQUI_CONFIG_DIR: store.folder }, async () => {
           await store.save('local', { ...local, nodes: [node.url] });
-          // As many processes would: each with a client of its own, at the same moment.
+          // Several clients refresh at once, as separate processes would.
           const clients = await Promise.all(Array.from({ length: 5 }, () => connect()));
           await Promise.all(clients.map((client) => client.users.me()));
           assert.is(refreshes, 1);

@@ -13,7 +13,7 @@ import { withEnvironment } from './test/with-environment.ts';
 const serve = () => ({ body: {} });
 const urlsOf = ({ nodes }: ClusterRig): string[] => nodes.map(({ url }) => url);
 
-/** After one call the client has learned what `nodes` are. */
+/** Makes one call and waits until the client has learned `nodes`. */
 async function learned(client: Chasqui, nodes: readonly string[]): Promise<void> {
   await client.users.me();
   const wanted = [...nodes].sort().join();
@@ -45,7 +45,7 @@ test('a client names a node that answers, not one that went away', () =>
     assert.is(client.answeringNode, second!.url);
   }));
 
-test('who asks what the cluster is learns by it, and asks once', () =>
+test('a call of cluster() also discovers the nodes, in one request', () =>
   withCluster(3, serve, async (rig) => {
     const client = await rig.connect();
     await client.cluster();
@@ -54,7 +54,7 @@ test('who asks what the cluster is learns by it, and asks once', () =>
     assert.is(rig.nodes.flatMap(({ askedWho }) => askedWho).length, 1);
   }));
 
-test('no call waits for it: not where the answer never comes, nor where it is a refusal', async () => {
+test('no call waits for a discovery that hangs or fails', async () => {
   const never = gate();
   for (const told of [{ bodyAfter: never.opened, body: {} }, { status: 500, body: 'x' }, { drop: true }]) {
     const node = new ScriptedNode(serve, () => told);
@@ -69,7 +69,7 @@ test('no call waits for it: not where the answer never comes, nor where it is a 
   never.open();
 });
 
-test('without a token nothing is asked: nobody would answer', () =>
+test('an anonymous client runs no discovery', () =>
   withCluster(2, serve, async (rig) => {
     const client = await rig.connect({ token: undefined });
     for (let n = 0; n < 3; n++) await client.sessions.logIn({ username: 'u', password: 'p' });
@@ -90,7 +90,7 @@ test('nodes that are draining or not live are left alone while there are others,
     assert.ok(second!.asked.length > 0);
   }));
 
-test('where all is to go through the named addresses nothing is learned', () =>
+test('with learnNodes off, only the configured addresses are used', () =>
   withCluster(2, serve, async (rig) => {
     const client = await rig.connect({ learnNodes: false });
     await client.users.me();
@@ -115,7 +115,7 @@ test('an address that was given is never forgotten, whatever the nodes say', () 
   withScriptedNode(serve, (aside) =>
     withCluster(2, serve, async (rig) => {
       const client = await rig.connect({ nodes: [rig.nodes[0]!.url, aside.url] });
-      // The one that is not of the cluster knows nobody.
+      // The node outside the cluster reports no members.
       for (let n = 0; n < 2; n++) await client.cluster();
       assert.is(client.nodes.length, 3);
       assert.ok(client.nodes.includes(aside.url));
@@ -124,7 +124,7 @@ test('an address that was given is never forgotten, whatever the nodes say', () 
     }),
   ));
 
-test('addresses that cannot be reached or are none cost nothing but a try', async () => {
+test('an unreachable or invalid learned address costs at most one try', async () => {
   let told: { address: string; live: boolean }[] = [];
   const node = new ScriptedNode(serve, () => ({ nodes: told }));
   await node.start();

@@ -16,10 +16,10 @@ import type { Retry } from './transport.ts';
 
 const fine: Scripted = { body: {} };
 const read = (client: Chasqui) => client.users.me();
-/** What must not be done twice. */
+/** A call that is not idempotent. */
 const write = (client: Chasqui) => client.queues.create({ name: 'q' });
 
-/** The first node that is asked answers so, all others serve; with what the client did then. */
+/** Gives `answer` to the first request and success to later ones. Returns how the client reacted. */
 async function afterFirst(answer: Scripted, ask: (client: Chasqui) => Promise<unknown>) {
   const retries: Retry[] = [];
   const asked: number[] = [];
@@ -46,7 +46,7 @@ async function afterFirst(answer: Scripted, ask: (client: Chasqui) => Promise<un
   return { outcome, again: paused, elsewhere: asked.length > 1 && asked[0] !== asked[1] };
 }
 
-/** What becomes of a read and of a write that cannot be repeated, when the first node answers with this code. */
+/** The expected handling of a read and of a non-idempotent write, by the first node's error code. */
 const courses: Partial<Record<ErrorCode, { read: string; write: string }>> = {
   shutting_down: { read: 'at once', write: 'at once' },
   catalog_unavailable: { read: 'at once', write: 'at once' },
@@ -62,7 +62,7 @@ const courses: Partial<Record<ErrorCode, { read: string; write: string }>> = {
   unreachable: { read: 'at once', write: 'never' },
 };
 
-test('the table of what is asked again: where, when, and what must not be', async () => {
+test('each error code is retried as the retry table says', async () => {
   for (const code of Object.keys(errorCatalogue) as ErrorCode[]) {
     const { read: ofRead, write: ofWrite } = courses[code] ?? { read: 'never', write: 'never' };
     const reading = await afterFirst(problem(code), read);
@@ -77,14 +77,14 @@ test('the table of what is asked again: where, when, and what must not be', asyn
   }
 });
 
-test('what passes only when someone makes room is asked again when the node says when', async () => {
+test('a refusal for lack of space is retried only if the node names a pause', async () => {
   for (const code of ['limit_reached', 'storage_full'] as const) {
     const { outcome, again } = await afterFirst(problem(code, { retryAfterMs: 5 }), write);
     assert.equal([outcome, again], ['done', 'later']);
   }
 });
 
-test('how long a node that goes away asks to wait concerns that node alone', async () => {
+test('the Retry-After of a stopping node applies to that node only', async () => {
   for (const code of ['shutting_down', 'catalog_unavailable'] as const) {
     const { outcome, again } = await afterFirst(problem(code, { retryAfterMs: 60_000 }), write);
     assert.equal([outcome, again], ['done', 'at once']);
@@ -98,13 +98,13 @@ test('an answer that is cut in its middle is a lost one: reads go elsewhere, of 
   assert.is((await afterFirst(cut, write)).outcome, 'outcome_unknown');
 });
 
-test('a code that is newer than this client, where it may pass, is an outcome that is not known', async () => {
+test('an unknown temporary error code becomes outcome_unknown', async () => {
   const newer = { status: 503, body: { code: 'no_quorum_of_disks', detail: 'Two of three are gone.' } };
   assert.is((await afterFirst(newer, read)).outcome, 'done');
   assert.is((await afterFirst(newer, write)).outcome, 'outcome_unknown');
 });
 
-test('something else at the address of a node is no answer: the next node gives it', async () => {
+test('a call fails over when a foreign server answers', async () => {
   const others: Scripted[] = [
     { status: 200, body: 'a page', headers: { 'content-type': 'text/html' } },
     { status: 404, body: 'not here' },
@@ -113,7 +113,7 @@ test('something else at the address of a node is no answer: the next node gives 
   for (const other of others) {
     assert.equal(await afterFirst(other, write), { outcome: 'done', again: 'at once', elsewhere: true });
   }
-  // A proxy: whether the node behind it did it is not known.
+  // A proxy's error does not tell whether the node acted.
   assert.is((await afterFirst({ status: 502, body: 'bad gateway' }, write)).outcome, 'outcome_unknown');
   assert.is((await afterFirst({ status: 502, body: 'bad gateway' }, read)).outcome, 'done');
 });
@@ -193,7 +193,7 @@ test('a node that is starting is not used before it says that it serves', async 
   });
 });
 
-test('a call that has little time says nothing about the node that did not answer within it', async () => {
+test('a short timeout does not mark a node as failed', async () => {
   const never = gate();
   let isSlow = true;
   const script: MemberScript = async (_, index) => {
@@ -214,7 +214,7 @@ test('a call that has little time says nothing about the node that did not answe
   });
 });
 
-test('calls that meet while a node dies all come to their end', () =>
+test('concurrent calls all finish while a node dies', () =>
   withCluster(
     3,
     () => fine,
@@ -228,14 +228,14 @@ test('calls that meet while a node dies all come to their end', () =>
   ));
 
 interface LeavingRig extends ClusterRig {
-  /** The next receive that waits or comes gets it. */
+  /** Adds a message for the next receive. */
   push(payload: number): void;
   /** The node ends its long-polls empty, and refuses from then on. */
   leave(index: number): void;
   rejoin(index: number): void;
 }
 
-/** Nodes that serve the same queue, of which one may go away in order. What is sent to it is in it. */
+/** Runs nodes that serve one shared queue. One of them can shut down cleanly. */
 async function withLeavingNode(action: (rig: LeavingRig) => Promise<void>): Promise<void> {
   const queue = new ScriptedQueue('jobs');
   const log = new ScriptedLog();
@@ -268,7 +268,7 @@ async function withLeavingNode(action: (rig: LeavingRig) => Promise<void>): Prom
   await withCluster(3, script, (rig) => action({ ...rig, push, leave, rejoin }));
 }
 
-test('nodes that are restarted in turn under load lose no call and hand out nothing twice', () =>
+test('a rolling restart under load loses no call and delivers nothing twice', () =>
   withLeavingNode(async ({ nodes, connect: open, leave, rejoin }) => {
     const client = await open();
     const stop = new AbortController();

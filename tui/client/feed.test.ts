@@ -11,7 +11,7 @@ const message = (n: number) => ({
   ...{ contentType: 'application/json', payload: n, queue: 'jobs' },
 });
 
-/** The messages of each answer, in turn; what is no page is answered as it is. */
+/** Scripts successive feed pages. Other responses are passed on unchanged. */
 function pages(...answers: (Partial<FeedPage> | Scripted)[]) {
   const asked: URLSearchParams[] = [];
   let at = 0;
@@ -24,7 +24,7 @@ function pages(...answers: (Partial<FeedPage> | Scripted)[]) {
   return { script, asked };
 }
 
-test('a feed hands out messages one by one, and goes on where it was', async () => {
+test('a feed yields messages one by one and continues from its cursor', async () => {
   const { script, asked } = pages({}, { messages: [message(1), message(2)] }, {}, { messages: [message(3)] });
   await withClient(script, async ({ client }) => {
     const seen: unknown[] = [];
@@ -86,7 +86,7 @@ test('topics, subscriptions and filters are looked at like queues', async () => 
   });
 });
 
-test('a lost answer, a refusal that passes and a node that forgot the feed do not end it', async () => {
+test('a feed survives a lost response, a temporary refusal and a node that forgot it', async () => {
   const { script, asked } = pages(
     {},
     { drop: true },
@@ -139,7 +139,7 @@ test('a feed ends with its signal, in the middle of a page too, and with its cli
   );
 });
 
-test('against a real node: what is sent is seen, also after a restart, which is told', () =>
+test('a feed on a real node continues after a restart and reports the gap', () =>
   withNodeAndClient(
     async (client, node) => {
       await client.queues.create({ name: 'jobs' });

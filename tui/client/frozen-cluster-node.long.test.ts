@@ -6,7 +6,7 @@ import { connect } from './client.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-/** On a machine with time to spare it is 2 to 4 s. It was 10 s and more when only the limit of each call ended the wait. */
+/** The pause is 2 to 4 s on an idle machine. Without probes it would be 10 s or more. */
 const pauseMsMax = 9_000;
 
 test('while one node is frozen, clients go on within seconds, with its queues too', () =>

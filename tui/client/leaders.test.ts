@@ -8,7 +8,7 @@ import { type ClusterRig, withCluster } from './test/with-cluster.ts';
 const partition = partitionOfQueue('jobs', 32);
 const other = partitionOfQueue('mail', 32);
 const receipt = { id: '1-1', partition: 1, offset: 1, copies: 3 };
-/** Everything is taken, and nothing is there. */
+/** Accepts every send and answers every receive with no messages. */
 const serve = ({ path, body }: Asked) =>
   path === messagePaths.all
     ? { status: 201, body: { results: body.messages.map(() => receipt) } }
@@ -16,14 +16,14 @@ const serve = ({ path, body }: Asked) =>
 
 const countsOf = ({ nodes }: ClusterRig, path: string) => nodes.map((node) => node.askedOf(path).length);
 
-/** A client that has learned who leads what. */
+/** A client that has learned the partition leaders. */
 async function connected(rig: ClusterRig) {
   const client = await rig.connect();
   await client.cluster();
   return client;
 }
 
-test('what is about one queue goes to the node that leads its partition', () =>
+test('calls on a queue go to the leader of its partition', () =>
   withCluster(3, serve, async (rig) => {
     rig.nodes[2]!.leads = [partition];
     const client = await connected(rig);
@@ -61,7 +61,7 @@ test('messages of one request that go to several partitions go to the nodes in t
     assert.equal(countsOf(rig, messagePaths.all), [2, 2]);
   }));
 
-test('where the leader cannot be had another node is asked at once', () =>
+test('another node is tried at once when the leader is down', () =>
   withCluster(3, serve, async (rig) => {
     const [, , leader] = rig.nodes;
     leader!.leads = [partition];

@@ -4,13 +4,13 @@ import { mayLearn, parseNodeAddress } from './node-address.ts';
 
 const address = (text: string) => parseNodeAddress(text)!;
 
-/** Whether `learned` may be used when the node at the first of `given` tells of it. */
+/** Whether `learned` is used when the first node of `given` reports it. */
 const isUsed = (learned: string, ...given: string[]): boolean => {
   const addresses = given.map(address);
   return mayLearn(address(learned), addresses[0]!, addresses);
 };
 
-test('an address is written in one way', () => {
+test('addresses are normalised', () => {
   assert.is(address('HTTP://Node-1:80/').url, 'http://node-1');
   assert.equal(address('https://proxy/chasqui/'), {
     url: 'https://proxy/chasqui',
@@ -19,7 +19,7 @@ test('an address is written in one way', () => {
   });
 });
 
-test('what a node cannot have is no address', () => {
+test('a URL that cannot belong to a node is refused', () => {
   for (const text of ['', 'localhost:7470', 'ftp://x', 'http://u:p@x', 'http://:p@x', 'http://x?y', 'http://x#y'])
     assert.is(parseNodeAddress(text), undefined, text);
 });
@@ -46,7 +46,7 @@ test('from another machine its own loopback address is not learned: here it is a
   assert.ok(isUsed('http://10.0.0.2', 'http://10.0.0.1'));
 });
 
-test('where a node listens everywhere it did not say where', () => {
+test('a wildcard address is not learned', () => {
   for (const everywhere of ['http://0.0.0.0:7470', 'http://[::]:7470']) assert.not.ok(isUsed(everywhere, 'http://a'));
 });
 

@@ -11,7 +11,7 @@ import { withNodeAndClient } from './test/with-node.ts';
 
 const contentType = 'application/json';
 
-/** What a feed shows of what `send` sends. */
+/** Collects `count` feed messages while `send` runs. */
 async function watch(client: Chasqui, count: number, send: () => Promise<unknown>): Promise<FeedMessage[]> {
   const opened = Promise.withResolvers<void>();
   const shown = (async () => {
@@ -68,7 +68,7 @@ test('json() rounds long integers unless they are asked for as bigint', () =>
     assert.equal(message!.json({ bigint: true }), { ...exact, s: '1688888483063664642', x: 1e20 });
   }));
 
-test('what holds bytes arrives as bytes', () =>
+test('binary payloads arrive as bytes', () =>
   withNodeAndClient(async (client) => {
     const queue = client.queue('q');
     await client.queues.create({ name: 'q' });

@@ -29,7 +29,7 @@ function movedKey(before: number, after: number): string {
     .find((key) => place(key, before) !== place(key, after))!;
 }
 
-test('what is published says topic and path; the topic is asked for its partitions once', () =>
+test('a publish carries topic and path, and fetches the partition count once', () =>
   withTopic(async ({ client, node, sends }) => {
     const orders = client.topic('orders');
     const receipt = await orders.publish('eu/created', { payload: 1, key: 'order-42' });
@@ -51,7 +51,7 @@ test('what is published says topic and path; the topic is asked for its partitio
     assert.is(node.askedOf(infoPath).length, 1);
   }));
 
-test('each partition has numbers of its own, whatever goes to it: queues and topics, by key or by path', () =>
+test('each partition has its own sequence, shared by queues and topics', () =>
   withTopic(async ({ client, log }) => {
     const orders = client.topic('orders');
     for (const round of numbers(3)) {
@@ -97,7 +97,7 @@ test('a topic deleted and made again with another number of partitions gets what
     assert.ok(node.askedOf(infoPath).length >= 2);
   }));
 
-test('a lost answer and a topic made anew: whether it was accepted is not known, and is said not to be', async () => {
+test('a lost response and a recreated topic give outcome_unknown', async () => {
   let losing = true;
   await withTopic(
     async ({ client, log, sends }) => {
@@ -120,7 +120,7 @@ test('a lost answer and a topic made anew: whether it was accepted is not known,
   );
 });
 
-test('a node that cannot say where a topic lives is asked again; one that may not leaves others alone', async () => {
+test('a topic lookup is retried after a temporary error, and a forbidden one fails no other message', async () => {
   let fails = 2;
   const log = new ScriptedLog();
   log.makeTopic('orders', 3);
@@ -138,7 +138,7 @@ test('a node that cannot say where a topic lives is asked again; one that may no
   });
 });
 
-test('a name or a path that cannot be one is refused before anything is sent', () =>
+test('an invalid name or path is refused before anything is sent', () =>
   withTopic(async ({ client, node }) => {
     const message = { payload: 1 };
     assert.is((await rejection(client.topic('a/b').publish('x', message))).code, 'invalid_name');

@@ -56,7 +56,7 @@ test('queues are created, listed, changed, purged and deleted', () =>
     assert.equal([(await client.cluster()).partitionCount, (await client.ready()).status], [8, 'ok']);
   }));
 
-test('what is sent comes back as it was, and its state can be asked for', () =>
+test('a message arrives unchanged, and its status can be read', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs' });
     const jobs = client.queue('jobs');

@@ -21,7 +21,7 @@ async function untilAhead(queue: ScriptedQueue, loop: AsyncIterableIterator<Rece
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n + 1);
 
-test('the loop hands out messages one by one and ends with its signal', async () => {
+test('the loop yields messages one by one and ends with its signal', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2, 3);
   await withClient(queue.script, async ({ client }) => {
@@ -38,7 +38,7 @@ test('the loop hands out messages one by one and ends with its signal', async ()
   });
 });
 
-test('a message shows what it carries', async () => {
+test('a message exposes its payload and metadata', async () => {
   const delivery = {
     id: '3-9',
     lease: 'l',
@@ -78,7 +78,7 @@ test('a message shows what it carries', async () => {
   );
 });
 
-test('leaving the loop gives back what was not settled, of those handed out and those fetched ahead', async () => {
+test('leaving the loop releases unsettled and prefetched messages', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(...numbers(1_000));
   await withClient(queue.script, async ({ client }) => {
@@ -135,7 +135,7 @@ test('a message that has failed before is settled before the next one comes, unl
   });
 });
 
-test('what a node had begun to answer when the signal fired is given back', async () => {
+test('messages that arrive during an abort are released', async () => {
   const queue = new ScriptedQueue('jobs');
   const headersSent = gate();
   const body = gate();
@@ -160,7 +160,7 @@ test('what a node had begun to answer when the signal fired is given back', asyn
   );
 });
 
-test('settlements that meet share a request, and each has its own result', async () => {
+test('concurrent settlements share a request, and each has its own result', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2, 3, 4, 5, 6);
   queue.stale.add('lease-4');
@@ -236,7 +236,7 @@ test('a lease whose partition cannot answer is settled a little later, and holds
   );
 });
 
-test('a settlement that a node does not know the outcome of is asked again: settled by now, it is unknown to the end', async () => {
+test('a settlement with an unknown outcome is retried, and stays unknown if the lease is stale by then', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2);
   const unsure = new Set(['lease-1', 'lease-2']);
@@ -278,7 +278,7 @@ test('an ack whose answer was lost, and whose lease has ended since, is done whe
   );
 });
 
-test('who closes waits for what is still to be settled, as long as it may take', async () => {
+test('close waits for pending settlements until their timeout', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
   let troubles = 3;
@@ -334,7 +334,7 @@ test('the loop goes on through refusals and cut connections once it has begun', 
   );
 });
 
-test('a refusal that does not pass ends the loop with its error', async () => {
+test('a permanent refusal ends the loop with its error', async () => {
   await withClient(
     () => problem('queue_not_found', { detail: 'There is no queue named jobs.' }),
     async ({ client }) => {
@@ -347,7 +347,7 @@ test('a refusal that does not pass ends the loop with its error', async () => {
   );
 });
 
-test('the leases of messages fetched ahead are kept, and one that is lost all the same is not handed out', async () => {
+test('leases of prefetched messages are extended, and a message whose lease is lost is skipped', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.leaseMs = 1_000;
   queue.push(...numbers(1_000));
@@ -375,7 +375,7 @@ test('the leases of messages fetched ahead are kept, and one that is lost all th
   });
 });
 
-test('who leaves while no node answers does not wait for what comes back by itself', async () => {
+test('leaving during an outage does not wait long for releases', async () => {
   const queue = new ScriptedQueue('jobs');
   const never = gate();
   queue.push(1, 2);

@@ -70,13 +70,13 @@ test('without a rate nothing waits', async () => {
   );
 });
 
-test('it stops when nobody wants it any more', async () => {
+test('a cancelled redrive stops', async () => {
   const { calls, redriving } = rig({ wantedUntil: 1_000 });
   assert.is(await countOf({ ...redriving, pages: pageOf(100), perSecond: 10 }), calls.length);
   assert.is(calls.length, 10);
 });
 
-test('what somebody else has dealt with is passed over, and any other refusal ends it', async () => {
+test('a redrive skips messages that another client handled, and stops at any other refusal', async () => {
   const { redriving } = rig({ gone: ['1-3', '1-70'] });
   assert.is(await countOf({ ...redriving, pages: pageOf(120), perSecond: 1e9 }), 118);
   const redrive = () => Promise.reject(new ChasquiError('forbidden'));
@@ -106,7 +106,7 @@ test('a search tells how far it is also where it finds nothing, and ends with th
   assert.equal(cursors, [undefined, 'b', 'c']);
 });
 
-test('while a cluster is repaired it waits and goes on; what was done without an answer counts once', async () => {
+test('a redrive survives an outage and counts a batch with a lost response once', async () => {
   const { redriving } = rig();
   const done = new Set<string>();
   let tries = 0;
@@ -139,7 +139,7 @@ test('letters that went one by one before an outage are counted', async () => {
   assert.is(await countOf({ ...redriving, redrive, pages: pageOf(10), perSecond: 100 }), 10);
 });
 
-test('a cluster that stays away ends it with its reason, and whoever stops it meanwhile hears of no failure', async () => {
+test('a long outage fails a redrive with its reason, unless the redrive is cancelled first', async () => {
   const redrive = () => Promise.reject(new ChasquiError('partition_unavailable'));
   const { redriving } = rig();
   const given = countOf({ ...redriving, redrive, pages: pageOf(10), perSecond: 100 });

@@ -11,7 +11,7 @@ import { withClient } from './test/with-client.ts';
 const refusedEach = (asked: Asked, code: 'partition_unavailable' | 'too_many_requests' | 'outcome_unknown'): Scripted =>
   problem(code, { results: asked.body.messages.map(() => ({ error: { code } })) });
 
-/** A node on its worst day: loses answers before and after the work, refuses, forgets, does not know. */
+/** A faulty node: it loses responses before and after the work, refuses messages and forgets producers. */
 function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: Asked) => Scripted {
   const accept = (asked: Asked) => log.accept(asked, () => (roll(15) === 0 ? 'too_many_requests' : undefined));
   const withoutWork: ((asked: Asked) => Scripted)[] = [
@@ -34,7 +34,7 @@ function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: As
   };
 }
 
-/** Of some messages the node does not know what became of them. */
+/** Replaces some results with `outcome_unknown`. */
 function forgettingSome(answer: Scripted, roll: (below: number) => number): Scripted {
   const { results } = answer.body as { results: unknown[] };
   const unknown = { error: { code: 'outcome_unknown' } };
@@ -91,23 +91,23 @@ async function storms(make: (log: ScriptedLog, roll: (below: number) => number) 
     unknown += one.unknown;
   }
   assert.is(confirmed + unknown, 15 * 120);
-  // The client gives up on knowing only where a node forgot the producer between two tries, or left a hole.
+  // An outcome stays unknown only if the node forgot the producer between two tries, or left a gap.
   assert.ok(confirmed > unknown, `${confirmed} confirmed, ${unknown} unknown`);
 }
 
-test('whatever a node does, what is confirmed is there once, and nothing is there twice', () =>
+test('under random faults, confirmed messages are stored and none is duplicated', () =>
   storms((log, roll) => ({
     script: worstDay(log, roll),
     send: (client, payload) => client.queue(`q${roll(5)}`).send({ payload }),
   })));
 
-test('the same with topics of several partitions, by key, among queues', () =>
+test('no message is lost or duplicated with partitioned topics among the queues', () =>
   storms((log, roll) => {
     for (const n of [0, 1, 2]) log.makeTopic(`t${n}`, 1 + n * 3);
     return { script: worstDay(log, roll), send: (client, payload) => sendAnywhere(client, payload, roll) };
   }));
 
-test('and with topics that are deleted and made anew with other partitions all the time', () =>
+test('no message is duplicated while topics are recreated with other partition counts', () =>
   storms((log, roll) => {
     const remake = () => log.makeTopic(`t${roll(3)}`, 1 + roll(8));
     for (const n of [0, 1, 2]) log.makeTopic(`t${n}`, 1 + n * 3);
@@ -123,7 +123,7 @@ test('and with topics that are deleted and made anew with other partitions all t
     };
   }));
 
-/** To a queue or a topic whose partitions overlap. */
+/** Sends to a random queue or topic. Their partitions overlap. */
 function sendAnywhere(client: Chasqui, payload: number, roll: (below: number) => number): Promise<Receipt> {
   const n = roll(6);
   if (n > 2) return client.queue(`t${n - 3}`).send({ payload });

@@ -32,7 +32,7 @@ test('a lone send goes out at once, with identity, and gives its receipt', async
   );
 });
 
-test('what is sent while a request is on its way is the next batch, across queues, at most 500', async () => {
+test('sends during a request form the next batch, across queues, at most 500', async () => {
   const log = new ScriptedLog();
   const first = gate();
   await withClient(
@@ -117,7 +117,7 @@ test('a refused message rejects its own promise only, and its number is not used
   );
 });
 
-test('several at once: the error says what became of each', async () => {
+test('the error of a list has the result of each message', async () => {
   await withClient(
     () => ({
       status: 207,
@@ -135,7 +135,7 @@ test('several at once: the error says what became of each', async () => {
   );
 });
 
-test('when none was accepted the problem still says why one by one', async () => {
+test('a fully refused batch still has a reason for each message', async () => {
   await withClient(
     (asked) => {
       const results = asked.body.messages.map((one: { payload: number }) => ({
@@ -154,7 +154,7 @@ test('when none was accepted the problem still says why one by one', async () =>
   );
 });
 
-test('a refusal that passes is tried again under a new number', async () => {
+test('a temporary refusal is retried with a new sequence number', async () => {
   const log = new ScriptedLog();
   let refusals = 2;
   await withClient(
@@ -182,7 +182,7 @@ test('where a partition has accepted nothing of a producer yet, a refusal is fol
   let refusals = 2;
   await withClient(
     (asked) => {
-      // The third try is done, and its answer lost: were its number not 0, nobody could say what became of it.
+      // The third try succeeds but loses its response. Only with sequence number 0 can a retry learn the outcome.
       if (refusals === 0) log.accept(asked);
       if (refusals-- === 0) return { drop: true };
       if (refusals < 0) return log.accept(asked);
@@ -311,7 +311,7 @@ test('a field that is wrong is refused before anything is sent', async () => {
         const error = await rejection(client.queue('orders').send(message as never));
         assert.equal([error.code, error.issues[0]?.path], ['invalid_request', path]);
       }
-      // What was forgotten is the commonest mistake of the first day.
+      // A missing `payload` is the most common beginner's mistake.
       assert.match(
         (await rejection(client.queue('q').send({ n: 1 } as never))).message,
         /write send\(\{ payload: … \}\)/,
@@ -351,7 +351,7 @@ test('bytes, text of another type and instants travel as the contract has them',
   );
 });
 
-test('beyond the bytes that may wait a send is refused; a list waits for room', async () => {
+test('a full send buffer refuses a single send and makes a list wait', async () => {
   const log = new ScriptedLog();
   const closed = gate();
   await withClient(
@@ -433,7 +433,7 @@ test('a send that times out on its way has an unknown outcome', async () => {
   );
 });
 
-test('closing waits for what was sent', async () => {
+test('close waits for pending sends', async () => {
   const log = new ScriptedLog();
   await withClient(
     (asked) => log.accept(asked),

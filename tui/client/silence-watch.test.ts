@@ -8,7 +8,7 @@ import type { Asked, Scripted } from './test/scripted-node.ts';
 import { withCluster } from './test/with-cluster.ts';
 import { unlessAborted } from './timers.ts';
 
-/** Of two nodes the first that is asked `path` answers nothing more, or only that path. */
+/** Runs two nodes. The first to get a request for `path` freezes, completely or for that path only. */
 async function askedAt(
   path: string,
   stops: 'everything' | 'the call',

@@ -32,7 +32,7 @@ class ScriptedSessions {
   }
 }
 
-test('a refresh token becomes an access token once, shared by the calls that meet', async () => {
+test('concurrent calls share one token refresh', async () => {
   const sessions = new ScriptedSessions();
   await withScriptedNode(sessions.script, async (node) => {
     const saved: Tokens[] = [];
@@ -124,7 +124,7 @@ test('a refresh token that has ended is the error of the call', async () => {
   });
 });
 
-/** As a cluster keeps sessions: the generation before gives the same successor again, one that is older ends the session. */
+/** Models token rotation: the previous token gives the same successor again, and an older one ends the session. */
 class StrictSessions {
   generation = 1;
   hasEnded = false;

@@ -29,7 +29,7 @@ test('topics are created, listed, changed, read and deleted', () =>
     assert.is((await rejection(topic.read().next())).code, 'topic_not_found');
   }));
 
-test('what a topic keeps is read page after page, from an offset or a time, by a filter', () =>
+test('a topic is read page by page, from an offset or a time, with a filter', () =>
   withNodeAndClient(async (client) => {
     await client.topics.create({ name: 'orders' });
     const orders = client.topic('orders');
@@ -124,7 +124,7 @@ test('a subscription does what a queue does: receive, work, settle, browse, redr
     assert.is((await rejection(sub.receive().next())).code, 'subscription_not_found');
   }));
 
-/** All that a subscription has, acked. */
+/** Receives and acks all messages of a subscription. */
 async function drain(client: Chasqui, name: string): Promise<number[]> {
   const got: number[] = [];
   for (;;) {

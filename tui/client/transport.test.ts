@@ -36,7 +36,7 @@ test('calls go to the nodes in turn', async () => {
   await withTwoNodes([serve, serve], async (first, second) => {
     await using client = await connect({ ...fast, nodes: [first.url, `${second.url}/`] });
     for (let n = 0; n < 20; n++) assert.equal(await client.users.me(), user);
-    // The question which nodes there are takes a turn, too.
+    // The discovery request takes a turn too.
     assert.ok(Math.abs(first.asked.length - second.asked.length) <= 2, `${first.asked.length} of 20`);
     assert.equal(client.nodes, [first.url, second.url]);
   });
@@ -51,7 +51,7 @@ test('a node that is not there is left out, for writes too', async () => {
         await using client = await connect({ ...fast, nodes: [dead, node.url], onRetry: (retry) => heard.push(retry) });
         for (let n = 0; n < 6; n++) await client.queues.create({ name: `q${n}` });
         assert.is(node.asked.length, 6);
-        // It rests after its first failure.
+        // The node is avoided after its first failure.
         assert.is(heard.length, 1);
         assert.equal([heard[0]!.node, heard[0]!.delayMs, heard[0]!.error.code], [dead, 0, 'unreachable']);
       },
@@ -86,7 +86,7 @@ test('reads are asked again after a cut connection', async () => {
   );
 });
 
-test('what may have been done is not done again: the outcome is unknown', async () => {
+test('a write that may have happened is not repeated, and its outcome is unknown', async () => {
   await withClient(
     () => ({ drop: true }),
     async ({ client, node }) => {
@@ -121,7 +121,7 @@ test('with an Idempotency-Key a batch is sent again', async () => {
   );
 });
 
-test('a refusal that passes is waited for as long as the node says, by writes too', async () => {
+test('reads and writes wait out a temporary refusal for as long as the node says', async () => {
   let refusals = 2;
   const heard: Retry[] = [];
   await withClient(
@@ -263,7 +263,7 @@ test('answers of a later version, and of something that is no node, become the n
         assert.is(error.code, code);
         if (code === 'invalid_request') assert.is(error.message, 'no_tea: Only coffee.');
       },
-      // A wait that does not fit: the first answer is the last.
+      // The backoff exceeds the timeout, so there is no retry.
       { timeoutMs: 1_000, backoff: { baseMs: 5_000, maxMs: 5_000 } },
     );
 });
@@ -331,7 +331,7 @@ test('a connection that fails before the request has sent nothing: the next node
   await withScriptedNode(
     () => ({ status: 201, body: {} }),
     async (node) => {
-      // TLS with a port that speaks none: connected, and not a byte of the request is sent.
+      // TLS to a plain port: the connection opens, but the request is never sent.
       await using client = await connect({ ...fast, nodes: [node.url.replace('http', 'https'), node.url] });
       await client.queues.create({ name: 'a' });
       await client.queues.create({ name: 'b' });
@@ -340,7 +340,7 @@ test('a connection that fails before the request has sent nothing: the next node
   );
 });
 
-test('what HTTP cannot carry is refused at once', async () => {
+test('a value that HTTP cannot carry is refused at once', async () => {
   await withClient(
     () => ({ body: user }),
     async ({ client, node }) => {
@@ -351,7 +351,7 @@ test('what HTTP cannot carry is refused at once', async () => {
   );
 });
 
-test('an address that is none is refused by name', async () => {
+test('an invalid address is refused and named', async () => {
   for (const nodes of ['localhost:7470', 'ftp://x', 'http://u:p@x', 'http://x?y', []])
     assert.is((await rejection(connect({ nodes }))).code, 'invalid_request');
 });

@@ -202,7 +202,7 @@ test('a handler may settle by itself', async () => {
   });
 });
 
-test('a failure that does not pass ends the work after its handlers', async () => {
+test('a permanent failure ends the work after its handlers', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
   const done = gate();
@@ -236,7 +236,7 @@ test('closing the client stops its work', async () => {
   });
 });
 
-test('work that can never begin fails within its patience', async () => {
+test('work that cannot start fails within its timeout', async () => {
   await withClient(
     () => problem('shutting_down'),
     async ({ client }) => {

@@ -8,7 +8,7 @@ import { type CommandRig, password, type Ran, runCommandLine, withCommands } fro
 
 const codes = Object.keys(errorCatalogue) as ErrorCode[];
 
-/** What the report of a command must say about a code: the code itself, the exit code and the sentence of the catalogue. */
+/** Asserts that a command reported the code with the catalogue's exit code and sentence. */
 function agrees(code: ErrorCode, { exitCode, err }: Ran): void {
   const { exit, sentence } = errorCatalogue[code];
   const report = JSON.parse(err.trimEnd().split('\n').at(-1)!) as {

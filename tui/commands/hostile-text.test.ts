@@ -8,11 +8,11 @@ import { runCommandLine, withCommands } from './test/with-commands.ts';
 /** Clears the screen, sets a title, reverses the text, and asks the terminal to answer as if somebody typed. */
 const hostile = 'a\u001b[2J\u001b]0;title\u0007\u202eb\u009b6n\r\u0008\u200bz';
 const terminal = { stdout: true, stderr: true };
-/** What a terminal would do, not show. */
+/** Characters that a terminal would execute. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are looked for
 const obeyed = /[\0-\x08\x0b-\x1f\x7f-\x9f\u200b\u202e]/;
 
-test('no command writes to a terminal what others wrote for it to obey', () =>
+test('no command passes control characters of other users to a terminal', () =>
   withCommands(async ({ run }) => {
     await run('queue create orders');
     await run('topic create shop');
@@ -45,7 +45,7 @@ test('no command writes to a terminal what others wrote for it to obey', () =>
     assert.ok(shown > 5, `${shown} of them showed the text`);
   }));
 
-test('nor what a node says that is none', async () => {
+test('no command passes control characters of a foreign server to a terminal', async () => {
   const server = createServer((_request, answer) => {
     answer.writeHead(400, { 'content-type': 'application/problem+json' });
     const issues = [{ path: hostile, message: hostile }];

@@ -7,7 +7,7 @@ import { type ClusterRig, withCluster } from '../client/test/with-cluster.ts';
 import { withEnvironment } from '../client/test/with-environment.ts';
 import { runCommandLine } from './test/with-commands.ts';
 
-/** Logs anyone in, and knows who it is. */
+/** Accepts every login and answers who is logged in. */
 function serve({ path }: Asked): Scripted {
   const expiresAt = new Date(Date.now() + 900_000).toISOString();
   if (path === clusterPaths.readyz) return { body: { status: 'ok' } };
@@ -25,7 +25,7 @@ async function withCommandsOnCluster(action: (rig: ClusterRig & { urls: string[]
   );
 }
 
-test('who has logged in at one node knows all, and needs that one no more', () =>
+test('a login learns all nodes, so the first node may go down', () =>
   withCommandsOnCluster(async ({ nodes, urls: [first, ...others] }) => {
     const login = await runCommandLine(`login eve --password-stdin --url ${first}`, { stdin: 'secret word' });
     assert.equal(login.rows[0].nodes, [first, ...others]);
@@ -52,7 +52,7 @@ test('logging out and in again keeps what was learned; another address begins an
     assert.equal([named, learned.includes(others[1])], [[others[0]], true]);
   }));
 
-test('several addresses, by option or variable: one that is down costs not even a word', () =>
+test('with several addresses, one that is down is skipped silently', () =>
   withCommandsOnCluster(async ({ nodes, urls: [first, second] }) => {
     await nodes[0]!.stop();
     for (let n = 0; n < 6; n++) {

@@ -63,7 +63,7 @@ function refused(...argv: string[]): string {
   throw new Error(`${argv.join(' ')} was accepted`);
 }
 
-test('every option that is absent has its value all the same', () => {
+test('an absent option gets its default value', () => {
   const { command, args, options, common } = run('queue', 'send', 'orders', '{}');
   assert.is(command.name, 'queue send');
   assert.equal(args, { queue: 'orders', payload: '{}' });
@@ -125,7 +125,7 @@ test('an option of its own is not taken for the common one of the same name', ()
   assert.is(parsed.kind === 'run' && parsed.common.timeout, undefined);
 });
 
-test('what is wrong is said in one sentence that names the place and where to read on', () => {
+test('a usage error is one sentence that names the option and the help command', () => {
   const cases: [string, RegExp][] = [
     ['queue send', /^Missing required argument 'queue'; see chasqui queue send --help\.$/],
     ['queue send a b c', /^Too many arguments.*see chasqui queue send --help\.$/],

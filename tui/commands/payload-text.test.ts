@@ -9,7 +9,7 @@ import { withCommands } from './test/with-commands.ts';
 
 const latin1 = (text: string) => Buffer.from(text).toString('latin1');
 
-test('what is typed, or in a file, is received as it was: hashes, versions, long numbers, signed JSON', () =>
+test('typed and file payloads arrive unchanged: hashes, versions, long numbers, signed JSON', () =>
   withCommands(async ({ run, folder }) => {
     await run('queue create q');
     const file = join(folder, 'payload');

@@ -10,7 +10,7 @@ async function fill({ run }: CommandRig, count: number): Promise<void> {
   assert.is((await run('queue send q --lines -', { stdin })).exitCode, 0);
 }
 
-/** Exit codes of both ends, what came out and what was complained of. */
+/** Runs a pipeline. Returns both exit codes, stdout and stderr. */
 async function piped(line: string): Promise<{ codes: string; out: string; err: string }> {
   const shell = spawnShell(`${line}; echo "codes \${PIPESTATUS[*]}" >&2`);
   await shell.ended;
@@ -74,7 +74,7 @@ test('a tail ends quietly when its reader has seen enough', () =>
     void piping.then(() => {
       ended = true;
     });
-    // It is told that its reader has left by what it writes next.
+    // The command notices a closed pipe only at its next write.
     await waitUntil('it ends', async () => (await run('queue send q 1')).exitCode === 0 && ended);
     const { codes, out, err } = await piping;
     assert.equal([codes, JSON.parse(out).payload, err], ['0 0', 1, '']);

@@ -157,7 +157,7 @@ test('a second message with the dedup id of another one adds nothing', () =>
     assert.is((await run('queue send q --lines - --dedup-id job-1', { stdin: '5' })).exitCode, 2);
   }));
 
-test('a delayed message is scheduled, and handed out when it is due', () =>
+test('a delayed message is scheduled, and delivered when it is due', () =>
   withCommands(async (rig) => {
     const { run } = rig;
     succeeded(await run('queue create q'));
@@ -257,7 +257,7 @@ test('with --ack what was written is acked, and what the reader did not take is 
     );
   }));
 
-test('what may still be in the pipe when its reader leaves is given back, and acked when all was written', () =>
+test('lines in a pipe are released if the reader exits, and acked once all are written', () =>
   withCommands(async (rig) => {
     await fill(rig, 20);
     const pipe = { pipeBytes: 1_000_000 };

@@ -8,7 +8,7 @@ function succeeded(ran: Ran): Ran {
   return ran;
 }
 
-/** Queue q with so many dead letters. */
+/** Creates queue q with `count` dead letters. */
 async function bury({ run }: CommandRig, count: number): Promise<void> {
   succeeded(await run('queue create q --max-attempts 1'));
   const stdin = Array.from({ length: count }, (_, index) => `order-${index}\n`).join('');

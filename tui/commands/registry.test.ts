@@ -61,7 +61,7 @@ test('every command has a summary, and an example of its own that it accepts', (
   }
 });
 
-test('what an option is when it is absent is said in one way', () => {
+test('all options describe their default in the same words', () => {
   for (const command of registry) {
     for (const [key, { describe }] of Object.entries(optionsOf(command))) {
       const place = `${command.name} --${optionName(key)}: ${describe}`;
@@ -104,7 +104,7 @@ test('help speaks only of commands that exist', () => {
   }
 });
 
-/** What bash offers after `line`. */
+/** The completions that bash offers after `line`. */
 function completed(line: string): string[] {
   const words = line.split(' ');
   const program = `${bashCompletion(registry)}

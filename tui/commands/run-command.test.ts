@@ -150,7 +150,7 @@ test('SIGTERM is a clean stop of a command that goes on until somebody stops it,
   }
 });
 
-test('whatever a command throws once it is interrupted, it was interrupted', async () => {
+test('any error after an interrupt is reported as the interrupt', async () => {
   const shell = memoryShell();
   const done = start(
     ({ signal }) =>

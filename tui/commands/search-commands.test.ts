@@ -10,7 +10,7 @@ function succeeded(ran: Ran): Ran {
 
 const keysOf = ({ rows }: Ran): string[] => rows.map(({ key }) => key);
 
-/** So large that a node looks at eight of them in a call. */
+/** Sends messages so large that a node searches only eight per call. */
 async function sendLarge({ run }: CommandRig, count: number): Promise<void> {
   succeeded(await run('queue create q'));
   await using chasqui = await connect({ context: 'ana' });
@@ -19,7 +19,7 @@ async function sendLarge({ run }: CommandRig, count: number): Promise<void> {
     await chasqui.queue('q').send({ payload, key: `order-${n}`, headers: { parity: n % 2 ? 'odd' : 'even' } });
 }
 
-test('what is searched for is found over as many calls as it takes, with a line that says how far it is', () =>
+test('a search continues over several calls and shows its progress', () =>
   withCommands(async (rig) => {
     await sendLarge(rig, 30);
     const command = ['queue', 'browse', 'q', '--json', '--search'];

@@ -29,7 +29,7 @@ test('one registers and logs in at a terminal without the password ever being an
     assert.not.match(asked.shell.out() + asked.shell.err() + login.shell.out() + login.shell.err(), /secret/);
   }));
 
-test('whoever has the data folder logs in as admin, and makes accounts where registration is closed', () =>
+test('access to the data folder logs in as admin, who can create accounts when registration is closed', () =>
   withCommands(
     async ({ url, folder, run }) => {
       const data = join(folder, 'data');
@@ -99,7 +99,7 @@ test('login --data says so when the data folder may not be read', () =>
     );
   }));
 
-/** Root may read everything, so it becomes another user meanwhile. */
+/** Runs `body` without read access to the folder. Root can read everything, so it switches user meanwhile. */
 async function withoutRightTo<T>(folder: string, body: () => Promise<T>): Promise<T> {
   const isRoot = process.getuid!() === 0;
   await chmod(folder, 0);

@@ -45,14 +45,14 @@ test('a topic is created, listed, shown, changed and deleted', () =>
     assert.equal(succeeded(await run('topic rm t --yes --if-exists')).rows, [{ name: 't', deleted: false }]);
   }));
 
-test('whoever subscribes to the name of a topic alone hears what that leaves out', () =>
+test('subscribing to a bare topic name prints a note about paths', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('topic create news'));
     assert.match(succeeded(await run('sub create bare news')).err, /'news\/#' matches all of news/);
     assert.is(succeeded(await run('sub create all news/#')).err, '');
   }));
 
-test('what is published to an address reaches the subscriptions whose filters match it', () =>
+test('a published message reaches the subscriptions whose filters match its address', () =>
   withCommands(async (rig) => {
     const { run } = rig;
     await fill(rig, 0);
@@ -274,7 +274,7 @@ test('a person sees tables and sentences', () =>
     assert.match(no.shell.questions[0]!, /^Delete topic orders with \d+ B of messages\? /);
   }));
 
-test('an address or a filter that is none is said to be, each by one code', () =>
+test('an invalid address and an invalid filter each have their own error code', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('topic create orders'));
     const codeOf = async (...words: string[]): Promise<string> => {

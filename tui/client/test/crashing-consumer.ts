@@ -5,7 +5,7 @@ import { connect, type ReceivedMessage } from '../client.ts';
 const [queue = '', how, concurrency = '1'] = process.argv.slice(2);
 
 async function handle(message: ReceivedMessage): Promise<void> {
-  // In a pool the others are under way when it ends.
+  // With concurrency, other messages are still being handled at the exit.
   if (message.json() === 3) process.exit(1);
   await sleep(5);
 }

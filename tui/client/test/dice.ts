@@ -1,4 +1,4 @@
-/** A number below `below` each time, the same ones for the same seed. */
+/** A seeded generator of random integers below `below`. */
 export function dice(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {

@@ -1,4 +1,4 @@
-/** A promise and its key, to let a scripted node wait. */
+/** A promise and the function that resolves it, to hold back a scripted response. */
 export function gate(): { readonly opened: Promise<void>; readonly open: () => void } {
   const { promise, resolve } = Promise.withResolvers<void>();
   return { opened: promise, open: resolve };

@@ -1,6 +1,6 @@
 import { ChasquiError } from '../chasqui-error.ts';
 
-/** What a promise was rejected with; fails when it was fulfilled, or rejected with anything but a `ChasquiError`. */
+/** Returns the `ChasquiError` that a promise rejects with. Fails on any other outcome. */
 export async function rejection(promise: Promise<unknown>): Promise<ChasquiError> {
   try {
     await promise;

@@ -7,7 +7,7 @@ interface Sent {
   readonly topic?: string;
   readonly path?: string;
   readonly key?: string;
-  /** For which one it was numbered. */
+  /** The partition that the sequence number belongs to. */
   readonly partition?: number;
   readonly payload: unknown;
   readonly sequence: number;
@@ -15,7 +15,7 @@ interface Sent {
 
 export interface Accepted extends Sent {
   readonly producerId: string;
-  /** How often its topic had been made by then. */
+  /** How often the message's topic had been created by then. */
   readonly generation: number;
 }
 
@@ -28,7 +28,7 @@ const partitions = 32;
 
 interface Remembered {
   last: number;
-  /** Which request wrote to it last. */
+  /** The number of the last request from this producer. */
   writtenBy: number;
   readonly offsets: Map<number, number>;
 }
@@ -38,16 +38,16 @@ interface Judged {
   readonly error?: { readonly code: string };
 }
 
-/** What a broker does with numbered sends, in its plainest form. */
+/** A minimal model of how a broker deduplicates sends by sequence number. */
 export class ScriptedLog {
   readonly accepted: Accepted[] = [];
   readonly #topics = new Map<string, Topic>();
   #made = 0;
-  /** By producer and partition. */
+  /** Sequence state by producer and partition. */
   readonly #remembered = new Map<string, Remembered>();
   #requests = 0;
 
-  /** Makes a topic, or makes it anew with another number of partitions: what was in the old one is gone. */
+  /** Creates or recreates a topic. The old topic's messages are gone. */
   makeTopic(name: string, spread: number): void {
     this.#topics.set(name, { spread, generation: ++this.#made });
   }
@@ -56,7 +56,7 @@ export class ScriptedLog {
     this.#topics.delete(name);
   }
 
-  /** What it says about a topic; `undefined` when it was asked something else. */
+  /** Answers a request for a topic's info. Returns `undefined` for other requests. */
   topicInfo({ method, path }: Asked): Scripted | undefined {
     const prefix = topicPaths.one('');
     if (method !== 'GET' || !path.startsWith(prefix)) return undefined;
@@ -66,13 +66,13 @@ export class ScriptedLog {
     return { body: { name, partitions: partitionsOfTopic(name, topic.spread, partitions) } };
   }
 
-  /** As a broker whose tables are full does with the oldest: here those that none of the last `requests` requests wrote to. */
+  /** Evicts producers that were idle for the last `requests` requests, as a broker with full tables does. */
   forgetProducers(requests: number): void {
     for (const [key, { writtenBy }] of this.#remembered)
       if (writtenBy < this.#requests - requests) this.#remembered.delete(key);
   }
 
-  /** `refusal` says of a message which code it is refused with, if any. */
+  /** Handles a send. `refusal` returns the error code for a message that should be refused. */
   accept({ body }: Asked, refusal: (payload: unknown) => string | undefined = () => undefined): Scripted {
     this.#requests++;
     const previous = new Map<number, number>();

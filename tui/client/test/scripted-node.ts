@@ -6,7 +6,7 @@ import { clusterPaths } from '../../../proto/http/paths.ts';
 
 export interface Asked {
   readonly method: string;
-  /** With its query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly headers: IncomingMessage['headers'];
   // biome-ignore lint/suspicious/noExplicitAny: tests look into bodies of every shape
@@ -16,12 +16,12 @@ export interface Asked {
 export interface Scripted {
   readonly status?: number;
   readonly body?: unknown;
-  /** The body as it is, where that is no JSON. */
+  /** A raw body that is not JSON. */
   readonly text?: string;
   readonly headers?: Record<string, string>;
   /** The connection is cut after the request was read. */
   readonly drop?: boolean;
-  /** It is cut in the middle of the answer. */
+  /** The connection is cut in the middle of the response. */
   readonly cut?: boolean;
   /** The body follows the headers when this is fulfilled. */
   readonly bodyAfter?: Promise<void>;
@@ -29,7 +29,7 @@ export interface Scripted {
 
 export type Script = (asked: Asked) => Scripted | Promise<Scripted>;
 
-/** What `GET /v1/cluster` says beside the number of partitions. */
+/** The response to `GET /v1/cluster`, without the partition count. */
 export interface ToldCluster {
   readonly nodes: readonly {
     readonly name?: string;
@@ -40,11 +40,11 @@ export interface ToldCluster {
   readonly partitions?: readonly { readonly partition: number; readonly leader: string }[];
 }
 
-/** A real server on a real socket that answers by script; that there are 32 partitions, and which nodes, it says by itself. */
+/** An HTTP server that answers by script. It answers discovery requests itself, reporting 32 partitions. */
 export class ScriptedNode {
-  /** Every request that was read, in order, but for those about the nodes of the cluster. */
+  /** All requests in order, except discovery requests. */
   readonly asked: Asked[] = [];
-  /** The requests about the nodes of the cluster. */
+  /** The discovery requests. */
   readonly askedWho: Asked[] = [];
   script: Script;
   readonly #told: () => ToldCluster | Scripted;
@@ -56,7 +56,7 @@ export class ScriptedNode {
     this.#told = told;
   }
 
-  /** Where it is, or was last. */
+  /** The current or last address. */
   get url(): string {
     return this.#url;
   }
@@ -65,17 +65,17 @@ export class ScriptedNode {
     return this.#server !== undefined;
   }
 
-  /** Those to this path. */
+  /** The requests to this path. */
   askedOf(path: string): readonly Asked[] {
     return [...this.asked, ...this.askedWho].filter((one) => one.path === path);
   }
 
-  /** Again where it was. */
+  /** Starts again on the same port. */
   restart(): Promise<void> {
     return this.start(Number(new URL(this.#url).port));
   }
 
-  /** On another port each time, or on this one. */
+  /** Listens on `onPort`, or on a new free port. */
   async start(onPort?: number): Promise<void> {
     const port = onPort ?? (await freePorts(1))[0]!;
     const server = createServer((request, response) => void this.#answer(request, response));
@@ -84,7 +84,7 @@ export class ScriptedNode {
     this.#url = `http://127.0.0.1:${port}`;
   }
 
-  /** As a process that is killed: connections are cut and new ones refused. */
+  /** Stops like a killed process: cuts connections and refuses new ones. */
   async stop(): Promise<void> {
     const server = this.#server;
     this.#server = undefined;
@@ -151,7 +151,7 @@ async function reply(request: IncomingMessage, response: ServerResponse, scripte
   response.end(text);
 }
 
-/** A refusal as a node words it. */
+/** An error response in a node's format. */
 export function problem(code: ErrorCode, more: Record<string, unknown> = {}): Scripted {
   const { status, sentence } = errorCatalogue[code];
   const body = { type: 'about:blank', title: sentence, status, code, requestId: 'request-1', ...more };

@@ -12,7 +12,7 @@ export interface SettledLease {
 
 const outcomes = { ack: 'acked', nack: 'returned', reject: 'dead', extend: 'extended', release: 'released' } as const;
 
-/** A queue of a scripted node: gives what was pushed, and writes down what becomes of it. The lease of `x` is `lease-x`. */
+/** A scripted queue that delivers pushed payloads and records their settlements. The lease of `x` is `lease-x`. */
 export class ScriptedQueue {
   readonly name: string;
   readonly settled: SettledLease[] = [];
@@ -20,14 +20,13 @@ export class ScriptedQueue {
   readonly received: Record<string, unknown>[] = [];
   /** Leases that have ended. */
   readonly stale = new Set<string>();
-  /** The ones of them that somebody tried to settle. */
+  /** Stale leases that the client tried to settle. */
   readonly refused = new Set<string>();
   readonly attempts = new Map<unknown, number>();
   /** Payloads that are to be handled alone. */
   readonly alone = new Set<unknown>();
   leaseMs = 30_000;
   readonly #ready: unknown[] = [];
-  /** By lease. */
   #given = 0;
   readonly #payloads = new Map<string, unknown>();
   #wake: (() => void)[] = [];

@@ -5,7 +5,7 @@ import { type Asked, type Scripted, ScriptedNode } from './scripted-node.ts';
 /** A node of a cluster of scripted ones. */
 export class MemberNode extends ScriptedNode {
   draining = false;
-  /** What the others say of it; by default whether it is up. */
+  /** The liveness that other nodes report for this one. Default: whether it is up. */
   live: boolean | undefined;
   /** Partitions that it leads. */
   leads: readonly number[] = [];
@@ -20,7 +20,7 @@ export interface ClusterRig {
 /** Answers for the node of this index. */
 export type MemberScript = (asked: Asked, index: number) => Scripted | Promise<Scripted>;
 
-/** Nodes that know each other: each says of all where they are now and how they do. */
+/** Runs scripted nodes that report each other's current address and state. */
 export async function withCluster(
   size: number,
   script: MemberScript,

@@ -12,7 +12,7 @@ export interface NodeUnderTest {
   readonly adminToken: string;
   /** Closes the node in order and starts it again, on the same folder and address. */
   restart(): Promise<void>;
-  /** A user of that name, registered and logged in. */
+  /** Registers a user and returns an access token. */
   tokenOf(username: string): Promise<string>;
 }
 

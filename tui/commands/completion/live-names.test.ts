@@ -10,7 +10,7 @@ const thereIs: readonly (readonly [create: string, thing: string, name: string])
   ['cluster status', 'node', 'node1'],
 ];
 
-test('names of what there is are printed for a shell to offer, those that begin as it was typed', () =>
+test('completion prints the names that have the typed prefix', () =>
   withCommands(async ({ run }) => {
     for (const [create, thing, name] of thereIs) {
       assert.is((await run(create)).exitCode, 0, create);
@@ -28,7 +28,7 @@ test('a name that a shell could take for a command or an option is not offered',
     assert.is((await run('completion --names context')).out, 'bob\nana\nfine\n');
   }));
 
-test('without a node, or without a right to know, there are none, and that is no error', () =>
+test('completion prints nothing, without an error, if there is no node or no permission', () =>
   withCommands(async ({ run }) => {
     for (const where of ['--url http://127.0.0.1:1', '--token nonsense', '--context unknown']) {
       const { exitCode, out } = await run(`completion --names queue ${where}`);

@@ -7,7 +7,7 @@ import { connect } from '../../client/client.ts';
 import { savedContexts } from '../../state/saved-contexts.ts';
 import { runCommandLine, withCommands } from '../test/with-commands.ts';
 
-test('over TLS a context remembers whom to trust, for --url as well; who was not told trusts nobody', () =>
+test('a context remembers its CA, also for --url, and an unknown CA is refused', () =>
   withTemporaryFolder(async (folder) => {
     const made = makeDevCertificates({ folder, nodes: ['n1'], hosts: ['127.0.0.1'], now: Date.now() });
     process.env.CHASQUI_CA = made.ca;

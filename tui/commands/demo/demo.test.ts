@@ -11,7 +11,7 @@ async function everything({ queues, topics, subscriptions }: Chasqui): Promise<s
   return [...namesOf(q.queues), ...namesOf(t.topics), ...namesOf(s.subscriptions)];
 }
 
-/** The demo runs, and each of what it makes has been sent to; it has to be ended by `body`. */
+/** Runs the demo until each of its resources has messages. `body` must stop it. */
 async function withDemo(command: string, body: (rig: CommandRig & Demo) => Promise<void>): Promise<void> {
   await withCommands(async (rig) => {
     await using chasqui = await connect({ context: 'ana' });
@@ -31,7 +31,7 @@ interface Demo {
   readonly demo: ReturnType<typeof startCommandLine>;
 }
 
-test('it makes traffic until Ctrl-C, and leaves nothing behind', () =>
+test('the demo makes traffic until Ctrl-C and leaves nothing behind', () =>
   withDemo('demo', async ({ chasqui, demo }) => {
     await waitUntil('something is received', async () => (await chasqui.queues.info('demo.orders')).counts.acked > 0);
     demo.shell.interrupt();
@@ -41,7 +41,7 @@ test('it makes traffic until Ctrl-C, and leaves nothing behind', () =>
     assert.equal(await everything(chasqui), []);
   }));
 
-test('with --keep what it made stays, and the next demo leaves that alone', () =>
+test('with --keep the demo data stays, also after the next demo', () =>
   withDemo('demo --keep --for 6s', async ({ chasqui, demo, run }) => {
     const { exitCode, err } = await demo.ended;
     assert.is(exitCode, 0);
@@ -54,7 +54,7 @@ test('with --keep what it made stays, and the next demo leaves that alone', () =
     assert.equal(new Set(await everything(chasqui)), new Set(kept.filter((name) => name !== 'demo.mail')));
   }));
 
-test('what someone removes while it runs is left alone, and the rest goes on', () =>
+test('the demo continues when one of its resources is deleted', () =>
   withDemo('demo', async ({ chasqui, demo }) => {
     await chasqui.queues.remove('demo.orders');
     await chasqui.subscriptions.remove('demo.alarms');

@@ -2,10 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sinks, sources, workers } from './traffic.ts';
 
-/** What the swelling adds, and what is left for a machine that is busy. */
+/** Headroom for the varying send rate and for a busy machine. */
 const margin = 1.5;
 
-test('no queue grows for as long as somebody looks at the traffic', () => {
+test('demo consumers keep up with demo producers', () => {
   const queues = sources.filter(({ queue }) => queue !== undefined);
   assert.is(queues.length, 3);
   for (const { perSecond, queue } of queues) {

@@ -70,14 +70,14 @@ test('with concurrency programs run at the same time', () =>
   withCommands(async (rig) => {
     await fill(rig, '1', '2');
     const both = join(rig.folder, 'both');
-    // Each waits for the other: one after the other they would never end.
+    // Each program waits for the other, so they finish only if they run concurrently.
     const script = `echo x >> '${both}'; while [ "$(wc -l < '${both}')" -lt 2 ]; do :; done`;
     const { ended, err } = work('--count', '2', '--concurrency', '2', '--', 'sh', '-c', script);
     assert.is(await ended, 0, err());
     assert.is((await countsOf(rig)).acked, 2);
   }));
 
-test('it ends when nothing came for long enough; with nothing at all by exit code 8', () =>
+test('work stops after its idle timeout, with exit code 8 if no message came', () =>
   withCommands(async (rig) => {
     await fill(rig, '1', '2', '3');
     assert.is(await work('--timeout', '3s', '--', 'cat').ended, 0);

@@ -15,7 +15,7 @@ async function sizes(fill: boolean, ...groups: Uint8Array[][]): Promise<number[]
   return found;
 }
 
-test('what came together goes together at once, in batches that a node takes', async () => {
+test('payloads that arrive together are batched at once, within the limits', async () => {
   assert.equal(await sizes(false, small(3), small(1201), small(1)), [3, 500, 500, 201, 1]);
   assert.equal(await sizes(false, [], small(500)), [500]);
   assert.equal(await sizes(false), []);

@@ -12,7 +12,7 @@ test('a time is typed with its zone, as a day, or as so long ago', () => {
   assert.is(instantOf('1h30m', now), '2030-01-31T10:30:00.000Z');
 });
 
-test('anything else is no time: also one without a zone, which depends on where one is', () => {
+test('other text is not a time, and neither is a time without a zone', () => {
   for (const typed of ['', 'yesterday', '12', '2030-01-31T12:00:00', '2030-13-31', '2030-01-31T25:00:00Z']) {
     assert.is(instantOf(typed, now), undefined, typed);
   }

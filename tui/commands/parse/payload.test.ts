@@ -23,7 +23,7 @@ test('other text goes as text, byte for byte', () => {
   }
 });
 
-test('what is not UTF-8 goes as bytes', () => {
+test('invalid UTF-8 is sent as bytes', () => {
   const sent = { payloadBase64: '/wD+', contentType: 'application/octet-stream' };
   assert.equal(outgoingPayload(Uint8Array.of(0xff, 0x00, 0xfe), guessed), sent);
 });

@@ -48,7 +48,7 @@ test('a payload comes from the argument, a file or stdin, byte for byte', async 
   await withFile('from a file\n', async (file) => assert.is(await text({ ...none, file }), 'from a file\n'));
 });
 
-test('it is given exactly once', async () => {
+test('the payload must have exactly one source', async () => {
   assert.is(await codeOf(readPayload(none)), 'usage');
   assert.is(await codeOf(readPayload({ ...none, argument: 'a', file: 'b' })), 'usage');
 });

@@ -15,7 +15,7 @@ test('a size is written with a unit or without', () => {
   ]);
 });
 
-test('what is no size is refused with how to write one', () => {
+test('an invalid size is refused with an example', () => {
   for (const wrong of ['', 'much', '-1', '1.5GiB', '1KB', '1 GiB', '1e6'])
     assert.throws(
       () => parseSize(wrong),

@@ -49,6 +49,6 @@ test('every one of the first 65,536 characters comes back', () => {
   assert.is(JSON.parse(safeJson(text)), text);
 });
 
-test('what JSON cannot say is null', () => assert.is(safeJson(undefined), 'null'));
+test('a value that JSON cannot hold becomes null', () => assert.is(safeJson(undefined), 'null'));
 
 test.run();

@@ -27,7 +27,7 @@ test('bytes have the unit that leaves few digits, in seven characters at most', 
   for (const [bytes, text] of Object.entries(table)) assert.is(bytesText(Number(bytes)), text);
 });
 
-test('rates and counts', () => {
+test('rates and counts are formatted for people', () => {
   assert.equal([0, 0.01, 0.25, 9.94, 1234.5].map(rateText), ['0', '0', '0.3', '9.9', '1235']);
   assert.equal([countText(1, 'message'), countText(0, 'message')], ['1 message', '0 messages']);
 });

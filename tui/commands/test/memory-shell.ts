@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { ClosedPipe, type Interrupt, type Shell } from '../shell/shell.ts';
 
 export interface MemoryShell extends Shell {
-  /** What was written so far. */
+  /** The output so far. */
   readonly out: () => string;
   readonly err: () => string;
   /** Questions that were asked, in order. */
@@ -14,7 +14,7 @@ export interface MemoryShell extends Shell {
 export interface ShellGiven {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly stdin?: string | Uint8Array | Readable;
-  /** Which of the three are a terminal. */
+  /** The streams that are a terminal. */
   readonly terminal?: { readonly stdin?: boolean; readonly stdout?: boolean; readonly stderr?: boolean };
   readonly answers?: readonly string[];
   /** The reader of stdout leaves after this many writes. */
@@ -24,7 +24,7 @@ export interface ShellGiven {
   readonly onWrite?: (text: string) => void | Promise<void>;
 }
 
-/** A shell in memory, for tests: nothing is a terminal unless it is said. */
+/** An in-memory shell for tests. By default no stream is a terminal. */
 export function memoryShell(given: ShellGiven = {}): MemoryShell {
   const { stdin = '', terminal = {}, answers = [], readerLeavesAfter = Number.POSITIVE_INFINITY } = given;
   const interrupts = new Set<(signal: Interrupt) => void>();

@@ -18,9 +18,9 @@ interface SpawnGiven {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly node?: string;
   readonly stdin?: string;
-  /** With a channel, as a parent in Node has. */
+  /** Whether to open an IPC channel. */
   readonly ipc?: boolean;
-  /** In a session of its own, as a service: there is no terminal that it could belong to. */
+  /** Whether to run in a new session without a terminal, like a service. */
   readonly detached?: boolean;
 }
 

@@ -62,7 +62,7 @@ async function logInUsers(url: string): Promise<void> {
   }
 }
 
-/** Without a node: commands in this process, in a shell of memory. */
+/** Runs a command in this process with an in-memory shell. Starts no node. */
 export async function runCommandLine(command: string | readonly string[], given: ShellGiven = {}): Promise<Ran> {
   return startCommandLine(command, given).ended;
 }
@@ -72,7 +72,7 @@ export interface Started {
   readonly ended: Promise<Ran>;
 }
 
-/** The same for a command that goes on: its shell can be looked at and interrupted. */
+/** Starts a long-running command. Its shell can be inspected and interrupted. */
 export function startCommandLine(command: string | readonly string[], given: ShellGiven = {}): Started {
   const shell = memoryShell({ env: process.env, ...given });
   const ended = runCli(typeof command === 'string' ? command.split(' ') : command, shell).then((exitCode) => ({

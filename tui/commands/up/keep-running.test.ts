@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { keepRunning } from './keep-running.ts';
 
-/** Ends after so long, by a clock that nothing else moves. */
+/** Fake processes that exit after the given times, on a manual clock. */
 function lives(...livedMs: readonly number[]) {
   let at = 0;
   let started = 0;
@@ -30,11 +30,11 @@ function lives(...livedMs: readonly number[]) {
   });
 }
 
-test('what ends at once is given up after its sixth end', async () => {
+test('a process that keeps crashing is given up after its sixth exit', async () => {
   assert.equal(await lives(1, 1, 1, 1, 1, 1, 1, 1), { started: 6, givenUp: 'it ended 6 times: why' });
 });
 
-test('what has run for long is started again, however often it ended before', async () => {
+test('a process that ran for long is always restarted', async () => {
   assert.equal(await lives(1, 1, 1, 1, 1, 3_600_000, 1), { started: 8, givenUp: undefined });
 });
 

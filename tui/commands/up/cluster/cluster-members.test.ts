@@ -45,7 +45,7 @@ function given(...names: readonly string[]) {
   return { members, nodes, told };
 }
 
-test('of a node that has ended it is said what starts it again, of the last one that none is left', async () => {
+test('the exit of a node is reported with its restart command, and the last exit ends the cluster', async () => {
   const { members, nodes, told } = given('n1', 'n2');
   await nodes[0]!.fail('no power');
   await nodes[1]!.fail('no disk');
@@ -63,7 +63,7 @@ test('a node that runs is not started a second time', async () => {
   assert.is(refusal, 'n1 still runs, as process 4711, and may answer again.');
 });
 
-test('nothing is said of nodes that are stopped', async () => {
+test('a planned stop reports no lost nodes', async () => {
   const { members, told } = given('n1', 'n2');
   await members.stop();
   assert.equal(told, []);

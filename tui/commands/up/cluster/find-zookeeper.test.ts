@@ -12,7 +12,7 @@ interface Bare {
   readonly asked: string[];
   readonly said: string[];
   provide(env?: Record<string, string>, canInstall?: boolean): ZooKeeperProgram;
-  /** What it refuses with. */
+  /** Returns the error message of a failed search. */
   refusal(env?: Record<string, string>, canInstall?: boolean): string;
 }
 

@@ -22,7 +22,7 @@ class Server implements LocalZooKeeper {
   }
 }
 
-/** All servers there were, the newest last, and what was told. */
+/** Supervises a fake ZooKeeper. Records every started server and every note. */
 function keep(startAgain?: () => Promise<LocalZooKeeper>) {
   const servers = [new Server()];
   const told: string[] = [];
@@ -34,7 +34,7 @@ function keep(startAgain?: () => Promise<LocalZooKeeper>) {
   return { kept, servers, told };
 }
 
-test('one that ends is started again, and one that is stopped is not', async () => {
+test('ZooKeeper is restarted after a crash, but not after a stop', async () => {
   const { kept, servers, told } = keep();
   servers[0]!.end();
   await waitUntil('it serves again', () => told.length === 2);
@@ -50,7 +50,7 @@ test('one that ends is started again, and one that is stopped is not', async () 
   assert.is(told.length, 2);
 });
 
-test('one that cannot be started, or ends at once each time, is given up with a word', async () => {
+test('restarts end with a note if ZooKeeper cannot start or keeps crashing', async () => {
   const refused = keep(() => Promise.reject(new Error('no port')));
   refused.servers[0]!.end();
   await waitUntil('it is given up', () => refused.told.length === 2);
@@ -66,7 +66,7 @@ test('one that cannot be started, or ends at once each time, is given up with a 
   await kept.stop();
 });
 
-test('one that is just being started when all is stopped does not stay', async () => {
+test('a stop also ends a ZooKeeper that is just restarting', async () => {
   const starting = Promise.withResolvers<LocalZooKeeper>();
   const { kept, servers, told } = keep(() => starting.promise);
   servers[0]!.end();

@@ -42,7 +42,7 @@ test('variables count as they do for one node, but for those that only one node 
   assert.equal([settings.cluster?.copies, settings.listen], [2, ['http://127.0.0.1:0']]);
 });
 
-test('what cannot be meant is a usage error, before anything is started', () => {
+test('contradictory options are a usage error before anything starts', () => {
   const cases: readonly (readonly [number, Partial<NodeOptions>, RegExp])[] = [
     [8, {}, /--nodes: 1 to 7/],
     [3, { listen: ['http://127.0.0.1:1'] }, /--listen is for one node/],

@@ -15,7 +15,7 @@ function withLog(body: (log: NodeLog) => Promise<void>): Promise<void> {
   });
 }
 
-test('a program runs with its words in the log until it is stopped', () =>
+test('a program writes to the log until it is stopped', () =>
   withLog(async (log) => {
     const program = await runWithParent(['sh', '-c', 'echo out; echo err >&2; exec sleep 1000'], log);
     assert.ok(processIsAlive(program.pid));
@@ -35,7 +35,7 @@ test('a program that ends by itself, or is not there, is known to have ended', (
     }
   }));
 
-test('a program that was killed is known to have been', () =>
+test('the signal that killed a program is reported', () =>
   withLog(async (log) => {
     const program = await runWithParent(['sleep', '1000'], log);
     process.kill(program.pid, 'SIGKILL');

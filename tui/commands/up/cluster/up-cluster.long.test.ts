@@ -10,7 +10,7 @@ import { type UpRig, withLocalCluster } from './test/with-local-cluster.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-test('three nodes are one broker; one that is killed is told and missed by nobody; all end at SIGINT and keep the messages', () =>
+test('three nodes survive the loss of one, stop at SIGINT and keep their messages', () =>
   withLocalCluster(async (rig) => {
     const { up, row } = await rig.up('--nodes', '3');
     assert.equal(
@@ -68,7 +68,7 @@ async function killFirstNode(rig: UpRig, { nodes }: ClusterRow, said: () => stri
   await n3.queue('orders').send({ payload: 'kept' });
 }
 
-/** Whatever it is asked to start. */
+/** Asserts that a second `up` reports the running cluster, whatever its options. */
 async function sayThatItRuns(rig: UpRig, { pid, nodes }: ClusterRow): Promise<void> {
   for (const options of [['--nodes', '3'], []]) {
     const { up, row } = await rig.up(...options);
@@ -80,7 +80,7 @@ async function sayThatItRuns(rig: UpRig, { pid, nodes }: ClusterRow): Promise<vo
   assert.match(up.err(), 'It has 3 nodes, not 2');
 }
 
-test('the command line that is told starts the node again where it was', () =>
+test('the printed command restarts a node at its old address', () =>
   withLocalCluster(async (rig) => {
     const { up, row } = await rig.up('--nodes', '2');
     const second = row.nodes[1]!;
@@ -126,7 +126,7 @@ test('kill -9 of up leaves no process behind, and the next up waits for them and
     await rig.allGone();
   }));
 
-test('with a ZooKeeper that runs already none is started, and when no node is left it ends with a word', () =>
+test('up uses an external ZooKeeper, and fails when no node is left', () =>
   withZooKeeper({ tickMs: 500 }, (ensemble) =>
     withLocalCluster(async (rig) => {
       const url = ensemble.url('/one');

@@ -24,7 +24,7 @@ export class UpRig {
     return { CHASQUI_CONFIG_DIR: this.folder, CHASQUI_URL: undefined, CHASQUI_TOKEN: undefined };
   }
 
-  /** Ends with what it printed when it serves, or has ended. */
+  /** Runs `up` until it is ready or exits, and returns its output. */
   async up(...options: readonly string[]): Promise<{ readonly up: Spawned; readonly row: ClusterRow }> {
     const up = spawnChasqui(['up', '--data', this.data, ...options], { env: this.env });
     this.#started.push(up);
@@ -39,7 +39,7 @@ export class UpRig {
     return { up, row };
   }
 
-  /** As the admin, through this node alone. */
+  /** An admin client that uses only this node. */
   client(address: string): Promise<Chasqui> {
     const file = JSON.parse(readFileSync(join(this.folder, 'contexts.json'), 'utf8')) as {
       readonly contexts: { readonly local: { readonly accessToken: string } };
@@ -47,7 +47,7 @@ export class UpRig {
     return connect({ nodes: [address], token: file.contexts.local.accessToken, learnNodes: false, timeoutMs: 30_000 });
   }
 
-  /** Those of its processes that still run. */
+  /** The ids of the cluster's processes that still run. */
   left(): number[] {
     return [...this.#pids].filter(processIsAlive);
   }
@@ -56,7 +56,7 @@ export class UpRig {
     return waitUntil('its processes have ended', () => this.left().length === 0);
   }
 
-  /** Whatever came of it. */
+  /** Stops all processes, also after a failed test. */
   async end(): Promise<void> {
     for (const { child } of this.#started) child.kill('SIGKILL');
     await Promise.all(this.#started.map(({ ended }) => ended));
@@ -65,7 +65,7 @@ export class UpRig {
     await this.allGone();
   }
 
-  /** What was started and never said so. */
+  /** The processes in cluster.json, including those that never became ready. */
   #noted(): ClusterNote['processes'] {
     try {
       return (JSON.parse(readFileSync(join(this.data, 'cluster.json'), 'utf8')) as ClusterNote).processes;

@@ -31,7 +31,7 @@ interface OwnSeat {
 }
 
 /** So long after something has happened everything is looked at with every tick, ms … */
-const stirredMs = 10_000;
+const busyMs = 10_000;
 /** … and when nothing has, so often. */
 const calmMs = 1_000;
 
@@ -50,8 +50,8 @@ export class ControllerDriver {
   #seat: OwnSeat | undefined;
   /** When something was last told. */
   #now = 0;
-  #stirredAt = 0;
-  #lookedAt = 0;
+  #changedAt = 0;
+  #decidedAt = 0;
 
   constructor(options: ControllerDriverOptions) {
     this.#options = options;
@@ -75,7 +75,7 @@ export class ControllerDriver {
 
   hear(event: CoordinatorEvent, now: number): void {
     this.#now = now;
-    this.#stirredAt = now;
+    this.#changedAt = now;
     switch (event.type) {
       case 'session':
         this.#session(event.state);
@@ -94,9 +94,6 @@ export class ControllerDriver {
       case 'record':
         this.#seat?.controller.recordRead(event.partition, event.versioned, now);
         return;
-      case 'superseded':
-      case 'placement':
-        return;
     }
   }
 
@@ -105,12 +102,12 @@ export class ControllerDriver {
   }
 
   disconnected(node: string, now: number): void {
-    this.#stirredAt = now;
+    this.#changedAt = now;
     this.#watch.disconnected(node, now);
   }
 
   reported(node: string, report: NodeReport): void {
-    if (tellsOfTrouble(report)) this.#stirredAt = report.at;
+    if (reportsTrouble(report)) this.#changedAt = report.at;
     this.#seat?.controller.reported(node, report);
   }
 
@@ -121,11 +118,11 @@ export class ControllerDriver {
     if (!this.#isReachable) return;
     if (seat === undefined) this.#replaceLost(now);
     if (!seat?.isReady) return;
-    if (now - this.#stirredAt > stirredMs && now - this.#lookedAt < calmMs) return;
-    this.#lookedAt = now;
+    if (now - this.#changedAt > busyMs && now - this.#decidedAt < calmMs) return;
+    this.#decidedAt = now;
     const { handOver } = this.#options;
     for (const decision of seat.controller.decide(now)) {
-      this.#stirredAt = now;
+      this.#changedAt = now;
       if (seat.asked.has(decision.partition)) continue;
       seat.asked.add(decision.partition);
       if (decision.handsOver === undefined || handOver === undefined) this.#propose(seat, decision);
@@ -188,6 +185,6 @@ export class ControllerDriver {
   }
 }
 
-function tellsOfTrouble({ unreachable, cannotCommit, isClockOff, isFull }: NodeReport): boolean {
+function reportsTrouble({ unreachable, cannotCommit, isClockOff, isFull }: NodeReport): boolean {
   return unreachable.size > 0 || cannotCommit.size > 0 || isClockOff === true || isFull === true;
 }

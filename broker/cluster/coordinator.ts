@@ -63,6 +63,8 @@ export type CoordinatorEvent =
   /** Every registered node runs for the seat. */
   | { readonly type: 'controller'; readonly seat: ControllerSeat | undefined };
 
+export type OnOutcome = (outcome: ProposalOutcome) => void;
+
 /**
  * What the nodes of a cluster share, seen from one node: who lives, who leads what, and compare-and-set on it. Nothing of it
  * is on the path of a message. Answers and events come later, never within a call; in the order in which they happened; and
@@ -85,12 +87,12 @@ export interface Coordinator {
   /** Nobody trusts this store again; the process ends after it. Tries until it is done. */
   poison(storageId: string, answer: () => void): void;
   /** Of any node; it stays so until it is said otherwise, also over a restart. */
-  setDraining(node: string, isDraining: boolean, answer: (outcome: ProposalOutcome) => void): void;
+  setDraining(node: string, isDraining: boolean, answer: OnOutcome): void;
   /**
    * From now on, a node that does not understand this feature level cannot register, and stops if it runs. The level never
    * falls. Absent where all nodes are of one release.
    */
-  fenceOlderNodes?(level: number, answer: (outcome: ProposalOutcome) => void): void;
+  fenceOlderNodes?(level: number, answer: OnOutcome): void;
 
   /** Tries until it is answered. */
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
@@ -98,11 +100,7 @@ export interface Coordinator {
    * Only if there is none; and these records with it, all or nothing. A node that brings its data along gives all of them;
    * else none, and the controller makes them.
    */
-  createCluster(
-    cluster: ClusterRecord,
-    records: ReadonlyMap<number, PartitionRecord>,
-    answer: (outcome: ProposalOutcome) => void,
-  ): void;
+  createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void;
 
   /**
    * Takes the seat from the controller of this epoch, who may live: nothing it decides from then on is done. Nothing happens when
@@ -112,7 +110,6 @@ export interface Coordinator {
 
   /** Begins to tell `record` of this partition. Twice is once. */
   watch(partition: number): void;
-  unwatch(partition: number): void;
   /** `isCurrent`: not from a server that may be behind. Undefined: it has no record. */
   read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void;
   /** Of every partition that has a record; each of them as `read` without `isCurrent` gives it. */
@@ -121,12 +118,7 @@ export interface Coordinator {
    * Changes a record, if it has this version (0: if there is none), if these processes live, and, for a change of the
    * controller's, if nobody has had the seat after `controllerEpoch`. `done` and `refused` are certain.
    */
-  propose(
-    partition: number,
-    proposal: Proposal,
-    answer: (outcome: ProposalOutcome) => void,
-    controllerEpoch?: number,
-  ): void;
+  propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void;
   /** Whether the record had this version at some time between the question and the answer; false also when nobody can say. */
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void;
 }

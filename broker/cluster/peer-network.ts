@@ -62,8 +62,8 @@ export class PeerUnreachable extends Error {
   /** It may have done what it was asked. */
   readonly wasHeard: boolean;
 
-  constructor(node: string, wasHeard: boolean) {
-    super(`Node ${node} ${wasHeard ? 'did not answer' : 'cannot be reached'}.`);
+  constructor(node: string, wasHeard: boolean, cause?: unknown) {
+    super(`Node ${node} ${wasHeard ? 'did not answer' : 'cannot be reached'}.`, cause === undefined ? {} : { cause });
     this.wasHeard = wasHeard;
   }
 }

@@ -120,11 +120,8 @@ function fromGrant({ lease, message, publishedAt, isAlone }: IGrant): Grants[num
   };
 }
 
-export function fromCallError({ code, detail, retryAfterMs }: ICallError): BrokerError {
-  const named = code ?? '';
-  if (!isErrorCode(named)) return new BrokerError('internal', { detail: `The other node refused: ${named}.` });
-  return new BrokerError(named, {
-    ...(detail !== null && detail !== undefined && { detail }),
-    ...(retryAfterMs !== null && retryAfterMs !== undefined && { retryAfterMs }),
-  });
+export function fromCallError(error: ICallError): BrokerError {
+  const { refused, ...detail } = fromRefused(error);
+  const { retryAfterMs } = error;
+  return new BrokerError(refused, { ...detail, ...(typeof retryAfterMs === 'number' && { retryAfterMs }) });
 }

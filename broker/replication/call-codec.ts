@@ -15,7 +15,7 @@ import type { LeaseClaim } from '../core/dispatch/lease-token.ts';
 import type { PublishMessage, SettleAction, SettleItem } from '../core/partition/partition-input.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
-import { decoded, Malformed, numberOf } from './malformed.ts';
+import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';
 import { toNodeReport, toPlainInput } from './plain-request.ts';
 
@@ -100,9 +100,7 @@ function toCall(call: ICallRequest): PeerCall {
   if (report) return { type: 'report', report: toNodeReport(decodePlain(report)) };
   if (appendToCatalog) return { type: 'appendToCatalog', entry: Entry.decode(appendToCatalog) };
   if (catalogEnd) return { type: 'catalogEnd' };
-  if (obey) {
-    return { type: 'obey', partition: numberOf(obey.partition), catalogOffset: numberOf(obey.catalogOffset) };
-  }
+  if (obey) return { type: 'obey', ...scalarsOf(obey) };
   if (handOver) return { type: 'handOver', partition: numberOf(handOver.partition) };
   if (describe) {
     const { events } = describe;
@@ -142,17 +140,9 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
   };
 }
 
-function fromReceive({ group, max, waitMs, leaseMs, consumer, user, token }: IReceive): InputOf<'receive'> {
-  return {
-    type: 'receive',
-    group: numberOf(group),
-    max: numberOf(max),
-    waitMs: numberOf(waitMs),
-    leaseMs: leaseMs === null || leaseMs === undefined ? undefined : numberOf(leaseMs),
-    consumer: consumer ?? '',
-    user: user ?? '',
-    token: token || undefined,
-  };
+function fromReceive(receive: IReceive): InputOf<'receive'> {
+  const fields = scalarsOf(receive);
+  return { type: 'receive', ...fields, leaseMs: receive.leaseMs ?? undefined, token: receive.token || undefined };
 }
 
 function fromSettle({ group, items, by }: ISettle): InputOf<'settle'> {

@@ -1,28 +1,22 @@
-import type { Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
+import type { ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import { PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import type { After } from '../runtime/time/within-time.ts';
+import { PartJoiner } from './frame-codec.ts';
 import { decoded } from './malformed.ts';
-import { PartJoiner } from './part-joiner.ts';
-import { type ChannelTools, PeerChannel } from './peer-channel.ts';
-import { introduce, type PeerIdentity } from './peer-identity.ts';
-import { asBuffer, peerService } from './peer-service.ts';
+import type { LinkTools, PeerTarget } from './peer-channel.ts';
+import { PeerChannel } from './peer-channel.ts';
+import { introduce } from './peer-identity.ts';
+import { asBuffer, peerService, raw } from './peer-service.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';
-import type { PeerTarget } from './stream-opener.ts';
-
-export interface SnapshotTools extends ChannelTools {
-  readonly identity: PeerIdentity;
-  readonly after: After;
-}
 
 /** As `PeerNetwork.snapshot`, over a connection of its own. `abandoned`: the other node is not there any more. */
 export async function* fetchSnapshot(
   target: PeerTarget,
   partition: number,
   abandoned: AbortSignal,
-  tools: SnapshotTools,
+  tools: LinkTools,
 ): AsyncGenerator<SnapshotChunk> {
   const { node } = target;
   const channel = new PeerChannel(target, tools);
@@ -31,12 +25,13 @@ export async function* fetchSnapshot(
   try {
     const client = abandoned.aborted ? undefined : await channel.connect();
     if (client === undefined) throw new PeerUnreachable(node, false);
-    yield* chunksOf(begin(client, target, partition, tools), abandoned, tools);
+    const request = asBuffer(SnapshotRequest.encode({ partition }).finish());
+    const introduction = introduce(tools.identity, node);
+    const call = client.makeServerStreamRequest(peerService.snapshot.path, raw, raw, request, introduction);
+    yield* chunksOf(call, abandoned, tools);
   } catch (error) {
     if (error instanceof PeerUnreachable || error instanceof BrokerError) throw error;
-    const brokenOff = new PeerUnreachable(node, true);
-    brokenOff.cause = error;
-    throw brokenOff;
+    throw new PeerUnreachable(node, true, error);
   } finally {
     abandoned.removeEventListener('abort', close);
     channel.close();
@@ -45,19 +40,7 @@ export async function* fetchSnapshot(
 
 type Call = ClientReadableStream<Buffer>;
 
-function begin(client: Client, { node }: PeerTarget, partition: number, { identity }: SnapshotTools): Call {
-  const { path, requestSerialize, responseDeserialize } = peerService.snapshot;
-  const request = asBuffer(SnapshotRequest.encode({ partition }).finish());
-  return client.makeServerStreamRequest(
-    path,
-    requestSerialize,
-    responseDeserialize,
-    request,
-    introduce(identity, node),
-  );
-}
-
-async function* chunksOf(call: Call, abandoned: AbortSignal, tools: SnapshotTools): AsyncGenerator<SnapshotChunk> {
+async function* chunksOf(call: Call, abandoned: AbortSignal, tools: LinkTools): AsyncGenerator<SnapshotChunk> {
   const { after, settings } = tools;
   const cancel = () => call.cancel();
   abandoned.addEventListener('abort', cancel, { once: true });

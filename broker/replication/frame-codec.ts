@@ -2,7 +2,7 @@ import protobuf from 'protobufjs/minimal.js';
 import { Frame, type IHeartbeat, type IPart } from '../../proto/peer-messages.ts';
 import { encodeReusing } from '../../proto/reused-writer.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import { decoded, numberOf } from './malformed.ts';
+import { decoded, Malformed, numberOf } from './malformed.ts';
 import { toPartitionMessage, toPeerMessage } from './peer-message-codec.ts';
 
 /** What nodes tell each other with each sign of life. */
@@ -68,4 +68,29 @@ function optional(value: number | null | undefined): number | undefined {
 
 function toPart({ bytes, isLast }: IPart): { bytes: Uint8Array; isLast: boolean } {
   return { bytes: bytes ?? new Uint8Array(), isLast: isLast ?? false };
+}
+
+/** Puts together what was sent in parts. */
+export class PartJoiner {
+  readonly #bytesMax: number;
+  #parts: Uint8Array[] = [];
+  #bytes = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** The whole, with its last part. Throws `Malformed` when it would be too long. */
+  add(part: Uint8Array, isLast: boolean): Uint8Array | undefined {
+    this.#bytes += part.length;
+    if (this.#bytes > this.#bytesMax)
+      throw new Malformed(`What was sent in parts is longer than ${this.#bytesMax} bytes.`);
+    this.#parts.push(part);
+    if (!isLast) return undefined;
+    const parts = this.#parts;
+    const bytes = this.#bytes;
+    this.#parts = [];
+    this.#bytes = 0;
+    return parts.length === 1 ? parts[0] : Buffer.concat(parts, bytes);
+  }
 }

@@ -13,6 +13,7 @@ import type { NodeClock } from '../runtime/time/node-clock.ts';
 import type { After } from '../runtime/time/within-time.ts';
 import { fetchSnapshot } from './fetch-snapshot.ts';
 import { formatPeerAddress, isUnspecified, type PeerAddress, parsePeerAddress } from './peer-address.ts';
+import type { LinkTools } from './peer-channel.ts';
 import { PeerCredentials, type PeerTls } from './peer-credentials.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { PeerLink } from './peer-link.ts';
@@ -21,7 +22,6 @@ import { PeerRefusal } from './peer-refusal.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings } from './peer-settings.ts';
 import type { PeerStream, StreamOwner } from './peer-stream.ts';
-import type { OpenerTools } from './stream-opener.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;
@@ -53,7 +53,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
   /** Where it listens, with the port that was taken. */
   readonly listening: string;
   readonly #identity: PeerIdentity;
-  readonly #tools: OpenerTools;
+  readonly #tools: LinkTools;
   readonly #log: GrpcPeerOptions['log'];
   readonly #server: PeerServer;
   readonly #links = new Map<string, PeerLink>();
@@ -83,7 +83,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     return new GrpcPeerNetwork(listening, tools, server, options.log);
   }
 
-  private constructor(listening: string, tools: OpenerTools, server: PeerServer, log: GrpcPeerOptions['log']) {
+  private constructor(listening: string, tools: LinkTools, server: PeerServer, log: GrpcPeerOptions['log']) {
     this.listening = listening;
     this.#tools = tools;
     this.#identity = tools.identity;
@@ -180,7 +180,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 
   #refused(refusal: PeerRefusal): void {
-    if (!refusal.isPassing) this.#logOnce(refusal.reason, '', refusal.message);
+    if (!refusal.isTemporary) this.#logOnce(refusal.reason, '', refusal.message);
   }
 
   /** What is wrong later is news. */

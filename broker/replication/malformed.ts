@@ -10,6 +10,26 @@ export function numberOf(value: number | null | undefined): number {
   return number;
 }
 
+type Scalars<Message> = {
+  [Field in keyof Message as NonNullable<Message[Field]> extends number | string | Uint8Array
+    ? Field
+    : never]-?: NonNullable<Message[Field]>;
+};
+
+/** Copies the numbers, strings and bytes of a decoded message into a plain object, with defaults for absent fields. */
+export function scalarsOf<Message extends object>(message: Message): Scalars<Message> {
+  const scalars: Record<string, unknown> = {};
+  // `for … in` also visits the prototype, which holds the defaults.
+  for (const field in message) {
+    // protobufjs adds `_name` beside each optional field.
+    if (field.startsWith('_')) continue;
+    const value = message[field];
+    if (typeof value === 'number') scalars[field] = numberOf(value);
+    else if (typeof value === 'string' || value instanceof Uint8Array) scalars[field] = value;
+  }
+  return scalars as Scalars<Message>;
+}
+
 export function numbersOf(values: readonly number[] | null | undefined): readonly number[] {
   for (const value of values ?? []) numberOf(value);
   return values ?? [];

@@ -1,15 +1,24 @@
 import { Client, connectivityState } from '@grpc/grpc-js';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
+import type { PeerIdentity } from './peer-identity.ts';
 import { clientOptions } from './peer-service.ts';
-import type { PeerSettings } from './peer-settings.ts';
-import type { PeerTarget } from './stream-opener.ts';
+import type { StreamTools } from './peer-stream.ts';
 
-export interface ChannelTools {
-  readonly settings: PeerSettings;
+/** Whom to call, and under which address. */
+export interface PeerTarget {
+  readonly node: string;
+  readonly address: string;
+}
+
+export interface LinkTools extends StreamTools {
+  readonly clock: NodeClock;
+  readonly identity: PeerIdentity;
   readonly credentials: PeerCredentials;
-  readonly clock: Pick<NodeClock, 'machineNow'>;
+  readonly after: After;
+  readonly random: () => number;
 }
 
 /** Where a connection could not be made, another one is not tried before. */
@@ -21,13 +30,13 @@ const againMs = 100;
  */
 export class PeerChannel {
   readonly #target: PeerTarget;
-  readonly #tools: ChannelTools;
+  readonly #tools: LinkTools;
   #client: Client | undefined;
   #connecting: Promise<Client | undefined> | undefined;
   #failedAt = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
-  constructor(target: PeerTarget, tools: ChannelTools) {
+  constructor(target: PeerTarget, tools: LinkTools) {
     this.#target = target;
     this.#tools = tools;
   }

@@ -4,7 +4,6 @@ import { ChannelCredentials, experimental, ServerCredentials } from '@grpc/grpc-
 import { nodeUri } from '../../proto/node-uri.ts';
 import { isLoopback } from './peer-address.ts';
 import { PeerNetworkError } from './peer-network-error.ts';
-import { RenewableIdentity } from './renewable-identity.ts';
 
 /** Contents of PEM files. The certificate names its node as `URI:chasqui://node/NAME` (see `nodeUri`). */
 export interface PeerTls {
@@ -88,5 +87,42 @@ export class PeerCredentials {
       'bad_certificate',
       `The certificate does not name this node, ${this.#node}: it needs ${wanted} among its alternative names.`,
     );
+  }
+}
+
+type CaListener = experimental.CaCertificateUpdateListener;
+type IdentityListener = experimental.IdentityCertificateUpdateListener;
+
+/** What a server of gRPC shows and trusts: it is told of each change, and connections that stand go on. */
+class RenewableIdentity implements experimental.CertificateProvider {
+  readonly #ofAuthority = new Set<CaListener>();
+  readonly #ofIdentity = new Set<IdentityListener>();
+  #ca: experimental.CaCertificateUpdate | null = null;
+  #own: experimental.IdentityCertificateUpdate | null = null;
+
+  renew({ ca, cert, key }: PeerTls): void {
+    this.#ca = { caCertificate: Buffer.from(ca) };
+    this.#own = { certificate: Buffer.from(cert), privateKey: Buffer.from(key) };
+    for (const listener of this.#ofAuthority) listener(this.#ca);
+    for (const listener of this.#ofIdentity) listener(this.#own);
+  }
+
+  /** gRPC takes its own place among those that are told only after it has asked: it hears a moment later. */
+  addCaCertificateListener(listener: CaListener): void {
+    this.#ofAuthority.add(listener);
+    process.nextTick(() => listener(this.#ca));
+  }
+
+  removeCaCertificateListener(listener: CaListener): void {
+    this.#ofAuthority.delete(listener);
+  }
+
+  addIdentityCertificateListener(listener: IdentityListener): void {
+    this.#ofIdentity.add(listener);
+    process.nextTick(() => listener(this.#own));
+  }
+
+  removeIdentityCertificateListener(listener: IdentityListener): void {
+    this.#ofIdentity.delete(listener);
   }
 }

@@ -1,9 +1,10 @@
 import type { PeerVitals } from '../cluster/peer-network.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import { PeerCalls } from './peer-calls.ts';
+import { OutgoingCalls } from './outgoing-calls.ts';
+import type { LinkTools, PeerTarget } from './peer-channel.ts';
 import type { PeerRefusal } from './peer-refusal.ts';
 import type { PeerStream, StreamEnd, StreamOwner } from './peer-stream.ts';
-import { type OpenerTools, type PeerTarget, StreamOpener } from './stream-opener.ts';
+import { StreamOpener } from './stream-opener.ts';
 
 export interface LinkOwner {
   receive(partition: number, message: PeerMessage): void;
@@ -16,24 +17,24 @@ export interface LinkOwner {
 /** Everything between this node and another one that it knows under one address. */
 export class PeerLink {
   readonly address: string;
-  readonly calls: PeerCalls;
+  readonly calls: OutgoingCalls;
   /** Whether this node is the one that opens the stream. */
   readonly isOpener: boolean;
   vitals: PeerVitals | undefined;
   readonly #target: PeerTarget;
-  readonly #tools: OpenerTools;
+  readonly #tools: LinkTools;
   readonly #owner: LinkOwner;
   #opener: StreamOpener | undefined;
   #stream: PeerStream | undefined;
   #abandoned = new AbortController();
 
-  constructor(target: PeerTarget, tools: OpenerTools, owner: LinkOwner) {
+  constructor(target: PeerTarget, tools: LinkTools, owner: LinkOwner) {
     this.#target = target;
     this.#tools = tools;
     this.#owner = owner;
     this.address = target.address;
     this.isOpener = tools.identity.node < target.node;
-    this.calls = new PeerCalls(target, { ...tools, refused: (_node, refusal) => owner.refused(refusal) });
+    this.calls = new OutgoingCalls(target, tools, owner.refused);
   }
 
   /** Aborted when what is under way from the other node will not come any more. */
@@ -45,11 +46,7 @@ export class PeerLink {
     if (!this.isOpener) return;
     this.#opener = new StreamOpener(
       this.#target,
-      {
-        opened: (begin) => this.opened(begin),
-        refused: (refusal) => this.#owner.refused(refusal),
-        unreachable: (why) => this.#owner.unreachable(why),
-      },
+      { ...this.#owner, opened: (begin) => this.opened(begin) },
       this.#tools,
     );
   }

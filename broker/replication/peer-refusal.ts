@@ -1,20 +1,7 @@
 import { Metadata, type ServiceError, type StatusObject, status } from '@grpc/grpc-js';
 
-/** Why a node will not talk to another one. */
-export type PeerRefusalReason =
-  /** Of configuration: it stays so until somebody changes something. */
-  | 'unknown_protocol'
-  | 'wrong_cluster'
-  | 'wrong_node'
-  | 'wrong_certificate'
-  | 'cleartext'
-  /** It is not known yet which cluster this is, or that the other one belongs to it under this address. */
-  | 'not_ready'
-  | 'unknown_peer'
-  | 'too_many_calls';
-
-const key = 'chasqui-refused';
-const reasons: ReadonlySet<string> = new Set<PeerRefusalReason>([
+/** Reasons for which a node refuses a peer. The first five last until an operator changes the configuration. */
+const reasons = [
   'unknown_protocol',
   'wrong_cluster',
   'wrong_node',
@@ -23,7 +10,10 @@ const reasons: ReadonlySet<string> = new Set<PeerRefusalReason>([
   'not_ready',
   'unknown_peer',
   'too_many_calls',
-]);
+] as const;
+type PeerRefusalReason = (typeof reasons)[number];
+
+const key = 'chasqui-refused';
 
 /** Nothing of what was wanted has been done. */
 export class PeerRefusal extends Error {
@@ -36,7 +26,7 @@ export class PeerRefusal extends Error {
   }
 
   /** It will be over by itself, soon. */
-  get isPassing(): boolean {
+  get isTemporary(): boolean {
     return this.reason === 'not_ready' || this.reason === 'unknown_peer';
   }
 }
@@ -49,7 +39,6 @@ export function toStatus({ reason, message }: PeerRefusal): StatusObject {
 
 /** Undefined: the other node refused nothing. */
 export function refusalIn({ metadata, details }: ServiceError): PeerRefusal | undefined {
-  const [reason] = metadata.get(key);
-  if (typeof reason !== 'string' || !reasons.has(reason)) return undefined;
-  return new PeerRefusal(reason as PeerRefusalReason, decodeURIComponent(details));
+  const reason = reasons.find((known) => known === metadata.get(key)[0]);
+  return reason && new PeerRefusal(reason, decodeURIComponent(details));
 }

@@ -9,7 +9,7 @@ import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { isLoopback, parsePeerAddress } from './peer-address.ts';
 import { isCertificateOf, type PeerTls } from './peer-credentials.ts';
-import { PeerNetworkError, type PeerNetworkErrorReason } from './peer-network-error.ts';
+import { PeerNetworkError } from './peer-network-error.ts';
 import { withRawPeer } from './test/raw-peer.ts';
 import { introduceAll, startPeer, stopPeer, type TestPeer, withPeers } from './test/with-peers.ts';
 
@@ -22,7 +22,7 @@ const failureOf = (promise: Promise<unknown>) =>
     (error: unknown) => error,
   );
 
-async function assertRefused(start: Promise<TestPeer>, reason: PeerNetworkErrorReason): Promise<void> {
+async function assertRefused(start: Promise<TestPeer>, reason: PeerNetworkError['reason']): Promise<void> {
   const error = await failureOf(start.then(stopPeer));
   assert.instance(error, PeerNetworkError);
   assert.is((error as PeerNetworkError).reason, reason);

@@ -8,22 +8,22 @@ import {
   type sendUnaryData,
   status,
 } from '@grpc/grpc-js';
-import { SnapshotRequest } from '../../proto/peer-messages.ts';
+import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { After } from '../runtime/time/within-time.ts';
-import { CallAnswering } from './call-answering.ts';
-import { FrontDoor } from './front-door.ts';
+import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
+import { type After, withinTime } from '../runtime/time/within-time.ts';
+import { ConnectionGate } from './connection-gate.ts';
+import { IncomingCalls } from './incoming-calls.ts';
 import { decoded } from './malformed.ts';
 import { formatPeerAddress, type PeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { identify, introduce, type PeerIdentity } from './peer-identity.ts';
 import { PeerNetworkError } from './peer-network-error.ts';
 import { PeerRefusal, toStatus } from './peer-refusal.ts';
-import { asBuffer, peerService, serverOptions, windowBytes } from './peer-service.ts';
+import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
 import { PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts';
-import { raiseWindow } from './raise-window.ts';
-import { sendSnapshot } from './send-snapshot.ts';
+import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {
   /** Who calls wants a stream. Throws `PeerRefusal`; otherwise begins it. */
@@ -48,28 +48,29 @@ export class PeerServer {
   #identity: PeerIdentity | undefined;
   #owner: PeerServerOwner | undefined;
   #end: PeerEnd | undefined;
-  #answering: CallAnswering | undefined;
-  #door: FrontDoor | undefined;
+  #calls: IncomingCalls | undefined;
+  #gate: ConnectionGate | undefined;
 
   constructor(tools: PeerServerTools) {
     this.#tools = tools;
     this.#server = new Server(serverOptions(tools.settings));
-    raiseWindow(this.#server, windowBytes);
+    raiseWindow(this.#server);
     this.#server.addService(peerService, {
       exchange: (call: ServerDuplexStream<Buffer, Buffer>) => this.#exchange(call),
-      ask: (call: ServerUnaryCall<Buffer, Buffer>, answer: sendUnaryData<Buffer>) => this.#ask(call, answer),
+      ask: (call: ServerUnaryCall<Buffer, Buffer>, answer: sendUnaryData<Buffer>) =>
+        this.#answer(call, call.request, answer, (abort) => call.on('cancelled', abort)),
       askWhileWanted: (call: ServerReadableStream<Buffer, Buffer>, answer: sendUnaryData<Buffer>) =>
         this.#askWhileWanted(call, answer),
-      snapshot: (call: ServerWritableStream<Buffer, Buffer>) => void this.#snapshot(call),
+      snapshot: (call: SnapshotCall) => void this.#snapshot(call),
     });
   }
 
   /** Resolves with the port that was taken. Rejects with `PeerNetworkError`. */
   async listen(address: PeerAddress, credentials: PeerCredentials): Promise<number> {
     const connections = this.#server.createConnectionInjector(credentials.server);
-    this.#door = new FrontDoor(this.#tools, (socket) => connections.injectConnection(socket));
+    this.#gate = new ConnectionGate(this.#tools, (socket) => connections.injectConnection(socket));
     try {
-      return await this.#door.listen(address);
+      return await this.#gate.listen(address);
     } catch (cause) {
       const isTaken = (cause as NodeJS.ErrnoException).code === 'EADDRINUSE';
       const why = isTaken ? 'another process listens there' : (cause as Error).message;
@@ -83,33 +84,27 @@ export class PeerServer {
     this.#identity = identity;
     this.#owner = owner;
     this.#end = end;
-    this.#answering = new CallAnswering(end, { settings: this.#tools.settings, failed: owner.failed });
+    this.#calls = new IncomingCalls(end, { settings: this.#tools.settings, failed: owner.failed });
   }
 
   /** The other node is not there any more, as far as can be known. */
   abandon(from: string): void {
-    this.#answering?.abandon(from);
+    this.#calls?.abandon(from);
   }
 
   /** Takes nothing more, writes the answers that there are, for so long, and cuts everybody off. */
   async close(): Promise<void> {
-    this.#answering?.abandonAll();
+    this.#calls?.abandonAll();
     this.#end = undefined;
-    this.#door?.close();
+    this.#gate?.close();
     const { after, settings } = this.#tools;
-    await new Promise<unknown>((resolve) => {
-      const stopTimer = after(settings.partingMs, () => resolve(undefined));
-      this.#server.tryShutdown((error) => {
-        stopTimer();
-        resolve(error);
-      });
-    });
+    await withinTime(after, settings.partingMs, (done) => this.#server.tryShutdown(done));
     this.#server.forceShutdown();
   }
 
   /** Throws `PeerRefusal`, of which its owner hears. */
   #admit<T>(caller: Caller, work: (from: string, address: string) => T): T {
-    if (this.#door?.hasStrangers) this.#door.heard(caller.getPeer());
+    if (this.#gate?.hasUnused) this.#gate.markUsed(caller.getPeer());
     const identity = this.#identity;
     if (identity === undefined || this.#end === undefined) {
       throw new PeerRefusal('not_ready', 'The node is not ready yet, or does not run any more.');
@@ -152,23 +147,16 @@ export class PeerServer {
     return stream;
   }
 
-  #ask(call: ServerUnaryCall<Buffer, Buffer>, answer: sendUnaryData<Buffer>): void {
-    this.#answer(call, call.request, answer, (abort) => call.on('cancelled', abort));
-  }
-
   #askWhileWanted(call: ServerReadableStream<Buffer, Buffer>, answer: sendUnaryData<Buffer>): void {
     call.on('error', () => {});
     call.once('data', (bytes: Buffer) => {
-      this.#answer(call, bytes, answer, (abort) => {
-        call.on('cancelled', abort);
-        call.on('end', abort);
-      });
+      this.#answer(call, bytes, answer, (abort) => call.on('cancelled', abort).on('end', abort));
     });
   }
 
   #answer(caller: Caller, bytes: Buffer, answer: sendUnaryData<Buffer>, onEnd: (abort: () => void) => void): void {
     try {
-      const call = this.#admit(caller, (from) => this.#answering!.begin(from, bytes));
+      const call = this.#admit(caller, (from) => this.#calls!.begin(from, bytes));
       onEnd(call.abort);
       call.answer.then((encoded) => answer(null, asBuffer(encoded)));
     } catch (error) {
@@ -176,7 +164,7 @@ export class PeerServer {
     }
   }
 
-  async #snapshot(call: ServerWritableStream<Buffer, Buffer>): Promise<void> {
+  async #snapshot(call: SnapshotCall): Promise<void> {
     call.on('error', () => {});
     try {
       await this.#admit(call, (from) => this.#sendSnapshot(call, from));
@@ -185,7 +173,7 @@ export class PeerServer {
     }
   }
 
-  async #sendSnapshot(call: ServerWritableStream<Buffer, Buffer>, from: string): Promise<void> {
+  async #sendSnapshot(call: SnapshotCall, from: string): Promise<void> {
     const { snapshotsPerPeerMax, pieceBytesMax } = this.#tools.settings;
     const underWay = this.#snapshots.get(from) ?? 0;
     if (underWay >= snapshotsPerPeerMax) {
@@ -210,4 +198,36 @@ function statusOf(error: unknown): ReturnType<typeof toStatus> {
   if (error instanceof PeerRefusal) return toStatus(error);
   const details = error instanceof Error ? error.message : String(error);
   return { code: status.INTERNAL, details, metadata: new Metadata() };
+}
+
+type SnapshotCall = ServerWritableStream<Buffer, Buffer>;
+
+/** Sends no faster than it is read, and ends the chunks when nobody reads them any more. */
+async function sendSnapshot(
+  call: SnapshotCall,
+  chunks: AsyncIterable<SnapshotChunk>,
+  partBytesMax: number,
+  failed: (error: unknown) => BrokerError,
+): Promise<void> {
+  const gone = new Promise<void>((resolve) => call.once('cancelled', () => resolve()));
+  const send = async (piece: Uint8Array) => {
+    for (let from = 0; from < piece.length && !call.cancelled; from += partBytesMax) {
+      const bytes = piece.subarray(from, from + partBytesMax);
+      const part = Part.encode({ bytes, isLast: from + partBytesMax >= piece.length }).finish();
+      if (!call.write(asBuffer(part))) await Promise.race([drained(call), gone]);
+    }
+  };
+  try {
+    for await (const chunk of chunks) {
+      for (const piece of encodeChunk(chunk)) await send(piece);
+      if (call.cancelled) return;
+    }
+  } catch (error) {
+    await send(encodeGivenUp(error instanceof BrokerError ? error : failed(error)));
+  }
+  call.end();
+}
+
+function drained(call: SnapshotCall): Promise<void> {
+  return new Promise((resolve) => call.once('drain', resolve));
 }

@@ -1,7 +1,10 @@
+import type { Http2Server, ServerHttp2Session } from 'node:http2';
 import {
   type ChannelOptions,
   logVerbosity,
   type MethodDefinition,
+  type Server,
+  type ServerCredentials,
   type ServiceDefinition,
   setLogVerbosity,
 } from '@grpc/grpc-js';
@@ -11,16 +14,16 @@ import type { PeerSettings } from './peer-settings.ts';
 setLogVerbosity(logVerbosity.NONE);
 
 /** Bytes in, bytes out: they are decoded where an error of theirs can be handled, and counted before they are sent. */
-const asTheyAre = (bytes: Buffer): Buffer => bytes;
+export const raw = (bytes: Buffer): Buffer => bytes;
 
 const method = (name: string, requestStream: boolean, responseStream: boolean): MethodDefinition<Buffer, Buffer> => ({
   path: `/chasqui.peer.v1.Peer/${name}`,
   requestStream,
   responseStream,
-  requestSerialize: asTheyAre,
-  requestDeserialize: asTheyAre,
-  responseSerialize: asTheyAre,
-  responseDeserialize: asTheyAre,
+  requestSerialize: raw,
+  requestDeserialize: raw,
+  responseSerialize: raw,
+  responseDeserialize: raw,
 });
 
 export const peerService = {
@@ -70,5 +73,29 @@ export function clientOptions(settings: PeerSettings): ChannelOptions {
     // Whether a call was heard must be known: nobody repeats it unseen.
     'grpc.enable_retries': 0,
     'grpc.keepalive_permit_without_calls': 0,
+  };
+}
+
+/** Where a gRPC server makes the HTTP/2 server for its connections. Its types keep it private, and there is no other way in. */
+interface Http2Maker {
+  createHttp2Server(credentials: ServerCredentials): Http2Server;
+}
+
+/**
+ * Lets whoever connects from now on send so many bytes before this side has said that it took them. The option
+ * `grpc-node.flow_control_window` does that for clients only; servers ignore it, and 64 KiB a round trip are slow between
+ * distant nodes.
+ */
+export function raiseWindow(server: Server): void {
+  const maker = server as unknown as Http2Maker;
+  const create = maker.createHttp2Server.bind(server);
+  maker.createHttp2Server = (credentials) => {
+    const http2 = create(credentials);
+    http2.on('session', (session: ServerHttp2Session) => {
+      // For each stream, and for all streams of the connection together.
+      session.settings({ initialWindowSize: windowBytes });
+      session.setLocalWindowSize(windowBytes);
+    });
+    return http2;
   };
 }

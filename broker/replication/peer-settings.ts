@@ -1,72 +1,50 @@
 import { limits } from '../../proto/limits.ts';
 
-/** Milliseconds, bytes and numbers of things, as the name says. */
-export interface PeerSettings {
-  /** Between two signs of life on a stream; with so many missed the peer is gone (reliability.md §2.11b). */
-  readonly heartbeatMs: number;
-  readonly missedHeartbeatsMax: number;
-  /** So long a connection, or the welcome to a stream, is waited for. */
-  readonly connectMs: number;
-  /** Before a stream is begun anew: at first, and at most; each time up to half of it less, by chance. */
-  readonly retryMsMin: number;
-  readonly retryMsMax: number;
-  /** As `retryMsMax`, for a peer that is there and says that it will take the stream soon. */
-  readonly soonMsMax: number;
-  /** Waiting to be sent to one peer; with more the stream is begun anew. */
-  readonly bufferedBytesMax: number;
-  /** Handed to the connection and not taken by it: what comes then waits here, where a heartbeat overtakes it. */
-  readonly writtenBytesMax: number;
-  /** Longer messages are sent in parts: each one of them is a sign of life. */
-  readonly pieceBytesMax: number;
-  /** One message of a stream, put together. */
-  readonly messageBytesMax: number;
-  /** A call, or its answer. */
-  readonly callBytesMax: number;
-  readonly callMs: number;
-  /** A receiver is answered this long after the end of its wait, at the latest. */
-  readonly receiveMarginMs: number;
-  /** A caller that waits no more still takes the answer, for so long. */
-  readonly lateAnswerMs: number;
-  /** A node that stops still writes the answers that there are, for so long, and so long others still take them. */
-  readonly partingMs: number;
-  /** Under way to or from one peer. */
-  readonly callsPerPeerMax: number;
-  readonly snapshotsPerPeerMax: number;
-  /** Without a piece of a snapshot for so long it has broken off. */
-  readonly snapshotIdleMs: number;
-  /** One piece of a snapshot, put together: the state of one group may be large. */
-  readonly snapshotPieceBytesMax: number;
-  readonly peersMax: number;
-  /** That others have made to this node: of each peer a stream, one for calls, and one for each snapshot. */
-  readonly connectionsMax: number;
-  /** Who connects and has not called by then is cut off. */
-  readonly introductionMs: number;
-}
+export type PeerSettings = Readonly<Record<keyof typeof peerSettings, number>>;
 
-export const peerSettings: PeerSettings = {
+/** Timeouts and limits of the connections between nodes. Only tests change them. */
+export const peerSettings = {
   heartbeatMs: 300,
+  /** A peer counts as down after this many missed heartbeats. */
   missedHeartbeatsMax: 5,
+  /** Timeout for a connection, and for the handshake of a stream. */
   connectMs: 1_500,
+  /** First pause before a stream is opened again. It doubles up to `retryMsMax`; jitter takes up to half of it off. */
   retryMsMin: 50,
   retryMsMax: 1_000,
+  /** Replaces `retryMsMax` while the peer answers that it is not ready yet. */
   soonMsMax: 100,
-  // A follower may be sent 8 MiB of each partition that it has to catch up with: less than a few of them would begin the
-  // stream anew again and again. As much may be appended and not durable on a node at all.
+  /**
+   * Limit of the bytes that wait to be sent to one peer. Above it the stream is restarted. A follower that catches up gets
+   * 8 MiB of each partition at once, so a lower limit would restart the stream again and again. The value is the most that
+   * a node may have appended and not yet synced.
+   */
   bufferedBytesMax: limits.inFlightBytesMax,
+  /** Limit of the bytes queued inside gRPC. The rest waits in the outbox, where a heartbeat can overtake it. */
   writtenBytesMax: 1024 * 1024,
+  /** Longer messages are sent in parts. Each part counts as a heartbeat, so a slow link is not taken for a dead one. */
   pieceBytesMax: 256 * 1024,
+  /** Size limit of a stream message after its parts are joined. */
   messageBytesMax: 32 * 1024 * 1024,
-  // A full batch with all that stands around its payloads.
+  /** Size limit of a call or an answer. A full batch fits, with its headers. */
   callBytesMax: 16 * 1024 * 1024,
   callMs: 30_000,
+  /** A forwarded receive times out this long after its own wait has ended. */
   receiveMarginMs: 10_000,
+  /** How long a cancelled call still accepts its answer. */
   lateAnswerMs: 2_000,
+  /** How long a stopping node still sends finished answers, and its peers still wait for them. */
   partingMs: 500,
+  /** Limit of open calls to one peer, and of open calls from it. */
   callsPerPeerMax: limits.waitersPerGroupMax,
   snapshotsPerPeerMax: 8,
+  /** A snapshot fails when no data arrives for this long. */
   snapshotIdleMs: 20_000,
+  /** Size limit of one piece of a snapshot. The state of a single queue can be large. */
   snapshotPieceBytesMax: 256 * 1024 * 1024,
   peersMax: 64,
+  /** Limit of incoming connections. Each peer needs one for the stream, one for calls and one for each snapshot. */
   connectionsMax: 1_000,
+  /** A connection is closed if no call arrives on it within this time. */
   introductionMs: 5_000,
 };

@@ -1,8 +1,7 @@
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import { decodeFrame, encodeHeartbeat, encodeMessage, type Vitals } from './frame-codec.ts';
+import { decodeFrame, encodeHeartbeat, encodeMessage, PartJoiner, type Vitals } from './frame-codec.ts';
 import { Malformed } from './malformed.ts';
-import { PartJoiner } from './part-joiner.ts';
 import type { PeerSettings } from './peer-settings.ts';
 import { StreamOutbox, type WriteBytes } from './stream-outbox.ts';
 

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { BrokerError } from '../core/broker-error.ts';
-import { Malformed } from './malformed.ts';
+import { Malformed, numberOf } from './malformed.ts';
 
 /**
  * Plain data as bytes: undefined, null, booleans, numbers, strings, bytes, arrays, objects, maps and sets, each after one
@@ -39,27 +39,14 @@ const tag = {
 } as const;
 
 function write(writer: protobuf.Writer, value: unknown, depth: number): void {
-  switch (typeof value) {
-    case 'undefined':
-      writer.uint32(tag.undefined);
-      return;
-    case 'boolean':
-      writer.uint32(value ? tag.true : tag.false);
-      return;
-    case 'number':
-      if (Number.isSafeInteger(value) && value >= 0 && !Object.is(value, -0)) writer.uint32(tag.natural).uint64(value);
-      else writer.uint32(tag.number).double(value);
-      return;
-    case 'string':
-      writer.uint32(tag.string).string(value);
-      return;
-    case 'object':
-      if (value === null) writer.uint32(tag.null);
-      else writeObject(writer, value, depth);
-      return;
-    default:
-      throw cannotTravel(`A ${typeof value}`);
-  }
+  if (value === undefined) writer.uint32(tag.undefined);
+  else if (value === null) writer.uint32(tag.null);
+  else if (typeof value === 'boolean') writer.uint32(value ? tag.true : tag.false);
+  else if (typeof value === 'string') writer.uint32(tag.string).string(value);
+  else if (typeof value === 'object') writeObject(writer, value, depth);
+  else if (typeof value !== 'number') throw cannotTravel(`A ${typeof value}`);
+  else if (Number.isSafeInteger(value) && value >= 0 && !Object.is(value, -0)) writer.uint32(tag.natural).uint64(value);
+  else writer.uint32(tag.number).double(value);
 }
 
 function writeObject(writer: protobuf.Writer, value: object, depth: number): void {
@@ -113,7 +100,7 @@ function read(reader: protobuf.Reader, depth: number): unknown {
     case tag.true:
       return true;
     case tag.natural:
-      return readNatural(reader);
+      return numberOf(Number(reader.uint64()));
     case tag.number:
       return reader.double();
     case tag.string:
@@ -131,12 +118,6 @@ function read(reader: protobuf.Reader, depth: number): unknown {
     default:
       throw new Malformed('Plain data of a kind that is not known.');
   }
-}
-
-function readNatural(reader: protobuf.Reader): number {
-  const value = Number(reader.uint64());
-  if (!Number.isSafeInteger(value)) throw new Malformed('A number is beyond the safe integers.');
-  return value;
 }
 
 /** Room for them is made one by one: the count is only claimed. */

@@ -3,8 +3,7 @@ import type { IndexBlock, LogRow, SnapshotManifest } from '../../storage-adapter
 import type { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { fromCallError, toCallError } from './answer-codec.ts';
-import { decoded, Malformed, numberOf } from './malformed.ts';
-import { toStarts } from './peer-message-codec.ts';
+import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
 
@@ -67,9 +66,7 @@ export class ChunkDecoder {
   #add(parts: readonly { readonly group?: number | null; readonly state?: Uint8Array | null }[]): void {
     if (this.#checkpoint === undefined || parts.length > this.#partsLeft)
       throw new Malformed('A part of no checkpoint.');
-    for (const { group, state } of parts) {
-      this.#checkpoint.parts.push({ group: numberOf(group), state: state ?? new Uint8Array() });
-    }
+    for (const part of parts) this.#checkpoint.parts.push(scalarsOf(part));
     this.#partsLeft -= parts.length;
   }
 
@@ -82,44 +79,13 @@ export class ChunkDecoder {
 }
 
 function toChunk({ blocks, rows, manifest }: ISnapshotPiece): SnapshotChunk {
-  if (rows) return { type: 'rows', rows: (rows.rows ?? []).map(toRow) };
-  if (blocks) return { type: 'blocks', blocks: (blocks.blocks ?? []).map(toBlock) };
+  if (rows) return { type: 'rows', rows: (rows.rows ?? []).map(scalarsOf) };
+  if (blocks) return { type: 'blocks', blocks: (blocks.blocks ?? []).map(scalarsOf) };
   if (manifest) return { type: 'manifest', manifest: toManifest(manifest) };
   throw new Malformed('A piece of a snapshot of a kind that is not known.');
 }
 
-function toRow(row: { [F in keyof LogRow]?: LogRow[F] | null }): LogRow {
-  return {
-    offset: numberOf(row.offset),
-    leaderEpoch: numberOf(row.leaderEpoch),
-    stream: numberOf(row.stream),
-    crc: numberOf(row.crc),
-    bytes: row.bytes ?? new Uint8Array(),
-  };
-}
-
-function toBlock(block: { [F in keyof IndexBlock]?: IndexBlock[F] | null }): IndexBlock {
-  return {
-    group: numberOf(block.group),
-    lane: numberOf(block.lane),
-    from: numberOf(block.from),
-    firstOffset: numberOf(block.firstOffset),
-    lastOffset: numberOf(block.lastOffset),
-    offsets: block.offsets ?? new Uint8Array(),
-  };
-}
-
 function toManifest(manifest: ISnapshotManifest): SnapshotManifest {
-  const { floor, end, currentEpoch, epochs, retainedRows, retainedBytes, retainedChecksum } = manifest;
-  return {
-    floor: numberOf(floor),
-    end: numberOf(end),
-    currentEpoch: numberOf(currentEpoch),
-    epochs: toStarts(epochs),
-    retained: {
-      rows: numberOf(retainedRows),
-      bytes: numberOf(retainedBytes),
-      checksum: numberOf(retainedChecksum),
-    },
-  };
+  const { retainedRows: rows, retainedBytes: bytes, retainedChecksum: checksum, ...rest } = scalarsOf(manifest);
+  return { ...rest, epochs: (manifest.epochs ?? []).map(scalarsOf), retained: { rows, bytes, checksum } };
 }

@@ -1,27 +1,11 @@
 import { Client, type ClientDuplexStream, type Metadata, type ServiceError } from '@grpc/grpc-js';
-import type { NodeClock } from '../runtime/time/node-clock.ts';
-import type { After } from '../runtime/time/within-time.ts';
 import { parsePeerAddress } from './peer-address.ts';
-import type { PeerCredentials } from './peer-credentials.ts';
-import { checkWelcome, introduce, type PeerIdentity } from './peer-identity.ts';
+import type { LinkTools, PeerTarget } from './peer-channel.ts';
+import { checkWelcome, introduce } from './peer-identity.ts';
 import { PeerNetworkError } from './peer-network-error.ts';
 import { PeerRefusal, refusalIn } from './peer-refusal.ts';
-import { asBuffer, clientOptions, peerService } from './peer-service.ts';
-import { PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts';
-
-/** Whom to call, and under which address. */
-export interface PeerTarget {
-  readonly node: string;
-  readonly address: string;
-}
-
-export interface OpenerTools extends StreamTools {
-  readonly clock: NodeClock;
-  readonly identity: PeerIdentity;
-  readonly credentials: PeerCredentials;
-  readonly after: After;
-  readonly random: () => number;
-}
+import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
+import { PeerStream, type StreamOwner } from './peer-stream.ts';
 
 export interface OpenerOwner {
   /** Welcomed by the other node; ends before the next one comes. */
@@ -35,7 +19,7 @@ type Call = ClientDuplexStream<Buffer, Buffer>;
 /** Opens a stream to another node, and whenever that ends another one, as long as it is to be talked to. */
 export class StreamOpener {
   readonly #target: PeerTarget;
-  readonly #tools: OpenerTools;
+  readonly #tools: LinkTools;
   readonly #owner: OpenerOwner;
   #attempt: StreamAttempt | undefined;
   #failures = 0;
@@ -44,7 +28,7 @@ export class StreamOpener {
   #stopWaiting = () => {};
   #isClosed = false;
 
-  constructor(target: PeerTarget, owner: OpenerOwner, tools: OpenerTools) {
+  constructor(target: PeerTarget, owner: OpenerOwner, tools: LinkTools) {
     this.#target = target;
     this.#owner = owner;
     this.#tools = tools;
@@ -86,7 +70,7 @@ export class StreamOpener {
     const hasLasted = this.#openedAt !== undefined && this.#tools.clock.steady() - this.#openedAt > retryMsMax;
     this.#failures = hasLasted ? 0 : this.#failures + 1;
     this.#openedAt = undefined;
-    const most = why instanceof PeerRefusal && why.isPassing ? soonMsMax : retryMsMax;
+    const most = why instanceof PeerRefusal && why.isTemporary ? soonMsMax : retryMsMax;
     // The exponent is bounded so that the product is.
     this.#retry(Math.min(retryMsMin * 2 ** Math.min(this.#failures, 20), most));
   }
@@ -106,7 +90,7 @@ interface AttemptOwner {
 /** One connection, for one stream. */
 class StreamAttempt {
   readonly #target: PeerTarget;
-  readonly #tools: OpenerTools;
+  readonly #tools: LinkTools;
   readonly #owner: AttemptOwner;
   readonly #client: Client;
   readonly #call: Call;
@@ -115,7 +99,7 @@ class StreamAttempt {
   #stream: PeerStream | undefined;
   #isOver = false;
 
-  constructor(target: PeerTarget, tools: OpenerTools, owner: AttemptOwner) {
+  constructor(target: PeerTarget, tools: LinkTools, owner: AttemptOwner) {
     const { credentials, identity, settings, after } = tools;
     const { node, address } = target;
     this.#target = target;
@@ -125,14 +109,12 @@ class StreamAttempt {
     const wrongName = () => {
       this.#refusal = new PeerRefusal(
         'wrong_certificate',
-        `Whoever is at ${address} has no certificate of node ${node}.`,
+        `The peer at ${address} has no certificate of node ${node}.`,
       );
     };
     this.#client = new Client(address, credentials.channelTo(node, wrongName), clientOptions(settings));
-    const { path, requestSerialize, responseDeserialize } = peerService.exchange;
-    const introduction = introduce(identity, node);
-    this.#call = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, introduction);
-    this.#stopTimer = after(settings.connectMs, () => this.#end('No welcome came in time.'));
+    this.#call = this.#client.makeBidiStreamRequest(peerService.exchange.path, raw, raw, introduce(identity, node));
+    this.#stopTimer = after(settings.connectMs, () => this.#end('The handshake timed out.'));
     this.#call.on('metadata', (metadata: Metadata) => this.#welcomed(metadata));
     this.#call.on('data', (bytes: Buffer) => this.#stream?.take(bytes));
     this.#call.on('error', (error: ServiceError) => this.#end(refusalIn(error) ?? this.#refusal ?? error.message));

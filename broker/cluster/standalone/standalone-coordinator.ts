@@ -1,13 +1,13 @@
 import { assert } from '../../core/assert.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
+import type { Proposal } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,
   CoordinatorEvent,
+  OnOutcome,
   RegisteredNode,
-  RegisteredNodes,
   RegistrationOutcome,
 } from '../coordinator.ts';
 
@@ -31,7 +31,6 @@ export class StandaloneCoordinator implements Coordinator {
   readonly #watched = new Set<number>();
   #self: RegisteredNode | undefined;
   #hear: ((event: CoordinatorEvent) => void) | undefined;
-  #isDraining = false;
 
   constructor(options: StandaloneOptions) {
     this.#options = options;
@@ -53,10 +52,10 @@ export class StandaloneCoordinator implements Coordinator {
     answer: (o: RegistrationOutcome) => void,
   ): void {
     const incarnation = `${storageId}-${bootSequence}-1`;
-    this.#self = { incarnation, storageId, address, isDraining: this.#isDraining };
+    this.#self = { incarnation, storageId, address, isDraining: false };
     this.#answer(() => answer({ type: 'registered', incarnation }));
     this.#tell({ type: 'placement' });
-    this.#tell({ type: 'nodes', nodes: this.#nodes });
+    this.#tell({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
   }
 
   /** Nobody but the store itself can remember it. */
@@ -64,15 +63,8 @@ export class StandaloneCoordinator implements Coordinator {
     this.#answer(answer);
   }
 
-  setDraining(node: string, isDraining: boolean, answer: (outcome: ProposalOutcome) => void): void {
-    if (node !== this.#options.node) {
-      this.#answer(() => answer('refused'));
-      return;
-    }
-    this.#isDraining = isDraining;
-    if (this.#self !== undefined) this.#self = { ...this.#self, isDraining };
-    this.#answer(() => answer('done'));
-    this.#tell({ type: 'nodes', nodes: this.#nodes });
+  setDraining(_node: string, _isDraining: boolean, answer: OnOutcome): void {
+    this.#answer(() => answer('refused'));
   }
 
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void {
@@ -80,11 +72,7 @@ export class StandaloneCoordinator implements Coordinator {
     this.#answer(() => answer({ id: 'standalone', partitions: partitions(), copies: 1, minInSync: 1 }));
   }
 
-  createCluster(
-    _: ClusterRecord,
-    __: ReadonlyMap<number, PartitionRecord>,
-    answer: (o: ProposalOutcome) => void,
-  ): void {
+  createCluster(_: ClusterRecord, __: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void {
     this.#answer(() => answer('refused'));
   }
 
@@ -95,10 +83,6 @@ export class StandaloneCoordinator implements Coordinator {
     if (this.#watched.has(partition)) return;
     this.#watched.add(partition);
     this.#tellRecord(partition);
-  }
-
-  unwatch(partition: number): void {
-    this.#watched.delete(partition);
   }
 
   read(partition: number, _isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
@@ -112,12 +96,7 @@ export class StandaloneCoordinator implements Coordinator {
     });
   }
 
-  propose(
-    partition: number,
-    { version, record, alive }: Proposal,
-    answer: (outcome: ProposalOutcome) => void,
-    controllerEpoch?: number,
-  ): void {
+  propose(partition: number, { version, record, alive }: Proposal, answer: OnOutcome, controllerEpoch?: number): void {
     const isAlive = alive.every(
       ({ node, incarnation }) => node === this.#options.node && incarnation === this.#self?.incarnation,
     );
@@ -133,10 +112,6 @@ export class StandaloneCoordinator implements Coordinator {
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void {
     const isCurrent = this.#recordOf(partition).version === version;
     this.#answer(() => answer(isCurrent));
-  }
-
-  get #nodes(): RegisteredNodes {
-    return new Map(this.#self === undefined ? [] : [[this.#options.node, this.#self]]);
   }
 
   /** This process leads in the leader epoch after those that the store knows. */
@@ -179,11 +154,7 @@ export class StandaloneCoordinator implements Coordinator {
 
   /** As it is when it is told. */
   #tellRecord(partition: number): void {
-    this.#answer(() => {
-      if (this.#watched.has(partition)) {
-        this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) });
-      }
-    });
+    this.#answer(() => this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) }));
   }
 
   #tell(event: CoordinatorEvent): void {

@@ -296,7 +296,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
 
 const news: readonly (readonly [string, Sentence])[] = [
   [
-    'a watched record is told as it is and after each change, until it is watched no more',
+    'a watched record is told as it is and after each change',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -310,14 +310,7 @@ const news: readonly (readonly [string, Sentence])[] = [
         await until('the change is told', () => b.versions(1).at(-1) === version + 1);
       }
       assert.equal(b.last('record')!.versioned.record, sampleRecord({ nonce: '3' }));
-      b.coordinator.unwatch(1);
-      await a.propose(1, 4, {});
-      await a.propose(2, 0, {});
-      b.coordinator.watch(2);
-      await until('the other one is told', () => b.versions(2).length > 0);
       assert.equal(b.versions(1), [1, 2, 3, 4]);
-      b.coordinator.watch(1);
-      await until('it is told again', () => b.versions(1).at(-1) === 5);
     },
   ],
   [

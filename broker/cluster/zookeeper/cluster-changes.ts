@@ -1,4 +1,4 @@
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
 import type { ZnodeChange } from './znode.ts';
@@ -43,11 +43,6 @@ export function proposalChanges(
 
 function isPlacedElsewhere(before: PartitionRecord, after: PartitionRecord): boolean {
   return before.replicas.join() !== after.replicas.join() || before.target?.join() !== after.target?.join();
-}
-
-/** What a proposal may be compared with: a record of another version says nothing. */
-export function recordOfVersion(known: VersionedRecord | undefined, version: number): PartitionRecord | undefined {
-  return known?.version === version ? known.record : undefined;
 }
 
 export function clusterChanges(

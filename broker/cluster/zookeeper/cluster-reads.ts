@@ -1,8 +1,8 @@
 import { levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { ControllerSeat, RegisteredNode, RegisteredNodes } from '../coordinator.ts';
+import type { RegisteredNode, RegisteredNodes } from '../coordinator.ts';
 import { type Znode, ZooKeeperRefusal } from './znode.ts';
-import { decodeLive, decodeNode, decodeRecord, decodeSeat, type NodeContents } from './znode-contents.ts';
+import { decodeLive, decodeNode, decodeRecord, type NodeContents } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
@@ -32,15 +32,6 @@ export async function readOrAwait(
     if (znode !== undefined) return znode;
     if (!(await session.exists(path, changed))) return undefined;
   }
-}
-
-export async function readSeat(
-  session: ZooKeeperSession,
-  paths: ZnodePaths,
-  changed: () => void,
-): Promise<ControllerSeat | undefined> {
-  const znode = await readOrAwait(session, paths.seat, changed);
-  return znode && decodeSeat(paths.seat, znode.data);
 }
 
 export async function readNode(

@@ -1,7 +1,8 @@
 import type { CoordinatorEvent } from '../coordinator.ts';
 import { seatChanges, seatRemoval } from './cluster-changes.ts';
-import { readNodes, readOrAwait, readSeat, registeredNodes, versionedRecord } from './cluster-reads.ts';
+import { readNodes, readOrAwait, registeredNodes, versionedRecord } from './cluster-reads.ts';
 import { Watched } from './watched.ts';
+import { decodeSeat } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
@@ -21,8 +22,6 @@ export interface ClusterWatchOptions {
 export class ClusterWatch {
   readonly #options: ClusterWatchOptions;
   readonly #shared: readonly Watched[];
-  readonly #watched = new Set<number>();
-  /** Also of those that are watched no more: what is left at the server tells the same one. */
   readonly #records = new Map<number, Watched>();
   /** By what it is about: what was told last. */
   readonly #told = new Map<string, string | number>();
@@ -33,23 +32,11 @@ export class ClusterWatch {
     this.#shared = reads.map((read) => new Watched(read, options.failed));
   }
 
-  isWatched(partition: number): boolean {
-    return this.#watched.has(partition);
-  }
-
   watch(partition: number): void {
-    if (this.isWatched(partition)) return;
-    this.#watched.add(partition);
-    this.#told.delete(`record ${partition}`);
-    const known = this.#records.get(partition);
-    const watched = known ?? new Watched((changed) => this.#readRecord(partition, changed), this.#options.failed);
+    if (this.#records.has(partition)) return;
+    const watched = new Watched((changed) => this.#readRecord(partition, changed), this.#options.failed);
     this.#records.set(partition, watched);
     watched.refresh();
-  }
-
-  /** A watch at the server goes with the next change, which is told to nobody. */
-  unwatch(partition: number): void {
-    this.#watched.delete(partition);
   }
 
   /** Reads everything again. */
@@ -84,7 +71,8 @@ export class ClusterWatch {
 
   readonly #readSeat = async (changed: () => void): Promise<void> => {
     const { paths, session } = this.#options;
-    const seat = await readSeat(session(), paths, changed);
+    const znode = await readOrAwait(session(), paths.seat, changed);
+    const seat = znode && decodeSeat(paths.seat, znode.data);
     this.#tellIfNew('controller', JSON.stringify(seat ?? null), { type: 'controller', seat });
     if (seat === undefined) await this.#runForSeat();
   };
@@ -106,11 +94,10 @@ export class ClusterWatch {
   };
 
   async #readRecord(partition: number, changed: () => void): Promise<void> {
-    if (!this.isWatched(partition)) return;
     const { paths, session } = this.#options;
     const path = paths.partition(partition);
     const znode = await readOrAwait(session(), path, changed);
-    if (znode === undefined || !this.isWatched(partition)) return;
+    if (znode === undefined) return;
     const versioned = versionedRecord(path, znode);
     this.#tellIfNew(`record ${partition}`, versioned.version, { type: 'record', partition, versioned });
   }

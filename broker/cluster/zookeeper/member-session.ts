@@ -24,15 +24,15 @@ const reconcileMs = 30_000;
 export class MemberSession {
   readonly registration: NodeRegistration;
   readonly #options: MemberOptions;
-  readonly #watch: ClusterWatch;
+  readonly watches: ClusterWatch;
   #session: ZooKeeperSession;
   #sessionNumber = 1;
   #registered: OwnRegistration | undefined;
   /** Of the present session. */
   #incarnation: string | undefined;
   /** Counts what is heard of sessions: whoever waited may find that it is over. */
-  #news = 0;
-  #isArrived = false;
+  #stateChanges = 0;
+  #isReady = false;
   #isToldReachable = false;
   #isClosed = false;
   readonly #waiting = new Set<() => void>();
@@ -43,7 +43,7 @@ export class MemberSession {
     const { paths, node, process } = options;
     this.registration = new NodeRegistration(paths, node, process);
     this.#session = this.#newSession();
-    this.#watch = new ClusterWatch({
+    this.watches = new ClusterWatch({
       paths,
       node,
       session: () => this.#session,
@@ -53,7 +53,7 @@ export class MemberSession {
       failed: options.onFailure,
     });
     this.#reconcileTimer = setInterval(() => {
-      if (this.#isArrived) this.#watch.refresh();
+      if (this.#isReady) this.watches.refresh();
     }, reconcileMs);
   }
 
@@ -63,53 +63,32 @@ export class MemberSession {
 
   close(): void {
     this.#isClosed = true;
-    this.#news += 1;
+    this.#stateChanges += 1;
     clearInterval(this.#reconcileTimer);
     this.#session.close();
   }
 
-  isWatched(partition: number): boolean {
-    return this.#watch.isWatched(partition);
-  }
-
-  replaceController(controllerEpoch: number): Promise<void> {
-    return this.#watch.replaceController(controllerEpoch);
-  }
-
-  watch(partition: number): void {
-    this.#watch.watch(partition);
-  }
-
-  unwatch(partition: number): void {
-    this.#watch.unwatch(partition);
-  }
-
   async register(own: OwnRegistration): Promise<RegistrationOutcome> {
     // An answer that has come belongs to the present session: with one that is over all that was asked is given up.
-    const outcome = await this.insist((session) => this.registration.register(session, own, this.#incarnationOf(own)));
+    const outcome = await this.retry((session) => this.registration.register(session, own, this.#incarnationOf(own)));
     if (outcome.type === 'registered') {
       this.#registered = own;
       this.#incarnation = outcome.incarnation;
-      this.#watch.refresh();
+      this.watches.refresh();
     }
     return outcome;
   }
 
   /** Tries in each connection until it is done. */
-  async insist<T>(work: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
+  async retry<T>(work: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
     for (;;) {
-      await this.#arrived();
+      if (!this.#isReady) await new Promise<void>((resolve) => this.#waiting.add(resolve));
       try {
         return await work(this.#session);
       } catch (error) {
         if (!(error instanceof ZooKeeperUnreachable)) throw error;
       }
     }
-  }
-
-  #arrived(): Promise<void> {
-    if (this.#isArrived) return Promise.resolve();
-    return new Promise((resolve) => this.#waiting.add(resolve));
   }
 
   #incarnationOf({ store }: OwnRegistration): string {
@@ -128,10 +107,10 @@ export class MemberSession {
   }
 
   #heard(news: SessionNews): void {
-    this.#news += 1;
-    this.#isArrived = false;
+    this.#stateChanges += 1;
+    this.#isReady = false;
     if (news === 'reachable') {
-      this.#arrive(this.#news).catch(this.#options.onFailure);
+      this.#becomeReady(this.#stateChanges).catch(this.#options.onFailure);
       return;
     }
     if (news === 'expired') this.#beginSession();
@@ -153,14 +132,14 @@ export class MemberSession {
   }
 
   /** Everything that was told or asked before is behind it. */
-  async #arrive(news: number): Promise<void> {
+  async #becomeReady(change: number): Promise<void> {
     const session = this.#session;
     await this.#prepare(session);
     const registered = this.#registered;
     if (registered !== undefined && this.#incarnation === undefined) {
       const incarnation = this.#incarnationOf(registered);
       const reason = await this.registration.registerAgain(session, registered, incarnation);
-      if (news !== this.#news) return;
+      if (change !== this.#stateChanges) return;
       if (reason !== undefined) {
         this.#options.tell({ type: 'superseded', reason });
         return;
@@ -168,13 +147,13 @@ export class MemberSession {
       this.#incarnation = incarnation;
       this.#options.tell({ type: 'registered', incarnation });
     }
-    if (news !== this.#news) return;
-    this.#isArrived = true;
+    if (change !== this.#stateChanges) return;
+    this.#isReady = true;
     this.#isToldReachable = true;
     this.#options.tell({ type: 'session', state: 'reachable' });
     for (const wake of this.#waiting) wake();
     this.#waiting.clear();
-    this.#watch.tellAll();
+    this.watches.tellAll();
   }
 
   /** Makes what every cluster has. Others may do so at the same time. */

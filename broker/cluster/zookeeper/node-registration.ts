@@ -1,6 +1,6 @@
 import { ownerOfForeignStore, reasonForNewStorageId, type StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
-import { seatRemoval } from './cluster-changes.ts';
+import { seatRemoval, writeChange } from './cluster-changes.ts';
 import { type NodeReading, readNode, readNodes } from './cluster-reads.ts';
 import type { ZnodeChange } from './znode.ts';
 import { ZooKeeperRefusal } from './znode.ts';
@@ -37,7 +37,7 @@ export class NodeRegistration {
   async register(session: ZooKeeperSession, own: OwnRegistration, incarnation: string): Promise<RegistrationOutcome> {
     for (let tries = 0; tries < triesMax; tries++) {
       const found = await this.#read(session);
-      const { store, address } = own;
+      const { store } = own;
       if (!this.#isOwn(found.contents, store)) {
         const owner = await this.#ownerOf(session, store);
         if (owner !== undefined) return { type: 'foreignStore', node: owner };
@@ -46,10 +46,9 @@ export class NodeRegistration {
         const by = [...found.live.values()].find(({ storageId }) => storageId !== store.storageId);
         if (by !== undefined) return { type: 'taken', by };
       }
-      if (await this.#enter(session, found, { store, address }, incarnation))
-        return { type: 'registered', incarnation };
+      if (await this.#replaceRegistration(session, found, own, incarnation)) return { type: 'registered', incarnation };
     }
-    throw overtaken(this.#paths.node(this.#node));
+    throw tooManyConflicts(this.#paths.node(this.#node));
   }
 
   /** The same process in a new session. Why not, if so. */
@@ -61,11 +60,11 @@ export class NodeRegistration {
     for (let tries = 0; tries < triesMax; tries++) {
       const found = await this.#read(session);
       const { contents } = found;
-      if (!this.#isOwn(contents, own.store)) return this.#whoElse(contents);
+      if (!this.#isOwn(contents, own.store)) return this.#describeSuccessor(contents);
       if (contents.store?.isPoisoned) return 'the store was given up';
-      if (await this.#enter(session, found, own, incarnation)) return undefined;
+      if (await this.#replaceRegistration(session, found, own, incarnation)) return undefined;
     }
-    throw overtaken(this.#paths.node(this.#node));
+    throw tooManyConflicts(this.#paths.node(this.#node));
   }
 
   async poison(session: ZooKeeperSession, storageId: string): Promise<void> {
@@ -88,7 +87,7 @@ export class NodeRegistration {
     return ownerOfForeignStore(store, this.#node, stores);
   }
 
-  #whoElse({ store }: NodeContents): string {
+  #describeSuccessor({ store }: NodeContents): string {
     const { storageId, bootSequence } = store ?? {};
     return `another process is registered as ${this.#node}, with store ${storageId} opened ${bootSequence} times`;
   }
@@ -108,7 +107,7 @@ export class NodeRegistration {
   }
 
   /** In place of every process of this name, each of which is dead or to die, and of the seat that one of them had. */
-  async #enter(
+  async #replaceRegistration(
     session: ZooKeeperSession,
     { version, contents, live, seat }: Situation,
     { store, address }: OwnRegistration,
@@ -117,8 +116,9 @@ export class NodeRegistration {
     if (live.has(incarnation)) return true;
     const { storageId, bootSequence, boots } = store;
     const registered = { storageId, bootSequence, boot: boots?.at(-1), isPoisoned: false };
+    const entered = { ...contents, store: registered, process: this.#process };
     const changes = [
-      this.#contentsChange(this.#node, version, { ...contents, store: registered, process: this.#process }),
+      writeChange(this.#paths.node(this.#node), encode(entered), version),
       ...[...live.keys()].map(
         (old): ZnodeChange => ({ type: 'remove', path: this.#paths.incarnation(this.#node, old) }),
       ),
@@ -127,14 +127,6 @@ export class NodeRegistration {
     const path = this.#paths.incarnation(this.#node, incarnation);
     changes.push({ type: 'create', path, data: encode({ storageId, address }), isEphemeral: true });
     return (await session.change(changes)) === 'done';
-  }
-
-  #contentsChange(node: string, version: number | undefined, contents: NodeContents): ZnodeChange {
-    const path = this.#paths.node(node);
-    const data = encode(contents);
-    return version === undefined
-      ? { type: 'create', path, data, isEphemeral: false }
-      : { type: 'set', path, data, version };
   }
 
   async #change(
@@ -147,12 +139,12 @@ export class NodeRegistration {
       const [{ version, contents }] = await Promise.all([readNode(session, this.#paths, node), caughtUp]);
       const after = change(contents);
       if (after === undefined) return;
-      if ((await session.change([this.#contentsChange(node, version, after)])) === 'done') return;
+      if ((await session.change([writeChange(this.#paths.node(node), encode(after), version)])) === 'done') return;
     }
-    throw overtaken(this.#paths.node(node));
+    throw tooManyConflicts(this.#paths.node(node));
   }
 }
 
-function overtaken(path: string): ZooKeeperRefusal {
+function tooManyConflicts(path: string): ZooKeeperRefusal {
   return new ZooKeeperRefusal(`the znode ${path} could not be changed in ${triesMax} tries`);
 }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseZooKeeperUrl, ZooKeeperUrlError } from './parse-zookeeper-url.ts';
-import { ZnodePaths } from './znode-paths.ts';
+import { znodePaths } from './znode-paths.ts';
 
 test('a URL names servers and a path', () => {
   assert.equal(parseZooKeeperUrl('zookeeper://zk1,zk2:2182,10.0.0.3/a/b'), {
@@ -56,12 +56,12 @@ test('what cannot be meant is refused with the reason', () => {
 });
 
 test('a name that leads elsewhere is no znode', () => {
-  const paths = new ZnodePaths('/a/b');
+  const paths = znodePaths('/a/b');
   assert.equal(paths.folders, ['/a', '/a/b', '/a/b/nodes', '/a/b/p']);
   assert.is(paths.incarnation('n1', 's-1-1'), '/a/b/nodes/n1/s-1-1');
   for (const name of ['', '.', '..', 'a/b', 'a\0', 'ä', 'x'.repeat(201)]) assert.throws(() => paths.node(name));
   assert.throws(() => paths.partition(-1));
-  assert.throws(() => new ZnodePaths('/a/'));
+  assert.throws(() => znodePaths('/a/'));
 });
 
 test.run();

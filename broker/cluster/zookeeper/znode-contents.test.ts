@@ -22,15 +22,15 @@ test('what is written is read', () => {
 
 test('what somebody else has written is refused by its name', () => {
   for (const [text, reason] of [
-    ['', /\/p\/1 holds no JSON object/],
-    ['[]', /holds no JSON object/],
-    ['null', /holds no JSON object/],
-    ['{}', /does not say a number as its leaderEpoch/],
-    [JSON.stringify({ ...sampleRecord(), leaderEpoch: -1 }), /a number as its leaderEpoch/],
-    [JSON.stringify({ ...sampleRecord(), inSync: [{ node: 'a' }] }), /a text as its storageId/],
-    [JSON.stringify({ ...sampleRecord(), inSync: ['a'] }), /a text as its node/],
-    [JSON.stringify({ ...sampleRecord(), replicas: 'a' }), /texts as its replicas/],
-    [JSON.stringify({ ...sampleRecord(), leader: 5 }), /a text as its leader/],
+    ['', /\/p\/1 is not a JSON object/],
+    ['[]', /is not a JSON object/],
+    ['null', /is not a JSON object/],
+    ['{}', /leaderEpoch in .* is not a whole number/],
+    [JSON.stringify({ ...sampleRecord(), leaderEpoch: -1 }), /leaderEpoch in .* is not a whole number/],
+    [JSON.stringify({ ...sampleRecord(), inSync: [{ node: 'a' }] }), /storageId in inSync .* is not a string/],
+    [JSON.stringify({ ...sampleRecord(), inSync: ['a'] }), /inSync in .* is not a JSON object/],
+    [JSON.stringify({ ...sampleRecord(), replicas: 'a' }), /replicas in .* is not a list/],
+    [JSON.stringify({ ...sampleRecord(), leader: 5 }), /leader in .* is not a string/],
   ] as const) {
     assert.throws(
       () => decodeRecord('/p/1', Buffer.from(text)),

@@ -31,110 +31,69 @@ export function encode(
   return bytes;
 }
 
-export function decodeCluster(path: string, data: Buffer): ClusterRecord {
-  const from = new Fields(path, data);
-  const numbers = { partitions: from.count('partitions'), copies: from.count('copies') };
-  return { id: from.text('id'), ...numbers, minInSync: from.count('minInSync') };
-}
+/** Checks a JSON value and returns it typed. `place` names the value in a refusal. */
+type Reader<T> = (value: unknown, place: string) => T;
+type Shape<T> = { readonly [Field in keyof Required<T>]: Reader<T[Field]> };
 
-export function decodeRecord(path: string, data: Buffer): PartitionRecord {
-  const from = new Fields(path, data);
-  return {
-    leader: from.maybe('leader', from.text),
-    leaderIncarnation: from.maybe('leaderIncarnation', from.text),
-    leaderEpoch: from.count('leaderEpoch'),
-    inSync: from.members('inSync'),
-    replicas: from.texts('replicas'),
-    target: from.maybe('target', from.texts),
-    minInSync: from.count('minInSync'),
-    minInSyncWanted: from.count('minInSyncWanted'),
-    uncleanSince: from.maybe('uncleanSince', from.count),
-    nonce: from.text('nonce'),
-  };
-}
-
-export function decodeSeat(path: string, data: Buffer): ControllerSeat {
-  const from = new Fields(path, data);
-  const controllerEpoch = from.count('controllerEpoch');
-  return { node: from.text('node'), incarnation: from.text('incarnation'), controllerEpoch };
-}
-
-export function decodeNode(path: string, data: Buffer): NodeContents {
-  const from = new Fields(path, data);
-  return {
-    store: from.maybe('store', (name) => {
-      const store = from.within(name);
-      return {
-        storageId: store.text('storageId'),
-        bootSequence: store.count('bootSequence'),
-        boot: store.maybe('boot', store.text),
-        isPoisoned: store.flag('isPoisoned'),
-      };
-    }),
-    process: from.maybe('process', from.text),
-    isDraining: from.flag('isDraining'),
-  };
-}
-
-export function decodeLive(path: string, data: Buffer): LiveContents {
-  const from = new Fields(path, data);
-  return { storageId: from.text('storageId'), address: from.text('address') };
-}
-
-/** Reads what somebody else has written, and says precisely what is wrong with it. */
-class Fields {
-  readonly #path: string;
-  readonly #fields: Readonly<Record<string, unknown>>;
-
-  constructor(path: string, data: Buffer | object) {
-    this.#path = path;
-    this.#fields = Buffer.isBuffer(data) ? parseObject(path, data) : { ...data };
-  }
-
-  readonly text = (name: string): string => this.#read(name, 'a text', (value) => typeof value === 'string');
-
-  readonly count = (name: string): number =>
-    this.#read(name, 'a number', (value) => Number.isSafeInteger(value) && Number(value) >= 0);
-
-  readonly flag = (name: string): boolean => this.#read(name, 'true or false', (value) => typeof value === 'boolean');
-
-  readonly texts = (name: string): readonly string[] =>
-    this.#read(name, 'texts', (value) => Array.isArray(value) && value.every((each) => typeof each === 'string'));
-
-  members(name: string): readonly Member[] {
-    const values = this.#read<readonly object[]>(name, 'members', Array.isArray);
-    return values.map((value) => {
-      const member = new Fields(this.#path, value);
-      return { node: member.text('node'), storageId: member.text('storageId') };
-    });
-  }
-
-  within(name: string): Fields {
-    return new Fields(this.#path, this.#read<object>(name, 'an object', isObject));
-  }
-
-  /** JSON has no undefined: what is missing is. */
-  maybe<T>(name: string, read: (name: string) => T): T | undefined {
-    return this.#fields[name] === undefined ? undefined : read(name);
-  }
-
-  #read<T>(name: string, kind: string, fits: (value: unknown) => boolean): T {
-    const value = this.#fields[name];
-    if (!fits(value)) throw new ZooKeeperRefusal(`the znode ${this.#path} does not say ${kind} as its ${name}`);
+function readerOf<T>(kind: string, fits: (value: unknown) => boolean): Reader<T> {
+  return (value, place) => {
+    if (!fits(value)) throw new ZooKeeperRefusal(`${place} is not ${kind}`);
     return value as T;
-  }
+  };
 }
 
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+const text = readerOf<string>('a string', (value) => typeof value === 'string');
+const count = readerOf<number>('a whole number', (value) => Number.isSafeInteger(value) && Number(value) >= 0);
+const flag = readerOf<boolean>('true or false', (value) => typeof value === 'boolean');
+const anyList = readerOf<unknown[]>('a list', Array.isArray);
+const anyObject = readerOf<Record<string, unknown>>('a JSON object', (value) => value?.constructor === Object);
+
+function optional<T>(read: Reader<T>): Reader<T | undefined> {
+  return (value, place) => (value === undefined ? undefined : read(value, place));
 }
 
-function parseObject(path: string, data: Buffer): Readonly<Record<string, unknown>> {
+function list<T>(read: Reader<T>): Reader<T[]> {
+  return (value, place) => anyList(value, place).map((item) => read(item, place));
+}
+
+/** Reads the fields of `shape`. Other fields are ignored, because a later release may add some. */
+function object<T>(shape: Shape<T>): Reader<T> {
+  return (value, place) => {
+    const fields = anyObject(value, place);
+    const readers = Object.entries<Reader<unknown>>(shape);
+    return Object.fromEntries(readers.map(([name, read]) => [name, read(fields[name], `${name} in ${place}`)])) as T;
+  };
+}
+
+/** Makes a decoder for one kind of znode. The decoder throws a `ZooKeeperRefusal` that names the wrong field. */
+function decoder<T>(shape: Shape<T>): (path: string, data: Buffer) => T {
+  return (path, data) => object(shape)(parseJson(data), `the znode ${path}`);
+}
+
+function parseJson(data: Buffer): unknown {
   try {
-    const value: unknown = JSON.parse(data.toString());
-    if (isObject(value)) return value as Record<string, unknown>;
+    return JSON.parse(data.toString());
   } catch {
-    // Said below.
+    return undefined;
   }
-  throw new ZooKeeperRefusal(`the znode ${path} holds no JSON object`);
 }
+
+export const decodeCluster = decoder<ClusterRecord>({ id: text, partitions: count, copies: count, minInSync: count });
+export const decodeSeat = decoder<ControllerSeat>({ node: text, incarnation: text, controllerEpoch: count });
+export const decodeLive = decoder<LiveContents>({ storageId: text, address: text });
+
+export const decodeRecord = decoder<PartitionRecord>({
+  leader: optional(text),
+  leaderIncarnation: optional(text),
+  leaderEpoch: count,
+  inSync: list(object<Member>({ node: text, storageId: text })),
+  replicas: list(text),
+  target: optional(list(text)),
+  minInSync: count,
+  minInSyncWanted: count,
+  uncleanSince: optional(count),
+  nonce: text,
+});
+
+const store = object<RegisteredStore>({ storageId: text, bootSequence: count, boot: optional(text), isPoisoned: flag });
+export const decodeNode = decoder<NodeContents>({ store: optional(store), process: optional(text), isDraining: flag });

@@ -24,64 +24,40 @@ export function reasonAgainstPath(path: string): string | undefined {
  */
 export const levelFence = 'upgrade-this-node.the-cluster-has-a-feature-level-that-it-does-not-understand';
 
-/** The znodes of a cluster. */
-export class ZnodePaths {
-  readonly base: string;
+/** Paths of the znodes of the cluster at `base`. docs/replication.md lists their contents. */
+export function znodePaths(base: string) {
+  assert(reasonAgainstPath(base) === undefined, `znodes at ${base}`);
+  const segments = base.split('/').slice(1);
+  const parents = segments.map((_, index) => `/${segments.slice(0, index + 1).join('/')}`);
+  const nodes = `${base}/nodes`;
+  const partitions = `${base}/p`;
+  return {
+    base,
+    nodes,
+    partitions,
+    /** Znodes that only hold children, parents first. */
+    folders: [...parents, nodes, partitions],
+    cluster: `${base}/cluster`,
+    /** Ephemeral znode that names the controller. */
+    seat: `${base}/controller`,
+    /** The version of this znode counts the controllers. Each write of a controller checks that it has no successor. */
+    controllerEpoch: `${base}/controller_epoch`,
+    /** Changes whenever replicas move. A node then only has to watch this znode and the partitions that it hosts. */
+    placement: `${base}/placement`,
+    /** Persistent state of a node. */
+    node: (node: string) => childOf(nodes, node),
+    /** Ephemeral znode that exists while this session of the node's process lasts. */
+    incarnation: (node: string, incarnation: string) => childOf(childOf(nodes, node), incarnation),
+    partition(partition: number): string {
+      assert(Number.isSafeInteger(partition) && partition >= 0, `a partition is called ${partition}`);
+      return `${partitions}/${partition}`;
+    },
+  };
+}
 
-  constructor(base: string) {
-    assert(reasonAgainstPath(base) === undefined, `znodes at ${base}`);
-    this.base = base;
-  }
+export type ZnodePaths = ReturnType<typeof znodePaths>;
 
-  /** What holds others and no data; parents first. */
-  get folders(): readonly string[] {
-    const segments = this.base.split('/').slice(1);
-    const parents = segments.map((_, index) => `/${segments.slice(0, index + 1).join('/')}`);
-    return [...parents, this.nodes, this.partitions];
-  }
-
-  /** Born with the cluster. */
-  get cluster(): string {
-    return `${this.base}/cluster`;
-  }
-
-  /** Ephemeral: who has the seat of the controller. */
-  get seat(): string {
-    return `${this.base}/controller`;
-  }
-
-  /** How often the seat was taken is its version: a controller's changes check that nobody was seated after it. */
-  get controllerEpoch(): string {
-    return `${this.base}/controller_epoch`;
-  }
-
-  /** Changed together with every record whose replicas change: one watch tells of all of them. */
-  get placement(): string {
-    return `${this.base}/placement`;
-  }
-
-  get nodes(): string {
-    return `${this.base}/nodes`;
-  }
-
-  get partitions(): string {
-    return `${this.base}/p`;
-  }
-
-  /** What is remembered of a node over restarts. */
-  node(node: string): string {
-    assert(isSegment(node), `a node is called "${node}"`);
-    return `${this.nodes}/${node}`;
-  }
-
-  /** Ephemeral: it is there while the process lives, in this very session. */
-  incarnation(node: string, incarnation: string): string {
-    assert(isSegment(incarnation), `an incarnation is called "${incarnation}"`);
-    return `${this.node(node)}/${incarnation}`;
-  }
-
-  partition(partition: number): string {
-    assert(Number.isSafeInteger(partition) && partition >= 0, `a partition is called ${partition}`);
-    return `${this.partitions}/${partition}`;
-  }
+function childOf(parent: string, name: string): string {
+  assert(isSegment(name), `a znode below ${parent} is called "${name}"`);
+  return `${parent}/${name}`;
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
+import type { Socket } from 'node:net';
 import zookeeper, { type Client, type Event, type Exception, type Stat } from 'node-zookeeper-client';
 import { assert } from '../../core/assert.ts';
-import { type ConnectionManager, connectionManagerOf, setVersion } from './client-internals.ts';
 import { inOrder } from './in-order.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { type Znode, type ZnodeChange, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
@@ -26,6 +26,20 @@ export interface ConnectionOptions {
   lost(): void;
   /** The server knows the session no more; then it is lost as well. */
   expired(): void;
+}
+
+/** What must be reached inside node-zookeeper-client 1.1.3 to repair it; its version is exact in the lock file. */
+interface ConnectionManager {
+  xid: number;
+  /** Of the newest change that this client has seen. */
+  zxid: Buffer;
+  /** Begun by `connect`, and left running when the socket closes. */
+  connectTimeoutHandler: NodeJS.Timeout | null;
+  pendingBuffer: Buffer | null;
+  socket: Socket;
+  connect(): void;
+  findNextServer(found: (server: ServerAddress) => void): void;
+  onSocketData(bytes: Buffer): void;
 }
 
 interface Request {
@@ -82,7 +96,7 @@ export class ZooKeeperConnection {
       ...(session && { sessionId: session.id, sessionPassword: session.password }),
     } as zookeeper.Option);
     this.#client.addAuthInfo('digest', Buffer.from(`${user}:${secret}`));
-    this.#manager = connectionManagerOf(this.#client);
+    this.#manager = (this.#client as unknown as { connectionManager: ConnectionManager }).connectionManager;
     this.#confirmedAt = performance.now();
     this.#connect();
     // The client waits for the first answer for ever. (3)
@@ -152,10 +166,8 @@ export class ZooKeeperConnection {
 
   /** All of them or none. `refused`: none, for certain. */
   change(changes: readonly ZnodeChange[]): Promise<'done' | 'refused'> {
-    const bytes = changes.reduce(
-      (sum, { path, ...change }) => sum + path.length + ('data' in change ? change.data.length : 0),
-      0,
-    );
+    let bytes = 0;
+    for (const change of changes) bytes += change.path.length + ('data' in change ? change.data.length : 0);
     assert(bytes <= changesBytesMax, `changes of ${bytes} bytes, more than ZooKeeper takes at once`);
     return this.#ask(changes.at(-1)!.path, (settle, fail) => {
       const transaction = this.#client.transaction();
@@ -276,24 +288,16 @@ export class ZooKeeperConnection {
 
   #add(transaction: zookeeper.Transaction, change: ZnodeChange): void {
     const { path } = change;
-    switch (change.type) {
-      case 'create': {
-        const { EPHEMERAL, PERSISTENT } = zookeeper.CreateMode;
-        transaction.create(path, change.data, this.#acl, change.isEphemeral ? EPHEMERAL : PERSISTENT);
-        return;
-      }
-      case 'check':
-        transaction.check(path);
-        break;
-      case 'set':
-        transaction.setData(path, change.data);
-        break;
-      case 'remove':
-        transaction.remove(path);
-        break;
+    if (change.type === 'create') {
+      const { EPHEMERAL, PERSISTENT } = zookeeper.CreateMode;
+      transaction.create(path, change.data, this.#acl, change.isEphemeral ? EPHEMERAL : PERSISTENT);
+      return;
     }
+    if (change.type === 'set') transaction.setData(path, change.data);
+    else transaction[change.type](path);
     // Given to the client, 0 would mean "any". (1)
-    if (change.version !== undefined) setVersion(transaction, change.version);
+    const { ops } = transaction as unknown as { ops: { version: number }[] };
+    if (change.version !== undefined) ops.at(-1)!.version = change.version;
   }
 }
 

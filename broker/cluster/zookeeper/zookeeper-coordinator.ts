@@ -3,15 +3,15 @@ import { assert } from '../../core/assert.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
-import type { ClusterRecord, Coordinator, CoordinatorEvent, RegistrationOutcome } from '../coordinator.ts';
-import { clusterChanges, proposalChanges, recordOfVersion, writeChange } from './cluster-changes.ts';
+import type { ClusterRecord, Coordinator, CoordinatorEvent, OnOutcome, RegistrationOutcome } from '../coordinator.ts';
+import { clusterChanges, proposalChanges, writeChange } from './cluster-changes.ts';
 import { readRecords, versionedRecord } from './cluster-reads.ts';
 import { inOrder } from './in-order.ts';
 import { MemberSession } from './member-session.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { ZooKeeperUnreachable } from './znode.ts';
 import { decodeCluster } from './znode-contents.ts';
-import { isSegment, levelFence, ZnodePaths } from './znode-paths.ts';
+import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface ZooKeeperOptions {
@@ -42,7 +42,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     assert(isSegment(options.node), `a node is called "${options.node}"`);
     assert(options.secret !== '', 'there is no secret for ZooKeeper');
     this.#options = options;
-    this.#paths = new ZnodePaths(options.path);
+    this.#paths = znodePaths(options.path);
   }
 
   open(hear: (event: CoordinatorEvent) => void): void {
@@ -69,25 +69,19 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   poison(storageId: string, answer: () => void): void {
-    this.#answer(
-      this.#opened.insist((session) => this.#opened.registration.poison(session, storageId)),
-      answer,
-    );
+    const poisoned = this.#opened.retry((session) => this.#opened.registration.poison(session, storageId));
+    this.#answer(poisoned, answer);
   }
 
-  setDraining(node: string, isDraining: boolean, answer: (outcome: ProposalOutcome) => void): void {
-    if (!isSegment(node)) {
-      this.#later(() => answer('refused'));
-      return;
-    }
-    const { registration } = this.#opened;
+  setDraining(node: string, isDraining: boolean, answer: OnOutcome): void {
     this.#attempt(async (session) => {
-      await registration.setDraining(session, node, isDraining);
+      if (!isSegment(node)) return 'refused';
+      await this.#opened.registration.setDraining(session, node, isDraining);
       return 'done';
     }, answer);
   }
 
-  fenceOlderNodes(level: number, answer: (outcome: ProposalOutcome) => void): void {
+  fenceOlderNodes(level: number, answer: OnOutcome): void {
     const path = this.#paths.node(levelFence);
     const data = Buffer.from(String(level));
     this.#attempt(async (session) => {
@@ -103,31 +97,23 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void {
     const path = this.#paths.cluster;
-    const read = this.#opened.insist(async (session) => {
+    const read = this.#opened.retry(async (session) => {
       const znode = await this.#readCurrent(session, path);
       return znode && decodeCluster(path, znode.data);
     });
     this.#answer(read, answer);
   }
 
-  createCluster(
-    cluster: ClusterRecord,
-    records: ReadonlyMap<number, PartitionRecord>,
-    answer: (outcome: ProposalOutcome) => void,
-  ): void {
+  createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void {
     this.#attempt((session) => session.change(clusterChanges(this.#paths, cluster, records)), answer);
   }
 
   replaceController(controllerEpoch: number): void {
-    this.#opened.replaceController(controllerEpoch).catch(this.#failed);
+    this.#opened.watches.replaceController(controllerEpoch).catch(this.#failed);
   }
 
   watch(partition: number): void {
-    this.#opened.watch(partition);
-  }
-
-  unwatch(partition: number): void {
-    this.#opened.unwatch(partition);
+    this.#opened.watches.watch(partition);
   }
 
   read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
@@ -146,14 +132,10 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#answer(read, answer);
   }
 
-  propose(
-    partition: number,
-    proposal: Proposal,
-    answer: (outcome: ProposalOutcome) => void,
-    controllerEpoch?: number,
-  ): void {
+  propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void {
     const { version, record } = proposal;
-    const before = recordOfVersion(this.#known.get(partition), version);
+    const known = this.#known.get(partition);
+    const before = known?.version === version ? known.record : undefined;
     const changes = proposalChanges(this.#paths, partition, proposal, before, controllerEpoch);
     this.#attempt(async (session) => {
       const outcome = await session.change(changes);
@@ -184,10 +166,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   /** Once: a session that cannot be reached makes it unknown. */
-  #attempt(
-    change: (session: ZooKeeperSession) => Promise<ProposalOutcome>,
-    answer: (outcome: ProposalOutcome) => void,
-  ): void {
+  #attempt(change: (session: ZooKeeperSession) => Promise<ProposalOutcome>, answer: OnOutcome): void {
     const outcome = change(this.#opened.session).catch((error: unknown): ProposalOutcome => {
       this.#failed(error);
       return 'unknown';
@@ -202,11 +181,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   #told(event: CoordinatorEvent): void {
     if (event.type === 'record') this.#learn(event.partition, event.versioned);
-    this.#later(() => {
-      // It may have been unwatched since.
-      if (event.type === 'record' && !this.#opened.isWatched(event.partition)) return;
-      this.#hear?.(event);
-    });
+    this.#later(() => this.#hear?.(event));
   }
 
   #learn(partition: number, versioned: VersionedRecord): VersionedRecord {

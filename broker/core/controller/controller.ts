@@ -18,84 +18,72 @@ const disturbanceMs = 60_000;
  * matters beyond a seat is in the records. Told of records, nodes and reports as they come, in any order.
  */
 export class Controller {
-  readonly #cluster: ControllerView['cluster'];
-  readonly #settings: ControllerSettings;
+  readonly #given: Pick<ControllerView, 'cluster' | 'settings'>;
   /** Of the seat: `<incarnation>:<controller epoch>`. */
   readonly #name: string;
-  readonly #records = new Map<number, VersionedRecord>();
-  readonly #reports = new Map<string, NodeReport>();
-  readonly #lastSeen = new Map<string, number>();
-  readonly #liveSince = new Map<string, number>();
-  readonly #drainingSince = new Map<string, number>();
-  readonly #leadership = new Map<number, LeadershipHistory>();
+  readonly #known = {
+    records: new Map<number, VersionedRecord>(),
+    reports: new Map<string, NodeReport>(),
+    lastSeen: new Map<string, number>(),
+    liveSince: new Map<string, number>(),
+    drainingSince: new Map<string, number>(),
+    leadership: new Map<number, LeadershipHistory>(),
+  };
   #nodes: ControllerView['nodes'] = new Map();
   #rounds = 0;
 
   constructor(name: string, cluster: ControllerView['cluster'], settings: ControllerSettings = controllerSettings) {
     this.#name = name;
-    this.#cluster = cluster;
-    this.#settings = settings;
+    this.#given = { cluster, settings };
   }
 
   get records(): ReadonlyMap<number, VersionedRecord> {
-    return this.#records;
+    return this.#known.records;
   }
 
   /** An older one than is known changes nothing. */
   recordRead(partition: number, versioned: VersionedRecord, now: number): void {
-    const known = this.#records.get(partition);
+    const known = this.#known.records.get(partition);
     if (known !== undefined && known.version >= versioned.version) return;
-    this.#records.set(partition, versioned);
+    this.#known.records.set(partition, versioned);
     if (known === undefined || known.record.leaderEpoch === versioned.record.leaderEpoch) return;
-    const before = this.#leadership.get(partition);
+    const before = this.#known.leadership.get(partition);
     const inARow = before !== undefined && now - before.at < disturbanceMs ? before.inARow + 1 : 0;
-    this.#leadership.set(partition, { at: now, inARow });
+    this.#known.leadership.set(partition, { at: now, inARow });
   }
 
   nodesRead(nodes: ControllerView['nodes'], now: number): void {
-    for (const node of this.#nodes.keys()) if (!nodes.has(node)) this.#lastSeen.set(node, now);
+    for (const node of this.#nodes.keys()) if (!nodes.has(node)) this.#known.lastSeen.set(node, now);
     for (const [node, { incarnation }] of nodes) {
       if (this.#nodes.get(node)?.incarnation === incarnation) continue;
       // What another process said of this node's logs: its disk may be an older one since.
-      this.#reports.delete(node);
-      this.#liveSince.set(node, now);
+      this.#known.reports.delete(node);
+      this.#known.liveSince.set(node, now);
     }
     this.#nodes = nodes;
-    for (const node of nodes.keys()) this.#lastSeen.delete(node);
+    for (const node of nodes.keys()) this.#known.lastSeen.delete(node);
     for (const [node, { isDraining }] of nodes) {
-      if (!isDraining) this.#drainingSince.delete(node);
-      else if (!this.#drainingSince.has(node)) this.#drainingSince.set(node, now);
+      if (!isDraining) this.#known.drainingSince.delete(node);
+      else if (!this.#known.drainingSince.has(node)) this.#known.drainingSince.set(node, now);
     }
   }
 
   reported(node: string, report: NodeReport): void {
-    this.#reports.set(node, report);
+    this.#known.reports.set(node, report);
   }
 
   /** Before the first of `records` and `nodes` is known nothing may be decided: what was not read is not missing. */
   decide(now: number): Decision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;
-    const view: ControllerView = {
-      cluster: this.#cluster,
-      settings: this.#settings,
-      records: this.#records,
-      nodes: this.#nodes,
-      lastSeen: this.#lastSeen,
-      liveSince: this.#liveSince,
-      drainingSince: this.#drainingSince,
-      reports: this.#reports,
-      leadership: this.#leadership,
-      nonce: `${this.#name}:${this.#rounds}`,
-    };
-    return decide(view, now);
+    return decide({ ...this.#given, ...this.#known, nodes: this.#nodes, nonce: `${this.#name}:${this.#rounds}` }, now);
   }
 
   /** A node that was gone before this controller came is gone since it came, as far as it knows. */
   #noticeMissing(now: number): void {
-    for (const { record } of this.#records.values()) {
+    for (const { record } of this.#known.records.values()) {
       for (const node of placedOf(record)) {
-        if (!this.#nodes.has(node) && !this.#lastSeen.has(node)) this.#lastSeen.set(node, now);
+        if (!this.#nodes.has(node) && !this.#known.lastSeen.has(node)) this.#known.lastSeen.set(node, now);
       }
     }
   }

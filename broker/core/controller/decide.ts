@@ -1,12 +1,20 @@
 import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { ControllerView, Decision, DecisionReason } from './controller-view.ts';
-import { electLeader, isElectionEarly, type LiveNodes, type LogReport } from './elect-leader.ts';
-import { leadBy } from './lead-by.ts';
+import { electLeader, isElectionEarly, type LiveNodes, type LogReport, leadBy } from './elect-leader.ts';
 import { beginMove, endMove } from './move-replicas.ts';
 import { placeReplicas } from './place-replicas.ts';
 import { nodesAsSeen } from './suspicion.ts';
 import { isSameList, placedOf, usableNodes, type WantedReplicas, wantedReplicas } from './wanted-replicas.ts';
+
+/** The input for the decision about one partition. */
+interface PartitionState {
+  readonly partition: number;
+  readonly versioned: VersionedRecord;
+  /** Live nodes, with the suspicions of this partition's members. */
+  readonly nodes: LiveNodes;
+  readonly nonce: string;
+}
 
 /**
  * What the controller should propose now, at most one change a partition, the most pressing one first of all: someone who
@@ -14,39 +22,46 @@ import { isSameList, placedOf, usableNodes, type WantedReplicas, wantedReplicas 
  * copies on nodes that live and stay, and nodes have even loads (reliability.md §2.2, §2.10).
  */
 export function decide(view: ControllerView, now: number): Decision[] {
-  const decisions = births(view);
+  const decisions = newPartitions(view);
   const wanted = wantedReplicas(view, now);
   let moves = [...view.records.values()].filter(({ record }) => record.target !== undefined).length;
   for (const [partition, versioned] of [...view.records].sort(([a], [b]) => a - b)) {
     const nodes = nodesAsSeen(view, partition, versioned.record, now);
-    if (isEarly(view, partition, versioned, nodes, now)) continue;
+    const state = { partition, versioned, nodes, nonce: `${view.nonce}:${partition}` };
+    if (mustWaitForReports(view, state, now)) continue;
     const decision =
-      leadership(view, partition, versioned, nodes) ??
-      moveEnd(view, partition, versioned, nodes) ??
-      move(view, partition, versioned, wanted.get(partition), moves < view.settings.movesMax) ??
-      settings(view, partition, versioned);
+      election(view, state) ??
+      moveEnd(state) ??
+      move(state, wanted.get(partition), moves < view.settings.movesMax) ??
+      raiseMinInSync(view, state);
     if (decision === undefined) continue;
     if (decision.proposal.record.target !== undefined && versioned.record.target === undefined) moves += 1;
     decisions.push(decision);
   }
-  if (decisions.length === 0) decisions.push(...preference(view, now));
+  if (decisions.length === 0) decisions.push(...preferredElections(view, now));
   return decisions;
 }
 
 /** Partitions without a record: empty copies are in sync with each other. */
-function births(view: ControllerView): Decision[] {
+function newPartitions(view: ControllerView): Decision[] {
   const { partitions, copies, minInSync } = view.cluster;
   const nodes = usableNodes(view);
   const missing = Array.from({ length: partitions + 1 }, (_, id) => id).filter((id) => !view.records.has(id));
   if (missing.length === 0 || nodes.length < minInSync) return [];
   const known = [...view.records].map(([id, { record }]): [number, readonly string[]] => [id, placedOf(record)]);
   const placed = placeReplicas({ nodes, copies, partitions: new Map([...known, ...missing.map(empty)]) });
-  return missing.map((partition) => decisionOf(partition, 'birth', birth(view, partition, placed.get(partition)!)));
+  return missing.map((partition) =>
+    decisionOf(partition, 'birth', firstRecord(view, partition, placed.get(partition)!)),
+  );
 }
 
 const empty = (id: number): [number, readonly string[]] => [id, []];
 
-function birth({ nodes, cluster, nonce }: ControllerView, partition: number, replicas: readonly string[]): Proposal {
+function firstRecord(
+  { nodes, cluster, nonce }: ControllerView,
+  partition: number,
+  replicas: readonly string[],
+): Proposal {
   const alive = replicas.map((node) => ({ node, incarnation: nodes.get(node)!.incarnation }));
   const record: PartitionRecord = {
     leader: replicas[0],
@@ -63,15 +78,10 @@ function birth({ nodes, cluster, nonce }: ControllerView, partition: number, rep
   return { version: 0, record, alive };
 }
 
-function leadership(
-  view: ControllerView,
-  partition: number,
-  versioned: VersionedRecord,
-  nodes: LiveNodes,
-): Decision | undefined {
+function election(view: ControllerView, { partition, versioned, nodes, nonce }: PartitionState): Decision | undefined {
   // Not the number itself: one node often leads every second partition.
   const turn = Math.floor(partition / 2);
-  const proposal = electLeader(versioned, nodes, `${view.nonce}:${partition}`, logsOf(view, partition), turn);
+  const proposal = electLeader(versioned, nodes, nonce, logsOf(view, partition), turn);
   if (proposal === undefined) return undefined;
   const { leader, leaderIncarnation } = versioned.record;
   const before = leader === undefined ? undefined : nodes.get(leader);
@@ -83,7 +93,7 @@ function leadership(
 }
 
 /** Soon more is known: of a node that has just come, or by a controller that has. */
-function isEarly(view: ControllerView, partition: number, versioned: VersionedRecord, nodes: LiveNodes, now: number) {
+function mustWaitForReports(view: ControllerView, { partition, versioned, nodes }: PartitionState, now: number) {
   const { reports, liveSince, settings } = view;
   return isElectionEarly(versioned, nodes, {
     hasReported: (node) => reports.get(node)?.logs.has(partition) ?? false,
@@ -100,28 +110,17 @@ function logsOf({ reports }: ControllerView, partition: number): ReadonlyMap<str
   return logs;
 }
 
-function moveEnd(
-  view: ControllerView,
-  partition: number,
-  versioned: VersionedRecord,
-  nodes: LiveNodes,
-): Decision | undefined {
-  const proposal = endMove(versioned, nodes, `${view.nonce}:${partition}`);
+function moveEnd({ partition, versioned, nodes, nonce }: PartitionState): Decision | undefined {
+  const proposal = endMove(versioned, nodes, nonce);
   if (proposal === undefined) return undefined;
   const { leader } = versioned.record;
   return decisionOf(partition, 'moved', proposal, proposal.record.leader === leader ? undefined : leader);
 }
 
-function move(
-  view: ControllerView,
-  partition: number,
-  versioned: VersionedRecord,
-  wanted: WantedReplicas | undefined,
-  isFree: boolean,
-): Decision | undefined {
+function move(state: PartitionState, wanted: WantedReplicas | undefined, mayBegin: boolean): Decision | undefined {
   if (wanted === undefined) return undefined;
+  const { partition, versioned, nonce } = state;
   const { record } = versioned;
-  const nonce = `${view.nonce}:${partition}`;
   if (record.target !== undefined) {
     return wanted.reason === 'redirect'
       ? decisionOf(partition, 'redirect', beginMove(versioned, wanted.replicas, nonce))
@@ -131,20 +130,20 @@ function move(
     const proposal = { ...versioned, record: { ...record, replicas: wanted.replicas, nonce }, alive: [] };
     return decisionOf(partition, 'order', proposal);
   }
-  return isFree ? decisionOf(partition, wanted.reason, beginMove(versioned, wanted.replicas, nonce)) : undefined;
+  return mayBegin ? decisionOf(partition, wanted.reason, beginMove(versioned, wanted.replicas, nonce)) : undefined;
 }
 
 /** Never lowered without an operator. */
-function settings(view: ControllerView, partition: number, versioned: VersionedRecord): Decision | undefined {
+function raiseMinInSync(view: ControllerView, { partition, versioned, nonce }: PartitionState): Decision | undefined {
   const { record } = versioned;
   const { minInSync } = view.cluster;
   if (record.minInSyncWanted >= minInSync) return undefined;
-  const raised = { ...record, minInSyncWanted: minInSync, nonce: `${view.nonce}:${partition}` };
+  const raised = { ...record, minInSyncWanted: minInSync, nonce };
   return decisionOf(partition, 'minInSync', { ...versioned, record: raised, alive: [] });
 }
 
 /** A few at a time, and when there is nothing else to do: the first replica leads where it can. */
-function preference(view: ControllerView, now: number): Decision[] {
+function preferredElections(view: ControllerView, now: number): Decision[] {
   const decisions: Decision[] = [];
   for (const [partition, versioned] of [...view.records].sort(([a], [b]) => a - b)) {
     const { record } = versioned;
@@ -168,11 +167,6 @@ function isSettled({ leadership: histories, settings: { preferAfterMs } }: Contr
   return history === undefined || now - history.at >= preferAfterMs * 2 ** Math.min(history.inARow, 8);
 }
 
-function decisionOf(
-  partition: number,
-  reason: DecisionReason,
-  proposal: Proposal,
-  handsOver: string | undefined = undefined,
-): Decision {
+function decisionOf(partition: number, reason: DecisionReason, proposal: Proposal, handsOver?: string): Decision {
   return { partition, reason, proposal, handsOver };
 }

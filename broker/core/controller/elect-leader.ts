@@ -1,6 +1,11 @@
-import type { Member, PartitionRecord, VersionedRecord } from '../replica/partition-record.ts';
+import {
+  isMember,
+  type Liveness,
+  type Member,
+  type PartitionRecord,
+  type VersionedRecord,
+} from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
-import { leadBy } from './lead-by.ts';
 
 /** A node as the coordinator knows it. */
 export interface LiveNode {
@@ -107,4 +112,29 @@ function isAhead(candidate: Member, best: Member, reports: ReadonlyMap<string, L
 
 function withoutLeader(version: number, record: PartitionRecord, nonce: string): Proposal {
   return { version, record: { ...record, leader: undefined, leaderIncarnation: undefined, nonce }, alive: [] };
+}
+
+/** The record with this process as leader, in the next leader epoch. It must be one of a member: others lack what is committed. */
+export function leadBy({ version, record }: VersionedRecord, { node, incarnation }: Liveness, nonce: string): Proposal {
+  const leaderEpoch = record.leaderEpoch + 1;
+  const led: PartitionRecord = { ...record, leader: node, leaderIncarnation: incarnation, leaderEpoch, nonce };
+  return { version, record: led, alive: [{ node, incarnation }] };
+}
+
+/**
+ * An operator's wish: this node leads, and is preferred from now on, so that the controller does not undo it. Undefined when
+ * it cannot: it drains, or its store lacks what is committed.
+ */
+export function chooseLeader(
+  { version, record }: VersionedRecord,
+  node: string,
+  { storageId, incarnation, isDraining }: Omit<LiveNode, 'isSuspected'>,
+  nonce: string,
+): Proposal | undefined {
+  if (isDraining || !isMember(record.inSync, { node, storageId })) return undefined;
+  const preferred = (nodes: readonly string[]) =>
+    nodes.includes(node) ? [node, ...nodes.filter((other) => other !== node)] : nodes;
+  const { replicas, target } = record;
+  const wished = { ...record, replicas: preferred(replicas), target: target && preferred(target) };
+  return leadBy({ version, record: wished }, { node, incarnation }, nonce);
 }

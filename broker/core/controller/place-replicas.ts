@@ -35,14 +35,16 @@ export function placeReplicas({ nodes, copies, partitions, leadership }: Placeme
 }
 
 function fill(replicas: string[], wanted: number, loads: Map<string, number>): void {
-  while (replicas.length < wanted) {
-    const node = lightest(
-      [...loads.keys()].filter((candidate) => !replicas.includes(candidate)),
-      loads,
-    );
-    replicas.push(node);
-    loads.set(node, loads.get(node)! + 1);
-  }
+  while (replicas.length < wanted) replicas.push(takeSpare(replicas, loads)!);
+}
+
+/** Picks the least loaded node that is not among `replicas`, and counts the new replica in `loads`. */
+export function takeSpare(replicas: readonly string[], loads: Map<string, number>): string | undefined {
+  const spare = [...loads.keys()].filter((node) => !replicas.includes(node));
+  if (spare.length === 0) return undefined;
+  const node = lightest(spare, loads);
+  loads.set(node, loads.get(node)! + 1);
+  return node;
 }
 
 /** Moves one replica at a time from the node that has most to the one that has least. */

@@ -1,6 +1,6 @@
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
 import type { ControllerView, MoveReason } from './controller-view.ts';
-import { placeReplicas } from './place-replicas.ts';
+import { placeReplicas, takeSpare } from './place-replicas.ts';
 
 export interface WantedReplicas {
   readonly replicas: readonly string[];
@@ -57,28 +57,17 @@ function repaired(
 ): readonly string[] {
   const replicas = [...placedOf(record)];
   const isUrgent = liveMembers(view, record) < record.minInSync && replicas.some((node) => isMissed(view, node, now));
-  const spare = () =>
-    lightest(
-      [...loads.keys()].filter((node) => !replicas.includes(node)),
-      loads,
-    );
-  const take = (node: string) => {
-    loads.set(node, loads.get(node)! + 1);
-    return node;
-  };
   for (const [place, node] of replicas.entries()) {
-    if (!isLost(view, node, isUrgent, now)) continue;
-    const other = spare();
-    if (other !== undefined) replicas[place] = take(other);
+    if (isLost(view, node, isUrgent, now)) replicas[place] = takeSpare(replicas, loads) ?? node;
   }
   const lost = replicas.filter((node) => isLost(view, node, isUrgent, now));
   for (const node of lost.slice(0, Math.max(0, replicas.length - view.cluster.copies))) {
     replicas.splice(replicas.indexOf(node), 1);
   }
   while (replicas.length < view.cluster.copies) {
-    const other = spare();
+    const other = takeSpare(replicas, loads);
     if (other === undefined) break;
-    replicas.push(take(other));
+    replicas.push(other);
   }
   return record.target === undefined ? replicas : reachable(view, record, replicas, isUrgent, now);
 }
@@ -133,9 +122,4 @@ function isWhole(view: ControllerView): boolean {
         (record.target !== undefined || isMember(record.inSync, { node, storageId: view.nodes.get(node)!.storageId })),
     ),
   );
-}
-
-function lightest(nodes: readonly string[], loads: ReadonlyMap<string, number>): string | undefined {
-  if (nodes.length === 0) return undefined;
-  return nodes.reduce((best, node) => (loads.get(node)! < loads.get(best)! ? node : best));
 }

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { IMessage } from '../../../proto/log-messages.ts';
 import { type PeerCall, type PeerEnd, type PeerNetwork, PeerUnreachable } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
-import { messageOf } from './message-of.ts';
 
 export interface ContractNode {
   readonly network: PeerNetwork;
@@ -267,4 +267,9 @@ function testSnapshots(promise: PromiseTest): void {
   promise('a snapshot of a node that nobody knows was not heard of', async (cluster) => {
     assertUnreachable(await settled(cluster, taken(cluster.a.network.snapshot('z', 3))), false);
   });
+}
+
+/** A message of a client, with this text. */
+function messageOf(text: string): IMessage {
+  return { stream: 1, payload: new TextEncoder().encode(text) };
 }

@@ -88,13 +88,13 @@ export class Definitions {
   /** Hands the partition the next changes, unless that is under way. */
   #follow(runner: QueueRunner): Promise<void> {
     const following = this.#followingOf(runner);
-    following.running ??= this.#handOver(runner, following).finally(() => {
+    following.running ??= this.#copyChanges(runner, following).finally(() => {
       following.running = undefined;
     });
     return following.running;
   }
 
-  async #handOver(runner: QueueRunner, following: Following): Promise<void> {
+  async #copyChanges(runner: QueueRunner, following: Following): Promise<void> {
     const target = { partition: runner.partition, partitions: this.#partitions(), fold: runner.log.fold };
     const next = definitionChanges(this.#hosted.catalog.log, { ...target, since: this.#appliedBy(runner) });
     if (next.changes.length > 0) countOf(await runner.request({ type: 'obey', ...next }));

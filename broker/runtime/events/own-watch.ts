@@ -20,13 +20,8 @@ export interface OwnState {
 }
 
 /** Sentences about current trouble, worded as in the events that report it. */
-export function warningsOf({
-  isCoordinatorReachable,
-  isDiskFull,
-  freeBytes,
-  isClockOff,
-  refusing,
-}: OwnState): string[] {
+export function warningsOf(state: OwnState): string[] {
+  const { isCoordinatorReachable, isDiskFull, freeBytes, isClockOff, refusing } = state;
   return [
     ...(isCoordinatorReachable ? [] : [eventText('coordinator_away', {})]),
     ...(isDiskFull ? [eventText('disk_full', { freeMiB: toMiB(freeBytes) })] : []),

@@ -1,8 +1,12 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
-import type { ClusterRecord, Coordinator } from '../../cluster/coordinator.ts';
+import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import type { Clock } from '../time/clock.ts';
+import type { After } from '../time/within-time.ts';
 import { adoptedRecords, storedCluster } from './stored-cluster.ts';
 
 /** A node that is one of several. */
@@ -18,7 +22,65 @@ export interface ClusterOptions {
   readonly controller?: ControllerSettings | undefined;
 }
 
-export interface Entry {
+/** A name that is taken by another store is tried again: the process that had it may be dead, and its session not over yet. */
+const takenAgainMs = 500;
+const takenMs = 30_000;
+
+export interface RegistrationTools {
+  readonly name: string;
+  /** Where the others reach this node; '' when there are none. */
+  readonly address: string;
+  readonly storage: StorageAdapter;
+  readonly coordinator: Coordinator;
+  readonly clock: Clock;
+  readonly after: After;
+}
+
+export interface Registered {
+  readonly incarnation: string;
+  readonly storageId: string;
+  /** The store has another id now: what it holds may be damaged, or less than was acknowledged from it. */
+  readonly isDoubtful: boolean;
+}
+
+/** Makes the node and its store known. Rejects with `StorageError` (`in_use`) where either is not this node's. */
+export async function registerNode(
+  { storageId, bootSequence, boots }: StorageIdentity,
+  tools: RegistrationTools,
+): Promise<Registered> {
+  let store: StoreIdentity = { storageId, bootSequence, boots, isNew: false };
+  for (;;) {
+    const outcome = await registration(store, tools);
+    switch (outcome.type) {
+      case 'registered':
+        return { incarnation: outcome.incarnation, storageId: store.storageId, isDoubtful: store.isNew ?? false };
+      case 'newStorageId':
+        store = { ...store, storageId: await tools.storage.renewStorageId(), isNew: true };
+        break;
+      case 'foreignStore':
+        throw new StorageError(
+          'in_use',
+          `The store is that of node ${outcome.node}: start it with --node ${outcome.node}, or give another --data.`,
+        );
+      case 'taken':
+        throw new StorageError('in_use', `A node at ${outcome.by.address} is called ${tools.name}, too.`);
+    }
+  }
+}
+
+async function registration(
+  store: StoreIdentity,
+  { address, coordinator, clock, after }: RegistrationTools,
+): Promise<RegistrationOutcome> {
+  const deadline = clock.steady() + takenMs;
+  for (;;) {
+    const outcome = await new Promise<RegistrationOutcome>((resolve) => coordinator.register(store, address, resolve));
+    if (outcome.type !== 'taken' || clock.steady() >= deadline) return outcome;
+    await new Promise<void>((resolve) => after(takenAgainMs, resolve));
+  }
+}
+
+export interface JoiningNode {
   readonly name: string;
   readonly storage: StorageAdapter;
   readonly identity: StorageIdentity;
@@ -35,7 +97,7 @@ export interface Entry {
  * Resolves with the cluster that there is, and waits for one. A store that holds a cluster of its own brings it along where
  * there is none yet; it never mixes with another one: rejects with `StorageError` (`in_use`).
  */
-export async function enterCluster(entry: Entry, { expectNodes, birth }: ClusterOptions): Promise<ClusterRecord> {
+export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: ClusterOptions): Promise<ClusterRecord> {
   const { name, identity, coordinator, liveNodes, news } = entry;
   const stored = await ownCluster(entry);
   const create = (cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>) =>
@@ -55,7 +117,7 @@ export async function enterCluster(entry: Entry, { expectNodes, birth }: Cluster
 }
 
 /** Undefined also where that cannot be read any more, in a store that nobody relies on: its copies are fetched anew. */
-async function ownCluster({ storage, identity, isDoubtful }: Entry): ReturnType<typeof storedCluster> {
+async function ownCluster({ storage, identity, isDoubtful }: JoiningNode): ReturnType<typeof storedCluster> {
   try {
     return await storedCluster(storage, identity);
   } catch (error) {
@@ -63,4 +125,11 @@ async function ownCluster({ storage, identity, isDoubtful }: Entry): ReturnType<
     if (!isDamaged || !isDoubtful) throw error;
     return undefined;
   }
+}
+
+/** Who copies a store copies the catalog last. In a cluster the others have it. */
+export function refuseUnfinishedCopy({ partitions }: StorageIdentity): void {
+  const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);
+  if (isThere || partitions.every(({ end }) => end === 0)) return;
+  throw new StorageError('invalid', 'The store is a copy that was not finished: run chasqui storage copy again.');
 }

@@ -2,7 +2,7 @@ import type { Coordinator } from '../../cluster/coordinator.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 
 /** So long a look at the coordinator is not repeated, ms: whoever asks meanwhile shares its answer. */
-const doubtMs = 100;
+const refreshMs = 100;
 
 /** Who leads which partition, as far as this node has heard. A guess: whoever is asked knows whether it is right. */
 export class Leaders {
@@ -33,8 +33,8 @@ export class Leaders {
   }
 
   /** What is known was wrong, or nothing is known. */
-  doubt(partition: number): void {
-    if (this.#now() - (this.#askedAt.get(partition) ?? Number.NEGATIVE_INFINITY) < doubtMs) return;
+  refresh(partition: number): void {
+    if (this.#now() - (this.#askedAt.get(partition) ?? Number.NEGATIVE_INFINITY) < refreshMs) return;
     this.#askedAt.set(partition, this.#now());
     this.#coordinator.read(partition, false, (versioned) => {
       if (versioned !== undefined) this.heard(partition, versioned);
@@ -49,7 +49,7 @@ export class Leaders {
   }
 
   /** Calls back with all news of this partition until it is called off, with the function that is returned. */
-  onNews(partition: number, callback: () => void): () => void {
+  onChange(partition: number, callback: () => void): () => void {
     const waiting = this.#waiting.get(partition) ?? new Set();
     this.#waiting.set(partition, waiting);
     waiting.add(callback);

@@ -28,13 +28,12 @@ import { ignoreFullDisk } from '../store/ignore-full-disk.ts';
 import type { Clock } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
 import { type After, withinTime } from '../time/within-time.ts';
-import { type ClusterOptions, enterCluster } from './enter-cluster.ts';
+import { type ClusterOptions, enterCluster, refuseUnfinishedCopy, registerNode } from './enter-cluster.ts';
 import { Leaders } from './leaders.ts';
 import { moveLeader } from './move-leader.ts';
 import type { NodeDescription } from './node-description.ts';
-import { nodeReport } from './node-report.ts';
+import { nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
-import { registerNode } from './register-node.ts';
 
 export interface MembershipOptions {
   readonly name: string;
@@ -63,7 +62,7 @@ const firstClockMs = 5_000;
 const otherClocksMs = 1_000;
 const clocksAgainMs = 50;
 /** How long it is waited for what the coordinator says of a partition. */
-const newsMs = 500;
+const readMs = 500;
 
 /** Who belongs to the cluster, and what each of them says of itself. */
 export interface ClusterDescription {
@@ -155,7 +154,7 @@ export class Membership {
     this.#storageId = identity.storageId;
     const coordinator = newCoordinator(name, identity, partitions);
     this.#coordinator = coordinator;
-    coordinator.open((event) => this.#hear(event));
+    coordinator.open((event) => this.#onEvent(event));
     if (cluster === undefined) refuseUnfinishedCopy(identity);
     const tools = { name, address: cluster?.address ?? '', storage, coordinator, clock, after };
     const { incarnation, storageId, isDoubtful } = await registerNode(identity, tools);
@@ -167,8 +166,8 @@ export class Membership {
     if (cluster === undefined) return;
     const registered = { ...identity, storageId };
     const entry = { name, storage, identity: registered, isDoubtful, coordinator };
-    this.#cluster = await enterCluster({ ...entry, liveNodes: () => this.#nodes.size, news: this.#news }, cluster);
-    this.#control(this.#cluster);
+    this.#cluster = await enterCluster({ ...entry, liveNodes: () => this.#nodes.size, news: this.#nextEvent }, cluster);
+    this.#startController(this.#cluster);
   }
 
   /** Rejects with `ClockError` where no other node has a time like this one. */
@@ -186,13 +185,14 @@ export class Membership {
   }
 
   async hostCatalog(): Promise<void> {
-    await this.#host(catalogPartition, await this.#read(catalogPartition));
+    await this.#host(catalogPartition, (await this.#read(catalogPartition)) ?? this.leaders.record(catalogPartition));
   }
 
   /** Every partition of which this node is to have a replica. */
   async hostPlaced(): Promise<void> {
-    const records = await this.#readAll();
-    for (const [partition, versioned] of records) {
+    let records = await this.#readAll();
+    while (records === undefined && !this.#isClosed) records = await this.#readAll();
+    for (const [partition, versioned] of records ?? []) {
       const { record } = versioned;
       this.leaders.heard(partition, versioned);
       const { name } = this.#options;
@@ -201,14 +201,9 @@ export class Membership {
     }
   }
 
-  /** Asks again when no answer comes: one that was lost with a connection never will. */
-  async #readAll(): Promise<ReadonlyMap<number, VersionedRecord>> {
-    for (;;) {
-      const records = await this.#within<ReadonlyMap<number, VersionedRecord>>(readAgainMs, (answer) =>
-        this.coordinator.readAll(answer),
-      );
-      if (records !== undefined || this.#isClosed) return records ?? new Map();
-    }
+  /** Reads all partition records; undefined after a timeout. An answer that was lost with a connection never arrives. */
+  #readAll(): Promise<ReadonlyMap<number, VersionedRecord> | undefined> {
+    return withinTime(this.#options.after, readAgainMs, (answer) => this.coordinator.readAll(answer));
   }
 
   connected(node: string): void {
@@ -251,9 +246,7 @@ export class Membership {
    * counts as long as a partition lists it as a replica: it must be able to come back with its data.
    */
   async featureLevels(): Promise<ReadonlyMap<string, number | undefined>> {
-    const records = await this.#within<ReadonlyMap<number, VersionedRecord>>(readAgainMs, (answer) =>
-      this.coordinator.readAll(answer),
-    );
+    const records = await this.#readAll();
     if (records === undefined) throw coordinatorAway();
     const replicas = [...records.values()].flatMap(({ record }) => record.replicas);
     const nodes = [...new Set([this.#options.name, ...this.#nodes.keys(), ...replicas])].sort();
@@ -290,8 +283,7 @@ export class Membership {
     if (partition > this.#cluster!.partitions) throw new BrokerError('partition_not_found');
     await moveLeader(node, {
       nodes: () => this.#nodes,
-      read: () =>
-        this.#within<VersionedRecord | undefined>(newsMs, (answer) => coordinator.read(partition, true, answer)),
+      read: () => this.#read(partition),
       handOver: (leader) => this.calls.handOver(leader, partition),
       propose: (proposal) => new Promise((answer) => coordinator.propose(partition, proposal, answer)),
       nonce: () => `${this.#incarnation}:moves:${this.#leaderMoves++}`,
@@ -324,12 +316,8 @@ export class Membership {
     this.isClockOff = this.#clockDoubt.isOff(this.#clockLeads, now);
     const seat = this.#seat;
     if (seat === undefined) return;
-    const report = nodeReport(this.#options.hosted, {
-      at: now,
-      unreachable: this.#unreachable,
-      isClockOff: this.isClockOff,
-      isFull,
-    });
+    const health = { at: now, unreachable: this.#unreachable, isClockOff: this.isClockOff, isFull };
+    const report = nodeReport(this.#options.hosted, health);
     // A controller that cannot be asked hears of it the next time.
     this.calls.ask(seat.node, { type: 'report', report }).catch(() => undefined);
   }
@@ -338,7 +326,7 @@ export class Membership {
   async poison(): Promise<void> {
     const coordinator = this.#coordinator;
     if (coordinator !== undefined) {
-      await this.#within<void>(poisonMs, (answer) => coordinator.poison(this.#storageId, answer));
+      await withinTime<void>(this.#options.after, poisonMs, (answer) => coordinator.poison(this.#storageId, answer));
     }
   }
 
@@ -364,10 +352,10 @@ export class Membership {
   }
 
   /** Resolves with the next event of the coordinator. */
-  readonly #news = (): Promise<void> => new Promise((resolve) => this.#waiting.add(resolve));
+  readonly #nextEvent = (): Promise<void> => new Promise((resolve) => this.#waiting.add(resolve));
 
   /** From now on this node runs for the seat of the controller, and decides while it has it. */
-  #control(cluster: ClusterRecord): void {
+  #startController(cluster: ClusterRecord): void {
     const { clock, cluster: options } = this.#options;
     const handOver = ({ partition, handsOver }: Decision, goOn: () => void) => {
       this.calls.handOver(handsOver!, partition).then(goOn);
@@ -414,15 +402,8 @@ export class Membership {
     if (known !== undefined) runner.tellReplica({ type: 'record', versioned: known, isCurrent: false });
   }
 
-  async #read(partition: number): Promise<VersionedRecord | undefined> {
-    const read = await this.#within<VersionedRecord | undefined>(newsMs, (answer) =>
-      this.coordinator.read(partition, true, answer),
-    );
-    return read ?? this.leaders.record(partition);
-  }
-
-  #within<T>(patienceMs: number, begin: (answer: (value: T) => void) => unknown): Promise<T | undefined> {
-    return withinTime(this.#options.after, patienceMs, begin);
+  #read(partition: number): Promise<VersionedRecord | undefined> {
+    return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (answer) => this.coordinator.read(partition, true, answer));
   }
 
   /** A doubtful copy is fetched anew where others have it; the only one is kept, whatever it is worth. */
@@ -433,7 +414,7 @@ export class Membership {
     return storage.readState(partition);
   }
 
-  #hear(event: CoordinatorEvent): void {
+  #onEvent(event: CoordinatorEvent): void {
     const { hosted, onFailure } = this.#options;
     this.#controller?.hear(event, this.#options.clock.steady());
     switch (event.type) {
@@ -470,13 +451,6 @@ export class Membership {
     for (const wake of this.#waiting) wake();
     this.#waiting.clear();
   }
-}
-
-/** Who copies a store copies the catalog last. In a cluster the others have it. */
-function refuseUnfinishedCopy({ partitions }: StorageIdentity): void {
-  const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);
-  if (isThere || partitions.every(({ end }) => end === 0)) return;
-  throw new StorageError('invalid', 'The store is a copy that was not finished: run chasqui storage copy again.');
 }
 
 function coordinatorAway(): BrokerError {

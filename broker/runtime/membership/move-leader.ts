@@ -1,6 +1,6 @@
 import type { RegisteredNodes } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { chooseLeader } from '../../core/controller/choose-leader.ts';
+import { chooseLeader } from '../../core/controller/elect-leader.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 

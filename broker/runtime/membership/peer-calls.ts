@@ -10,7 +10,7 @@ const handOverMs = 1_000;
 /** A node that does not describe itself in this time is said not to live. */
 const describeMs = 1_000;
 /** How long a caller waits to hear who leads a partition. */
-const newsMs = 500;
+const leaderWaitMs = 500;
 
 const neverAborted = new AbortController().signal;
 
@@ -53,7 +53,7 @@ export class PeerCalls {
       return await this.ask(leader, call, signal);
     } catch (error) {
       const leadsNoMore = error instanceof BrokerError && error.code === 'partition_unavailable';
-      if (leadsNoMore || error instanceof PeerUnreachable) this.#tools.leaders.doubt(partition);
+      if (leadsNoMore || error instanceof PeerUnreachable) this.#tools.leaders.refresh(partition);
       if (!(error instanceof PeerUnreachable)) throw error;
       throw new BrokerError(error.wasHeard ? 'outcome_unknown' : 'partition_unavailable');
     }
@@ -62,14 +62,14 @@ export class PeerCalls {
   /** Resolves when the leader has written its leases down, or does not in time. */
   async handOver(leader: string, partition: number): Promise<void> {
     const asked = this.ask(leader, { type: 'handOver', partition });
-    await this.#within(handOverMs, (answer) => asked.then(answer, answer));
+    await withinTime(this.#tools.after, handOverMs, (answer) => asked.then(answer, answer));
   }
 
   /** Asks a node for its description and its events after `events`; undefined if it does not answer in time. */
   async describe(node: string, events?: EventPosition): Promise<NodeDescription | undefined> {
     const gone = new AbortController();
     const asked = this.ask(node, { type: 'describe', ...(events && { events }) }, gone.signal).catch(() => undefined);
-    const description = await this.#within<PeerAnswer>(describeMs, (answer) => asked.then(answer));
+    const description = await withinTime<PeerAnswer>(this.#tools.after, describeMs, (answer) => asked.then(answer));
     gone.abort();
     return description as NodeDescription | undefined;
   }
@@ -79,9 +79,9 @@ export class PeerCalls {
     const { leaders } = this.#tools;
     if (this.#mayAsk(partition)) return leaders.of(partition)!;
     let stopListening = () => {};
-    await this.#within<void>(newsMs, (hear) => {
-      stopListening = leaders.onNews(partition, () => this.#mayAsk(partition) && hear());
-      leaders.doubt(partition);
+    await withinTime<void>(this.#tools.after, leaderWaitMs, (hear) => {
+      stopListening = leaders.onChange(partition, () => this.#mayAsk(partition) && hear());
+      leaders.refresh(partition);
     });
     stopListening();
     if (!this.#mayAsk(partition)) throw new BrokerError('partition_unavailable');
@@ -93,9 +93,5 @@ export class PeerCalls {
     const { name, leaders, isServing } = this.#tools;
     const leader = leaders.of(partition);
     return leader !== undefined && (leader !== name || isServing(partition));
-  }
-
-  #within<T>(patienceMs: number, begin: (answer: (value: T) => void) => unknown): Promise<T | undefined> {
-    return withinTime(this.#tools.after, patienceMs, begin);
   }
 }

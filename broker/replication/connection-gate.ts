@@ -3,7 +3,7 @@ import type { After } from '../runtime/time/within-time.ts';
 import type { PeerAddress } from './peer-address.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
-interface DoorTools {
+interface GateTools {
   readonly settings: Pick<PeerSettings, 'connectionsMax' | 'introductionMs'>;
   readonly after: After;
 }
@@ -12,17 +12,17 @@ interface DoorTools {
  * Where other nodes connect: takes so many at most, and cuts off who has not called in time. gRPC limits neither, and whoever
  * only connects, without a certificate, would cost the node its files and keep it from answering its peers.
  */
-export class FrontDoor {
+export class ConnectionGate {
   readonly #server: Server;
   /** Who has not called yet. */
-  readonly #strangers = new Map<string, { readonly socket: Socket; readonly letStay: () => void }>();
+  readonly #unused = new Map<string, { readonly socket: Socket; readonly stopTimer: () => void }>();
 
-  constructor({ settings, after }: DoorTools, take: (socket: Socket) => void) {
+  constructor({ settings, after }: GateTools, take: (socket: Socket) => void) {
     this.#server = createServer({ noDelay: true }, (socket) => {
       const peer = nameOf(socket);
-      const letStay = after(settings.introductionMs, () => socket.destroy());
-      this.#strangers.set(peer, { socket, letStay });
-      socket.once('close', () => this.heard(peer));
+      const stopTimer = after(settings.introductionMs, () => socket.destroy());
+      this.#unused.set(peer, { socket, stopTimer });
+      socket.once('close', () => this.markUsed(peer));
       take(socket);
     });
     this.#server.maxConnections = settings.connectionsMax;
@@ -42,19 +42,19 @@ export class FrontDoor {
   }
 
   /** A call has come from there: with TLS from somebody with a certificate. `peer` as gRPC names it. */
-  heard(peer: string): void {
-    this.#strangers.get(peer)?.letStay();
-    this.#strangers.delete(peer);
+  markUsed(peer: string): void {
+    this.#unused.get(peer)?.stopTimer();
+    this.#unused.delete(peer);
   }
 
-  get hasStrangers(): boolean {
-    return this.#strangers.size > 0;
+  get hasUnused(): boolean {
+    return this.#unused.size > 0;
   }
 
   /** Takes nobody any more; who has called stays. */
   close(): void {
     this.#server.close();
-    for (const { socket } of this.#strangers.values()) socket.destroy();
+    for (const { socket } of this.#unused.values()) socket.destroy();
   }
 }
 

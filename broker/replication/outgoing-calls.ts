@@ -1,36 +1,31 @@
-import { type Client, type ClientUnaryCall, type Metadata, type ServiceError, status } from '@grpc/grpc-js';
+import { type Client, type ClientUnaryCall, type ServiceError, status } from '@grpc/grpc-js';
 import { type PeerAnswer, type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { After } from '../runtime/time/within-time.ts';
 import { decodeAnswer } from './answer-codec.ts';
 import { encodeCall } from './call-codec.ts';
 import { Malformed } from './malformed.ts';
-import { type ChannelTools, PeerChannel } from './peer-channel.ts';
-import { introduce, type PeerIdentity } from './peer-identity.ts';
+import type { LinkTools, PeerTarget } from './peer-channel.ts';
+import { PeerChannel } from './peer-channel.ts';
+import { introduce } from './peer-identity.ts';
 import { PeerNetworkError } from './peer-network-error.ts';
 import { type PeerRefusal, refusalIn } from './peer-refusal.ts';
-import { asBuffer, peerService } from './peer-service.ts';
-import type { PeerTarget } from './stream-opener.ts';
-
-export interface CallTools extends ChannelTools {
-  readonly identity: PeerIdentity;
-  readonly after: After;
-  refused(node: string, refusal: PeerRefusal): void;
-}
+import { asBuffer, peerService, raw } from './peer-service.ts';
 
 type Settle = (error: ServiceError | null, bytes?: Buffer) => void;
 
 /** What is asked of one other node. */
-export class PeerCalls {
+export class OutgoingCalls {
   readonly #target: PeerTarget;
-  readonly #tools: CallTools;
+  readonly #tools: LinkTools;
+  readonly #refused: (refusal: PeerRefusal) => void;
   readonly #channel: PeerChannel;
   readonly #underWay = new Set<ClientUnaryCall>();
   #count = 0;
   /** The other node said nothing any more: a frozen one still accepts connections, and each call would wait for it. */
   #isSilent = false;
 
-  constructor(target: PeerTarget, tools: CallTools) {
+  constructor(target: PeerTarget, tools: LinkTools, refused: (refusal: PeerRefusal) => void) {
+    this.#refused = refused;
     this.#target = target;
     this.#tools = tools;
     this.#channel = new PeerChannel(target, tools);
@@ -99,73 +94,44 @@ export class PeerCalls {
       if (client !== undefined) return client;
     } catch (cause) {
       if (!(cause instanceof PeerNetworkError)) throw cause;
-      throw causedBy(new PeerUnreachable(node, false), cause);
+      throw new PeerUnreachable(node, false, cause);
     }
     throw new PeerUnreachable(node, false);
   }
 
   #ask(client: Client, bytes: Buffer, deadline: number, signal: AbortSignal | undefined): Promise<Buffer> {
-    const introduction = introduce(this.#tools.identity, this.#target.node);
-    return new Promise((resolve, reject) => {
-      const settle: Settle = (error, answer) => {
-        this.#underWay.delete(call);
-        if (error === null) resolve(answer!);
-        else reject(this.#errorOf(error));
-      };
-      const call =
-        signal === undefined
-          ? this.#askOnce(client, bytes, introduction, deadline, settle)
-          : this.#askWhileWanted(client, bytes, introduction, deadline, settle, signal);
-      this.#underWay.add(call);
-    });
-  }
-
-  #askOnce(client: Client, bytes: Buffer, introduction: Metadata, deadline: number, settle: Settle): ClientUnaryCall {
-    const { path, requestSerialize, responseDeserialize } = peerService.ask;
-    return client.makeUnaryRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      bytes,
-      introduction,
-      { deadline },
-      settle,
-    );
-  }
-
-  /** Its end is said by the end of this side: what the other node has granted meanwhile comes back all the same. */
-  #askWhileWanted(
-    client: Client,
-    bytes: Buffer,
-    introduction: Metadata,
-    deadline: number,
-    settle: Settle,
-    signal: AbortSignal,
-  ): ClientUnaryCall {
-    const { path, requestSerialize, responseDeserialize } = peerService.askWhileWanted;
+    const { identity, after, settings } = this.#tools;
+    const { ask, askWhileWanted } = peerService;
+    const introduction = introduce(identity, this.#target.node);
+    const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
+    const settle: Settle = (error, answer) => (error === null ? resolve(answer!) : reject(this.#errorOf(error)));
+    if (signal === undefined) {
+      return this.#track(
+        client.makeUnaryRequest(ask.path, raw, raw, bytes, introduction, { deadline }, settle),
+        promise,
+      );
+    }
+    const call = client.makeClientStreamRequest(askWhileWanted.path, raw, raw, introduction, { deadline }, settle);
     let stopTimer = () => {};
-    const call = client.makeClientStreamRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      introduction,
-      { deadline },
-      (error, answer) => {
-        stopTimer();
-        signal.removeEventListener('abort', withdraw);
-        settle(error, answer);
-      },
-    );
+    // Only this side of the call is closed. Cancelling it would lose the messages that the peer has leased meanwhile.
     const withdraw = () => {
       call.end();
-      stopTimer = this.#tools.after(this.#tools.settings.lateAnswerMs, () => call.cancel());
+      stopTimer = after(settings.lateAnswerMs, () => call.cancel());
     };
-    // The end of the call says all that an error of this side of it would.
+    // `settle` gets the same error.
     call.on('error', () => {});
     call.write(bytes);
     if (signal.aborted) withdraw();
     else signal.addEventListener('abort', withdraw, { once: true });
-    return call;
+    return this.#track(call, promise).finally(() => {
+      stopTimer();
+      signal.removeEventListener('abort', withdraw);
+    });
+  }
+
+  #track(call: ClientUnaryCall, answer: Promise<Buffer>): Promise<Buffer> {
+    this.#underWay.add(call);
+    return answer.finally(() => this.#underWay.delete(call));
   }
 
   #valueOf(bytes: Buffer): PeerAnswer {
@@ -175,17 +141,17 @@ export class PeerCalls {
       return answer.value;
     } catch (error) {
       if (!(error instanceof Malformed)) throw error;
-      throw causedBy(new PeerUnreachable(this.#target.node, true), error);
+      throw new PeerUnreachable(this.#target.node, true, error);
     }
   }
 
   #errorOf(error: ServiceError): Error {
     const { node } = this.#target;
     const refusal = refusalIn(error);
-    if (refusal === undefined) return causedBy(new PeerUnreachable(node, !isTurnedAway(error)), error);
+    if (refusal === undefined) return new PeerUnreachable(node, !isTurnedAway(error), error);
     if (refusal.reason === 'too_many_calls') return tooMany(node, this.#tools.settings.callsPerPeerMax);
-    this.#tools.refused(node, refusal);
-    return causedBy(new PeerUnreachable(node, false), refusal);
+    this.#refused(refusal);
+    return new PeerUnreachable(node, false, refusal);
   }
 }
 
@@ -194,22 +160,13 @@ function isTurnedAway({ code, details }: ServiceError): boolean {
   return code === status.UNAVAILABLE && /Stream refused by server|NGHTTP2_REFUSED_STREAM/.test(details);
 }
 
-const retryAfterMs = 1_000;
-
 function tooMany(node: string, max: number): BrokerError {
-  return new BrokerError('too_many_requests', {
-    detail: `Node ${node} is asked for ${max} things at once already.`,
-    retryAfterMs,
-  });
-}
-
-function causedBy<E extends Error>(error: E, cause: Error): E {
-  error.cause = cause;
-  return error;
+  const detail = `Node ${node} already has ${max} open calls from this node.`;
+  return new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
 }
 
 /** A date of the machine's clock, as gRPC wants it; it makes a span of it at once. */
-function deadlineOf(call: PeerCall, { settings: { callMs, receiveMarginMs }, clock }: CallTools): number {
+function deadlineOf(call: PeerCall, { settings: { callMs, receiveMarginMs }, clock }: LinkTools): number {
   const isReceive = call.type === 'request' && call.input.type === 'receive';
   return clock.machineNow() + (isReceive ? call.input.waitMs + receiveMarginMs : callMs);
 }

@@ -13,14 +13,14 @@ export interface AnsweringTools {
 }
 
 /** A call of another node that is being answered. */
-export interface AnsweringCall {
+export interface IncomingCall {
   /** The caller waits no more. */
   readonly abort: () => void;
   readonly answer: Promise<Uint8Array>;
 }
 
 /** What other nodes ask of this one, so many things at once. */
-export class CallAnswering {
+export class IncomingCalls {
   readonly #end: PeerEnd;
   readonly #tools: AnsweringTools;
   readonly #underWay = new Map<string, Set<AbortController>>();
@@ -31,7 +31,7 @@ export class CallAnswering {
   }
 
   /** Throws `PeerRefusal`: then nothing was done. */
-  begin(from: string, bytes: Uint8Array): AnsweringCall {
+  begin(from: string, bytes: Uint8Array): IncomingCall {
     const controllers = this.#controllersOf(from);
     const { callsPerPeerMax } = this.#tools.settings;
     if (controllers.size >= callsPerPeerMax) {

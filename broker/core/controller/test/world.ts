@@ -1,0 +1,133 @@
+import * as assert from 'uvu/assert';
+import { isMember, type PartitionRecord, type VersionedRecord } from '../../replica/partition-record.ts';
+import { Controller } from '../controller.ts';
+import { controllerSettings, type Decision, type NodeReport } from '../controller-view.ts';
+import type { LiveNode } from '../elect-leader.ts';
+import { chooseLeader } from '../elect-leader.ts';
+
+export type Node = Omit<LiveNode, 'isSuspected'>;
+
+export const minute = 60_000;
+export const cluster = { partitions: 5, copies: 3, minInSync: 2 };
+
+/** Nodes and records as they are; members do what leaders have them do. */
+export class World {
+  readonly nodes = new Map<string, Node>();
+  readonly records = new Map<number, VersionedRecord>();
+  readonly decided: Decision[] = [];
+  now = 0;
+  #controller: Controller;
+  readonly #cluster: typeof cluster;
+
+  /** Nobody is waited for who does not report: most tests have no reports. */
+  constructor(of = cluster, settings = { ...controllerSettings, logsWithinMs: 0 }) {
+    this.#cluster = of;
+    this.#controller = new Controller('seat', of, settings);
+  }
+
+  live(name: string, changes: Partial<Node> = {}): void {
+    this.nodes.set(name, { incarnation: `${name}-1`, storageId: `${name}-store`, isDraining: false, ...changes });
+  }
+
+  /** Another node takes the seat, and knows nothing. */
+  newController(): void {
+    this.#controller = new Controller(`seat at ${this.now}`, this.#cluster);
+  }
+
+  report(node: string, changes: Partial<NodeReport>): void {
+    const nothing = { at: this.now, unreachable: new Set<string>(), logs: new Map(), cannotCommit: new Set<number>() };
+    this.#controller.reported(node, { ...nothing, ...changes });
+  }
+
+  decide(): Decision[] {
+    this.#controller.nodesRead(new Map(this.nodes), this.now);
+    for (const [partition, versioned] of this.records) this.#controller.recordRead(partition, versioned, this.now);
+    return this.#controller.decide(this.now);
+  }
+
+  /** Decides and does it. */
+  round(passMs = 0): Decision[] {
+    this.now += passMs;
+    const decisions = this.decide();
+    assert.is(new Set(decisions.map(({ partition }) => partition)).size, decisions.length, 'one change a partition');
+    for (const decision of decisions) this.#apply(decision);
+    this.decided.push(...decisions);
+    return decisions;
+  }
+
+  reasons(passMs = 0): string[] {
+    return this.round(passMs).map(({ partition, reason }) => `${reason} ${partition}`);
+  }
+
+  /** Rounds, in each of which members catch up, until nothing is left to be decided. */
+  settle(passMs = 20 * minute): void {
+    for (let quiet = 0, rounds = 0; quiet < 3; rounds++) {
+      assert.ok(rounds < 400, `no end: ${JSON.stringify(this.decided.slice(-3))}`);
+      this.catchUp();
+      quiet = this.round(passMs).length === 0 ? quiet + 1 : 0;
+    }
+  }
+
+  /** What a leader does to its in-sync set when nothing hinders it. */
+  catchUp(): void {
+    for (const [partition, { version, record }] of this.records) {
+      if (record.leader === undefined || this.nodes.get(record.leader)?.incarnation !== record.leaderIncarnation)
+        continue;
+      const live = record.replicas.flatMap((node) => {
+        const storageId = this.nodes.get(node)?.storageId;
+        return storageId === undefined ? [] : [{ node, storageId }];
+      });
+      const gone = record.inSync.filter((member) => !isMember(live, member));
+      const inSync = [...live, ...gone.slice(0, Math.max(0, record.minInSync - live.length))];
+      const minInSync = Math.max(record.minInSync, Math.min(record.minInSyncWanted, inSync.length));
+      this.records.set(partition, { version: version + 1, record: { ...record, inSync, minInSync } });
+    }
+  }
+
+  /** As an operator wishes. */
+  choose(partition: number, node: string): void {
+    const { version, record } = chooseLeader(this.records.get(partition)!, node, this.nodes.get(node)!, 'wish')!;
+    this.records.set(partition, { version: version + 1, record });
+  }
+
+  #apply({ partition, proposal, reason }: Decision): void {
+    const before = this.records.get(partition);
+    assert.is(proposal.version, before?.version ?? 0);
+    for (const { node, incarnation } of proposal.alive) assert.is(this.nodes.get(node)?.incarnation, incarnation);
+    const { record } = proposal;
+    assert.ok(record.inSync.length >= record.minInSync, `${partition}: too few in sync after ${reason}`);
+    assert.ok(record.leaderEpoch >= (before?.record.leaderEpoch ?? 0));
+    if (before?.record.target !== undefined && record.target !== undefined && record.target !== before.record.target) {
+      assert.is(reason, 'redirect', 'two moves of one partition');
+    }
+    for (const member of before?.record.inSync ?? []) {
+      const isDropped = !isMember(record.inSync, member);
+      const isLive = this.nodes.get(member.node)?.storageId === member.storageId;
+      if (isDropped && isLive) assert.ok(reason === 'moved' || reason === 'suspicion', `${reason} drops a live member`);
+    }
+    this.records.set(partition, { version: proposal.version + 1, record });
+  }
+}
+
+export const names: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+
+export const recordOf = (replicas: readonly string[], changes: Partial<PartitionRecord> = {}): PartitionRecord => ({
+  leader: replicas[0],
+  leaderIncarnation: `${replicas[0]}-1`,
+  leaderEpoch: 3,
+  inSync: replicas.map((node) => ({ node, storageId: `${node}-store` })),
+  replicas,
+  target: undefined,
+  minInSync: 2,
+  minInSyncWanted: 2,
+  uncleanSince: undefined,
+  nonce: 'old',
+  ...changes,
+});
+
+export const bornWorld = (nodes: readonly string[], of = cluster): World => {
+  const world = new World(of);
+  for (const node of nodes) world.live(node);
+  world.settle(0);
+  return world;
+};

@@ -83,7 +83,7 @@ export type EventFacts<Code extends EventCode> = Readonly<
   Record<NamesIn<(typeof eventTable)[Code]['text']>, string | number>
 >;
 
-/** Reports an event: for rooms that do not know the `EventLog`. */
+/** Reports an event. The type is for code that may not import `EventLog`. */
 export type NoteEvent = <Code extends EventCode>(code: Code, facts: EventFacts<Code>) => void;
 
 export function eventText<Code extends EventCode>(code: Code, facts: EventFacts<Code>): string {

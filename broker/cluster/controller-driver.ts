@@ -16,7 +16,7 @@ export interface ControllerDriverOptions {
   readonly coordinator: Coordinator;
   readonly cluster: ClusterRecord;
   readonly settings?: ControllerSettings;
-  /** Asks a leader to hand its leases over; `goOn` when it has, or when it takes too long. */
+  /** Asks a leader to write its leases to the log. Calls `goOn` when it has, or after a timeout. */
   readonly handOver?: (decision: Decision, goOn: () => void) => void;
   readonly decided?: (decision: Decision) => void;
 }
@@ -24,20 +24,20 @@ export interface ControllerDriverOptions {
 interface OwnSeat {
   readonly controller: Controller;
   readonly controllerEpoch: number;
-  /** All records were read. */
+  /** True once all partition records have been read. */
   isReady: boolean;
-  /** Partitions of which a change is being asked for. */
+  /** Partitions with a proposal in flight. */
   readonly asked: Set<number>;
 }
 
-/** So long after something has happened everything is looked at with every tick, ms … */
+/** For this long after a change in the cluster, the controller decides at every tick. */
 const busyMs = 10_000;
-/** … and when nothing has, so often. */
+/** Interval between decisions while nothing changes. An idle cluster should cost almost no CPU. */
 const calmMs = 1_000;
 
 /**
- * The controller's half of a node: decides while this node has the seat and the coordinator can be reached, else nothing but to
- * take the seat of one that is lost.
+ * Connects the pure `Controller` to the coordinator. It decides while this node is the controller (has the "seat") and
+ * the coordinator answers. On other nodes it only waits to replace a controller that is unreachable.
  */
 export class ControllerDriver {
   readonly #options: ControllerDriverOptions;
@@ -46,9 +46,9 @@ export class ControllerDriver {
   #isReachable = true;
   #nodes: RegisteredNodes = new Map();
   #occupied: ControllerSeat | undefined;
-  /** While this node has it. */
+  /** Set while this node is the controller. */
   #seat: OwnSeat | undefined;
-  /** When something was last told. */
+  /** Time of the last tick or event. */
   #now = 0;
   #changedAt = 0;
   #decidedAt = 0;
@@ -66,7 +66,7 @@ export class ControllerDriver {
     return this.#seat?.isReady ? this.#seat.controller.records : undefined;
   }
 
-  /** This node's own incarnation, in its first session; events tell the others. */
+  /** Sets this node's incarnation. Call it for the first session; later sessions arrive as events. */
   registered(incarnation: string, now: number): void {
     this.#now = now;
     this.#incarnation = incarnation;
@@ -111,7 +111,7 @@ export class ControllerDriver {
     this.#seat?.controller.reported(node, report);
   }
 
-  /** Now and then, and when something has happened. */
+  /** Proposes the changes that are due. Call it periodically and after events. */
   tick(now: number): void {
     this.#now = now;
     const seat = this.#seat;
@@ -160,7 +160,7 @@ export class ControllerDriver {
     this.#readAll(this.#seat);
   }
 
-  /** What was not read is not missing. */
+  /** Reads all records before the first decision. Otherwise an unread record would look like a missing one. */
   #readAll(seat: OwnSeat): void {
     this.#options.coordinator.readAll((records) => {
       for (const [partition, versioned] of records) seat.controller.recordRead(partition, versioned, this.#now);
@@ -168,7 +168,7 @@ export class ControllerDriver {
     });
   }
 
-  /** A seat that was lost meanwhile is refused by the coordinator. */
+  /** Sends a decision to the coordinator, which refuses it if another node has become the controller. */
   #propose({ controller, controllerEpoch, asked }: OwnSeat, decision: Decision): void {
     const { partition, proposal } = decision;
     const { coordinator, decided } = this.#options;

@@ -2,31 +2,31 @@ import type { PartitionRecord, VersionedRecord } from '../core/replica/partition
 import type { Proposal, ProposalOutcome } from '../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../core/replica/store-identity.ts';
 
-/** What is decided once, when a cluster is born, and holds for all its nodes. */
+/** Settings that are fixed when the cluster is created. */
 export interface ClusterRecord {
-  /** A store remembers it: one that belongs to another cluster is not let in, for its data would be thrown away. */
+  /** Each store remembers this id. A store of another cluster is refused, because joining would discard its data. */
   readonly id: string;
-  /** Partitions 1 … `partitions`; the catalog is partition 0, beside them. */
+  /** Number of data partitions, numbered from 1. The catalog is partition 0. */
   readonly partitions: number;
-  /** Of each partition, where there are as many nodes. */
+  /** Replicas of each partition, if there are enough nodes. */
   readonly copies: number;
   readonly minInSync: number;
 }
 
 /** A live process that has registered. */
 export interface RegisteredNode {
-  /** `<storageId>-<bootSequence>-<session number>`: nobody else has it, nor has the same process in another session. */
+  /** `<storageId>-<bootSequence>-<session number>`. It is unique to one process in one session. */
   readonly incarnation: string;
   readonly storageId: string;
-  /** Where other nodes reach it. */
+  /** Address for connections from other nodes. */
   readonly address: string;
-  /** Is to give up what it leads and what it keeps. */
+  /** An operator asked to move the node's leaders and replicas elsewhere. */
   readonly isDraining: boolean;
 }
 
 export type RegisteredNodes = ReadonlyMap<string, RegisteredNode>;
 
-/** Who decides where replicas are and who leads them; one at a time, and each one has a higher `controllerEpoch`. */
+/** The node that is the controller. There is one at a time, and each successor has a higher `controllerEpoch`. */
 export interface ControllerSeat {
   readonly node: string;
   readonly incarnation: string;
@@ -37,56 +37,59 @@ export type RegistrationOutcome =
   | { readonly type: 'registered'; readonly incarnation: string }
   /** Nothing was changed. Give the store a new storage id, durably, and register again with `isNew`. */
   | { readonly type: 'newStorageId'; readonly reason: string }
-  /** Another process lives under this name, with another store. Try again later. */
+  /** A running process with another store has this node name. Try again later. */
   | { readonly type: 'taken'; readonly by: RegisteredNode }
-  /** Nothing was changed. The store is registered under another name: what it holds are that node's copies. */
+  /** Nothing was changed. The store belongs to the named node and holds its replicas. */
   | { readonly type: 'foreignStore'; readonly node: string };
 
 /**
- * `suspended`: no answer for some time; the session may be over without anyone knowing. `expired`: it is over, and all that
- * went with it. A new one is begun by itself; then comes `registered`, before `reachable`.
+ * State of the session with the coordinator. `suspended`: no answer for a while, so the session may have ended
+ * unnoticed. `expired`: the session and its registration are gone. A new session starts automatically, and the
+ * `registered` event then comes before `reachable`.
  */
 export type SessionState = 'reachable' | 'suspended' | 'expired';
 
-/** Changes that follow each other quickly may be told as one; the last one always is. What is told may be a little old. */
+/**
+ * A change at the coordinator. Events may be slightly stale. Quick changes may be merged, but the last one always
+ * arrives.
+ */
 export type CoordinatorEvent =
   | { readonly type: 'session'; readonly state: SessionState }
-  /** The same process in a new session: it has another incarnation and holds no seat. */
+  /** This process has registered again in a new session. It has a new incarnation and is not the controller. */
   | { readonly type: 'registered'; readonly incarnation: string }
-  /** Another process has registered under this name meanwhile, or the store was given up: this process must end. */
+  /** This process must stop: another process has registered under its name, or its store was marked as failed. */
   | { readonly type: 'superseded'; readonly reason: string }
-  /** Of a watched partition: as it was when the watch began, after each change, and when the coordinator is reachable again. */
+  /** The record of a watched partition. Sent when the watch starts, after each change and after a reconnect. */
   | { readonly type: 'record'; readonly partition: number; readonly versioned: VersionedRecord }
-  /** Records were made, or the replicas of partitions changed: `readAll` says which ones this node has. */
+  /** Partitions were created or replicas moved. Call `readAll` to learn which ones this node hosts. */
   | { readonly type: 'placement' }
   | { readonly type: 'nodes'; readonly nodes: RegisteredNodes }
-  /** Every registered node runs for the seat. */
+  /** The controller has changed. While there is none, every registered node tries to become it. */
   | { readonly type: 'controller'; readonly seat: ControllerSeat | undefined };
 
 export type OnOutcome = (outcome: ProposalOutcome) => void;
 
 /**
- * What the nodes of a cluster share, seen from one node: who lives, who leads what, and compare-and-set on it. Nothing of it
- * is on the path of a message. Answers and events come later, never within a call; in the order in which they happened; and
- * none after `close`.
+ * The shared state of a cluster: live nodes and partition records, with compare-and-set. No message passes through it.
+ * Answers and events are asynchronous and ordered. None arrives after `close`.
  *
- * While the coordinator cannot be reached `read` and `readAll` may stay without an answer, for good: `record`, `nodes`,
- * `controller` and `placement` are told anew when it is `reachable` again. All other calls with an answer are answered exactly once.
+ * While the coordinator is unreachable, `read` and `readAll` may never answer. The events `record`, `nodes`,
+ * `controller` and `placement` are repeated when it is back. Every other callback is called exactly once.
  */
 export interface Coordinator {
-  /** Once, before anything else. */
+  /** Starts the session. Call it once, before any other method. */
   open(hear: (event: CoordinatorEvent) => void): void;
-  /** Ends the session, so that others need not wait for its end. */
+  /** Ends the session, so that other nodes need not wait for its timeout. */
   close(): void;
 
   /**
-   * The node as one that lives, under the rule of `reasonForNewStorageId`. Tries until it is answered. Repeated by itself in
-   * each new session. A process of the same store that was opened before this one is not waited for: it is dead.
+   * Registers this node as live, unless `reasonForNewStorageId` objects. Retries until it gets an answer, and registers
+   * again in each new session. An earlier process of the same store is dead, so it is replaced at once.
    */
   register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void;
-  /** Nobody trusts this store again; the process ends after it. Tries until it is done. */
+  /** Marks a store as failed for good, and retries until that succeeds. The process stops afterwards. */
   poison(storageId: string, answer: () => void): void;
-  /** Of any node; it stays so until it is said otherwise, also over a restart. */
+  /** Starts or cancels the drain of any node. The setting survives restarts. */
   setDraining(node: string, isDraining: boolean, answer: OnOutcome): void;
   /**
    * From now on, a node that does not understand this feature level cannot register, and stops if it runs. The level never
@@ -94,31 +97,32 @@ export interface Coordinator {
    */
   fenceOlderNodes?(level: number, answer: OnOutcome): void;
 
-  /** Tries until it is answered. */
+  /** Reads the cluster's settings, and retries until it gets an answer. */
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
   /**
-   * Only if there is none; and these records with it, all or nothing. A node that brings its data along gives all of them;
-   * else none, and the controller makes them.
+   * Creates the cluster and these records atomically, unless a cluster exists. A node with existing data passes all
+   * records. Other nodes pass none, and the controller creates them.
    */
   createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void;
 
   /**
-   * Takes the seat from the controller of this epoch, who may live: nothing it decides from then on is done. Nothing happens when
-   * another one has it by now. Not answered: `controller` tells what came of it.
+   * Makes this node the controller in place of the one of this epoch, whose later writes fail. Does nothing if the
+   * controller has already changed. The `controller` event shows the result.
    */
   replaceController(controllerEpoch: number): void;
 
-  /** Begins to tell `record` of this partition. Twice is once. */
+  /** Subscribes to `record` events of a partition. A second call has no effect. */
   watch(partition: number): void;
-  /** `isCurrent`: not from a server that may be behind. Undefined: it has no record. */
+  /** Reads a partition's record; undefined if there is none. With `isCurrent` the result is never stale. */
   read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void;
-  /** Of every partition that has a record; each of them as `read` without `isCurrent` gives it. */
+  /** Reads the records of all partitions. They may be stale. */
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
   /**
-   * Changes a record, if it has this version (0: if there is none), if these processes live, and, for a change of the
-   * controller's, if nobody has had the seat after `controllerEpoch`. `done` and `refused` are certain.
+   * Replaces a record by compare-and-set. The record must have the proposal's version (0: no record yet), and the
+   * processes in `alive` must be registered. If `controllerEpoch` is given, it must still be current. The outcomes
+   * `done` and `refused` are certain.
    */
   propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void;
-  /** Whether the record had this version at some time between the question and the answer; false also when nobody can say. */
+  /** Checks that the record had this version at some moment during the call. Answers false if that is unknown. */
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void;
 }

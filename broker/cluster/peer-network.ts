@@ -10,7 +10,7 @@ import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { PeerClock } from '../runtime/time/compare-clocks.ts';
 
-/** One of the names is there. */
+/** A request for a page of a live feed. Exactly one of `queue`, `subscription`, `topic` and `filter` is set. */
 export interface PeerFeedQuery {
   readonly queue?: string | undefined;
   readonly subscription?: string | undefined;
@@ -20,46 +20,51 @@ export interface PeerFeedQuery {
   readonly waitMs: number;
 }
 
-/** What one node asks of another, mostly of the one that leads a partition. Plain data, as are the answers. */
+/**
+ * A call from one node to another. Calls and answers are plain data, and their property names are part of the wire
+ * format.
+ */
 export type PeerCall =
-  /** Answered with a `TravellingReply`. */
+  /** Forwards a request to a partition's leader. The answer is a `TravellingReply`. */
   | { readonly type: 'request'; readonly partition: number; readonly input: Requests<PartitionInput> }
-  /** Answered as the query says. */
+  /** Forwards a read-only query to a partition's leader. */
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
-  /** To the leader of the catalog; answered with the offset. */
+  /** Asks the catalog's leader to append an entry. The answer is its offset. */
   | { readonly type: 'appendToCatalog'; readonly entry: IEntry }
-  /** To the leader of the catalog: how far it is committed, known after the question came. */
+  /** Asks the catalog's leader for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
-  /** To the leader of a partition: answered when that obeys the catalog up to this offset. */
+  /** Waits until a partition's leader has applied the catalog's definitions up to this offset. */
   | { readonly type: 'obey'; readonly partition: number; readonly catalogOffset: number }
-  /** To whoever has the seat of the controller. */
+  /** Sends a node's periodic report to the controller. */
   | { readonly type: 'report'; readonly report: NodeReport }
-  /** To anyone; answered with a `NodeDescription`, and with the events after this position where there is one. */
+  /** Asks a node for its `NodeDescription`. With `events`, the answer includes the events after that position. */
   | { readonly type: 'describe'; readonly events?: EventPosition }
-  /** To anyone: what came in where it leads. Answered with a page, whose cursor is that node's own. */
+  /**
+   * Asks a node for new messages in the partitions that it leads. The cursor of the answer is valid at that node only.
+   */
   | { readonly type: 'feed'; readonly actor: Actor; readonly query: PeerFeedQuery }
-  /** To the leader of partitions that is to give them up: they are ready to be led elsewhere. */
+  /** Asks a leader to write its leases to the log before a planned leader change. */
   | { readonly type: 'handOver'; readonly partition: number };
 
 export type PeerAnswer = TravellingReply | object | number | undefined;
 
-/** What a node hears of the others. */
+/** A node's handlers for incoming peer traffic. */
 export interface PeerEnd {
-  /** Of the stream between two nodes: in order, or lost with the connection. */
+  /** Handles a replication message. Messages arrive in order, or are lost together with the connection. */
   receive(from: string, partition: number, message: PeerMessage): void;
   connected(node: string): void;
-  /** What was under way, in both directions, may be lost. */
+  /** The stream to this node has ended. Messages in flight may be lost in both directions. */
   disconnected(node: string): void;
-  /** Rejects with a `BrokerError`, which the caller gets. `signal`: the caller does not wait any more. */
+  /** Answers a call. A `BrokerError` is passed on to the caller. `signal` aborts when the caller stops waiting. */
   answer(from: string, call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
-  /** What this node has of a partition, in place of a log that goes back far enough. */
+  /** Streams a snapshot for a follower that is too far behind to catch up from the log. */
   snapshot(partition: number): AsyncIterable<SnapshotChunk>;
 }
 
 /** The other node could not be asked, or did not answer. */
 export class PeerUnreachable extends Error {
   override readonly name = 'PeerUnreachable';
-  /** It may have done what it was asked. */
+  /** The call may have reached the node and taken effect. */
   readonly wasHeard: boolean;
 
   constructor(node: string, wasHeard: boolean, cause?: unknown) {
@@ -70,23 +75,23 @@ export class PeerUnreachable extends Error {
 
 /** The last report of a node about itself. Its clocks look late by the time that the message travelled. */
 export interface PeerVitals extends PeerClock {
-  /** Of its store; undefined: it does not know. */
+  /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;
 }
 
 /** The connections between the nodes of a cluster, seen from one of them. Nodes are known by their names. */
 export interface PeerNetwork {
-  /** Of every node that there is a stream to, once it has said something. */
+  /** The last heartbeat of each connected node. */
   readonly vitals: ReadonlyMap<string, PeerVitals>;
   open(end: PeerEnd): void;
-  /** Nothing is heard or sent from now on; resolves when what was answered before is on its way. */
+  /** Stops all traffic. Resolves when finished answers have been sent. */
   close(): Promise<void>;
-  /** Whom there is to talk to: names and addresses. */
+  /** Sets the peers, as a map from node name to address. */
   know(nodes: ReadonlyMap<string, string>): void;
-  /** One stream for all partitions. Lost when there is no connection. */
+  /** Sends a replication message on the stream that all partitions share. Drops it if there is no connection. */
   send(to: string, partition: number, message: PeerMessage): void;
   /** Rejects with a `BrokerError` of the other node, or with `PeerUnreachable`. */
   call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer>;
-  /** Throws `PeerUnreachable` where it breaks off. */
+  /** Fetches a snapshot of a partition. Throws `PeerUnreachable` if the transfer breaks. */
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk>;
 }

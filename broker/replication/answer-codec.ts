@@ -19,7 +19,7 @@ import { decodePlain, encodePlain } from './plain-data.ts';
 
 type Grants = Extract<TravellingReply, { type: 'received' }>['grants'];
 
-/** `isReply`: to a request, so that it is a `TravellingReply`. */
+/** Encodes the answer to a call. `isReply` says that the call was a `request`, whose answer is a `TravellingReply`. */
 export function encodeAnswer(answer: PeerAnswer, isReply: boolean): Uint8Array {
   const message = isReply ? toReply(answer as TravellingReply) : { plain: encodePlain(answer) };
   return encodeReusing((writer) => CallAnswer.encode(message, writer));
@@ -64,7 +64,7 @@ function toGrant({ lease, message, publishedAt, isAlone }: Grants[number]): IGra
   };
 }
 
-/** What a node answered: a value, or the error that it refused with. Throws `Malformed`. */
+/** Decodes an answer into a value or the peer's error. Throws `Malformed`. */
 export function decodeAnswer(bytes: Uint8Array): { readonly value: PeerAnswer } | { readonly error: BrokerError } {
   return decoded(() => {
     const answer: ICallAnswer = CallAnswer.decode(bytes);

@@ -63,7 +63,7 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
   }
 }
 
-/** The encoder takes an own field for a value. */
+/** Leaves out undefined fields, because the encoder treats every own property as a value. */
 function withoutUndefined({ leaseMs, token, ...rest }: InputOf<'receive'>): IReceive {
   return { ...rest, ...(leaseMs === undefined ? {} : { leaseMs }), ...(token === undefined ? {} : { token }) };
 }
@@ -118,7 +118,9 @@ function toInput({ publish, receive, settle, other }: IPartitionRequest): Input 
   throw new Malformed('A request of a kind that is not known.');
 }
 
-/** A question changes nothing: one that means nothing fails, and nothing else does. */
+/**
+ * Checks only that the value is an object. That is enough for queries: an invalid one fails without changing anything.
+ */
 function recordOf<T extends object>(value: unknown): T {
   if (typeof value !== 'object' || value === null) throw new Malformed('An object is missing.');
   return value as T;

@@ -9,12 +9,12 @@ interface GateTools {
 }
 
 /**
- * Where other nodes connect: takes so many at most, and cuts off who has not called in time. gRPC limits neither, and whoever
- * only connects, without a certificate, would cost the node its files and keep it from answering its peers.
+ * Accepts TCP connections for the gRPC server. It limits their number and closes those that make no call in time. gRPC
+ * does neither, so a client without a certificate could use up the node's file descriptors.
  */
 export class ConnectionGate {
   readonly #server: Server;
-  /** Who has not called yet. */
+  /** Connections without a call so far, by remote address. */
   readonly #unused = new Map<string, { readonly socket: Socket; readonly stopTimer: () => void }>();
 
   constructor({ settings, after }: GateTools, take: (socket: Socket) => void) {
@@ -28,20 +28,23 @@ export class ConnectionGate {
     this.#server.maxConnections = settings.connectionsMax;
   }
 
-  /** Resolves with the port that was taken. */
+  /** Resolves with the bound port. */
   listen({ host, port }: PeerAddress): Promise<number> {
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject);
       this.#server.listen({ host, port }, () => {
         this.#server.off('error', reject);
-        // Without a file left for it one more is not taken: its other side tries again.
+        // Accepting fails when file descriptors run out. The peer retries.
         this.#server.on('error', () => {});
         resolve((this.#server.address() as { port: number }).port);
       });
     });
   }
 
-  /** A call has come from there: with TLS from somebody with a certificate. `peer` as gRPC names it. */
+  /**
+   * Keeps a connection open because a call has arrived on it. With TLS that proves a certificate. `peer` is gRPC's
+   * `getPeer()`.
+   */
   markUsed(peer: string): void {
     this.#unused.get(peer)?.stopTimer();
     this.#unused.delete(peer);
@@ -51,7 +54,7 @@ export class ConnectionGate {
     return this.#unused.size > 0;
   }
 
-  /** Takes nobody any more; who has called stays. */
+  /** Stops accepting, and closes the connections that have made no call. */
   close(): void {
     this.#server.close();
     for (const { socket } of this.#unused.values()) socket.destroy();

@@ -11,7 +11,10 @@ import { introduce } from './peer-identity.ts';
 import { asBuffer, peerService, raw } from './peer-service.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';
 
-/** As `PeerNetwork.snapshot`, over a connection of its own. `abandoned`: the other node is not there any more. */
+/**
+ * Fetches a snapshot over its own connection, so no other traffic waits behind it. `abandoned` aborts when the peer is
+ * lost.
+ */
 export async function* fetchSnapshot(
   target: PeerTarget,
   partition: number,
@@ -44,7 +47,7 @@ async function* chunksOf(call: Call, abandoned: AbortSignal, tools: LinkTools): 
   const { after, settings } = tools;
   const cancel = () => call.cancel();
   abandoned.addEventListener('abort', cancel, { once: true });
-  // Said by the iterator, too, but not when it comes with the end of what was buffered.
+  // The iterator misses an error that arrives together with the last buffered data.
   const { promise: over, resolve, reject } = Promise.withResolvers<void>();
   over.catch(() => {});
   call.on('error', (error: ServiceError) => reject(error));

@@ -5,13 +5,13 @@ import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { decoded, Malformed, numberOf } from './malformed.ts';
 import { toPartitionMessage, toPeerMessage } from './peer-message-codec.ts';
 
-/** What nodes tell each other with each sign of life. */
+/** The content of a heartbeat. */
 export interface Vitals {
   /** The date that the sender gives to messages, ms since 1970. */
   readonly clock: number;
-  /** The clock of its machine, likewise. */
+  /** The clock of the sender's machine, ms since 1970. */
   readonly machineClock: number;
-  /** Of its store. */
+  /** Free space in the sender's store. */
   readonly freeBytes: number | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface DecodedFrame {
   readonly part: { readonly bytes: Uint8Array; readonly isLast: boolean } | undefined;
 }
 
-/** A frame of one message. Several one after the other are one frame of several. */
+/** Encodes a frame with one message. Concatenated frames decode as one frame with all their messages. */
 export function encodeMessage(partition: number, message: PeerMessage): Uint8Array {
   const frame = { messages: [toPartitionMessage(partition, message)] };
   return encodeReusing((writer) => Frame.encode(frame, writer));
@@ -32,7 +32,7 @@ export function encodeHeartbeat({ clock, machineClock, freeBytes }: Vitals): Uin
   return Frame.encode({ heartbeat }).finish();
 }
 
-/** A frame that is longer than `bytesMax` in frames that are not. */
+/** Splits a long frame into frames that carry at most `bytesMax` of it each. */
 export function* encodeParts(frame: Uint8Array, bytesMax: number): Generator<Uint8Array> {
   for (let from = 0; from < frame.length; from += bytesMax) {
     const bytes = frame.subarray(from, from + bytesMax);
@@ -40,7 +40,7 @@ export function* encodeParts(frame: Uint8Array, bytesMax: number): Generator<Uin
   }
 }
 
-/** Throws `Malformed`. Bytes of entries are views of these. */
+/** Decodes a frame, or throws `Malformed`. Entries are views of `bytes`, not copies. */
 export function decodeFrame(bytes: Uint8Array): DecodedFrame {
   return decoded(() => {
     const reader = protobuf.Reader.create(bytes);
@@ -70,7 +70,7 @@ function toPart({ bytes, isLast }: IPart): { bytes: Uint8Array; isLast: boolean 
   return { bytes: bytes ?? new Uint8Array(), isLast: isLast ?? false };
 }
 
-/** Puts together what was sent in parts. */
+/** Reassembles a message that was sent in parts. */
 export class PartJoiner {
   readonly #bytesMax: number;
   #parts: Uint8Array[] = [];
@@ -80,7 +80,7 @@ export class PartJoiner {
     this.#bytesMax = bytesMax;
   }
 
-  /** The whole, with its last part. Throws `Malformed` when it would be too long. */
+  /** Adds a part, and returns the whole message after the last one. Throws `Malformed` above the size limit. */
   add(part: Uint8Array, isLast: boolean): Uint8Array | undefined {
     this.#bytes += part.length;
     if (this.#bytes > this.#bytesMax)

@@ -25,16 +25,16 @@ import type { PeerStream, StreamOwner } from './peer-stream.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;
-  /** `HOST:PORT`; with port 0 any free one. */
+  /** `HOST:PORT` to listen on. Port 0 picks a free port. */
   readonly listen: string;
-  /** Where others reach it, if that is elsewhere. */
+  /** The address that other nodes use, if it differs from `listen`. */
   readonly advertise?: string | undefined;
-  /** Without it nodes talk in the clear: on loopback addresses only, or where that is wanted (`insecure`). */
+  /** Certificates for mutual TLS. Without them only loopback addresses are allowed, unless `insecure` is set. */
   readonly tls?: PeerTls | undefined;
   readonly insecure?: boolean;
-  /** Undefined until it is known: until then nobody is talked to. */
+  /** Returns the cluster id. No peer is contacted or accepted while it is undefined. */
   readonly clusterId: () => string | undefined;
-  /** Of the store of this node, for the others. */
+  /** Free space in this node's store, sent with each heartbeat. */
   readonly freeBytes?: () => number | undefined;
   readonly clock: NodeClock;
   readonly after: After;
@@ -44,20 +44,21 @@ export interface GrpcPeerOptions {
 }
 
 /**
- * The network of a cluster over gRPC. Between two nodes there is one stream, opened by the one whose name comes first, and
- * beside it a connection in each direction for calls, made when it is needed; snapshots have connections of their own.
+ * The peer network over gRPC. Two nodes share one replication stream, opened by the node whose name sorts first. It is
+ * up or down as a whole, so `connected` needs no agreement between two directions. Calls use one more connection in
+ * each direction, opened on demand. Each snapshot has its own.
  */
 export class GrpcPeerNetwork implements PeerNetwork {
-  /** Where others reach this node. */
+  /** The address that other nodes use. */
   readonly address: string;
-  /** Where it listens, with the port that was taken. */
+  /** The bound address, with the real port. */
   readonly listening: string;
   readonly #identity: PeerIdentity;
   readonly #tools: LinkTools;
   readonly #log: GrpcPeerOptions['log'];
   readonly #server: PeerServer;
   readonly #links = new Map<string, PeerLink>();
-  /** What was refused and logged, so that it is logged once: until that is said of another node, or something else. */
+  /** Connection problems that have been logged already. */
   readonly #refusals = new Set<string>();
   #known: ReadonlyMap<string, string> = new Map();
   #end: PeerEnd | undefined;
@@ -107,7 +108,9 @@ export class GrpcPeerNetwork implements PeerNetwork {
     this.know(this.#known);
   }
 
-  /** For connections that are made from now on. Throws `PeerNetworkError` when it is of no use; then all stays as it was. */
+  /**
+   * Uses new certificates for future connections. Throws `PeerNetworkError` and keeps the old ones if they are invalid.
+   */
   renewTls(tls: PeerTls): void {
     this.#tools.credentials.renew(tls);
   }
@@ -183,12 +186,12 @@ export class GrpcPeerNetwork implements PeerNetwork {
     if (!refusal.isTemporary) this.#logOnce(refusal.reason, '', refusal.message);
   }
 
-  /** What is wrong later is news. */
+  /** Lets the next outage of this peer be logged again. */
   #forgetLogged(peer: string): void {
     for (const key of this.#refusals) if (key.startsWith(`unreachable ${peer} `)) this.#refusals.delete(key);
   }
 
-  /** Peers try again and again. */
+  /** Logs a problem only once, because peers retry constantly. */
   #logOnce(reason: string, peer: string, message: string): void {
     const key = `${reason} ${peer} ${message.slice(0, 200)}`;
     if (this.#refusals.has(key)) return;
@@ -198,7 +201,10 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 }
 
-/** `HOST:0` is told to the others with the port that was taken, but a host that means any address says nothing. */
+/**
+ * Refuses a wildcard host such as 0.0.0.0, which other nodes cannot connect to. Port 0 is fine: the real port is
+ * advertised.
+ */
 function checkReachable({ host }: PeerAddress): void {
   if (!isUnspecified(host)) return;
   throw new PeerNetworkError('bad_address', `Nobody can reach a node at ${host}: say under which address others do.`);

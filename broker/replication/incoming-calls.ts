@@ -8,18 +8,18 @@ import type { PeerSettings } from './peer-settings.ts';
 
 export interface AnsweringTools {
   readonly settings: PeerSettings;
-  /** Of something that no caller can be told more of. */
+  /** Reports an unexpected error. The caller only gets `internal`. */
   failed(from: string, error: unknown): void;
 }
 
 /** A call of another node that is being answered. */
 export interface IncomingCall {
-  /** The caller waits no more. */
+  /** Signals that the caller has stopped waiting. */
   readonly abort: () => void;
   readonly answer: Promise<Uint8Array>;
 }
 
-/** What other nodes ask of this one, so many things at once. */
+/** Decodes and answers the calls of other nodes, and limits how many are open. */
 export class IncomingCalls {
   readonly #end: PeerEnd;
   readonly #tools: AnsweringTools;
@@ -30,7 +30,7 @@ export class IncomingCalls {
     this.#tools = tools;
   }
 
-  /** Throws `PeerRefusal`: then nothing was done. */
+  /** Starts answering a call. Throws `PeerRefusal` before anything is done if too many are open. */
   begin(from: string, bytes: Uint8Array): IncomingCall {
     const controllers = this.#controllersOf(from);
     const { callsPerPeerMax } = this.#tools.settings;
@@ -48,7 +48,7 @@ export class IncomingCalls {
     };
   }
 
-  /** The other node is not there any more, as far as can be known. */
+  /** Aborts the open calls of a peer whose connection is lost. */
   abandon(from: string): void {
     for (const controller of this.#underWay.get(from) ?? []) controller.abort();
   }

@@ -1,9 +1,9 @@
-/** Bytes of another node that are not what they should be: it has another version, or is no node at all. */
+/** A peer sent bytes that cannot be decoded. It runs another version, or is not a Chasqui node. */
 export class Malformed extends Error {
   override readonly name = 'Malformed';
 }
 
-/** Of a field that may be left out where it is 0. Offsets, instants and the like are safe integers. */
+/** Returns a number field, or 0 if it is absent. Throws `Malformed` unless it is a safe integer. */
 export function numberOf(value: number | null | undefined): number {
   const number = value ?? 0;
   if (!Number.isSafeInteger(number)) throw new Malformed('A number is beyond the safe integers.');
@@ -35,7 +35,7 @@ export function numbersOf(values: readonly number[] | null | undefined): readonl
   return values ?? [];
 }
 
-/** What a decoder throws of itself becomes one kind of error. */
+/** Runs a decoder and turns any error into `Malformed`. */
 export function decoded<T>(decode: () => T): T {
   try {
     return decode();

@@ -13,7 +13,7 @@ import { asBuffer, peerService, raw } from './peer-service.ts';
 
 type Settle = (error: ServiceError | null, bytes?: Buffer) => void;
 
-/** What is asked of one other node. */
+/** Makes the calls to one peer. */
 export class OutgoingCalls {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
@@ -21,7 +21,10 @@ export class OutgoingCalls {
   readonly #channel: PeerChannel;
   readonly #underWay = new Set<ClientUnaryCall>();
   #count = 0;
-  /** The other node said nothing any more: a frozen one still accepts connections, and each call would wait for it. */
+  /**
+   * The peer's heartbeats have stopped. A frozen node still accepts connections, so each call would wait for its
+   * timeout.
+   */
   #isSilent = false;
 
   constructor(target: PeerTarget, tools: LinkTools, refused: (refusal: PeerRefusal) => void) {
@@ -31,7 +34,7 @@ export class OutgoingCalls {
     this.#channel = new PeerChannel(target, tools);
   }
 
-  /** As `PeerNetwork.call`. */
+  /** Implements `PeerNetwork.call`. */
   async call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerAnswer> {
     const { callsPerPeerMax } = this.#tools.settings;
     if (this.#count >= callsPerPeerMax) throw tooMany(this.#target.node, callsPerPeerMax);
@@ -44,8 +47,8 @@ export class OutgoingCalls {
   }
 
   /**
-   * The other node is not there any more, as far as can be known: whoever waits for it hears so. Not at once: a node that stops
-   * has answered before it ends its stream, and that comes by another connection.
+   * Fails the open calls after the peer's stream has ended. It waits a moment first: a stopping node sends its answers
+   * before it ends the stream, but on another connection.
    */
   abandon(isSilent = false): void {
     this.#isSilent = isSilent;
@@ -53,12 +56,12 @@ export class OutgoingCalls {
     this.#cancelSoon();
   }
 
-  /** The other node is there again. */
+  /** Allows calls again after the peer has reconnected. */
   resume(): void {
     this.#isSilent = false;
   }
 
-  /** As `abandon`, for good. */
+  /** Like `abandon`, but no new connection is made afterwards. */
   close(): void {
     this.#channel.close();
     this.#cancelSoon();
@@ -78,7 +81,7 @@ export class OutgoingCalls {
     if (bytes.length > callBytesMax) {
       throw new BrokerError('body_too_large', { detail: `A call between nodes has at most ${callBytesMax} bytes.` });
     }
-    // A client waits for these, and asks again: by then another node may lead.
+    // Calls for clients fail at once. The client retries, and another node may lead by then.
     const isForClient = call.type === 'request' || call.type === 'query';
     if (this.#isSilent && isForClient) throw new PeerUnreachable(this.#target.node, false);
     const client = this.#channel.connected ?? (await this.#connect());
@@ -86,7 +89,7 @@ export class OutgoingCalls {
     return this.#valueOf(answer);
   }
 
-  /** Until there is a connection the other node hears nothing. */
+  /** Connects to the peer. A failure here means that the call was certainly not received. */
   async #connect(): Promise<Client> {
     const { node } = this.#target;
     try {
@@ -155,7 +158,7 @@ export class OutgoingCalls {
   }
 }
 
-/** A server that stops takes no new stream: of a call that begins there nothing was heard (RFC 9113, section 8.7). */
+/** Whether a stopping server refused the HTTP/2 stream. The call was then not processed (RFC 9113, section 8.7). */
 function isTurnedAway({ code, details }: ServiceError): boolean {
   return code === status.UNAVAILABLE && /Stream refused by server|NGHTTP2_REFUSED_STREAM/.test(details);
 }
@@ -165,7 +168,7 @@ function tooMany(node: string, max: number): BrokerError {
   return new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
 }
 
-/** A date of the machine's clock, as gRPC wants it; it makes a span of it at once. */
+/** Returns a call's deadline. gRPC wants it by the machine's clock, and converts it to a duration at once. */
 function deadlineOf(call: PeerCall, { settings: { callMs, receiveMarginMs }, clock }: LinkTools): number {
   const isReceive = call.type === 'request' && call.input.type === 'receive';
   return clock.machineNow() + (isReceive ? call.input.waitMs + receiveMarginMs : callMs);

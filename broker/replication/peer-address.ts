@@ -2,12 +2,12 @@ import { isIPv4, isIPv6 } from 'node:net';
 import { PeerNetworkError } from './peer-network-error.ts';
 
 export interface PeerAddress {
-  /** Without brackets. */
+  /** Host name or IP address, without the brackets of IPv6. */
   readonly host: string;
   readonly port: number;
 }
 
-/** `HOST:PORT`, an IPv6 address in brackets. Throws `PeerNetworkError`. */
+/** Parses `HOST:PORT` or `[IPv6]:PORT`. Throws `PeerNetworkError`. */
 export function parsePeerAddress(text: string): PeerAddress {
   const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]/\s]+)):(\d{1,5})$/.exec(text) ?? [];
   const host = bracketed ?? plain;
@@ -22,13 +22,12 @@ export function formatPeerAddress({ host, port }: PeerAddress): string {
   return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** Nobody else can listen to what is said there. */
 export function isLoopback(host: string): boolean {
   if (isIPv4(host)) return host.startsWith('127.');
   return isIPv6(host) ? host === '::1' : host === 'localhost';
 }
 
-/** All addresses of a machine: good to listen at, and nobody can be reached there. */
+/** Whether the host is a wildcard: a server can listen on it, but no peer can connect to it. */
 export function isUnspecified(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }

@@ -7,7 +7,6 @@ import type { PeerIdentity } from './peer-identity.ts';
 import { clientOptions } from './peer-service.ts';
 import type { StreamTools } from './peer-stream.ts';
 
-/** Whom to call, and under which address. */
 export interface PeerTarget {
   readonly node: string;
   readonly address: string;
@@ -21,12 +20,12 @@ export interface LinkTools extends StreamTools {
   readonly random: () => number;
 }
 
-/** Where a connection could not be made, another one is not tried before. */
+/** Minimum pause after a failed connection attempt. */
 const againMs = 100;
 
 /**
- * A connection to another node, made when it is needed. It is known to stand when it is handed out: who is not given one can
- * be sure that the other node hears nothing.
+ * A connection to a peer, opened on demand. It returns a client only when the connection is established. So a caller
+ * that gets none knows that the peer received nothing.
  */
 export class PeerChannel {
   readonly #target: PeerTarget;
@@ -41,13 +40,16 @@ export class PeerChannel {
     this.#tools = tools;
   }
 
-  /** One that stands now. */
+  /** The client, if its connection is established now. */
   get connected(): Client | undefined {
     const client = this.#client;
     return client?.getChannel().getConnectivityState(false) === connectivityState.READY ? client : undefined;
   }
 
-  /** Undefined when none can be made. Throws `PeerNetworkError` where it may not be made. */
+  /**
+   * Connects, and resolves with undefined on failure. Rejects with `PeerNetworkError` if the address needs TLS and
+   * there is none.
+   */
   connect(): Promise<Client | undefined> {
     this.#connecting ??= this.#connect().finally(() => {
       this.#connecting = undefined;
@@ -55,7 +57,7 @@ export class PeerChannel {
     return this.#connecting;
   }
 
-  /** The next call gets a new one. */
+  /** Closes the connection. The next call opens a new one. */
   discard(): void {
     this.#client?.close();
     this.#client = undefined;
@@ -85,7 +87,7 @@ export class PeerChannel {
   }
 }
 
-/** False as soon as it is known that it cannot be. `deadline`: a date of the machine's clock, of which gRPC makes a span at once. */
+/** Waits until the client is connected. Resolves with false at the first failure or at `deadline` (machine's clock). */
 function isReady(client: Client, deadline: number): Promise<boolean> {
   const channel = client.getChannel();
   return new Promise((resolve) => {

@@ -12,14 +12,17 @@ export interface PeerTls {
   readonly key: string;
 }
 
-/** Whether a certificate is that of a node; `names` as `subjectaltname` of Node has them. */
+/**
+ * Whether a certificate names this node. Addresses and host names prove nothing. `names` is Node's `subjectaltname`
+ * string.
+ */
 export function isCertificateOf(node: string, names: string | undefined): boolean {
-  // What could be mistaken for several names is in quotes.
+  // Node puts a name in quotes if it contains a comma.
   const entries = names?.match(/(?:[^,"]|"(?:[^"\\]|\\.)*")+/g) ?? [];
   return entries.some((entry) => entry.trim() === `URI:${nodeUri(node)}`);
 }
 
-/** What connections of a node are made with. */
+/** The TLS or plaintext credentials for a node's peer connections. */
 export class PeerCredentials {
   readonly server: ServerCredentials;
   readonly #node: string;
@@ -27,7 +30,7 @@ export class PeerCredentials {
   readonly #identity = new RenewableIdentity();
   #context: ReturnType<typeof createSecureContext> | undefined;
 
-  /** Throws `PeerNetworkError`. `insecure`: in the clear also where others could listen. */
+  /** Throws `PeerNetworkError`. `insecure` allows plaintext on addresses other than loopback. */
   constructor(node: string, tls: PeerTls | undefined, insecure: boolean) {
     this.#node = node;
     this.#insecure = insecure;
@@ -39,7 +42,9 @@ export class PeerCredentials {
     this.server = experimental.createCertificateProviderServerCredentials(this.#identity, this.#identity, true);
   }
 
-  /** For connections that are made from now on. Throws `PeerNetworkError`; then all stays as it was. */
+  /**
+   * Uses new certificates for future connections. Throws `PeerNetworkError` and keeps the old ones if they are invalid.
+   */
   renew(tls: PeerTls): void {
     this.#checkOwn(tls);
     this.#context = createSecureContext({ ...tls, minVersion: 'TLSv1.3' });
@@ -50,7 +55,7 @@ export class PeerCredentials {
     return this.#context !== undefined;
   }
 
-  /** Throws `PeerNetworkError` where passwords and messages could be read on the way. */
+  /** Throws `PeerNetworkError` if traffic with this host would cross the network unencrypted. */
   allow(host: string): void {
     if (this.isSecure || this.#insecure || isLoopback(host)) return;
     throw new PeerNetworkError(
@@ -59,7 +64,9 @@ export class PeerCredentials {
     );
   }
 
-  /** `refused`: whoever is there has another name. */
+  /**
+   * Returns the credentials for a connection to `node`. Calls `refused` if the peer's certificate names another node.
+   */
   channelTo(node: string, refused: () => void): ChannelCredentials {
     if (this.#context === undefined) return ChannelCredentials.createInsecure();
     return ChannelCredentials.createFromSecureContext(this.#context, {
@@ -93,7 +100,7 @@ export class PeerCredentials {
 type CaListener = experimental.CaCertificateUpdateListener;
 type IdentityListener = experimental.IdentityCertificateUpdateListener;
 
-/** What a server of gRPC shows and trusts: it is told of each change, and connections that stand go on. */
+/** Provides the gRPC server with its certificate and authority. A renewal keeps existing connections open. */
 class RenewableIdentity implements experimental.CertificateProvider {
   readonly #ofAuthority = new Set<CaListener>();
   readonly #ofIdentity = new Set<IdentityListener>();
@@ -107,7 +114,7 @@ class RenewableIdentity implements experimental.CertificateProvider {
     for (const listener of this.#ofIdentity) listener(this.#own);
   }
 
-  /** gRPC takes its own place among those that are told only after it has asked: it hears a moment later. */
+  /** Calls the listener on the next tick, because gRPC subscribes its own watcher only after this call. */
   addCaCertificateListener(listener: CaListener): void {
     this.#ofAuthority.add(listener);
     process.nextTick(() => listener(this.#ca));

@@ -2,7 +2,10 @@ import { Metadata, type ServerUnaryCall } from '@grpc/grpc-js';
 import { isCertificateOf } from './peer-credentials.ts';
 import { PeerRefusal } from './peer-refusal.ts';
 
-/** Which messages there are, and what they mean. */
+/**
+ * Version of the peer protocol. Nodes with different versions refuse each other, so add features by feature level
+ * instead.
+ */
 const protocolVersion = '1';
 
 const keys = {
@@ -13,19 +16,19 @@ const keys = {
   address: 'chasqui-address',
 } as const;
 
-/** Who this node is. */
+/** The facts with which a node introduces itself to its peers. */
 export interface PeerIdentity {
   readonly node: string;
-  /** Where others reach it. */
+  /** The address that other nodes use. */
   readonly address: string;
-  /** Undefined until it is known: nobody is talked to before. */
+  /** Returns the cluster id. No peer is contacted or accepted while it is undefined. */
   readonly clusterId: () => string | undefined;
   readonly isSecure: boolean;
 }
 
 type Caller = Pick<ServerUnaryCall<Buffer, Buffer>, 'metadata' | 'getAuthContext'>;
 
-/** What stands before each call and stream, and before the welcome to one. */
+/** Builds the metadata of each call, stream and handshake answer: protocol version, cluster, sender and recipient. */
 export function introduce({ node, address, clusterId }: PeerIdentity, to: string): Metadata {
   const metadata = new Metadata();
   metadata.set(keys.protocol, protocolVersion);
@@ -36,7 +39,7 @@ export function introduce({ node, address, clusterId }: PeerIdentity, to: string
   return metadata;
 }
 
-/** Who calls, and from which address others reach it. Throws `PeerRefusal`. */
+/** Checks a caller's metadata and certificate, and returns its name and address. Throws `PeerRefusal`. */
 export function identify(caller: Caller, me: PeerIdentity): { readonly from: string; readonly address: string } {
   const { metadata } = caller;
   const from = textOf(metadata, keys.from);
@@ -47,7 +50,7 @@ export function identify(caller: Caller, me: PeerIdentity): { readonly from: str
   return { from, address: textOf(metadata, keys.address) };
 }
 
-/** Whether the one that was called is who it should be. Throws `PeerRefusal`. */
+/** Checks that a stream's handshake was answered by the expected node. Throws `PeerRefusal`. */
 export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: string): void {
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);

@@ -14,7 +14,7 @@ export interface LinkOwner {
   unreachable(why: string): void;
 }
 
-/** Everything between this node and another one that it knows under one address. */
+/** The stream and the calls between this node and one peer at one address. */
 export class PeerLink {
   readonly address: string;
   readonly calls: OutgoingCalls;
@@ -37,7 +37,7 @@ export class PeerLink {
     this.calls = new OutgoingCalls(target, tools, owner.refused);
   }
 
-  /** Aborted when what is under way from the other node will not come any more. */
+  /** A signal that aborts when the current stream to the peer ends. */
   get abandoned(): AbortSignal {
     return this.#abandoned.signal;
   }
@@ -51,7 +51,7 @@ export class PeerLink {
     );
   }
 
-  /** There is a new stream; an older one is over. */
+  /** Starts using a new stream, and ends the previous one. */
   opened(begin: (owner: StreamOwner) => PeerStream): void {
     this.#stream?.end('replaced');
     const stream = begin({
@@ -71,7 +71,7 @@ export class PeerLink {
     this.#stream?.send(partition, message);
   }
 
-  /** Whoever waits for the other node hears that it will not answer. */
+  /** Ends the stream, and fails open calls and snapshots. */
   close(): void {
     this.#stream?.end('closed');
     this.#opener?.close();

@@ -15,7 +15,7 @@ type PeerRefusalReason = (typeof reasons)[number];
 
 const key = 'chasqui-refused';
 
-/** Nothing of what was wanted has been done. */
+/** A node refused a call or a stream before it did anything. */
 export class PeerRefusal extends Error {
   override readonly name = 'PeerRefusal';
   readonly reason: PeerRefusalReason;
@@ -25,7 +25,9 @@ export class PeerRefusal extends Error {
     this.reason = reason;
   }
 
-  /** It will be over by itself, soon. */
+  /**
+   * Whether the refusal ends by itself: a node does not know its cluster yet, or has not seen the peer's registration.
+   */
   get isTemporary(): boolean {
     return this.reason === 'not_ready' || this.reason === 'unknown_peer';
   }
@@ -37,7 +39,7 @@ export function toStatus({ reason, message }: PeerRefusal): StatusObject {
   return { code: status.FAILED_PRECONDITION, details: encodeURIComponent(message), metadata };
 }
 
-/** Undefined: the other node refused nothing. */
+/** Extracts the peer's refusal from a gRPC error; undefined for other errors. */
 export function refusalIn({ metadata, details }: ServiceError): PeerRefusal | undefined {
   const reason = reasons.find((known) => known === metadata.get(key)[0]);
   return reason && new PeerRefusal(reason, decodeURIComponent(details));

@@ -26,11 +26,11 @@ import { PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {
-  /** Who calls wants a stream. Throws `PeerRefusal`; otherwise begins it. */
+  /** Accepts a peer's stream by calling `begin`, or throws `PeerRefusal`. */
   opened(from: string, address: string, begin: (owner: StreamOwner) => PeerStream): void;
-  /** Somebody was turned away. */
+  /** Reports that a caller was refused. */
   refused(refusal: PeerRefusal): void;
-  /** Something went wrong of which the other node cannot be told more. */
+  /** Reports an unexpected error. The peer only gets `internal`. */
   failed(from: string, error: unknown): void;
 }
 
@@ -40,7 +40,7 @@ export interface PeerServerTools extends StreamTools {
 
 type Caller = Pick<ServerUnaryCall<Buffer, Buffer>, 'metadata' | 'getAuthContext' | 'getPeer'>;
 
-/** What other nodes call. Until it is given an end it turns everybody away. */
+/** The gRPC server for other nodes. It refuses every call until `open`. */
 export class PeerServer {
   readonly #server: Server;
   readonly #tools: PeerServerTools;
@@ -65,7 +65,7 @@ export class PeerServer {
     });
   }
 
-  /** Resolves with the port that was taken. Rejects with `PeerNetworkError`. */
+  /** Resolves with the bound port. Rejects with `PeerNetworkError`. */
   async listen(address: PeerAddress, credentials: PeerCredentials): Promise<number> {
     const connections = this.#server.createConnectionInjector(credentials.server);
     this.#gate = new ConnectionGate(this.#tools, (socket) => connections.injectConnection(socket));
@@ -87,12 +87,12 @@ export class PeerServer {
     this.#calls = new IncomingCalls(end, { settings: this.#tools.settings, failed: owner.failed });
   }
 
-  /** The other node is not there any more, as far as can be known. */
+  /** Aborts the open calls of a peer whose connection is lost. */
   abandon(from: string): void {
     this.#calls?.abandon(from);
   }
 
-  /** Takes nothing more, writes the answers that there are, for so long, and cuts everybody off. */
+  /** Refuses new calls, sends finished answers for up to `partingMs`, then closes all connections. */
   async close(): Promise<void> {
     this.#calls?.abandonAll();
     this.#end = undefined;
@@ -102,7 +102,7 @@ export class PeerServer {
     this.#server.forceShutdown();
   }
 
-  /** Throws `PeerRefusal`, of which its owner hears. */
+  /** Identifies the caller and runs `work`. A `PeerRefusal` is reported to the owner and thrown on. */
   #admit<T>(caller: Caller, work: (from: string, address: string) => T): T {
     if (this.#gate?.hasUnused) this.#gate.markUsed(caller.getPeer());
     const identity = this.#identity;
@@ -119,7 +119,7 @@ export class PeerServer {
   }
 
   #exchange(call: ServerDuplexStream<Buffer, Buffer>): void {
-    // Before anything is sent: what is said of an error must find a listener.
+    // An `error` event without a listener would end the process.
     call.on('error', () => {});
     try {
       this.#admit(call, (from, address) => {
@@ -202,7 +202,7 @@ function statusOf(error: unknown): ReturnType<typeof toStatus> {
 
 type SnapshotCall = ServerWritableStream<Buffer, Buffer>;
 
-/** Sends no faster than it is read, and ends the chunks when nobody reads them any more. */
+/** Streams a snapshot with backpressure. Stops reading `chunks` when the peer cancels. */
 async function sendSnapshot(
   call: SnapshotCall,
   chunks: AsyncIterable<SnapshotChunk>,

@@ -6,41 +6,41 @@ import type { PeerSettings } from './peer-settings.ts';
 import { StreamOutbox, type WriteBytes } from './stream-outbox.ts';
 
 export type StreamEnd =
-  /** By the other side, or with the connection. */
+  /** The peer closed the stream, or the connection failed. */
   | 'broken'
-  /** Nothing came any more. */
+  /** The peer's heartbeats stopped. */
   | 'silent'
-  /** More waited to be sent than may. */
+  /** Too many bytes were waiting to be sent. */
   | 'overfull'
-  /** What came means nothing. */
+  /** A frame could not be decoded. */
   | 'malformed'
-  /** The same node has begun a new one. */
+  /** The peer opened a new stream. */
   | 'replaced'
-  /** This node talks to the other one no more. */
+  /** This node closed the link. */
   | 'closed';
 
 /** The call that carries a stream, on either side. */
 export interface StreamWire {
   readonly write: WriteBytes;
-  /** Whatever waits is not sent any more. */
+  /** Ends the call and drops unsent data. */
   close(end: StreamEnd): void;
 }
 
 export interface StreamOwner {
   receive(partition: number, message: PeerMessage): void;
   heard(vitals: Vitals): void;
-  /** Once, and nothing after it. `detail`: for the log. */
+  /** Called once when the stream ends. No callback follows. `detail` is for the log. */
   over(end: StreamEnd, detail: string | undefined): void;
 }
 
 export interface StreamTools {
   readonly settings: PeerSettings;
   readonly clock: Pick<Clock, 'now' | 'steady' | 'every'>;
-  /** Of this node. */
+  /** Returns the content of this node's next heartbeat. */
   readonly vitals: () => Vitals;
 }
 
-/** One stream between two nodes, from its welcome on: messages in order, heartbeats, and its end. */
+/** An open replication stream between two nodes: ordered messages and heartbeats. */
 export class PeerStream {
   readonly #wire: StreamWire;
   readonly #owner: StreamOwner;
@@ -48,7 +48,9 @@ export class PeerStream {
   readonly #outbox: StreamOutbox;
   readonly #joiner: PartJoiner;
   readonly #stopHeartbeats: () => void;
-  /** Heartbeats of this side since something came. Counted, not timed: a process that was stopped has missed none. */
+  /**
+   * Heartbeats sent since data last arrived. They are counted, not timed, so a paused process does not blame its peer.
+   */
   #missed = 0;
   #isOver = false;
 
@@ -70,7 +72,7 @@ export class PeerStream {
   send(partition: number, message: PeerMessage): void {
     if (this.#isOver) return;
     if (this.#outbox.bufferedBytes > this.#tools.settings.bufferedBytesMax) {
-      // Whoever sends is in the middle of a step, and hears of it afterwards.
+      // The sender is in the middle of a step, so it is notified asynchronously.
       const bytes = this.#outbox.bufferedBytes;
       this.#close('overfull');
       queueMicrotask(() => this.#owner.over('overfull', `${bytes} bytes wait to be sent.`));
@@ -79,7 +81,7 @@ export class PeerStream {
     this.#outbox.add(encodeMessage(partition, message));
   }
 
-  /** What came over the wire. */
+  /** Handles received bytes. */
   take(bytes: Uint8Array): void {
     this.#missed = 0;
     try {

@@ -3,8 +3,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import { Malformed, numberOf } from './malformed.ts';
 
 /**
- * Plain data as bytes: undefined, null, booleans, numbers, strings, bytes, arrays, objects, maps and sets, each after one
- * byte that says which. For calls that are too rare to have messages of their own.
+ * Encodes undefined, null, booleans, numbers, strings, bytes, arrays, objects, maps and sets, each after a tag byte.
+ * Used for calls that are too rare to have their own protobuf messages.
  */
 export function encodePlain(value: unknown): Uint8Array {
   const writer = protobuf.Writer.create();
@@ -12,7 +12,7 @@ export function encodePlain(value: unknown): Uint8Array {
   return writer.finish();
 }
 
-/** Equal to what was encoded, and its bytes are views of these. Throws when it is anything else. */
+/** Reverses `encodePlain`, and throws on any other input. Byte arrays are views of `bytes`, not copies. */
 export function decodePlain(bytes: Uint8Array): unknown {
   const reader = protobuf.Reader.create(bytes);
   const value = read(reader, 0);
@@ -20,7 +20,7 @@ export function decodePlain(bytes: Uint8Array): unknown {
   return value;
 }
 
-/** Nothing that nodes ask or answer is nested so deeply. */
+/** Nesting limit, far above any real call. */
 const depthMax = 32;
 
 const tag = {
@@ -82,7 +82,7 @@ function writeRecord(writer: protobuf.Writer, value: object, within: number): vo
   }
 }
 
-/** A fault of whoever sends it. */
+/** The error for a value that is not plain data, which is a bug of the sender. */
 function cannotTravel(what: string): BrokerError {
   return new BrokerError('internal', { detail: `${what} cannot travel between nodes.` });
 }
@@ -120,7 +120,7 @@ function read(reader: protobuf.Reader, depth: number): unknown {
   }
 }
 
-/** Room for them is made one by one: the count is only claimed. */
+/** Reads a list item by item. The count comes from the peer, so no memory is allocated for it in advance. */
 function readItems(reader: protobuf.Reader, within: number): unknown[] {
   const items: unknown[] = [];
   for (let left = reader.uint32(); left > 0; left--) items.push(read(reader, within));

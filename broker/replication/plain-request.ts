@@ -3,7 +3,7 @@ import type { NodeReport } from '../core/controller/controller-view.ts';
 import { Malformed } from './malformed.ts';
 
 type Input = Extract<PeerCall, { type: 'request' }>['input'];
-/** Those that have no messages of their own. */
+/** Requests that are sent as plain data, because they have no protobuf message. */
 type PlainInput = Exclude<Input, { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'obey' }>;
 
 type Check = (value: unknown) => boolean;
@@ -15,8 +15,8 @@ const areOffsets: Check = (value) => value === undefined || (Array.isArray(value
 type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
 
 /**
- * What is asked of a partition is carried out by its leader as it is, and an entry that cannot be written, or read again, stops every
- * node that has a copy: so nothing else is let through, whoever sends it.
+ * Checks for the fields of each request. A leader writes these fields to its log unchanged, and an entry that cannot be
+ * encoded or decoded would stop every replica. So even a peer's requests are checked.
  */
 const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput, { type: T }>> } = {
   purgeTopic: { topic: isNatural, by: isText },

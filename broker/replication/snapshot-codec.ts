@@ -7,10 +7,10 @@ import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
 
-/** Parts of a checkpoint are put together until they are so long. */
+/** Target size of one piece of a checkpoint. */
 const pieceBytes = 256 * 1024;
 
-/** A checkpoint may be larger than anything else: it goes part by part, so that it need not be copied as a whole. */
+/** Encodes a snapshot chunk. A checkpoint can be very large, so it is split into pieces and never copied whole. */
 export function* encodeChunk(chunk: SnapshotChunk): Generator<Uint8Array> {
   if (chunk.type === 'checkpoint') yield* encodeCheckpoint(chunk.checkpoint);
   else yield SnapshotPiece.encode(toPiece(chunk)).finish();
@@ -21,7 +21,7 @@ export function encodeGivenUp(error: BrokerError): Uint8Array {
 }
 
 function toPiece(chunk: Exclude<SnapshotChunk, { type: 'checkpoint' }>): ISnapshotPiece {
-  // Arrays are only read.
+  // The casts are safe: the encoder only reads the arrays.
   if (chunk.type === 'blocks') return { blocks: { blocks: chunk.blocks as IndexBlock[] } };
   if (chunk.type === 'rows') return { rows: { rows: chunk.rows as LogRow[] } };
   const { retained, epochs, ...rest } = chunk.manifest;
@@ -45,12 +45,12 @@ function* encodeCheckpoint({ offset, header, parts }: Checkpoint): Generator<Uin
   if (together.length > 0) yield SnapshotPiece.encode({ parts: { parts: together } }).finish();
 }
 
-/** Puts pieces together to the chunks that they were. Throws `Malformed`, or the `BrokerError` its sender gave up with. */
+/** Reassembles snapshot chunks from pieces. Throws `Malformed`, or the `BrokerError` with which the sender gave up. */
 export class ChunkDecoder {
   #checkpoint: (Checkpoint & { readonly parts: Checkpoint['parts'][number][] }) | undefined;
   #partsLeft = 0;
 
-  /** Undefined while a checkpoint is not complete. */
+  /** Returns the next chunk, or undefined while a checkpoint is incomplete. */
   decode(bytes: Uint8Array): SnapshotChunk | undefined {
     const piece = decoded((): ISnapshotPiece => SnapshotPiece.decode(bytes));
     if (piece.error) throw fromCallError(piece.error);

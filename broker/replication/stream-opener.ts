@@ -8,7 +8,7 @@ import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
 import { PeerStream, type StreamOwner } from './peer-stream.ts';
 
 export interface OpenerOwner {
-  /** Welcomed by the other node; ends before the next one comes. */
+  /** Called when the peer has accepted a stream. The previous stream has ended by then. */
   opened(begin: (owner: StreamOwner) => PeerStream): void;
   refused(refusal: PeerRefusal): void;
   unreachable(why: string): void;
@@ -16,14 +16,14 @@ export interface OpenerOwner {
 
 type Call = ClientDuplexStream<Buffer, Buffer>;
 
-/** Opens a stream to another node, and whenever that ends another one, as long as it is to be talked to. */
+/** Keeps a stream to a peer open, and reconnects with backoff until it is closed. */
 export class StreamOpener {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
   readonly #owner: OpenerOwner;
   #attempt: StreamAttempt | undefined;
   #failures = 0;
-  /** While there is a stream. */
+  /** When the current stream was opened. */
   #openedAt: number | undefined;
   #stopWaiting = () => {};
   #isClosed = false;
@@ -66,12 +66,12 @@ export class StreamOpener {
     if (why instanceof PeerRefusal) this.#owner.refused(why);
     else if (why !== undefined) this.#owner.unreachable(why);
     const { retryMsMin, retryMsMax, soonMsMax } = this.#tools.settings;
-    // One that ends as soon as it was opened is no better than none.
+    // A stream that ends right after opening counts as a failure.
     const hasLasted = this.#openedAt !== undefined && this.#tools.clock.steady() - this.#openedAt > retryMsMax;
     this.#failures = hasLasted ? 0 : this.#failures + 1;
     this.#openedAt = undefined;
     const most = why instanceof PeerRefusal && why.isTemporary ? soonMsMax : retryMsMax;
-    // The exponent is bounded so that the product is.
+    // Capping the exponent avoids an overflow.
     this.#retry(Math.min(retryMsMin * 2 ** Math.min(this.#failures, 20), most));
   }
 
@@ -83,11 +83,11 @@ export class StreamOpener {
 
 interface AttemptOwner {
   opened(begin: (owner: StreamOwner) => PeerStream): void;
-  /** Once: it did not come to a stream, or (`undefined`) that has ended. */
+  /** Called once, with the reason why no stream was opened, or with undefined when an open stream has ended. */
   ended(why: PeerRefusal | string | undefined): void;
 }
 
-/** One connection, for one stream. */
+/** One attempt to open a stream, on its own connection. */
 class StreamAttempt {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;

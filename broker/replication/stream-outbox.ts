@@ -6,16 +6,13 @@ export type WriteBytes = (bytes: Uint8Array, taken: () => void) => void;
 
 type OutboxLimits = Pick<PeerSettings, 'writtenBytesMax' | 'pieceBytesMax'>;
 
-/**
- * What waits to be sent on one stream, as frames, in order. Small ones that wait together are sent as one, long ones in
- * parts; a heartbeat goes before both.
- */
+/** The send queue of a stream. It joins small frames and splits long ones, in order. A heartbeat overtakes them all. */
 export class StreamOutbox {
   readonly #write: WriteBytes;
   readonly #limits: OutboxLimits;
   #frames: Uint8Array[] = [];
   #waitingBytes = 0;
-  /** The rest of a long one. */
+  /** The unsent parts of a long frame. */
   #parts: { readonly left: Iterator<Uint8Array>; bytes: number } | undefined;
   #heartbeat: Uint8Array | undefined;
   #writtenBytes = 0;
@@ -26,25 +23,25 @@ export class StreamOutbox {
     this.#limits = limits;
   }
 
-  /** Neither sent, nor taken by the connection. */
+  /** Bytes that the connection has not accepted yet. */
   get bufferedBytes(): number {
     return this.#waitingBytes + this.#writtenBytes;
   }
 
-  /** Sent with all that is added before this turn of the event loop ends. */
+  /** Queues a frame. It is sent in a microtask, together with the frames added until then. */
   add(frame: Uint8Array): void {
     if (this.#frames.length === 0) queueMicrotask(() => this.#flush());
     this.#frames.push(frame);
     this.#waitingBytes += frame.length;
   }
 
-  /** One that still waits is out of date, and replaced. */
+  /** Queues a heartbeat, replacing one that is still waiting. */
   setHeartbeat(frame: Uint8Array): void {
     this.#heartbeat = frame;
     this.#flush();
   }
 
-  /** What waits is dropped: its stream is over, and both sides know it. */
+  /** Drops all waiting frames. That is safe because both sides learn that the stream has ended. */
   close(): void {
     this.#isClosed = true;
     this.#frames = [];
@@ -75,7 +72,7 @@ export class StreamOutbox {
     const parts = this.#parts;
     if (parts === undefined) return undefined;
     const next = parts.left.next();
-    // Around each part stand a few bytes that nobody waited for.
+    // `#waitingBytes` never included the few bytes of framing around each part.
     const bytes = next.done ? parts.bytes : Math.min(parts.bytes, this.#limits.pieceBytesMax);
     parts.bytes -= bytes;
     this.#waitingBytes -= bytes;

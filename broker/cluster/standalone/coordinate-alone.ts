@@ -1,7 +1,10 @@
 import type { StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { StandaloneCoordinator } from './standalone-coordinator.ts';
 
-/** The coordinator of a node that is a cluster by itself. `partitions`: how many there are beside the catalog, once that is known. */
+/**
+ * Creates the coordinator of a single node. `partitions` returns the number of data partitions once the catalog is
+ * read.
+ */
 export function coordinateAlone(
   node: string,
   identity: StorageIdentity,

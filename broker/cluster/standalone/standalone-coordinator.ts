@@ -13,17 +13,17 @@ import type {
 
 export interface StandaloneOptions {
   readonly node: string;
-  /** Beside the catalog; known once that has been read. */
+  /** Number of data partitions. Available once the catalog has been read. */
   readonly partitions: () => number;
-  /** Partition → highest leader epoch that its log was ever written in; 0 where there is none. */
+  /** Partition → highest leader epoch in the store. */
   readonly storedEpochs: ReadonlyMap<number, number>;
-  /** Lets it happen soon, after what is under way; in the order of the calls. */
+  /** Runs a callback asynchronously. Callbacks run in the order of the calls. */
   readonly later: (happen: () => void) => void;
 }
 
 /**
- * A cluster of one node without anything beside it: the node leads everything, alone. What it knows it has from the store,
- * so nothing of it needs to outlive the process. Nobody has the seat of the controller: a leader that resigns is elected again.
+ * The in-memory coordinator of a single node, which leads every partition. It derives its records from the store, so it
+ * saves nothing. There is no controller: a leader that resigns is elected again at once.
  */
 export class StandaloneCoordinator implements Coordinator {
   readonly #options: StandaloneOptions;
@@ -58,7 +58,7 @@ export class StandaloneCoordinator implements Coordinator {
     this.#tell({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
   }
 
-  /** Nobody but the store itself can remember it. */
+  /** Does nothing. A single node notes a failure beside its store (`StoreGuard`). */
   poison(_storageId: string, answer: () => void): void {
     this.#answer(answer);
   }
@@ -76,7 +76,6 @@ export class StandaloneCoordinator implements Coordinator {
     this.#answer(() => answer('refused'));
   }
 
-  /** There is none. */
   replaceController(): void {}
 
   watch(partition: number): void {
@@ -114,7 +113,7 @@ export class StandaloneCoordinator implements Coordinator {
     this.#answer(() => answer(isCurrent));
   }
 
-  /** This process leads in the leader epoch after those that the store knows. */
+  /** Returns a partition's record. The first record makes this process the leader in the epoch after the stored one. */
   #recordOf(partition: number): VersionedRecord {
     const known = this.#records.get(partition);
     if (known !== undefined) return known;
@@ -152,7 +151,7 @@ export class StandaloneCoordinator implements Coordinator {
     if (this.#watched.has(partition)) this.#tellRecord(partition);
   }
 
-  /** As it is when it is told. */
+  /** Emits a `record` event. The record is read when the event is delivered, so it is never stale. */
   #tellRecord(partition: number): void {
     this.#answer(() => this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) }));
   }

@@ -7,7 +7,7 @@ import type { ZnodePaths } from './znode-paths.ts';
 
 export const nothing = Buffer.alloc(0);
 
-/** Changed by whoever, whenever; only that it was changed matters. */
+/** Touches the placement znode. It has no content and needs no version check: it only triggers watches. */
 function placementChange(paths: ZnodePaths): ZnodeChange {
   return { type: 'set', path: paths.placement, data: nothing };
 }
@@ -19,7 +19,7 @@ export function writeChange(path: string, data: Buffer, version?: number): Znode
     : { type: 'set', path, data, version };
 }
 
-/** `before`: the record that is to be changed, where it is known. */
+/** Builds the transaction for a proposal. `before` is the record that it replaces, if known. */
 export function proposalChanges(
   paths: ZnodePaths,
   partition: number,
@@ -57,7 +57,7 @@ export function clusterChanges(
   ];
 }
 
-/** From the controller of this epoch: another one has a higher one. */
+/** Builds the changes that remove the controller of this epoch. They fail if it has a successor. */
 export function seatRemoval(paths: ZnodePaths, controllerEpoch: number): readonly ZnodeChange[] {
   return [
     { type: 'check', path: paths.controllerEpoch, version: controllerEpoch },
@@ -65,7 +65,10 @@ export function seatRemoval(paths: ZnodePaths, controllerEpoch: number): readonl
   ];
 }
 
-/** Only if nobody was seated since the controller epoch was read, and while this process lives. */
+/**
+ * Builds the changes that install a controller. They fail if another node was faster, or this process is not
+ * registered.
+ */
 export function seatChanges(paths: ZnodePaths, seat: ControllerSeat): readonly ZnodeChange[] {
   const { node, incarnation, controllerEpoch } = seat;
   return [

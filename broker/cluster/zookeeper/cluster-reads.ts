@@ -6,9 +6,9 @@ import { decodeLive, decodeNode, decodeRecord, type NodeContents } from './znode
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
-/** A node as it was read: not all at one moment. */
+/** The znodes of one node. They are read separately, so they may be from different moments. */
 export interface NodeReading {
-  /** Undefined: nothing was ever said of it. */
+  /** Version of the node's persistent znode; undefined if it does not exist. */
   readonly version: number | undefined;
   readonly contents: NodeContents;
   readonly live: ReadonlyMap<string, RegisteredNode>;
@@ -16,12 +16,12 @@ export interface NodeReading {
 
 const nothingSaid: NodeContents = { store: undefined, process: undefined, isDraining: false };
 
-/** A version that a znode has at its creation is 0; that of a record is 1, for 0 says that there is none. */
+/** Decodes a record. Znode versions start at 0 and record versions at 1, because 0 means "no record". */
 export function versionedRecord(path: string, znode: Znode): VersionedRecord {
   return { version: znode.version + 1, record: decodeRecord(path, znode.data) };
 }
 
-/** Whether it is there or not, `changed` is called at its next change. */
+/** Reads a znode and watches it, even if it does not exist yet. */
 export async function readOrAwait(
   session: ZooKeeperSession,
   path: string,
@@ -55,7 +55,7 @@ export async function readNode(
   return { version: znode?.version, contents, live };
 }
 
-/** Rejects with `ZooKeeperRefusal` if the cluster's feature level is too high for this release. */
+/** Reads all nodes. Rejects with `ZooKeeperRefusal` if the cluster's feature level is too high for this release. */
 export async function readNodes(
   session: ZooKeeperSession,
   paths: ZnodePaths,
@@ -72,7 +72,7 @@ export async function readNodes(
   return new Map(names.map((name, index) => [name, readings[index]!]));
 }
 
-/** A registration removes the one before it; that there are two is seen only while one is read after the other. */
+/** Picks the newest registration of each live node. Two can appear when a node registers again between two reads. */
 export function registeredNodes(readings: ReadonlyMap<string, NodeReading>): RegisteredNodes {
   const nodes = new Map<string, RegisteredNode>();
   for (const [name, { contents, live }] of readings) {
@@ -87,7 +87,7 @@ function sessionNumber(incarnation: string): number {
   return Number(incarnation.slice(incarnation.lastIndexOf('-') + 1));
 }
 
-/** Of every partition that has one; all are asked for at once. */
+/** Reads the records of all partitions in parallel. */
 export async function readRecords(
   session: ZooKeeperSession,
   paths: ZnodePaths,

@@ -10,20 +10,20 @@ export interface ClusterWatchOptions {
   readonly paths: ZnodePaths;
   readonly node: string;
   readonly session: () => ZooKeeperSession;
-  /** Of this process in its present session, once it is registered. */
+  /** This process's incarnation in the current session; undefined until it has registered. */
   readonly incarnation: () => string | undefined;
   readonly tell: (event: CoordinatorEvent) => void;
-  /** This process is not there any more: another one has taken its place, or somebody has removed it. */
+  /** Called when this process's registration is gone: another process replaced it, or an operator deleted it. */
   readonly unregistered: () => void;
   readonly failed: (error: unknown) => void;
 }
 
-/** What a process hears of the cluster: read whole after each change, told when it differs from what was told. */
+/** Watches nodes, controller, placement and partition records. Emits an event when one of them has changed. */
 export class ClusterWatch {
   readonly #options: ClusterWatchOptions;
   readonly #shared: readonly Watched[];
   readonly #records = new Map<number, Watched>();
-  /** By what it is about: what was told last. */
+  /** Subject → value of its last event. */
   readonly #told = new Map<string, string | number>();
 
   constructor(options: ClusterWatchOptions) {
@@ -44,13 +44,13 @@ export class ClusterWatch {
     for (const watched of [...this.#shared, ...this.#records.values()]) watched.refresh();
   }
 
-  /** Also what has not changed. */
+  /** Reads everything again and emits all events, also for unchanged values. */
   tellAll(): void {
     this.#told.clear();
     this.refresh();
   }
 
-  /** In place of the controller of this epoch; others hear of it by their watch, as it does. */
+  /** Replaces the controller of this epoch. All nodes, this one too, learn the result from their watch. */
   async replaceController(controllerEpoch: number): Promise<void> {
     const { paths, session, incarnation: own, node } = this.#options;
     const incarnation = own();
@@ -65,7 +65,7 @@ export class ClusterWatch {
     const readings = await readNodes(session(), paths, changed);
     const nodes = registeredNodes(readings);
     this.#tellIfNew('nodes', JSON.stringify([...nodes]), { type: 'nodes', nodes });
-    // What was read may be from before this process was registered.
+    // A read that began before this process registered proves nothing.
     if (own !== undefined && own === incarnation() && !readings.get(node)?.live.has(own)) unregistered();
   };
 
@@ -77,7 +77,7 @@ export class ClusterWatch {
     if (seat === undefined) await this.#runForSeat();
   };
 
-  /** Whoever is first has it; the others hear of it by their watch. */
+  /** Tries to become the controller. The first node wins, and the others see it through their watch. */
   async #runForSeat(): Promise<void> {
     const { paths, session, incarnation: own, node } = this.#options;
     const incarnation = own();

@@ -1,7 +1,7 @@
 /**
- * Everything that comes from ZooKeeper goes through here, in the order in which it came, each in a turn of the event loop of
- * its own: what awaits one answer has gone on, however many promises that takes, before the next answer is seen. A record
- * that was read could otherwise be told after a newer one. And whatever a listener throws never ends in a socket's handler.
+ * Runs a ZooKeeper callback in its own turn of the event loop, in arrival order. So all promise continuations of one
+ * answer finish before the next answer is seen. Otherwise an old record could be reported after a newer one, and a
+ * replica would think that ZooKeeper had lost data. It also keeps exceptions of listeners out of the socket's handler.
  */
 export function inOrder(happen: () => void): void {
   setImmediate(happen);

@@ -9,18 +9,21 @@ import { type SessionNews, type SessionOptions, ZooKeeperSession } from './zooke
 export interface MemberOptions {
   readonly paths: ZnodePaths;
   readonly node: string;
-  /** A name that no other process has. */
+  /** Unique id of this process. */
   readonly process: string;
   readonly session: Pick<SessionOptions, 'servers' | 'timeoutMs' | 'secret'>;
   readonly tell: (event: CoordinatorEvent) => void;
-  /** Hears of `ZooKeeperUnreachable` as well. */
+  /** Receives all errors, including `ZooKeeperUnreachable`. */
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Watches are reliable; what a bug or a strange server makes of them is put right now and then. */
+/** Interval of a full re-read. Watches are reliable, so this only guards against bugs in client or server. */
 const reconcileMs = 30_000;
 
-/** One process in the cluster, session after session: what was registered is registered again before anything else is told. */
+/**
+ * Keeps a process registered across ZooKeeper sessions. In a new session it registers again before it emits other
+ * events.
+ */
 export class MemberSession {
   readonly registration: NodeRegistration;
   readonly #options: MemberOptions;
@@ -28,9 +31,9 @@ export class MemberSession {
   #session: ZooKeeperSession;
   #sessionNumber = 1;
   #registered: OwnRegistration | undefined;
-  /** Of the present session. */
+  /** This process's incarnation in the current session. */
   #incarnation: string | undefined;
-  /** Counts what is heard of sessions: whoever waited may find that it is over. */
+  /** Counts changes of the session state. Code compares it after an `await` to notice that its connection is gone. */
   #stateChanges = 0;
   #isReady = false;
   #isToldReachable = false;
@@ -69,7 +72,7 @@ export class MemberSession {
   }
 
   async register(own: OwnRegistration): Promise<RegistrationOutcome> {
-    // An answer that has come belongs to the present session: with one that is over all that was asked is given up.
+    // An answer always belongs to the current session, because an ended session rejects all its open requests.
     const outcome = await this.retry((session) => this.registration.register(session, own, this.#incarnationOf(own)));
     if (outcome.type === 'registered') {
       this.#registered = own;
@@ -79,7 +82,7 @@ export class MemberSession {
     return outcome;
   }
 
-  /** Tries in each connection until it is done. */
+  /** Runs `work`, and runs it again after each lost connection until it succeeds. */
   async retry<T>(work: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
     for (;;) {
       if (!this.#isReady) await new Promise<void>((resolve) => this.#waiting.add(resolve));
@@ -125,13 +128,19 @@ export class MemberSession {
     this.#session = this.#newSession();
   }
 
-  /** What this session registered is gone: another one finds out whether this process may go on. */
+  /**
+   * Starts a new session after the registration has vanished. Registering again shows whether this process may
+   * continue.
+   */
   #beginAgain(): void {
     this.#session.close();
     this.#heard('expired');
   }
 
-  /** Everything that was told or asked before is behind it. */
+  /**
+   * Sets up a new connection: creates missing znodes, registers again if necessary, then resumes waiting calls and
+   * watches.
+   */
   async #becomeReady(change: number): Promise<void> {
     const session = this.#session;
     await this.#prepare(session);
@@ -156,10 +165,10 @@ export class MemberSession {
     this.watches.tellAll();
   }
 
-  /** Makes what every cluster has. Others may do so at the same time. */
+  /** Creates the znodes that every cluster needs. Other nodes may do so at the same time. */
   async #prepare(session: ZooKeeperSession): Promise<void> {
     const { folders, controllerEpoch, placement } = this.#options.paths;
-    // What is read from now on is not older than this connection.
+    // Later reads must be at least as new as this connection.
     await session.catchUp();
     for (const path of [...folders, controllerEpoch, placement]) {
       if (await session.exists(path)) continue;

@@ -17,14 +17,14 @@ interface Situation extends NodeReading {
   readonly seat: ControllerSeat | undefined;
 }
 
-/** How often a change may be overtaken by somebody else's before something must be wrong. */
+/** Limit of compare-and-set attempts. So many conflicts in a row mean that something is broken. */
 const triesMax = 100;
 
-/** The znodes of one node, changed by the process that runs under its name. */
+/** Writes the znodes that register a node and its store. */
 export class NodeRegistration {
   readonly #paths: ZnodePaths;
   readonly #node: string;
-  /** A name that nobody else has: tells what this process did itself, without knowing, from what a copy of its store did. */
+  /** Unique id of this process. After a lost answer, it tells our own registration from one by a copy of our store. */
   readonly #process: string;
 
   constructor(paths: ZnodePaths, node: string, process: string) {
@@ -33,7 +33,7 @@ export class NodeRegistration {
     this.#process = process;
   }
 
-  /** As the answer to a first registration may be lost, it may find what it has done itself. */
+  /** Registers the process for the first time. Safe to repeat after a lost answer. */
   async register(session: ZooKeeperSession, own: OwnRegistration, incarnation: string): Promise<RegistrationOutcome> {
     for (let tries = 0; tries < triesMax; tries++) {
       const found = await this.#read(session);
@@ -51,7 +51,7 @@ export class NodeRegistration {
     throw tooManyConflicts(this.#paths.node(this.#node));
   }
 
-  /** The same process in a new session. Why not, if so. */
+  /** Registers the same process in a new session. Resolves with the reason if the process must stop instead. */
   async registerAgain(
     session: ZooKeeperSession,
     own: OwnRegistration,
@@ -106,7 +106,10 @@ export class NodeRegistration {
     return { ...reading, seat: seat && decodeSeat(this.#paths.seat, seat.data) };
   }
 
-  /** In place of every process of this name, each of which is dead or to die, and of the seat that one of them had. */
+  /**
+   * Registers this process. Removes older registrations of the node name and their controller seat: those processes are
+   * dead or about to stop.
+   */
   async #replaceRegistration(
     session: ZooKeeperSession,
     { version, contents, live, seat }: Situation,

@@ -5,14 +5,13 @@ export interface ServerAddress {
   readonly port: number;
 }
 
-/** What `--coordinator zookeeper://…` says. */
+/** The parsed value of `--coordinator zookeeper://…`. */
 export interface ZooKeeperPlace {
   readonly servers: readonly ServerAddress[];
-  /** Where the cluster's znodes are; clusters that share an ensemble have different ones. */
+  /** Root of the cluster's znodes. Clusters that share an ensemble need different paths. */
   readonly path: string;
 }
 
-/** A setting that cannot be meant so. */
 export class ZooKeeperUrlError extends Error {
   override readonly name = 'ZooKeeperUrlError';
 }
@@ -22,10 +21,10 @@ const defaultPort = 2181;
 const defaultPath = '/chasqui';
 const serversMax = 32;
 
-/** `zookeeper://zk1,zk2:2181,[::1]:2182/path`. Not a `URL`: that knows one host only. */
+/** Parses `zookeeper://zk1,zk2:2181,[::1]:2182/path`. The `URL` class cannot do it, because it allows only one host. */
 export function parseZooKeeperUrl(url: string): ZooKeeperPlace {
   const refuse = (reason: string): never => {
-    // Not the whole URL: somebody may have put a secret into it.
+    // The message leaves the URL out, because it may contain a secret.
     throw new ZooKeeperUrlError(`the URL of the coordinator is not right: ${reason}`);
   };
   if (!url.startsWith(scheme)) refuse(`it does not begin with ${scheme}`);

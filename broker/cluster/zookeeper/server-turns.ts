@@ -1,10 +1,13 @@
 import { assert } from '../../core/assert.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 
-/** Between two servers, and after each was tried once; at random, so that nodes do not come all at once. */
+/**
+ * Longest pause before the next server, and after a round of all servers. Jitter keeps nodes from reconnecting
+ * together.
+ */
 const pauseMs = { next: 50, round: 500 };
 
-/** Which server is tried next. Nodes begin at different ones. */
+/** Chooses ZooKeeper servers round robin, starting at a random one. */
 export class ServerTurns {
   readonly #servers: readonly ServerAddress[];
   #next: number;
@@ -29,7 +32,7 @@ export class ServerTurns {
     this.#tried = 0;
   }
 
-  /** Before the next one. */
+  /** Returns the pause before the next connection attempt. */
   pauseMs(): number {
     const isRoundOver = this.#tried >= this.#servers.length;
     if (isRoundOver) this.#tried = 0;

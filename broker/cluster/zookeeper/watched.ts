@@ -1,8 +1,8 @@
 import { inOrder } from './in-order.ts';
 
 /**
- * Something in ZooKeeper that is read again, whole, whenever it has changed: a watch tells once and not what, and changes
- * that follow each other quickly are seen as one.
+ * Repeats a read whenever its znodes change. A ZooKeeper watch fires only once, carries no data and may merge quick
+ * changes, so everything is read again each time.
  */
 export class Watched {
   readonly #read: (changed: () => void) => Promise<void>;
@@ -10,7 +10,10 @@ export class Watched {
   #isReading = false;
   #isStale = false;
 
-  /** `read` leaves watches that call `changed`, always the same function: a znode calls it once, however often it was read. */
+  /**
+   * `read` must set watches that call `changed`. It is always the same function, so repeated reads add no duplicate
+   * watches.
+   */
   constructor(read: (changed: () => void) => Promise<void>, failed: (error: unknown) => void) {
     this.#read = read;
     this.#failed = failed;
@@ -18,7 +21,7 @@ export class Watched {
 
   readonly #changed = () => inOrder(() => this.refresh());
 
-  /** Now, or once more when what is under way is done. */
+  /** Reads now, or once more after the running read. */
   refresh(): void {
     this.#isStale = true;
     if (!this.#isReading) void this.#catchUp();

@@ -4,25 +4,25 @@ import type { RegisteredStore } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
 import { ZooKeeperRefusal } from './znode.ts';
 
-/** What is remembered of a node. */
+/** Content of a node's persistent znode. */
 export interface NodeContents {
-  /** Undefined: it was never registered, only spoken of. */
+  /** The store that the node last registered with; undefined if it never registered. */
   readonly store: RegisteredStore | undefined;
-  /** Of the very process that registered; tells it apart from one that has a copy of its store. */
+  /** Id of the process that registered. A process with a copy of the same store has another one. */
   readonly process: string | undefined;
   readonly isDraining: boolean;
 }
 
-/** What is there while a process lives. */
+/** Content of the ephemeral znode of a running process. */
 export interface LiveContents {
   readonly storageId: string;
   readonly address: string;
 }
 
-/** Far above what names and members of a cluster take. */
+/** Size limit of a znode, far above any real content. */
 const contentsBytesMax = 65_536;
 
-/** JSON, so that an operator can read it with ZooKeeper's own shell. */
+/** Encodes znode content as JSON, so that operators can read it in ZooKeeper's shell. */
 export function encode(
   contents: ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents,
 ): Buffer {

@@ -2,12 +2,12 @@ import { assert } from '../../core/assert.ts';
 
 const segment = /^[A-Za-z0-9._-]{1,200}$/;
 
-/** Whether it can be the name of a znode as it is: nothing in it leads elsewhere or must be escaped. */
+/** Whether `name` can be used as one part of a znode path without escaping. */
 export function isSegment(name: string): boolean {
   return segment.test(name) && name !== '.' && name !== '..';
 }
 
-/** Why the znodes of a cluster cannot be there. */
+/** Returns why `path` cannot be the root of a cluster, or undefined if it can. */
 export function reasonAgainstPath(path: string): string | undefined {
   const segments = path.split('/').slice(1);
   const bad = segments.find((name) => !isSegment(name));

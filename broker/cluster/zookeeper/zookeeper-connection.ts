@@ -6,11 +6,11 @@ import { inOrder } from './in-order.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { type Znode, type ZnodeChange, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
 
-/** What the next connection needs to go on with a session. */
+/** The credentials that resume a session on a new connection. */
 export interface SessionKey {
   readonly id: Buffer;
   readonly password: Buffer;
-  /** The newest change that was seen: a server that is behind it is refused. */
+  /** The newest transaction that the session has seen. A server that is behind it cannot be used. */
   readonly zxid: Buffer;
 }
 
@@ -18,22 +18,22 @@ export interface ConnectionOptions {
   readonly server: ServerAddress;
   readonly session: SessionKey | undefined;
   readonly timeoutMs: number;
-  /** So long it may take until the server has answered for the first time. */
+  /** Timeout for the server's handshake. */
   readonly openMs: number;
   readonly secret: string;
   opened(): void;
-  /** Once, whether it was opened or not; what was asked and not answered stays unknown. */
+  /** Called once when the connection ends or fails to open. The outcome of open requests stays unknown. */
   lost(): void;
-  /** The server knows the session no more; then it is lost as well. */
+  /** Called when the server has ended the session. `lost` is called too. */
   expired(): void;
 }
 
-/** What must be reached inside node-zookeeper-client 1.1.3 to repair it; its version is exact in the lock file. */
+/** Private parts of node-zookeeper-client 1.1.3 that the workarounds need. This is why its version is pinned. */
 interface ConnectionManager {
   xid: number;
-  /** Of the newest change that this client has seen. */
+  /** The newest transaction that the client has seen. */
   zxid: Buffer;
-  /** Begun by `connect`, and left running when the socket closes. */
+  /** The timer that `connect` starts. The client forgets to clear it when the socket closes. */
   connectTimeoutHandler: NodeJS.Timeout | null;
   pendingBuffer: Buffer | null;
   socket: Socket;
@@ -51,47 +51,52 @@ type Failure = Error | Exception | null;
 
 const user = 'chasqui';
 const requestsMax = 10_000;
-/** ZooKeeper takes 1 MiB, of which each change needs some for itself; a cluster of 1,000 partitions is made with half of it. */
+/**
+ * Size limit of a transaction. ZooKeeper allows 1 MiB including overhead. Creating 1,000 partitions takes about half of
+ * that.
+ */
 const changesBytesMax = 768 * 1024;
-/** Of an answer; ZooKeeper's own limit is 1 MiB. */
+/** Size limit of an answer. ZooKeeper's own limit is 1 MiB. */
 const answerBytesMax = 8 * 1024 * 1024;
-/** So long the server may take to say that a session is closed. */
+/** How long the server may take to confirm the end of a session. */
 const closeMs = 1_000;
 
 const { NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_AUTH } = zookeeper.Exception;
 const { MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMENTS, INVALID_ACL } = zookeeper.Exception;
-/** Changes that were certainly not made. */
+/** Error codes which mean that a transaction was certainly not applied. */
 const refusals: readonly number[] = [NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPTY];
-/** The same whenever it is asked. */
+/** Error codes for which a retry cannot help. */
 const faults: readonly number[] = [MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMENTS, INVALID_ACL];
 
 /**
- * One connection of one session: an object of node-zookeeper-client that is thrown away with it, and repaired so far that
- * it can be relied on (the numbers are those of reliability.md §3). A new object for each connection has nothing left over:
- * no half of an answer (4), no requests that are sent much too late (5), no watches that are set again in one packet (10).
+ * One TCP connection of a ZooKeeper session. It wraps node-zookeeper-client and works around its defects. The client
+ * has no TLS, so the network must be trusted.
+ *
+ * Each connection gets a new client object, because the client's own reconnect is broken. It keeps half-read answers,
+ * sends queued requests much too late, and restores all watches in one packet that can exceed the size limit.
  */
 export class ZooKeeperConnection {
   readonly #options: ConnectionOptions;
   readonly #client: Client;
   readonly #manager: ConnectionManager;
   readonly #acl: zookeeper.ACL[];
-  /** In the order in which they were sent, which is that of the answers. */
+  /** Open requests in the order of sending. Answers come in the same order. */
   readonly #requests = new Set<Request>();
   readonly #openTimer: NodeJS.Timeout;
   #isOpen = false;
   #isLost = false;
-  /** When the newest request was sent that was answered: then the server knew the session to be alive. */
+  /** Send time of the newest answered request. The session was certainly alive then. */
   #confirmedAt: number;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
     const { secret, session, timeoutMs, openMs } = options;
     this.#acl = [new zookeeper.ACL(zookeeper.Permission.ALL, new zookeeper.Id('digest', digestOf(secret)))];
-    // Where it connects to is said below.
+    // The address is a placeholder: `#connect` sets the real one.
     this.#client = zookeeper.createClient('server', {
       sessionTimeout: timeoutMs,
       spinDelay: 0,
-      // A change that is sent again may have been made by then. (10)
+      // A retry could repeat a write that has already happened.
       retries: 0,
       ...(session && { sessionId: session.id, sessionPassword: session.password }),
     } as zookeeper.Option);
@@ -99,7 +104,7 @@ export class ZooKeeperConnection {
     this.#manager = (this.#client as unknown as { connectionManager: ConnectionManager }).connectionManager;
     this.#confirmedAt = performance.now();
     this.#connect();
-    // The client waits for the first answer for ever. (3)
+    // The client has no timeout for the handshake.
     this.#openTimer = setTimeout(() => this.destroy(), openMs);
   }
 
@@ -111,25 +116,26 @@ export class ZooKeeperConnection {
     return this.#confirmedAt;
   }
 
-  /** Of the request that waits longest. */
+  /** Send time of the oldest open request. */
   get oldestSentAt(): number | undefined {
     return this.#requests.values().next().value?.sentAt;
   }
 
-  /** As the server wants it. */
+  /** The session timeout that the server granted. */
   get timeoutMs(): number {
     return this.#client.getSessionTimeout();
   }
 
-  /** While it is open, and after. */
+  /** The key for resuming the session. It stays available after the connection is lost. */
   get session(): SessionKey {
     const id = this.#client.getSessionId();
     return { id, password: this.#client.getSessionPassword(), zxid: this.#manager.zxid };
   }
 
   /**
-   * `changed`: called once, in the socket's handler, when it is changed or removed; when it is made, if `exists` was asked;
-   * when it has other children, if those were. The same function given twice for a path is called once.
+   * Reads a znode. `changed` is called once, inside the socket's handler, when the znode is changed or removed. With
+   * `exists` it also fires on creation, and with `children` when the list changes. Passing the same function twice sets
+   * one watch.
    */
   read(path: string, changed?: () => void): Promise<Znode | undefined> {
     return this.#ask(path, (settle, fail) => {
@@ -151,7 +157,7 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** Names. Undefined: there is no such znode. */
+  /** Lists the names of a znode's children; undefined if the znode does not exist. */
   children(path: string, changed?: () => void): Promise<readonly string[] | undefined> {
     return this.#ask(path, (settle, fail) => {
       const answer = (error: Failure, children: string[]) => {
@@ -164,7 +170,7 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** All of them or none. `refused`: none, for certain. */
+  /** Applies the changes in one transaction. `refused` means that certainly none was applied. */
   change(changes: readonly ZnodeChange[]): Promise<'done' | 'refused'> {
     let bytes = 0;
     for (const change of changes) bytes += change.path.length + ('data' in change ? change.data.length : 0);
@@ -173,7 +179,7 @@ export class ZooKeeperConnection {
       const transaction = this.#client.transaction();
       for (const change of changes) this.#add(transaction, change);
       transaction.commit((error) => {
-        // It says undefined where the typings say null.
+        // On success the client passes undefined, although its types say null.
         if (!error) settle('done');
         else if (refusals.includes(codeOf(error) ?? 0)) settle('refused');
         else fail(error);
@@ -181,10 +187,10 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** Ends the session, if the server can still hear it. */
+  /** Closes the connection, and ends the session if the server is reachable. */
   close(): void {
     if (!this.isOpen) {
-      // The client would take the first answer for another one, and throw out of the socket's handler. (7)
+      // If it is closed while connecting, the client misreads the handshake and throws out of the socket's handler.
       this.destroy();
       return;
     }
@@ -193,7 +199,7 @@ export class ZooKeeperConnection {
     this.#lose();
   }
 
-  /** The session may go on in another connection. */
+  /** Drops the connection. The session can continue on another one. */
   destroy(): void {
     this.#manager.socket.destroy();
     this.#lose();
@@ -202,7 +208,7 @@ export class ZooKeeperConnection {
   #connect(): void {
     const manager = this.#manager;
     const { server, session } = this.#options;
-    // The server counts a first request with the number 0 as one that is never answered. (9)
+    // The server would count a request with number 0 as open for ever, and could throttle the session.
     manager.xid = 1;
     if (session !== undefined) manager.zxid = session.zxid;
     manager.findNextServer = (found) => found(server);
@@ -212,16 +218,16 @@ export class ZooKeeperConnection {
         parse.call(manager, bytes);
         if ((manager.pendingBuffer?.length ?? 0) > answerBytesMax) this.destroy();
       } catch {
-        // An error code or event that the client does not know, or nothing of ZooKeeper at all. (8)
+        // The client throws at unknown error codes, unknown events and data that is not from ZooKeeper.
         this.destroy();
       }
     };
     this.#client.once('connected', () => this.#open());
     this.#client.once('expired', () => inOrder(() => this.#options.expired()));
     this.#client.connect();
-    // What follows a connection is decided by whoever has the session. (6)
+    // Disables the client's own reconnect. `ZooKeeperSession` decides what follows a lost connection.
     manager.connect = () => {};
-    // Before the client's own listener, which gives an answer of its own to what is not answered.
+    // Must run before the client's listener, which makes up answers for open requests.
     manager.socket.prependOnceListener('close', () => this.#lose());
   }
 
@@ -236,12 +242,12 @@ export class ZooKeeperConnection {
     this.#isLost = true;
     clearTimeout(this.#openTimer);
     clearTimeout(this.#manager.connectTimeoutHandler ?? undefined);
-    // Those that were sent are answered by the client when its socket closes; those that were not, never. (5)
+    // The client would never call back for requests that it has queued but not sent.
     for (const { fail } of this.#requests) fail(new ZooKeeperUnreachable('the connection to ZooKeeper was lost'));
     inOrder(() => this.#options.lost());
   }
 
-  /** `path`: what it is about, for whoever reads of its failure. */
+  /** Sends a request and tracks it. `path` is only for error messages. */
   #ask<T>(
     path: string,
     send: (settle: (value: T) => void, fail: (error: NonNullable<Failure>) => void) => void,
@@ -264,7 +270,10 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** What is wrong for now may be right in another connection; what is wrong for good is said to the one who asked. */
+  /**
+   * Rejects a request. A permanent error becomes `ZooKeeperRefusal`. Any other drops the connection, because a new one
+   * may work.
+   */
   #fail(request: Request, path: string, error: NonNullable<Failure>): void {
     const why = `${path}: ${(error as Error).message}`;
     const code = codeOf(error);
@@ -279,7 +288,7 @@ export class ZooKeeperConnection {
     }
   }
 
-  /** Once, whoever is first. */
+  /** Settles a request, unless it is settled already. */
   #end(request: Request, settle: () => void): void {
     if (!this.#requests.delete(request)) return;
     if (!this.#isLost) this.#confirmedAt = Math.max(this.#confirmedAt, request.sentAt);
@@ -295,7 +304,7 @@ export class ZooKeeperConnection {
     }
     if (change.type === 'set') transaction.setData(path, change.data);
     else transaction[change.type](path);
-    // Given to the client, 0 would mean "any". (1)
+    // The client turns version 0 into "any version", so the version is set directly on the operation.
     const { ops } = transaction as unknown as { ops: { version: number }[] };
     if (change.version !== undefined) ops.at(-1)!.version = change.version;
   }

@@ -16,26 +16,29 @@ import type { ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface ZooKeeperOptions {
   readonly servers: readonly ServerAddress[];
-  /** Where the znodes of this cluster are. */
+  /** Root of the cluster's znodes. */
   readonly path: string;
   readonly node: string;
-  /** The same for every node of the cluster; whoever does not know it reads and changes nothing. */
+  /** The secret that all nodes share. Without it, the znodes can be neither read nor changed. */
   readonly secret: string;
   readonly sessionTimeoutMs?: number;
-  /** ZooKeeper answers, and yet this node cannot work with it: the secret is another one, or a znode is not ours. */
+  /** Called at a permanent error, such as a wrong secret or a znode with foreign content. */
   readonly onFailure: (error: Error) => void;
 }
 
-/** Far above the longest time for which the event loop stands still. */
+/** Default session timeout, far above the longest pause of the event loop. */
 const sessionTimeoutMs = 10_000;
 
-/** The coordinator of a cluster: what nodes share is in znodes, and all safety is in conditions of transactions. */
+/**
+ * The coordinator of a cluster, kept in ZooKeeper. Safety comes only from the conditions in transactions, never from
+ * reads.
+ */
 export class ZooKeeperCoordinator implements Coordinator {
   readonly #options: ZooKeeperOptions;
   readonly #paths: ZnodePaths;
   #hear: ((event: CoordinatorEvent) => void) | undefined;
   #member: MemberSession | undefined;
-  /** The newest of each that was read or made: says whether a change moves replicas. */
+  /** The last seen record of each partition, to detect whether a proposal moves replicas. */
   readonly #known = new Map<number, VersionedRecord>();
 
   constructor(options: ZooKeeperOptions) {
@@ -146,7 +149,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void {
     const check = { type: 'check', path: this.#paths.partition(partition), version: version - 1 } as const;
-    // Not "any version", which -1 would be.
+    // Record version 0 would become znode version -1, which matches any version.
     const isPossible = version > 0;
     this.#attempt(
       (session) => (isPossible ? session.change([check]) : Promise.resolve('refused')),
@@ -159,13 +162,13 @@ export class ZooKeeperCoordinator implements Coordinator {
     return this.#member;
   }
 
-  /** Sent one after the other, so that no time passes between them and no other connection may come. */
+  /** Reads a znode without staleness. Both requests are sent at once, so they use the same connection. */
   async #readCurrent(session: ZooKeeperSession, path: string): ReturnType<ZooKeeperSession['read']> {
     const [, znode] = await Promise.all([session.catchUp(), session.read(path)]);
     return znode;
   }
 
-  /** Once: a session that cannot be reached makes it unknown. */
+  /** Tries a write once. The outcome is `unknown` if ZooKeeper does not answer. */
   #attempt(change: (session: ZooKeeperSession) => Promise<ProposalOutcome>, answer: OnOutcome): void {
     const outcome = change(this.#opened.session).catch((error: unknown): ProposalOutcome => {
       this.#failed(error);
@@ -174,7 +177,10 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#answer(outcome, answer);
   }
 
-  /** What cannot be reached is not answered: all that matters is told anew. */
+  /**
+   * Passes a result to its callback. After a lost connection there is no callback: events repeat the state after the
+   * reconnect.
+   */
   #answer<T>(result: Promise<T>, answer: (value: T) => void): void {
     result.then((value) => this.#later(() => answer(value)), this.#failed);
   }

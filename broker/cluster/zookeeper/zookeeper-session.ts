@@ -6,38 +6,41 @@ import { ZooKeeperUnreachable } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
 /**
- * `reachable`: again and again; what was asked before may have stayed without an answer, and what is watched must be read
- * again. `suspended`: no answer for a third of the timeout, or no connection. `expired`: for good; another object is another
- * session.
+ * A change of the session's state. `reachable` comes after each reconnect: earlier requests may be unanswered, and
+ * watched znodes must be read again. `suspended`: no connection, or no answer for a third of the timeout. `expired` is
+ * final.
  */
 export type SessionNews = 'reachable' | 'suspended' | 'expired';
 
 export interface SessionOptions {
   readonly servers: readonly ServerAddress[];
-  /** Asked for: the server may want another one. */
+  /** The requested session timeout. The server may grant another one. */
   readonly timeoutMs: number;
   readonly secret: string;
-  /** A znode that is asked about to hear whether the server answers. */
+  /** The znode that heartbeats ask for. */
   readonly heartbeatPath: string;
   hear(news: SessionNews): void;
 }
 
-/** Of the timeout: how often the server is asked, when it counts as silent, when the connection is given up. */
+/**
+ * Fractions of the session timeout: heartbeat interval, time until `suspended`, time until a reconnect, timer interval.
+ */
 const shares = { heartbeat: 1 / 6, suspended: 1 / 3, silent: 2 / 3, look: 1 / 24 };
-/** So long a server may take to open a session; to go on with one there is less time, for it may end. */
+/**
+ * Handshake timeouts, as fractions of the session timeout. Resuming gets less time, because the session is running out.
+ */
 const openShares = { first: 1 / 2, again: 1 / 6 };
 
 /**
- * One session of ZooKeeper, over as many connections as it takes. It ends when the server says so or when nothing was
- * answered for the whole timeout, by our own monotonic clock: the client itself never notices a link that swallows
- * everything (2). Whatever was asked on a connection that is lost rejects with `ZooKeeperUnreachable`, and nothing is asked
- * again by itself.
+ * One ZooKeeper session, across any number of connections. It expires when the server says so, or after a whole timeout
+ * without an answer. We measure that ourselves, because the client never notices a link that drops all packets.
+ * Requests on a lost connection reject with `ZooKeeperUnreachable` and are not retried.
  */
 export class ZooKeeperSession {
   readonly #options: SessionOptions;
   readonly #turns: ServerTurns;
   #connection: ZooKeeperConnection | undefined;
-  /** Of the connection before this one. */
+  /** The key with which the next connection resumes the session. */
   #key: SessionKey | undefined;
   #timeoutMs: number;
   #confirmedAt = 0;
@@ -59,7 +62,7 @@ export class ZooKeeperSession {
     return this.#isReachable;
   }
 
-  /** Undefined before the first connection. */
+  /** The session id; undefined before the first connection. */
   get id(): Buffer | undefined {
     return this.#key?.id;
   }
@@ -72,7 +75,7 @@ export class ZooKeeperSession {
     return this.#ask((connection) => connection.read(path, changed));
   }
 
-  /** Also `changed` when it is made. */
+  /** Checks whether a znode exists. `changed` also fires when the znode is created. */
   exists(path: string, changed?: () => void): Promise<boolean> {
     return this.#ask((connection) => connection.exists(path, changed));
   }
@@ -86,15 +89,17 @@ export class ZooKeeperSession {
   }
 
   /**
-   * What is read after it, on the same connection and without waiting for it, is not older than the moment when this was
-   * called. The client has no `sync`, and `sync` takes no round through a quorum: a leader that was deposed answers it from
-   * what it knows. A transaction is ordered with all changes, also one that changes nothing, and whether it succeeds or not.
+   * Makes the following reads on this connection current. They need not await it.
+   *
+   * It sends a transaction that only checks, because every transaction is ordered with all writes, even a failed one.
+   * The client has no `sync`. That would not help either: `sync` needs no quorum, so a deposed ZooKeeper leader can
+   * answer it.
    */
   catchUp(): Promise<void> {
     return this.change([{ type: 'check', path: this.#options.heartbeatPath }]).then(() => undefined);
   }
 
-  /** Ends it at the server, if that can hear it; nothing is told any more. */
+  /** Ends the session, also at the server if it is reachable. No events follow. */
   close(): void {
     if (this.#isOver) return;
     this.#stop();
@@ -135,14 +140,17 @@ export class ZooKeeperSession {
 
   #lost(connection: ZooKeeperConnection): void {
     if (this.#isOver) return;
-    // A server that never answered has told no session.
+    // There is no session to resume before the first handshake.
     if (this.#key !== undefined) this.#key = newerKey(this.#key, connection.session);
     this.#connection = undefined;
     this.#tellSuspended();
     this.#nextTimer = setTimeout(() => this.#connect(), this.#turns.pauseMs());
   }
 
-  /** Timers may be late: what counts is how long ago a request was sent that was answered. */
+  /**
+   * Updates the state from the age of the last answered request. Counting ticks would be wrong, because timers can be
+   * late.
+   */
   #look(): void {
     const connection = this.#connection;
     const now = performance.now();
@@ -198,7 +206,7 @@ export class ZooKeeperSession {
   }
 }
 
-/** A connection that was refused has seen nothing. */
+/** Keeps the higher transaction id. A connection that failed to open has seen no transaction. */
 function newerKey(known: SessionKey, other: SessionKey): SessionKey {
   const isNewer = other.zxid.readBigInt64BE() > known.zxid.readBigInt64BE();
   return isNewer ? { ...known, zxid: other.zxid } : known;

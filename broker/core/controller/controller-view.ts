@@ -2,25 +2,30 @@ import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { LiveNode, LogReport } from './elect-leader.ts';
 
-/** Milliseconds, and numbers of moves. */
 export interface ControllerSettings {
-  /** A node that is gone for so long is not waited for: its replicas are made anew elsewhere. */
+  /** The replicas of a node that is down for this long are recreated on other nodes. */
   readonly reReplicateAfterMs: number;
-  /** Where fewer live copies than `minInSync` are left; not at once, for a whole cluster may be starting. */
+  /**
+   * Replaces `reReplicateAfterMs` when fewer than `minInSync` replicas are live. It is not zero, because the whole
+   * cluster may be starting.
+   */
   readonly urgentAfterMs: number;
-  /** A node drains for so long before its replicas leave it, too: a restart takes less. */
+  /** Delay before the replicas of a draining node move. It is longer than a restart. */
   readonly drainReplicasAfterMs: number;
-  /** Partitions whose replicas move at the same time. */
+  /** Limit of partitions whose replicas move at the same time. */
   readonly movesMax: number;
-  /** Leadership goes back to the preferred replica when it has not changed for so long; twice as long after each change that follows soon. */
+  /**
+   * Leadership returns to the preferred replica this long after the last leader change. Each change in a row doubles
+   * the wait.
+   */
   readonly preferAfterMs: number;
-  /** Partitions that go back at the same time. */
+  /** Limit of partitions that return to their preferred leader at the same time. */
   readonly preferredMax: number;
-  /** Between two elections on suspicion of one partition; doubled for each one that follows soon. */
+  /** Minimum time between two elections on suspicion in one partition. Each election in a row doubles it. */
   readonly suspicionBackoffMs: number;
-  /** What a node said of others counts for so long. */
+  /** A node's report of trouble is ignored when it is older than this. */
   readonly reportMaxAgeMs: number;
-  /** So long after a node, or the controller, has come elections wait for more nodes to say how far their logs go. */
+  /** After a node or the controller has started, elections wait this long for reports of log ends. */
   readonly logsWithinMs: number;
 }
 
@@ -36,18 +41,20 @@ export const controllerSettings: ControllerSettings = {
   logsWithinMs: 5_000,
 };
 
-/** What a node tells the controller, again and again. */
+/** The periodic report of a node to the controller. */
 export interface NodeReport {
   readonly at: number;
-  /** Nodes that it cannot reach. */
+  /** Peers that the node has no connection to. */
   readonly unreachable: ReadonlySet<string>;
-  /** Most nodes have another time: it is not to lead, for leaders date messages (design.md §11.4). */
+  /** The node's date differs from most others. It must not lead, because leaders date messages. */
   readonly isClockOff?: boolean;
-  /** Its store has no room for more messages: others with room are to lead. */
+  /** The node's disk is full, so other replicas should lead. */
   readonly isFull?: boolean;
-  /** Partition → how far its copy goes. */
+  /** Partition → end of the node's log. */
   readonly logs: ReadonlyMap<number, LogReport>;
-  /** Partitions that it leads and cannot commit in, for its members do not answer and it may not let them go. */
+  /**
+   * Partitions that the node leads but cannot commit in: members do not answer, and the in-sync set is at its minimum.
+   */
   readonly cannotCommit: ReadonlySet<number>;
 }
 
@@ -57,21 +64,21 @@ export interface LeadershipHistory {
   readonly inARow: number;
 }
 
-/** All that the controller decides by. Times are of its own clock. */
+/** The whole input of the controller's decisions. Times are from the controller's monotonic clock. */
 export interface ControllerView {
-  /** Partitions 0 … `partitions`; how many copies each wants, and how many of them must acknowledge. */
+  /** Number of data partitions, replicas of each, and replicas that must acknowledge an entry. */
   readonly cluster: { readonly partitions: number; readonly copies: number; readonly minInSync: number };
   readonly settings: ControllerSettings;
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly nodes: ReadonlyMap<string, Omit<LiveNode, 'isSuspected'>>;
-  /** Of nodes that do not live, as far as this controller saw them; one that it never saw is gone for long. */
+  /** Node that is down → when this controller first missed it. */
   readonly lastSeen: ReadonlyMap<string, number>;
-  /** Of nodes that live: when this controller first saw the process. */
+  /** Live node → when this controller first saw its process. */
   readonly liveSince: ReadonlyMap<string, number>;
   readonly drainingSince: ReadonlyMap<string, number>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly leadership: ReadonlyMap<number, LeadershipHistory>;
-  /** Nobody else writes it, and this controller only once. */
+  /** A value that is unique to this controller and this round of decisions. */
   readonly nonce: string;
 }
 
@@ -90,6 +97,6 @@ export interface Decision {
   readonly partition: number;
   readonly reason: DecisionReason;
   readonly proposal: Proposal;
-  /** A leader that lives gives up its place: ask it to hand its leases over first, and do not wait for it for long. */
+  /** The live leader that is being replaced. Ask it to write down its leases first, with a short timeout. */
   readonly handsOver: string | undefined;
 }

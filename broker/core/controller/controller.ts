@@ -10,16 +10,16 @@ import {
 import { decide } from './decide.ts';
 import { placedOf } from './wanted-replicas.ts';
 
-/** Changes that follow each other within this are one disturbance. */
+/** Leader changes within this time count as "in a row" for backoff. */
 const disturbanceMs = 60_000;
 
 /**
- * What one who has the seat of the controller knows and remembers, and what it decides from it. Begins with nothing: whatever
- * matters beyond a seat is in the records. Told of records, nodes and reports as they come, in any order.
+ * The controller's memory of records, nodes and reports, which may arrive in any order. A new controller starts empty,
+ * because everything essential is in the records. The lost times only make it wait longer.
  */
 export class Controller {
   readonly #given: Pick<ControllerView, 'cluster' | 'settings'>;
-  /** Of the seat: `<incarnation>:<controller epoch>`. */
+  /** `<incarnation>:<controller epoch>`, the prefix of this controller's nonces. */
   readonly #name: string;
   readonly #known = {
     records: new Map<number, VersionedRecord>(),
@@ -41,7 +41,7 @@ export class Controller {
     return this.#known.records;
   }
 
-  /** An older one than is known changes nothing. */
+  /** Remembers a record, unless a newer version is known. */
   recordRead(partition: number, versioned: VersionedRecord, now: number): void {
     const known = this.#known.records.get(partition);
     if (known !== undefined && known.version >= versioned.version) return;
@@ -56,7 +56,7 @@ export class Controller {
     for (const node of this.#nodes.keys()) if (!nodes.has(node)) this.#known.lastSeen.set(node, now);
     for (const [node, { incarnation }] of nodes) {
       if (this.#nodes.get(node)?.incarnation === incarnation) continue;
-      // What another process said of this node's logs: its disk may be an older one since.
+      // The report of the node's earlier process is void: the disk may have been replaced by an older copy.
       this.#known.reports.delete(node);
       this.#known.liveSince.set(node, now);
     }
@@ -72,14 +72,14 @@ export class Controller {
     this.#known.reports.set(node, report);
   }
 
-  /** Before the first of `records` and `nodes` is known nothing may be decided: what was not read is not missing. */
+  /** Returns the changes to propose. Call it only after records and nodes were read, or they would count as missing. */
   decide(now: number): Decision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;
     return decide({ ...this.#given, ...this.#known, nodes: this.#nodes, nonce: `${this.#name}:${this.#rounds}` }, now);
   }
 
-  /** A node that was gone before this controller came is gone since it came, as far as it knows. */
+  /** Starts the clock for nodes that were already down when this controller began. */
   #noticeMissing(now: number): void {
     for (const { record } of this.#known.records.values()) {
       for (const node of placedOf(record)) {

@@ -17,9 +17,9 @@ interface PartitionState {
 }
 
 /**
- * What the controller should propose now, at most one change a partition, the most pressing one first of all: someone who
- * leads, then the end of a move, then places. Looking again after each round comes to an end: every partition is led, has its
- * copies on nodes that live and stay, and nodes have even loads (reliability.md §2.2, §2.10).
+ * Returns the changes to propose now, at most one for each partition. An election comes first, then the end of a move,
+ * then a new move. Repeated rounds converge: every partition has a leader, its replicas are on live nodes, and the load
+ * is even (docs/replication.md, rules 5 to 7 and 27).
  */
 export function decide(view: ControllerView, now: number): Decision[] {
   const decisions = newPartitions(view);
@@ -42,7 +42,7 @@ export function decide(view: ControllerView, now: number): Decision[] {
   return decisions;
 }
 
-/** Partitions without a record: empty copies are in sync with each other. */
+/** Creates the missing partition records. All replicas start in sync, because they are all empty. */
 function newPartitions(view: ControllerView): Decision[] {
   const { partitions, copies, minInSync } = view.cluster;
   const nodes = usableNodes(view);
@@ -79,7 +79,7 @@ function firstRecord(
 }
 
 function election(view: ControllerView, { partition, versioned, nodes, nonce }: PartitionState): Decision | undefined {
-  // Not the number itself: one node often leads every second partition.
+  // The partition number itself would spread badly: one node often leads every second partition.
   const turn = Math.floor(partition / 2);
   const proposal = electLeader(versioned, nodes, nonce, logsOf(view, partition), turn);
   if (proposal === undefined) return undefined;
@@ -92,7 +92,9 @@ function election(view: ControllerView, { partition, versioned, nodes, nonce }: 
   return decisionOf(partition, 'drain', proposal, leader);
 }
 
-/** Soon more is known: of a node that has just come, or by a controller that has. */
+/**
+ * Whether an election should wait, because a node or this controller has just started and reports are still missing.
+ */
 function mustWaitForReports(view: ControllerView, { partition, versioned, nodes }: PartitionState, now: number) {
   const { reports, liveSince, settings } = view;
   return isElectionEarly(versioned, nodes, {
@@ -133,7 +135,7 @@ function move(state: PartitionState, wanted: WantedReplicas | undefined, mayBegi
   return mayBegin ? decisionOf(partition, wanted.reason, beginMove(versioned, wanted.replicas, nonce)) : undefined;
 }
 
-/** Never lowered without an operator. */
+/** Raises a record's `minInSyncWanted` to the cluster's setting. The controller never lowers it. */
 function raiseMinInSync(view: ControllerView, { partition, versioned, nonce }: PartitionState): Decision | undefined {
   const { record } = versioned;
   const { minInSync } = view.cluster;
@@ -142,7 +144,7 @@ function raiseMinInSync(view: ControllerView, { partition, versioned, nonce }: P
   return decisionOf(partition, 'minInSync', { ...versioned, record: raised, alive: [] });
 }
 
-/** A few at a time, and when there is nothing else to do: the first replica leads where it can. */
+/** Returns leadership to the first replica of a few partitions. Runs only when there is nothing else to do. */
 function preferredElections(view: ControllerView, now: number): Decision[] {
   const decisions: Decision[] = [];
   for (const [partition, versioned] of [...view.records].sort(([a], [b]) => a - b)) {
@@ -161,7 +163,7 @@ function preferredElections(view: ControllerView, now: number): Decision[] {
   return decisions;
 }
 
-/** The leader has not changed for long; for longer where it changed often. */
+/** Whether the last leader change is long enough ago. The wait grows when changes are frequent. */
 function isSettled({ leadership: histories, settings: { preferAfterMs } }: ControllerView, id: number, now: number) {
   const history = histories.get(id);
   return history === undefined || now - history.at >= preferAfterMs * 2 ** Math.min(history.inARow, 8);

@@ -11,24 +11,26 @@ import type { Proposal } from '../replica/replica-input.ts';
 export interface LiveNode {
   readonly incarnation: string;
   readonly storageId: string;
-  /** Is to give up what it leads. */
+  /** The node should give up leadership. */
   readonly isDraining: boolean;
-  /** Registered, but others cannot reach it. */
+  /** The node is registered, but other nodes cannot reach it. */
   readonly isSuspected: boolean;
 }
 
 export type LiveNodes = ReadonlyMap<string, LiveNode>;
 
-/** How far a member's log goes, when it said so: among the members any may lead, the one that has most wastes least. */
+/**
+ * The reported end of a replica's log. Any member may lead, but electing the longest log discards the fewest entries.
+ */
 export interface LogReport {
   readonly lastEpoch: number;
   readonly end: number;
 }
 
 /**
- * A new leader out of the in-sync set, when the old one is gone; nobody, when no member lives: never one that is not in
- * sync (reliability.md §2.2). Among equal logs the preferred replica leads, else the member whose `turn` it is: with another
- * turn for each partition several nodes share what one has led. Undefined: nothing is to be changed.
+ * Proposes a new leader from the in-sync set, or no leader if no member is live (docs/replication.md, rules 5 and 6).
+ * Among equal logs the preferred replica wins, then the member chosen by `turn`. Varying `turn` spreads the partitions
+ * of a failed node. Returns undefined if nothing needs to change.
  */
 export function electLeader(
   { version, record }: VersionedRecord,
@@ -51,8 +53,9 @@ export function electLeader(
 }
 
 /**
- * Whether it is too early to elect: one whose disk lost what it acknowledged may be among the candidates, or the only one up to
- * now. Fewer than `minInSync` disks are lost, so of so many that said how far their logs go the longest has everything (§2.9).
+ * Whether an election must wait for more reports. A candidate may have a rolled-back disk that looks sound to the
+ * coordinator. Fewer than `minInSync` disks may be lost, so the longest of that many logs has every committed entry
+ * (docs/replication.md, rule 6).
  */
 export function isElectionEarly(
   { record }: VersionedRecord,
@@ -71,12 +74,12 @@ function needsLeader(record: PartitionRecord, nodes: LiveNodes): boolean {
   return isSuspected || (isDraining && inSync.some((member) => member.node !== leader && isElectable(member, nodes)));
 }
 
-/** The process that was elected lives no more. */
+/** Whether the process that was elected is no longer registered. */
 function isGone({ leader, leaderIncarnation }: PartitionRecord, nodes: LiveNodes): boolean {
   return leader !== undefined && nodes.get(leader)?.incarnation !== leaderIncarnation;
 }
 
-/** A draining node leads only when nobody else can. */
+/** Returns the members that may lead. A draining node is included only when no other can. */
 function candidatesOf({ inSync }: PartitionRecord, nodes: LiveNodes): Member[] {
   const electable = inSync.filter((member) => isElectable(member, nodes));
   if (electable.length > 0) return electable;
@@ -90,7 +93,7 @@ function isElectable({ node, storageId }: Member, nodes: LiveNodes): boolean {
   return live !== undefined && live.storageId === storageId && !live.isDraining && !live.isSuspected;
 }
 
-/** Those who are gone leave, but no more than `minInSync` allows. */
+/** Returns the in-sync set without failed members, but keeps at least `minInSync`. */
 function soundMembers({ inSync, minInSync }: PartitionRecord, nodes: LiveNodes, leader: Member): Member[] {
   const isLive = (member: Member) => {
     const live = nodes.get(member.node);
@@ -114,7 +117,9 @@ function withoutLeader(version: number, record: PartitionRecord, nonce: string):
   return { version, record: { ...record, leader: undefined, leaderIncarnation: undefined, nonce }, alive: [] };
 }
 
-/** The record with this process as leader, in the next leader epoch. It must be one of a member: others lack what is committed. */
+/**
+ * Proposes this process as the leader of the next epoch. It must be in sync: other replicas may lack committed entries.
+ */
 export function leadBy({ version, record }: VersionedRecord, { node, incarnation }: Liveness, nonce: string): Proposal {
   const leaderEpoch = record.leaderEpoch + 1;
   const led: PartitionRecord = { ...record, leader: node, leaderIncarnation: incarnation, leaderEpoch, nonce };
@@ -122,8 +127,8 @@ export function leadBy({ version, record }: VersionedRecord, { node, incarnation
 }
 
 /**
- * An operator's wish: this node leads, and is preferred from now on, so that the controller does not undo it. Undefined when
- * it cannot: it drains, or its store lacks what is committed.
+ * Proposes the leader that an operator chose. It also becomes the preferred replica, so the controller does not undo
+ * the choice. Returns undefined if the node is draining or not in sync.
  */
 export function chooseLeader(
   { version, record }: VersionedRecord,

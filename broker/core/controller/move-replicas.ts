@@ -3,8 +3,8 @@ import type { Proposal } from '../replica/replica-input.ts';
 import type { LiveNode, LiveNodes } from './elect-leader.ts';
 
 /**
- * The first step of a move: the new replicas begin to copy, the old ones stay until these are in sync. A move that is under
- * way goes elsewhere: of its replicas those stay that are in sync, or are wanted now, too.
+ * Starts a move: adds the target replicas, and keeps the old ones until the new ones are in sync. Redirecting a running
+ * move drops the replicas that are neither in sync nor in the new target.
  */
 export function beginMove({ version, record }: VersionedRecord, target: readonly string[], nonce: string): Proposal {
   const isInSync = (name: string) => record.inSync.some(({ node }) => node === name);
@@ -15,8 +15,8 @@ export function beginMove({ version, record }: VersionedRecord, target: readonly
 }
 
 /**
- * The last step, once every new replica is in sync: the old ones are replicas no more. Undefined: not yet, or nothing moves.
- * The leader changes with it when it is none of the new ones (reliability.md §2.10).
+ * Finishes a move once all target replicas are in sync: removes the old replicas, and replaces the leader if it is one
+ * of them. Returns undefined until then (docs/replication.md, rule 27).
  */
 export function endMove({ version, record }: VersionedRecord, nodes: LiveNodes, nonce: string): Proposal | undefined {
   const { target, inSync, minInSync } = record;
@@ -24,7 +24,7 @@ export function endMove({ version, record }: VersionedRecord, nodes: LiveNodes, 
   const staying = inSync.filter(({ node, storageId }) => target.includes(node) && isThere(nodes.get(node), storageId));
   if (staying.length < target.length || staying.length < minInSync) return undefined;
   const moved = { ...record, inSync: staying, replicas: [...target], target: undefined, nonce };
-  // Each of them must have its store at the moment when the old ones go.
+  // Each remaining replica must still be alive with its store when the old ones are removed.
   const alive = staying.map(({ node }) => ({ node, incarnation: nodes.get(node)!.incarnation }));
   if (record.leader !== undefined && target.includes(record.leader)) return { version, record: moved, alive };
   const leader = target.find((node) => isFit(nodes.get(node)!)) ?? target[0]!;

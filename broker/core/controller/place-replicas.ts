@@ -1,16 +1,16 @@
-/** What is to be placed: how many copies each partition wants, where they are now, and the nodes there are. */
+/** The input of `placeReplicas`: usable nodes, the number of copies, and the current placement. */
 export interface Placement {
   readonly nodes: readonly string[];
   readonly copies: number;
-  /** Partition → its replicas, the first one preferred as leader; fewer or none for a new one. */
+  /** Partition → its current replicas, the preferred leader first. A new partition has none. */
   readonly partitions: ReadonlyMap<number, readonly string[]>;
-  /** Partition → when its leader changed, ms, where that was seen. Whoever leads it since then is the last to be exchanged. */
+  /** Partition → time of its last leader change. The most recent leaders are the last to be changed again. */
   readonly leadership?: ReadonlyMap<number, { readonly at: number }>;
 }
 
 /**
- * Where replicas should be: every partition has `min(copies, nodes)` of them on different nodes, no node has more than one
- * more than another, and as leaders likewise; as few replicas as possible move. The same input gives the same answer.
+ * Places `min(copies, nodes)` replicas of each partition on different nodes, moving as few as possible. The numbers of
+ * replicas and of preferred leaders differ by at most one between nodes. The result is deterministic.
  */
 export function placeReplicas({ nodes, copies, partitions, leadership }: Placement): Map<number, string[]> {
   const sorted = [...nodes].sort((a, b) => (a < b ? -1 : 1));
@@ -62,7 +62,7 @@ function level(placed: ReadonlyMap<number, string[]>, loads: Map<string, number>
   }
 }
 
-/** The first replica of each partition leads it by preference: those are spread, too, where an exchange of places can do it. */
+/** Spreads the preferred leaders evenly by reordering the replica lists. */
 function preferLeaders(placed: readonly string[][], nodes: readonly string[]): void {
   const leads = new Map(nodes.map((node) => [node, 0]));
   for (const [first] of placed) if (first !== undefined) leads.set(first, leads.get(first)! + 1);

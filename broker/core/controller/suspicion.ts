@@ -5,10 +5,9 @@ import type { LiveNode, LiveNodes } from './elect-leader.ts';
 const longestBackoffMs = 60_000;
 
 /**
- * The live nodes as the members of one partition see them: a node is suspected when every member that says anything cannot
- * reach it, or when it leads and says itself that it can commit nothing. A member that reaches hardly anybody is not asked:
- * it is cut off itself. Suspicion is no proof; an election by it is safe, only wasteful (reliability.md §2.2). One whose clock
- * is off, or whose disk is full, gives up what it leads, as if it drained.
+ * Returns the live nodes, with the suspicions of one partition's members. A node is suspected when no reporting member
+ * reaches it, or when it leads and reports that it cannot commit. Reports of an isolated member are ignored. A wrong
+ * suspicion is safe (docs/replication.md, rule 7). A node with a wrong clock or a full disk counts as draining.
  */
 export function nodesAsSeen(view: ControllerView, partition: number, record: PartitionRecord, now: number): LiveNodes {
   const reports = isCalm(view, partition, now) ? reportsOfMembers(view, record, now) : [];
@@ -29,7 +28,7 @@ function mustNotLead({ reports, settings }: ControllerView, node: string, now: n
   return (report?.isClockOff || report?.isFull) === true && now - report!.at <= settings.reportMaxAgeMs;
 }
 
-/** Elections on suspicion that follow each other become rarer: two halves of a torn cluster would take turns otherwise. */
+/** Whether the backoff after the last election is over. Without it, the halves of a split network would take turns. */
 function isCalm({ leadership, settings }: ControllerView, partition: number, now: number): boolean {
   const history = leadership.get(partition);
   if (history === undefined) return true;
@@ -44,7 +43,10 @@ function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now
   });
 }
 
-/** Reaches half of the others at least; where there is one other only, nobody can tell which of them is cut off. */
+/**
+ * Whether a node reaches at least half of the others. With only one other node that cannot be judged, so it counts as
+ * connected.
+ */
 function isConnected({ nodes, reports }: ControllerView, node: string): boolean {
   const others = [...nodes.keys()].filter((other) => other !== node);
   const unreachable = others.filter((other) => reports.get(node)!.unreachable.has(other));

@@ -7,13 +7,13 @@ export interface WantedReplicas {
   readonly reason: MoveReason;
 }
 
-/** Where the replicas of a partition are, or will be when its move is over. */
+/** Returns a partition's replicas as they will be after its current move. */
 export const placedOf = ({ target, replicas }: PartitionRecord): readonly string[] => target ?? replicas;
 
 /**
- * Partition → where its replicas should be, where that is another place: first what a node leaves behind that is gone or
- * drains, and copies that are missing; and only when nothing is amiss, an even load. A replica that must go and has nowhere
- * to go stays in the list: it comes back with its node.
+ * Returns the new replica list of each partition that should change. Repairs come first: missing replicas, and replicas
+ * on failed or draining nodes. The load is balanced only in a healthy cluster. A lost replica without a spare node
+ * stays in the list, so it returns with its node.
  */
 export function wantedReplicas(view: ControllerView, now: number): Map<number, WantedReplicas> {
   const repaired = repairs(view, now);
@@ -48,7 +48,7 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
   return wanted;
 }
 
-/** `loads` are counted on. */
+/** Returns a partition's replica list with lost and missing replicas placed on spare nodes. Updates `loads`. */
 function repaired(
   view: ControllerView,
   record: PartitionRecord,
@@ -72,7 +72,7 @@ function repaired(
   return record.target === undefined ? replicas : reachable(view, record, replicas, isUrgent, now);
 }
 
-/** A move that waits for nodes that are gone, and for which there are no others, ends without them. */
+/** Removes failed nodes without a replacement from the target of a move, so that the move can finish. */
 function reachable(
   view: ControllerView,
   { inSync, minInSync }: PartitionRecord,
@@ -92,13 +92,16 @@ function liveMembers({ nodes }: ControllerView, { inSync }: PartitionRecord): nu
   return inSync.filter(({ node, storageId }) => nodes.get(node)?.storageId === storageId).length;
 }
 
-/** Its replicas are needed elsewhere. Where it is urgent, those of all who are gone: one new copy alone would be the last that may go. */
+/**
+ * Whether a node's replicas must be replaced. In an urgent case that holds for every node that is down: a single new
+ * replica would leave no margin for another failure.
+ */
 function isLost(view: ControllerView, node: string, isUrgent: boolean, now: number): boolean {
   if (view.nodes.has(node)) return isLeaving(view, node, now);
   return isUrgent || goneFor(view, node, now) >= view.settings.reReplicateAfterMs;
 }
 
-/** For too long to wait for it where it is needed. */
+/** Whether a node has been down for longer than `urgentAfterMs`. */
 function isMissed(view: ControllerView, node: string, now: number): boolean {
   return !view.nodes.has(node) && goneFor(view, node, now) >= view.settings.urgentAfterMs;
 }

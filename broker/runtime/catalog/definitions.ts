@@ -5,34 +5,35 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { Clock } from '../time/clock.ts';
 
-/** How often partitions that have not followed the catalog do so by themselves, ms. */
+/** Interval at which partitions catch up with the catalog without being asked. */
 const catchUpMs = 1_000;
-/** How long a caller waits for this node's copy of the catalog to get to an entry, ms. */
+/** How long a caller waits for this node's catalog to reach an offset. */
 const catalogWaitMs = 5_000;
 
-/** How a partition that is led here follows the catalog. */
+/** The progress of one partition leader in copying definitions from the catalog. */
 interface Following {
-  /** The partition's leader, as which this node has compared the catalog up to this offset. */
+  /** Identifies the leadership for which the catalog was compared up to the offset `compared`. */
   machine: QueueRunner['machine'];
   compared: number;
-  /** One at a time. */
+  /** The running copy step. Only one runs at a time. */
   running: Promise<void> | undefined;
 }
 
 /**
- * Definitions travel one way: the catalog orders them, and the leader of a partition copies those that concern it from the
- * catalog of its own node into its log, which the partition obeys. That copy may be older than the log: then it says nothing.
+ * Copies definitions of queues, topics and subscriptions from this node's catalog into the partitions that it leads. A
+ * partition acts only on its own log. Definitions are copied in catalog order, and only when they are newer than the
+ * log's `catalogApplied`. So a leader with a stale catalog can neither undo a change nor bring a deleted queue back.
  */
 export class Definitions {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #partitions: () => number;
   readonly #clock: Clock;
   readonly #following = new WeakMap<QueueRunner, Following>();
-  /** For this node's copy of the catalog. */
+  /** Callers that wait for this node's catalog to advance. */
   readonly #waiting = new Set<() => void>();
   #catchUpAt = 0;
 
-  /** `partitions`: how many the cluster has beside the catalog. */
+  /** `partitions` returns the number of data partitions. */
   constructor(hosted: Pick<HostedPartitions, 'catalog' | 'data'>, partitions: () => number, clock: Clock) {
     this.#hosted = hosted;
     this.#partitions = partitions;
@@ -40,8 +41,9 @@ export class Definitions {
   }
 
   /**
-   * Resolves when the partition, which is led here, obeys the catalog up to this offset. Rejects with `BrokerError`:
-   * `catalog_unavailable` when this node's copy does not get there in time. What is refused now happens later, by itself.
+   * Resolves when a partition that this node leads has applied the catalog up to this offset. Rejects with
+   * `BrokerError`, such as `catalog_unavailable` when the local catalog stays behind. The definitions are then copied
+   * later.
    */
   async obey(runner: QueueRunner, upTo: number): Promise<void> {
     const until = this.#clock.steady() + catalogWaitMs;
@@ -51,7 +53,7 @@ export class Definitions {
     }
   }
 
-  /** All that are led here follow the catalog as far as it goes; what is refused is tried again later. */
+  /** Brings all partitions that this node leads up to date with the catalog. Failures are retried at a later tick. */
   async catchUp(): Promise<void> {
     const last = this.#hosted.catalog.log.highWatermark - 1;
     const led = this.#hosted.data.filter(({ isServing }) => isServing);
@@ -65,7 +67,7 @@ export class Definitions {
     this.catchUp();
   }
 
-  /** This node's copy of the catalog may go further now. */
+  /** Wakes the callers that wait for this node's catalog. */
   catalogMoved(): void {
     if (this.#waiting.size === 0) return;
     const waiting = [...this.#waiting];
@@ -78,14 +80,17 @@ export class Definitions {
     await new Promise<void>((wake) => this.#waiting.add(wake));
   }
 
-  /** What the log says, or what was compared beyond it and needed no change. */
+  /**
+   * Returns the catalog offset up to which the partition is current. It exceeds the log's mark when later entries
+   * needed no change.
+   */
   #appliedBy(runner: QueueRunner): number {
     if (runner.machine === undefined) throw new BrokerError('partition_unavailable');
     const { compared } = this.#followingOf(runner);
     return Math.max(compared, runner.log.fold.catalogApplied);
   }
 
-  /** Hands the partition the next changes, unless that is under way. */
+  /** Copies the next slice of changes to the partition, or joins the running copy. */
   #follow(runner: QueueRunner): Promise<void> {
     const following = this.#followingOf(runner);
     following.running ??= this.#copyChanges(runner, following).finally(() => {
@@ -101,7 +106,7 @@ export class Definitions {
     following.compared = next.upTo;
   }
 
-  /** Another leader, of this node too, begins where the log says. */
+  /** Returns the partition's progress. Each new leadership starts from the mark in the log, even on the same node. */
   #followingOf(runner: QueueRunner): Following {
     let following = this.#following.get(runner);
     if (following === undefined || following.machine !== runner.machine) {

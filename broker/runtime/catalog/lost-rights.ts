@@ -9,13 +9,13 @@ interface Surroundings {
   readonly sharedCatalog: SharedCatalog;
 }
 
-/** Acts when the catalog says that somebody lost a right: ends the leases that their holders may no longer settle. */
+/** Ends the leases of holders who have lost the right to settle them. */
 export class LostRights {
   /** Called when users, sessions, grants or definitions changed in a way that may take a right away. */
   onChange = (): void => {};
   readonly #node: Surroundings;
   #seen: object | undefined;
-  /** Leader of a partition → the state of rights that its leases were compared with. */
+  /** Partition leader → the `rightsMark` against which its leases were last checked. */
   readonly #compared = new WeakMap<object, object>();
 
   constructor(node: Surroundings) {
@@ -39,7 +39,10 @@ export class LostRights {
     return this.#node.catalog.log.fold;
   }
 
-  /** Another node may have let the holder in by a right that this node has not heard of yet, so it catches up first. */
+  /**
+   * Catches up with the catalog, then ends the leases. Another node may have accepted the holder by a grant that is not
+   * known here yet.
+   */
   async #endLeases(runner: QueueRunner, holders: readonly LeaseHolder[]): Promise<void> {
     await this.#node.sharedCatalog.catchUp();
     for (const holder of holders) {

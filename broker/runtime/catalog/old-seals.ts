@@ -3,19 +3,19 @@ import { definedAnew } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
-/** A queue that was sealed to be removed, and is still there after this time, takes messages again, ms. */
+/** A queue that is still sealed after this time accepts messages again. */
 const sealMs = 10_000;
 const lookMs = 1_000;
 
 /**
- * Whoever seals a queue may die before its removal is in the catalog, or never hear what became of it. The leader of the
- * queue's partition then ends the seal: it defines the queue once more in the catalog, as it is. Where the removal comes
- * first the definition is void, and where the definition does, the removal is.
+ * Unseals queues whose deletion never finished. A queue is sealed before it is deleted as empty, and the deleting node
+ * may die or lose the answer. The partition's leader then writes the queue's definition to the catalog again. Of that
+ * definition and the removal, the first one wins and the other is void.
  */
 export class OldSeals {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #appendToCatalog: (entry: IEntry) => Promise<number>;
-  /** Ids of those of which the definition is on its way. */
+  /** Ids of the queues whose definition is being appended. */
   readonly #ending = new Set<number>();
   #lookAt = 0;
 
@@ -24,7 +24,7 @@ export class OldSeals {
     this.#appendToCatalog = appendToCatalog;
   }
 
-  /** `now`: the date. */
+  /** `steadyNow` is monotonic time, and `now` is the date. */
   tick(steadyNow: number, now: number): void {
     if (steadyNow < this.#lookAt) return;
     this.#lookAt = steadyNow + lookMs;
@@ -36,11 +36,12 @@ export class OldSeals {
   #look({ id, seal }: DeliveryGroup, now: number): void {
     if (seal === undefined || now - seal.at < sealMs || this.#ending.has(id)) return;
     const record = this.#hosted.catalog.log.fold.groupById(id);
-    // One that is gone or altered is so in the partition soon; and where this node lags, it learns of that.
+    // The queue was removed or changed, which ends the seal anyway. Or this node's catalog is behind, and a later tick
+    // looks again.
     if (record?.catalogOffset !== seal.definedAt) return;
     this.#ending.add(id);
     const done = () => this.#ending.delete(id);
-    // What is refused is tried again.
+    // A failed append is retried at a later tick.
     this.#appendToCatalog(definedAnew(record)).then(done, done);
   }
 }

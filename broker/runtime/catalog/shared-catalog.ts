@@ -10,7 +10,7 @@ import type { CatalogRunner } from '../partition/partition-runner.ts';
 import type { After } from '../time/within-time.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
-/** For this node's copy to get to what it has written, ms. */
+/** How long a call waits for this node's catalog to reach an offset. */
 const copyWaitMs = 5_000;
 
 interface CatalogNode {
@@ -23,7 +23,7 @@ interface CatalogNode {
   onChange(callback: () => void): () => void;
 }
 
-/** The catalog as all nodes have it: written to, and caught up with, wherever it is led. */
+/** Writes to the catalog and catches up with it, whichever node leads it. */
 export class SharedCatalog {
   readonly #runtime: CatalogNode;
   readonly #catchUp = new Coalesced(() => this.#learn());
@@ -32,7 +32,10 @@ export class SharedCatalog {
     this.#runtime = runtime;
   }
 
-  /** Rejects with `BrokerError`; the offset otherwise, once it is committed and this node's copy knows it. */
+  /**
+   * Appends an entry, and resolves with its offset once this node has folded it. Rejects with `BrokerError`, such as
+   * `upgrade_needed` for an entry above the cluster's feature level.
+   */
   async append(entry: IEntry): Promise<number> {
     const { catalog, membership, featureLevel } = this.#runtime;
     const level = levelNeededBy(entry);
@@ -43,12 +46,15 @@ export class SharedCatalog {
     return offset;
   }
 
-  /** What is in the catalog now is known here when it resolves. Rejects with `catalog_unavailable`. */
+  /**
+   * Resolves when this node has every catalog entry that was committed before the call. Rejects with
+   * `catalog_unavailable`.
+   */
   async catchUp(): Promise<void> {
     if (!this.#runtime.membership.isAlone) await this.#catchUp.run();
   }
 
-  /** How far it is committed, for certain not less than when it was asked. Rejects where it is not led here. */
+  /** Returns the catalog's commit position, after confirming that this node still leads it. Rejects otherwise. */
   async confirmedEnd(): Promise<number> {
     const { catalog } = this.#runtime;
     const end = catalog.log.highWatermark;
@@ -58,7 +64,7 @@ export class SharedCatalog {
   }
 
   async #learn(): Promise<void> {
-    // Who only thinks that it leads the catalog may have missed what another has created.
+    // Even the leader confirms: it may have been replaced, and have missed entries of its successor.
     const asked = this.#runtime.catalog.isServing ? this.confirmedEnd() : this.#askLeader({ type: 'catalogEnd' });
     await this.#copyReaches(await asked.catch(catalogIsAway), 'catalog_unavailable');
   }
@@ -84,7 +90,7 @@ export class SharedCatalog {
   }
 }
 
-/** Throws what a failure to reach the catalog's leader is called. */
+/** Throws the error on, with `partition_unavailable` renamed to `catalog_unavailable`. */
 function catalogIsAway(error: unknown): never {
   const isAway = error instanceof BrokerError && error.code === 'partition_unavailable';
   throw isAway ? new BrokerError('catalog_unavailable') : error;

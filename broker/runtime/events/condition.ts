@@ -1,9 +1,9 @@
-/** Something that lasts. What comes and goes within a moment is not reported, neither as a beginning nor as an end. */
+/** Debounces a true-or-false state, so that short changes are not reported. */
 export class Condition {
   readonly #steadyMs: number;
   #isReported = false;
   #beganAt = 0;
-  /** Since when it is seen to be other than what was reported. */
+  /** Since when the observed state has differed from the reported one. */
   #otherSince: number | undefined;
 
   /** `steadyMs`: a change is reported when it has lasted that long. */
@@ -11,7 +11,7 @@ export class Condition {
     this.#steadyMs = steadyMs;
   }
 
-  /** Takes what is seen now. Tells once that it has begun, and once that it has ended. */
+  /** Takes an observation. Returns `began` or `ended` once for each change that has lasted. */
   look(isSo: boolean, now: number): 'began' | 'ended' | undefined {
     if (isSo === this.#isReported) {
       this.#otherSince = undefined;
@@ -30,7 +30,7 @@ export class Condition {
     return this.#isReported;
   }
 
-  /** Since the last beginning, in whole seconds. */
+  /** Whole seconds since the condition last began. */
   seconds(now: number): number {
     return Math.round((now - this.#beganAt) / 1_000);
   }

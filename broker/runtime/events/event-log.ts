@@ -14,7 +14,7 @@ export interface NodeEvent {
   readonly facts: Readonly<Record<string, string | number>>;
 }
 
-/** How far somebody has read the events of one node; `run` is the process that they belong to. */
+/** A reader's position in the events of one node. `run` identifies the node's process. */
 export interface EventPosition {
   readonly run: string;
   readonly next: number;
@@ -44,19 +44,19 @@ export class EventLog {
     this.#run = clock.now().toString(36);
   }
 
-  /** `occurrence`: names what happened where several nodes see it, so that it is listed once. */
+  /** Records an event. Nodes that see the same thing pass the same `occurrence`, so that it is listed once. */
   note<Code extends EventCode>(code: Code, facts: EventFacts<Code>, occurrence?: string): void {
     const id = occurrence === undefined ? `${this.#node}:${this.#run}:${this.#next}` : `${code}:${occurrence}`;
     const { level } = eventTable[code];
     const event = { id, at: this.#clock.now(), node: this.#node, code, level, text: eventText(code, facts), facts };
     this.#next += 1;
     this.#events.push(event);
-    // Now and then, not with each event.
+    // Trimming in bulk avoids a copy for each event.
     if (this.#events.length >= 2 * eventsMax) this.#events = this.#events.slice(-eventsMax);
     this.#write(event);
   }
 
-  /** The events after this position, the newest thousand at most; all of those after a restart. */
+  /** Returns up to 1,000 of the newest events after `position`. A position from before a restart is ignored. */
   since(position?: EventPosition): EventPage {
     const known = position?.run === this.#run ? position.next : 0;
     const count = Math.min(this.#next - known, eventsMax);

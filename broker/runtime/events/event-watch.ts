@@ -10,10 +10,13 @@ export interface ClusterState extends PeerState {
   readonly records: Records | undefined;
 }
 
-/** Events are looked for so often. */
+/** Interval between two comparisons. */
 const lookMs = 250;
 
-/** Compares the state of node and cluster with what it was, and reports what has changed. */
+/**
+ * Finds events by comparing the state of node and cluster with the previous one. So code that notices trouble need not
+ * remember to report it, nothing is reported twice, and an election is one line.
+ */
 export class EventWatch {
   readonly #node: string;
   readonly #events: EventLog;
@@ -29,7 +32,7 @@ export class EventWatch {
     this.#peers = new PeerWatch(node, events);
   }
 
-  /** `cluster`: undefined for a node alone. */
+  /** Reports the changes since the last comparison. `cluster` returns undefined on a single node. */
   tick(now: number, own: () => OwnState, cluster: () => ClusterState | undefined): void {
     if (Math.abs(now - this.#lookedAt) < lookMs) return;
     this.#lookedAt = now;

@@ -2,19 +2,19 @@ import { eventText } from '../../../proto/event-table.ts';
 import { Condition } from './condition.ts';
 import type { EventLog } from './event-log.ts';
 
-/** How a node is at one moment, as far as it can tell by itself. */
+/** A node's view of its own health at one moment. */
 export interface OwnState {
   readonly isCoordinatorReachable: boolean;
   readonly isStoreAway: boolean;
   /** The disk is too full for new messages. */
   readonly isDiskFull: boolean;
-  /** Undefined where the store does not know. */
+  /** Free space in the store, if known. */
   readonly freeBytes: number | undefined;
-  /** Most other nodes have another time. */
+  /** The node's date differs from that of most other nodes. */
   readonly isClockOff: boolean;
   /** Partitions led here that refuse sends because too few copies answer. */
   readonly refusing: number;
-  /** Partitions that were copied anew from other nodes since the process began, and how many are being copied now. */
+  /** Snapshots installed since the process started. `fetching` counts the running ones. */
   readonly fetched: number;
   readonly fetching: number;
 }
@@ -32,14 +32,14 @@ export function warningsOf(state: OwnState): string[] {
 
 const toMiB = (bytes = 0): number => Math.floor(bytes / 2 ** 20);
 
-/** Reports what befalls this node: ZooKeeper, its store, its disk, its clock, and the partitions that it leads. */
+/** Reports this node's own trouble: ZooKeeper, store, disk, clock, and refused sends. */
 export class OwnWatch {
   readonly #events: EventLog;
   readonly #coordinator = new Condition(0);
   readonly #store = new Condition(0);
   readonly #disk = new Condition(0);
   readonly #clock = new Condition(2_000);
-  /** An election, and the first entry of a new leader, take less. */
+  /** Refused sends are reported only when they last longer than an election and the new leader's first commit. */
   readonly #refusing = new Condition(5_000);
   readonly #fetched = new Condition(2_000);
   #fetchedBefore = 0;

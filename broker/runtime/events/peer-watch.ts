@@ -14,16 +14,16 @@ interface KnownPeer {
   /** Id of the node's process. */
   readonly process: string;
   readonly silent: Condition;
-  /** There was a connection to it: one that was not reached yet is not lost. */
+  /** The peer was connected at some time. A peer that is still connecting is not reported as down. */
   wasReached: boolean;
-  /** How often it was lost: gives each time an id of its own. */
+  /** Number of outages so far. It gives each outage its own event id. */
   losses: number;
 }
 
-/** A node that is lost for so long is reported. One that stops leaves the registry sooner. */
+/** A peer is reported as down after this long without a connection. A peer that stops on purpose unregisters sooner. */
 const lostMs = 1_000;
 
-/** Reports other nodes that come and go, and who is the controller. All nodes do, so each occurrence has the same id everywhere. */
+/** Reports peers that join, stop or fail, and controller changes. Every node reports them, with the same event ids. */
 export class PeerWatch {
   readonly #own: string;
   readonly #events: EventLog;
@@ -72,5 +72,8 @@ export class PeerWatch {
   }
 }
 
-/** An incarnation without the number of its session: that changes when ZooKeeper was away, and the process is the same. */
+/**
+ * Strips the session number from an incarnation. The number changes after a ZooKeeper outage, but the process stays the
+ * same.
+ */
 const processOf = (incarnation: string): string => incarnation.slice(0, incarnation.lastIndexOf('-'));

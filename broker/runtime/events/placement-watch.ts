@@ -12,10 +12,12 @@ export type Records = ReadonlyMap<number, VersionedRecord>;
 
 /** Changes of leaders that follow each other within this are reported as one. */
 const settledMs = 1_000;
-/** An election takes less. */
+/** A missing leader is reported after this time, which is longer than an election. */
 const leaderlessMs = 5_000;
 
-/** Reports who leads what, and which copies are behind or move. Only the controller knows all of it, so only it looks. */
+/**
+ * Reports leader changes, and replicas that lag or move. Runs only on the controller, which alone watches all records.
+ */
 export class PlacementWatch {
   readonly #events: EventLog;
   readonly #behind = new Map<string, { readonly condition: Condition; isCatchingUp: boolean }>();
@@ -69,10 +71,10 @@ export class PlacementWatch {
     this.#events.note('leaders_changed', { partitions, leaders: text });
   }
 
-  /** A node that is down has copies that are behind, and begins to catch up when it answers again. */
+  /** Reports when a node with lagging replicas is up and catching up, and when it has caught up. */
   #lookAtCopies(records: readonly PartitionRecord[], member: Member, isUp: boolean, now: number): void {
     const { node: peer } = member;
-    // A copy that moves is on its way, not behind.
+    // The new replicas of a move do not count as lagging.
     const partitions = records.filter(
       ({ replicas, target, inSync }) => target === undefined && replicas.includes(peer) && !isMember(inSync, member),
     ).length;

@@ -7,7 +7,7 @@ import { publishInParts } from '../partition/publish-in-parts.ts';
 import { requireRoomInJournal } from '../store/require-room-in-journal.ts';
 import { packReply, type TravellingReply } from './travelling-reply.ts';
 
-/** What another node asks of this one. Rejects with `BrokerError`. `signal`: the other one does not wait any more. */
+/** Answers the call of another node, or rejects with `BrokerError`. `signal` aborts when the caller stops waiting. */
 export async function answerPeer(
   runtime: NodeRuntime,
   from: string,
@@ -16,7 +16,7 @@ export async function answerPeer(
 ): Promise<PeerAnswer> {
   switch (call.type) {
     case 'request':
-      // The node that was asked first looks at its own journal only.
+      // The forwarding node has only checked its own journal.
       if (call.input.type === 'publish') requireRoomInJournal(runtime);
       return request(ledHere(runtime, call.partition), call.input, signal);
     case 'query':

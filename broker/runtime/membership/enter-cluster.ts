@@ -9,26 +9,29 @@ import type { Clock } from '../time/clock.ts';
 import type { After } from '../time/within-time.ts';
 import { adoptedRecords, storedCluster } from './stored-cluster.ts';
 
-/** A node that is one of several. */
+/** Options of a node that belongs to a cluster. */
 export interface ClusterOptions {
   readonly network: PeerNetwork;
-  /** Where the others reach this node. */
+  /** The address that other nodes use. */
   readonly address: string;
-  /** A new cluster is born when so many nodes live. */
+  /** A new cluster is created when this many nodes have registered. */
   readonly expectNodes: number;
-  /** What a new cluster is. */
+  /** Returns the settings for a new cluster. */
   readonly birth: () => ClusterRecord;
   /** Settings for when this node is the controller; only tests change them. */
   readonly controller?: ControllerSettings | undefined;
 }
 
-/** A name that is taken by another store is tried again: the process that had it may be dead, and its session not over yet. */
+/**
+ * Retry interval while another store holds the node's name. Its process may be dead, with a session that has not
+ * expired yet.
+ */
 const takenAgainMs = 500;
 const takenMs = 30_000;
 
 export interface RegistrationTools {
   readonly name: string;
-  /** Where the others reach this node; '' when there are none. */
+  /** The address that other nodes use; empty for a single node. */
   readonly address: string;
   readonly storage: StorageAdapter;
   readonly coordinator: Coordinator;
@@ -39,11 +42,14 @@ export interface RegistrationTools {
 export interface Registered {
   readonly incarnation: string;
   readonly storageId: string;
-  /** The store has another id now: what it holds may be damaged, or less than was acknowledged from it. */
+  /** The store got a new id, because its data may be damaged or lack acknowledged entries. */
   readonly isDoubtful: boolean;
 }
 
-/** Makes the node and its store known. Rejects with `StorageError` (`in_use`) where either is not this node's. */
+/**
+ * Registers the node and its store. Rejects with `StorageError` (`in_use`) if the name or the store belongs to another
+ * node.
+ */
 export async function registerNode(
   { storageId, bootSequence, boots }: StorageIdentity,
   tools: RegistrationTools,
@@ -84,18 +90,18 @@ export interface JoiningNode {
   readonly name: string;
   readonly storage: StorageAdapter;
   readonly identity: StorageIdentity;
-  /** What the store holds is not relied on any more. */
+  /** The store's data may be damaged or incomplete. */
   readonly isDoubtful: boolean;
   readonly coordinator: Coordinator;
   /** How many nodes are registered now. */
   readonly liveNodes: () => number;
-  /** Resolves with the next news of the coordinator. */
+  /** Resolves at the next event of the coordinator. */
   readonly news: () => Promise<void>;
 }
 
 /**
- * Resolves with the cluster that there is, and waits for one. A store that holds a cluster of its own brings it along where
- * there is none yet; it never mixes with another one: rejects with `StorageError` (`in_use`).
+ * Joins the existing cluster, or creates one when enough nodes have registered. A store with data creates the cluster
+ * from that data at once. Rejects with `StorageError` (`in_use`) if the store belongs to another cluster.
  */
 export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: ClusterOptions): Promise<ClusterRecord> {
   const { name, identity, coordinator, liveNodes, news } = entry;
@@ -116,7 +122,10 @@ export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: C
   }
 }
 
-/** Undefined also where that cannot be read any more, in a store that nobody relies on: its copies are fetched anew. */
+/**
+ * Reads the store's cluster. A corrupt catalog in a doubtful store counts as empty, because its replicas are fetched
+ * again.
+ */
 async function ownCluster({ storage, identity, isDoubtful }: JoiningNode): ReturnType<typeof storedCluster> {
   try {
     return await storedCluster(storage, identity);
@@ -127,7 +136,10 @@ async function ownCluster({ storage, identity, isDoubtful }: JoiningNode): Retur
   }
 }
 
-/** Who copies a store copies the catalog last. In a cluster the others have it. */
+/**
+ * Refuses a store with data but no catalog: `storage copy` copies the catalog last. Only for a single node, which has
+ * no peer to fetch it from.
+ */
 export function refuseUnfinishedCopy({ partitions }: StorageIdentity): void {
   const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);
   if (isThere || partitions.every(({ end }) => end === 0)) return;

@@ -1,16 +1,16 @@
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 
-/** So long a look at the coordinator is not repeated, ms: whoever asks meanwhile shares its answer. */
+/** Minimum time between two reads of one record. Callers in between share the answer. */
 const refreshMs = 100;
 
-/** Who leads which partition, as far as this node has heard. A guess: whoever is asked knows whether it is right. */
+/** This node's cache of partition leaders. It may be stale: a node that no longer leads refuses the call. */
 export class Leaders {
   readonly #coordinator: Pick<Coordinator, 'read'>;
   readonly #now: () => number;
   readonly #records = new Map<number, VersionedRecord>();
   readonly #askedAt = new Map<number, number>();
-  /** Partition → who waits for news of it. */
+  /** Partition → callbacks that wait for its leader. */
   readonly #waiting = new Map<number, Set<() => void>>();
 
   constructor(coordinator: Pick<Coordinator, 'read'>, now: () => number) {
@@ -32,7 +32,7 @@ export class Leaders {
     for (const lookAgain of this.#waiting.get(partition) ?? []) lookAgain();
   }
 
-  /** What is known was wrong, or nothing is known. */
+  /** Reads a partition's record again, because the cached leader is wrong or missing. */
   refresh(partition: number): void {
     if (this.#now() - (this.#askedAt.get(partition) ?? Number.NEGATIVE_INFINITY) < refreshMs) return;
     this.#askedAt.set(partition, this.#now());
@@ -41,14 +41,17 @@ export class Leaders {
     });
   }
 
-  /** This node may serve by now what it was elected for. Very many may wait, and something changes all the time. */
+  /**
+   * Wakes the callers that wait for a partition which this node now serves. It runs at every change and very many may
+   * wait, so the others stay asleep.
+   */
   stirred(isServing: (partition: number) => boolean): void {
     for (const [partition, waiting] of this.#waiting) {
       if (isServing(partition)) for (const lookAgain of waiting) lookAgain();
     }
   }
 
-  /** Calls back with all news of this partition until it is called off, with the function that is returned. */
+  /** Calls back whenever the partition's leader may have changed. Returns a function that unsubscribes. */
   onChange(partition: number, callback: () => void): () => void {
     const waiting = this.#waiting.get(partition) ?? new Set();
     this.#waiting.set(partition, waiting);

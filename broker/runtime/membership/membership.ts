@@ -42,77 +42,80 @@ export interface MembershipOptions {
   readonly cluster: ClusterOptions | undefined;
   readonly clock: Clock;
   readonly hosted: HostedPartitions;
-  /** What this node answers when others ask it. */
+  /** Answers a call that this node makes to itself. */
   answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
   readonly after: After;
-  /** Beside the catalog, once the catalog is known. */
+  /** Number of data partitions. Available once the catalog has been read. */
   readonly partitions: () => number;
   readonly onFailure: (error: Error) => void;
 }
 
 const reportMs = 300;
-/** A node that is lost for so long is reported. */
+/** A lost peer is reported to the controller after this time. */
 const reconnectMs = 100;
 const readAgainMs = 1_000;
 const decideMs = 100;
-/** So long a node that gives its store up tries to say so. */
+/** How long a node tries to mark its failed store at the coordinator. */
 const poisonMs = 3_000;
-/** So long a node that comes waits to hear the time of another one, and of all of them; and so often it looks. */
+/** How long a starting node waits for the first peer's clock. `otherClocksMs` is the wait for all the others. */
 const firstClockMs = 5_000;
 const otherClocksMs = 1_000;
 const clocksAgainMs = 50;
-/** How long it is waited for what the coordinator says of a partition. */
+/** Timeout for reading one partition record. */
 const readMs = 500;
 
-/** Who belongs to the cluster, and what each of them says of itself. */
+/** The nodes of the cluster with their own descriptions, for `cluster status`. */
 export interface ClusterDescription {
-  /** The scheme of its URL. */
+  /** `standalone` or `zookeeper`. */
   readonly coordinator: string;
   readonly isReachable: boolean;
-  /** The node that has the seat. */
+  /** Name of the controller node. */
   readonly controller: string | undefined;
-  /** Of each partition, when all is well: as many as are wanted, or as there are nodes for. */
+  /** Replicas that a healthy partition has: the configured number, limited by the usable nodes. */
   readonly copies: number;
   readonly featureLevel?: number;
-  /** Those that are registered; one that does not answer has no description. */
+  /** Registered nodes. A node that does not answer has no description. */
   readonly nodes: readonly {
     readonly name: string;
     readonly isDraining: boolean;
     readonly description: NodeDescription | undefined;
   }[];
-  /** What was last heard of a partition's record. */
+  /** Returns the last known record of a partition. */
   remembered(partition: number): PartitionRecord | undefined;
 }
 
-/** How a node takes part in a cluster, which may be its own: its session, what it hosts, and whom it can ask. */
+/**
+ * A node's place in its cluster: its session with the coordinator, the replicas that it hosts, and calls to peers. A
+ * single node is a cluster of one.
+ */
 export class Membership {
   readonly leaders: Leaders;
   readonly calls: PeerCalls;
   /** Whether the coordinator answers. */
   isReachable = true;
-  /** Its date differs from that of most nodes: it is to lead nothing. */
+  /** This node's date differs from that of most nodes, so it must not lead. */
   isClockOff = false;
-  /** Once there is a cluster of several nodes. */
+  /** Set once the node has joined a cluster. A single node has no controller. */
   #controller: ControllerDriver | undefined;
   #seat: ControllerSeat | undefined;
   #isClosed = false;
   readonly #options: MembershipOptions;
   readonly #connected = new Set<string>();
-  /** Partitions whose copy is being looked at. */
+  /** Partitions whose replica is being opened. */
   readonly #hosting = new Map<number, Promise<void>>();
   #coordinator: Coordinator | undefined;
   #incarnation = '';
   #storageId = '';
-  /** What the store holds may be damaged, or less than was acknowledged from it. */
+  /** The store may be damaged or lack acknowledged entries. */
   #isDoubtful = false;
   #nodes: RegisteredNodes = new Map();
   #cluster: ClusterRecord | undefined;
-  /** Asked for here. */
+  /** Counts the leader moves requested at this node, for their nonces. */
   #leaderMoves = 0;
   readonly #clockDoubt = new ClockDoubt();
   #reportedAt = Number.NEGATIVE_INFINITY;
   #decidedAt = Number.NEGATIVE_INFINITY;
-  /** Called with every event: whoever waits for one looks again. */
+  /** Callbacks that wait for the next event of the coordinator. */
   readonly #waiting = new Set<() => void>();
 
   constructor(options: MembershipOptions) {
@@ -132,7 +135,7 @@ export class Membership {
     return this.#nodes;
   }
 
-  /** What the catalog of a new cluster has to agree with. */
+  /** The id and partition count from the coordinator. The catalog of a new cluster must use the same. */
   get clusterIdentity(): { id: string; partitions: number } | undefined {
     return this.#cluster && { id: this.#cluster.id, partitions: this.#cluster.partitions };
   }
@@ -161,7 +164,8 @@ export class Membership {
     this.#incarnation = incarnation;
     this.#storageId = storageId;
     this.#isDoubtful = isDoubtful;
-    // After it: until then the coordinator knows the store by an earlier process. Without room the next start does it.
+    // Only after registering: until then the coordinator knows the store by an earlier process. On a full disk the next
+    // start does it.
     if (identity.boots.length > 1) await storage.forgetOlderBoots().catch(ignoreFullDisk);
     if (cluster === undefined) return;
     const registered = { ...identity, storageId };
@@ -170,7 +174,7 @@ export class Membership {
     this.#startController(this.#cluster);
   }
 
-  /** Rejects with `ClockError` where no other node has a time like this one. */
+  /** Waits for the peers' clocks. Rejects with `ClockError` if this node's date is far from all of them. */
   async compareClocks(): Promise<void> {
     if (this.isAlone) return;
     const { after, clock, name } = this.#options;
@@ -188,7 +192,7 @@ export class Membership {
     await this.#host(catalogPartition, (await this.#read(catalogPartition)) ?? this.leaders.record(catalogPartition));
   }
 
-  /** Every partition of which this node is to have a replica. */
+  /** Opens a replica of every partition that is placed on this node. */
   async hostPlaced(): Promise<void> {
     let records = await this.#readAll();
     while (records === undefined && !this.#isClosed) records = await this.#readAll();
@@ -217,11 +221,11 @@ export class Membership {
     const now = this.#options.clock.steady();
     this.#controller?.disconnected(node, now);
     this.#options.hosted.tell({ type: 'disconnected', node });
-    // Whoever leads next is elected when enough have said so; one that only connects anew is back before.
+    // Elections wait for reports, so report soon. The short delay lets a peer reconnect first.
     this.#reportedAt = Math.min(this.#reportedAt, now - reportMs + reconnectMs);
   }
 
-  /** `own`: what this node says of itself. */
+  /** Collects the descriptions of all nodes. `own` is this node's. */
   async describe(own: NodeDescription): Promise<ClusterDescription> {
     const { name } = this.#options;
     const others = [...this.#nodes].filter(([node]) => node !== name);
@@ -265,7 +269,7 @@ export class Membership {
     if (outcome !== 'done') throw coordinatorAway();
   }
 
-  /** The node gives up what it leads and keeps, or does so no longer. Rejects with `BrokerError`. */
+  /** Starts or cancels the drain of a node. Rejects with `BrokerError`. */
   async setDraining(node: string, isDraining: boolean): Promise<void> {
     if (this.isAlone) throw new BrokerError('node_alone');
     if (!this.#nodes.has(node)) throw new BrokerError('node_not_found');
@@ -276,7 +280,7 @@ export class Membership {
     if (outcome === 'unknown') throw new BrokerError('outcome_unknown');
   }
 
-  /** Another node leads a partition from now on, which is preferred there. Rejects with `BrokerError`. */
+  /** Makes `node` the leader and the preferred replica of a partition. Rejects with `BrokerError`. */
   async moveLeader(partition: number, node: string): Promise<void> {
     const { coordinator } = this;
     if (this.isAlone) throw new BrokerError('node_alone');
@@ -290,12 +294,12 @@ export class Membership {
     });
   }
 
-  /** By a node, to whoever has the seat of the controller. */
+  /** Passes a node's report to the controller, if it runs here. */
   reported(node: string, report: NodeReport): void {
     this.#controller?.reported(node, { ...report, at: this.#options.clock.steady() });
   }
 
-  /** What a partition that is led here can take, where this node's store has so much room. */
+  /** Returns the disk space that a partition led here can use on its replicas. `own` is this node's free space. */
   readonly roomFor = (partition: number, own: number): number => {
     const known = this.leaders.record(partition);
     const vitals = this.#options.cluster?.network.vitals;
@@ -305,7 +309,10 @@ export class Membership {
     return roomForEntries(own, this.#options.name, { inSync: inSync.map(({ node }) => node), minInSync }, freeOf);
   };
 
-  /** `isFull`: the disk of this node takes no more messages. */
+  /**
+   * Runs the controller and sends this node's report when they are due. `isFull`: this node's disk takes no more
+   * messages.
+   */
   tick(now: number, isFull: boolean): void {
     if (now - this.#decidedAt >= decideMs) {
       this.#decidedAt = now;
@@ -318,11 +325,11 @@ export class Membership {
     if (seat === undefined) return;
     const health = { at: now, unreachable: this.#unreachable, isClockOff: this.isClockOff, isFull };
     const report = nodeReport(this.#options.hosted, health);
-    // A controller that cannot be asked hears of it the next time.
+    // A lost report is replaced by the next one.
     this.calls.ask(seat.node, { type: 'report', report }).catch(() => undefined);
   }
 
-  /** Nobody relies on this store any more; resolves when that is known, or cannot be made known in time. */
+  /** Marks this node's store as failed at the coordinator. Resolves when that is done, or after a timeout. */
   async poison(): Promise<void> {
     const coordinator = this.#coordinator;
     if (coordinator !== undefined) {
@@ -330,7 +337,7 @@ export class Membership {
     }
   }
 
-  /** At once for the others; resolves when what they were answered is on its way. */
+  /** Leaves the cluster at once. Resolves when finished answers have been sent to the peers. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#coordinator?.close();
@@ -354,7 +361,7 @@ export class Membership {
   /** Resolves with the next event of the coordinator. */
   readonly #nextEvent = (): Promise<void> => new Promise((resolve) => this.#waiting.add(resolve));
 
-  /** From now on this node runs for the seat of the controller, and decides while it has it. */
+  /** Starts the driver that acts as the controller whenever this node is chosen. */
   #startController(cluster: ClusterRecord): void {
     const { clock, cluster: options } = this.#options;
     const handOver = ({ partition, handsOver }: Decision, goOn: () => void) => {
@@ -370,7 +377,10 @@ export class Membership {
     this.#controller.hear({ type: 'controller', seat: this.#seat }, now);
   }
 
-  /** Once, however many ask at the same time: what one has read of a doubtful copy another one would remove. */
+  /**
+   * Opens a replica once, even for concurrent callers. A second run could delete a doubtful replica that the first has
+   * just read.
+   */
   #host(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
     const { hosted } = this.#options;
     if (hosted.runnerOf(partition) !== undefined) return Promise.resolve();
@@ -394,7 +404,7 @@ export class Membership {
     };
     await hosted.host(partition, identity, state);
     const runner = hosted.runnerOf(partition)!;
-    // What was told before there was anybody to hear it is not told again.
+    // The new runner has missed the earlier events, so it gets the current state.
     runner.tellReplica({ type: 'registered', incarnation: this.#incarnation });
     for (const node of this.#connected) runner.tellReplica({ type: 'connected', node });
     this.coordinator.watch(partition);
@@ -406,7 +416,10 @@ export class Membership {
     return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (answer) => this.coordinator.read(partition, true, answer));
   }
 
-  /** A doubtful copy is fetched anew where others have it; the only one is kept, whatever it is worth. */
+  /**
+   * Reads a replica's stored state. A doubtful replica is deleted first if another member has the data. The only copy
+   * is always kept.
+   */
   async #stateOf(partition: number, versioned: VersionedRecord | undefined): Promise<PartitionState | undefined> {
     const { storage, name } = this.#options;
     const isElsewhere = versioned?.record.inSync.some(({ node }) => node !== name);
@@ -444,7 +457,7 @@ export class Membership {
         break;
       case 'controller':
         this.#seat = event.seat;
-        // A new controller elects when it has heard how far the logs go.
+        // Report at once: a new controller needs the log ends before it can elect.
         this.#reportedAt = Number.NEGATIVE_INFINITY;
         break;
     }

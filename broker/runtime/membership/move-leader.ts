@@ -4,22 +4,25 @@ import { chooseLeader } from '../../core/controller/elect-leader.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 
-/** Of one partition: what a change of its leader needs from the node that was asked for it. */
+/** The operations that `moveLeader` needs for one partition. */
 export interface LeaderChange {
   readonly nodes: () => RegisteredNodes;
-  /** As it is now; undefined when nobody can say. */
+  /** Reads the current record; undefined if the coordinator does not answer. */
   readonly read: () => Promise<VersionedRecord | undefined>;
-  /** Asks a leader for its leases; resolves when it has written them down, or when that takes too long. */
+  /** Asks the leader to write its leases to the log. Resolves when it has, or after a timeout. */
   readonly handOver: (leader: string) => Promise<unknown>;
   readonly propose: (proposal: Proposal) => Promise<ProposalOutcome>;
-  /** A new one each time. */
+  /** Returns a unique value at each call. */
   readonly nonce: () => string;
 }
 
-/** The record may change meanwhile, say because a copy has come into sync: then it is looked at anew, so often at most. */
+/**
+ * Limit of attempts. A proposal is refused when the record has changed meanwhile, for example because a replica caught
+ * up.
+ */
 const triesMax = 5;
 
-/** Lets this node lead; nothing happens when it does already. Rejects with `BrokerError`. */
+/** Makes `node` the leader, unless it already is. Rejects with `BrokerError`. */
 export async function moveLeader(node: string, change: LeaderChange): Promise<void> {
   for (let tries = 0; tries < triesMax; tries++) {
     const versioned = await change.read();
@@ -37,7 +40,7 @@ async function tryToMove(node: string, versioned: VersionedRecord, change: Leade
   if (live === undefined) throw new BrokerError('node_not_found');
   const { leader = '', leaderIncarnation } = versioned.record;
   const incarnation = nodes.get(leader)?.incarnation;
-  // To elect one is the controller's: it waits for those who may have more.
+  // Only the controller replaces a dead leader, because it waits for replicas that may have longer logs.
   if (incarnation === undefined || incarnation !== leaderIncarnation) throw new BrokerError('partition_unavailable');
   if (leader === node) return 'done';
   const proposal = chooseLeader(versioned, node, live, change.nonce());

@@ -2,9 +2,9 @@ import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { EventPage } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
-/** What a node is, for people and clients. */
+/** Facts about a node for operators and clients. */
 export interface NodeAbout {
-  /** Where clients reach it; empty until it listens. */
+  /** The URL for clients; empty until the node listens. */
   readonly address: string;
   readonly version: string;
   /** ms since 1970. */
@@ -16,24 +16,24 @@ export interface LedPartition {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly string[];
-  /** Where its replicas move. */
+  /** The replicas after the running move, if there is one. */
   readonly target: readonly string[] | undefined;
   readonly inSync: readonly string[];
   readonly minInSync: number;
   readonly highWatermark: number;
   readonly logEnd: number;
-  /** Follower → how many entries its disk lacks. One that has said nothing yet is not named. */
+  /** Follower → entries that it lags behind. A follower that has not answered yet is absent. */
   readonly behind: ReadonlyMap<string, number>;
 }
 
-/** What a node says of itself to the others. */
+/** A node's answer to the `describe` call. */
 export interface NodeDescription extends NodeAbout {
-  /** In its store; undefined where nobody knows, and of a node that is too old to say so. */
+  /** Free space in the node's store; undefined if unknown, or if the node is too old to report it. */
   readonly freeBytes: number | undefined;
   /** The highest feature level that the node offers. Nodes of the first release leave it out. */
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
-  /** Where they were asked for; older nodes have none. */
+  /** The node's events, if the call asked for them. Older nodes send none. */
   readonly events?: EventPage;
 }
 
@@ -49,7 +49,7 @@ export function describeNode({ all }: HostedPartitions, about: Omit<NodeDescript
   return { ...about, led };
 }
 
-/** What a node tells the controller now and then: how far its copies go, and which of them can do nothing more as leaders. */
+/** Builds the report for the controller: the end of each log, and the partitions in which this leader cannot commit. */
 export function nodeReport(
   { all }: HostedPartitions,
   seen: Pick<NodeReport, 'at' | 'unreachable' | 'isClockOff' | 'isFull'>,

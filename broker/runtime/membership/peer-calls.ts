@@ -5,29 +5,29 @@ import { type After, withinTime } from '../time/within-time.ts';
 import type { Leaders } from './leaders.ts';
 import type { NodeDescription } from './node-description.ts';
 
-/** A leader that is to hand its leases over is not waited for any longer. */
+/** How long a leader gets to write down its leases. */
 const handOverMs = 1_000;
-/** A node that does not describe itself in this time is said not to live. */
+/** A node that does not describe itself within this time counts as down. */
 const describeMs = 1_000;
-/** How long a caller waits to hear who leads a partition. */
+/** How long a call waits for a partition to get a leader. */
 const leaderWaitMs = 500;
 
 const neverAborted = new AbortController().signal;
 
 export interface PeerCallTools {
-  /** Of this node. */
+  /** This node's name. */
   readonly name: string;
   readonly leaders: Leaders;
-  /** Undefined: there are no others. */
+  /** Undefined on a single node. */
   readonly network: PeerNetwork | undefined;
   readonly after: After;
   /** Whether this node leads the partition, and has begun to serve it. */
   isServing(partition: number): boolean;
-  /** What this node answers when others ask it. */
+  /** Answers a call that this node makes to itself. */
   answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
 }
 
-/** What a node asks of the others, and whom. */
+/** Sends calls to a named node or to a partition's leader, which may be this node. */
 export class PeerCalls {
   readonly #tools: PeerCallTools;
 
@@ -44,8 +44,8 @@ export class PeerCalls {
   }
 
   /**
-   * Asks the node that leads a partition. Rejects with a `BrokerError`: its own, `partition_unavailable` when it was not
-   * asked, `outcome_unknown` when it may have done what it was asked.
+   * Calls a partition's leader. Rejects with the leader's `BrokerError`, with `partition_unavailable` if the call was
+   * not received, or with `outcome_unknown` if it may have taken effect.
    */
   async askLeader(partition: number, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
     const leader = await this.#leaderOf(partition);
@@ -59,7 +59,7 @@ export class PeerCalls {
     }
   }
 
-  /** Resolves when the leader has written its leases down, or does not in time. */
+  /** Asks a leader to write its leases to the log. Resolves when it has, or after a timeout. */
   async handOver(leader: string, partition: number): Promise<void> {
     const asked = this.ask(leader, { type: 'handOver', partition });
     await withinTime(this.#tools.after, handOverMs, (answer) => asked.then(answer, answer));
@@ -74,7 +74,10 @@ export class PeerCalls {
     return description as NodeDescription | undefined;
   }
 
-  /** Rejects with `partition_unavailable` when nobody leads it, nor will soon. */
+  /**
+   * Returns the partition's leader, after a short wait if necessary. Rejects with `partition_unavailable` if there is
+   * none.
+   */
   async #leaderOf(partition: number): Promise<string> {
     const { leaders } = this.#tools;
     if (this.#mayAsk(partition)) return leaders.of(partition)!;
@@ -88,7 +91,7 @@ export class PeerCalls {
     return leaders.of(partition)!;
   }
 
-  /** Somebody leads it; this node, which has just been elected, when it knows all that was committed. */
+  /** Whether the partition has a leader to call. This node counts only once it serves the partition. */
   #mayAsk(partition: number): boolean {
     const { name, leaders, isServing } = this.#tools;
     const leader = leaders.of(partition);

@@ -8,7 +8,7 @@ import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 
 const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };
 
-/** The cluster that a store belongs to, as its copy of the catalog says; undefined: it holds nothing yet. */
+/** Reads from a store's catalog which cluster it belongs to; undefined for an empty store. */
 export async function storedCluster(
   storage: StorageAdapter,
   { partitions }: StorageIdentity,
@@ -24,7 +24,7 @@ export async function storedCluster(
   return clusterInLog(storage, checkpoint?.offset ?? 0, state.end);
 }
 
-/** It is among the first entries. */
+/** Searches the catalog's log for the entry that defines the cluster. It is among the first entries. */
 async function clusterInLog(storage: StorageAdapter, start: number, end: number): Promise<ClusterRecord | undefined> {
   for (let from = start; from < end; ) {
     const rows = await storage.read(catalogPartition, from, end, readLimit);
@@ -42,8 +42,8 @@ async function clusterInLog(storage: StorageAdapter, start: number, end: number)
 }
 
 /**
- * The records of a cluster that a node begins which was one by itself: it has the only copy of everything, and the number of
- * members that must acknowledge rises as others join (design.md §11.2).
+ * Builds the partition records for a single node that becomes a cluster. It has the only replica of everything, so
+ * `minInSync` starts at 1 and rises as other nodes catch up (docs/replication.md, rule 19).
  */
 export function adoptedRecords(
   { partitions, minInSync }: SharedCluster,

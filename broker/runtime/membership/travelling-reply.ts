@@ -4,11 +4,11 @@ import type { Grant } from '../../core/dispatch/group-dispatcher.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 
 interface TravellingGrant extends Omit<Grant, 'message'> {
-  /** As it is encoded in the log. */
+  /** The message, encoded as in the log. */
   readonly message: Uint8Array;
 }
 
-/** A reply as plain data: messages are encoded, and only where there are some. */
+/** A partition's reply in the form that is sent to another node: plain data, with received messages encoded. */
 export type TravellingReply =
   | Exclude<ReplyValue, { type: 'received' }>
   | { readonly type: 'received'; readonly grants: readonly TravellingGrant[] };

@@ -2,7 +2,10 @@
 export interface Clock {
   /** The date, ms since 1970. It may be set back or ahead: compare it with dates only. */
   now(): number;
-  /** Runs evenly, whatever is done to the machine's clock, ms: measure spans with it. Means nothing to another process. */
+  /**
+   * Monotonic time in ms, for measuring durations. It ignores changes of the machine's clock, and is valid only in this
+   * process.
+   */
   steady(): number;
   /** How far `now()` is ahead of `steady()`, ms: changes when the date is set. */
   readonly setBy: number;
@@ -10,9 +13,9 @@ export interface Clock {
   every(intervalMs: number, callback: () => void): () => void;
 }
 
-/** The clocks of the machine, as it has them. */
+/** The operating system's clocks, uncorrected. */
 export interface MachineClock extends Pick<Clock, 'steady' | 'every'> {
-  /** ms since 1970. Anybody may set it, at any time. */
+  /** The machine's date, ms since 1970. It can jump at any time. */
   date(): number;
 }
 

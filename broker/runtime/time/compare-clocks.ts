@@ -3,27 +3,29 @@ export type ClockLeads = readonly number[];
 
 /** How far the clocks of another node are ahead of this node's date, ms. */
 export interface PeerClock {
-  /** The date that it gives to messages. */
+  /** Lead of the date that the peer gives to messages. */
   readonly clockLeadMs: number;
-  /** The clock of its machine: another one after that was set, until the node follows it. */
+  /**
+   * Lead of the peer's machine clock. It differs from `clockLeadMs` after a jump that the peer has not followed yet.
+   */
   readonly machineLeadMs: number;
 }
 
-/** The node must not start: no other node has its time. The message is one sentence for the operator. */
+/** Stops the start of a node whose date is far from all others. The message is one sentence for the operator. */
 export class ClockError extends Error {
   override readonly name = 'ClockError';
 }
 
-/** Clocks that differ by less say the same time. */
+/** Clocks count as equal up to this difference. */
 export const agreeMs = 2_000;
-/** A clock that differs by more did not drift: it was never set. */
+/** A larger difference cannot be drift: the clock is set wrong. */
 const wrongMs = 60_000;
-/** Nodes that all follow a jump do so within this time. */
+/** When all nodes follow a clock jump, they do so within this time. */
 const togetherMs = 5_000;
 
 /**
- * Whether a node may follow its machine's clock, which is `byMs` ahead of the node's date: when more than half of the other
- * nodes have that date, or when the jump `hasLasted` and more than half of all machines have it, this one among them.
+ * Whether a node may follow its machine's clock, which is `byMs` ahead of the node's date. It may if most other nodes
+ * already use that date. It also may if the jump `hasLasted` and most machines, this one included, show it.
  */
 export function isShared(byMs: number, peers: readonly PeerClock[], hasLasted: boolean): boolean {
   const agreeing = (leads: ClockLeads) => leads.length - differing(leads, agreeMs);
@@ -32,16 +34,19 @@ export function isShared(byMs: number, peers: readonly PeerClock[], hasLasted: b
   return dates * 2 > peers.length || (hasLasted && machines * 2 > peers.length + 1);
 }
 
-/** Whether more than half of all nodes have another time than this one. */
+/** Whether this node's date differs from that of more than half of all nodes. */
 export function isClockOff(leads: ClockLeads): boolean {
   return differing(leads, agreeMs) * 2 > leads.length + 1;
 }
 
-/** Whether a node has had another time than most for a while: then it leads nothing, for leaders date messages. */
+/**
+ * Detects that a node's date has differed from most others for a while. The node must then not lead, because leaders
+ * date messages.
+ */
 export class ClockDoubt {
   #since: number | undefined;
 
-  /** `now`: of the steady clock. */
+  /** `now` is monotonic time. */
   isOff(leads: ClockLeads, now: number): boolean {
     this.#since = isClockOff(leads) ? (this.#since ?? now) : undefined;
     return this.#since !== undefined && now - this.#since >= togetherMs;
@@ -49,8 +54,8 @@ export class ClockDoubt {
 }
 
 /**
- * Why a node must not start with this clock: no other node has a time like it. Where two nodes differ nobody knows which of
- * them is wrong, and the one that starts is refused.
+ * Returns why the node must not start, if its date is far from that of every peer. With two nodes it is unknown which
+ * one is wrong, so the starting one is refused.
  */
 export function reasonAgainstClock(leads: ClockLeads): string | undefined {
   if (leads.length === 0 || differing(leads, wrongMs) < leads.length) return undefined;

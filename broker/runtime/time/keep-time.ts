@@ -4,7 +4,7 @@ import type { NodeClock } from './node-clock.ts';
 
 const lookMs = 1_000;
 
-/** Has the node's date follow the machine's clock, and reports when that was set. Returns the stop. */
+/** Lets the node's date follow the machine's clock, and reports jumps as events. Returns a function that stops it. */
 export function keepTime(
   clock: NodeClock,
   membership: Pick<Membership, 'peerClocks'>,
@@ -18,7 +18,7 @@ export function keepTime(
   });
 }
 
-/** `60 min ahead` */
+/** Formats a jump, such as `60 min ahead`. */
 function changeOf(byMs: number): string {
   const seconds = Math.round(Math.abs(byMs) / 1_000);
   const amount = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;

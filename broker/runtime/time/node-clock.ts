@@ -1,9 +1,9 @@
 import { type Clock, type MachineClock, machineClock } from './clock.ts';
 import { agreeMs, isShared, type PeerClock } from './compare-clocks.ts';
 
-/** Readings of the machine's two clocks differ by so much without anybody setting one. */
+/** Normal jitter between the machine's date and its monotonic clock. */
 const jitterMs = 100;
-/** A jump must last so long: a clock that was set wrong is often corrected within seconds. */
+/** A jump is followed only after this time, because a wrongly set clock is often corrected within seconds. */
 const lastingMs = 60_000;
 
 /** The node's reaction to a jump of the machine's clock, which is `byMs` ahead of the node's date. */
@@ -13,8 +13,8 @@ export interface ClockNews {
 }
 
 /**
- * The time of a node. Its date goes on evenly when the machine's clock is set, and follows it later: messages expire by the
- * date, so a clock that was set wrong must not end them all.
+ * The clock of a node. Its date continues evenly when the machine's clock jumps, and follows later. Messages expire by
+ * the date, so a clock that is wrong for a moment must not expire them all.
  */
 export class NodeClock implements Clock {
   readonly #machine: MachineClock;

@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-/** Calls back once, when `delayMs` are over; returns the way to call it off. */
+/** Calls back once after `delayMs`. Returns a function that cancels the timer. */
 export type After = (delayMs: number, callback: () => void) => () => void;
 
 export function afterOn(clock: Clock): After {

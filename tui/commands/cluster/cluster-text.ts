@@ -5,7 +5,7 @@ import { details } from '../print/view.ts';
 type Node = Cluster['nodes'][number];
 type Partition = Cluster['partitions'][number];
 
-/** The whole map for a person; a line for each partition that is `listed`. */
+/** Formats the cluster's status, with one line for each partition that `listed` accepts. */
 export function clusterText(cluster: Cluster, listed: (partition: Partition) => boolean): string {
   const { id, coordinator, coordinatorReachable, controller, nodes, partitions, storage } = cluster;
   const reach = coordinatorReachable

@@ -36,7 +36,7 @@ export const events = defineCommand({
   view: ({ follow }) => (follow ? text(line) : eventTable),
   async *run({ options: { follow }, context }) {
     const client = await context.client();
-    // Several nodes may report the same, one a little later than the other.
+    // Several nodes may report the same event, in different pages.
     const shown = new Set<string>();
     let cursor: string | undefined;
     for (;;) {

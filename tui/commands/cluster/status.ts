@@ -46,7 +46,10 @@ export const status = defineCommand({
   },
 });
 
-/** What is worth showing again: not that traffic flows. */
+/**
+ * Summarises the parts of the status whose change is worth showing. Log positions are left out, because all traffic
+ * changes them.
+ */
 function shapeOf({ nodes, partitions, controller, coordinatorReachable, storage: { full } }: Cluster): string {
   const places = partitions.map(({ leader, leaderEpoch, replicas, target }) => {
     return [leader, leaderEpoch, replicas.map(({ node, inSync }) => [node, inSync]), target];

@@ -3,7 +3,7 @@ import type { CallOptions } from '../../client/client.ts';
 import { askPatiently } from '../../client/redrive-at-rate.ts';
 import type { CommandContext } from '../command.ts';
 
-/** A node has so long to answer before another one is asked, unless --timeout says otherwise. */
+/** Time after which another node is asked, unless --timeout is given. */
 const answerMs = 5_000;
 
 /** Repeats a call while nodes are slow, down or starting, for commands that watch a cluster in trouble. */

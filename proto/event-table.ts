@@ -15,7 +15,10 @@ export const eventTable = {
     text: 'ZooKeeper cannot be reached. Messages are still sent and received, but a node that fails now is not replaced.',
   },
   coordinator_back: { level: 'info', text: 'ZooKeeper answers again, after {seconds} s.' },
-  controller_changed: { level: 'info', text: 'Node {peer} is the controller now: it decides who leads what.' },
+  controller_changed: {
+    level: 'info',
+    text: 'Node {peer} is the controller now: it elects leaders and places copies.',
+  },
   feature_level_raised: {
     level: 'info',
     text: 'The feature level is now {featureLevel}. Releases that do not understand it can no longer run on this data.',
@@ -23,6 +26,10 @@ export const eventTable = {
   node_joined: { level: 'info', text: 'Node {peer} has joined the cluster.' },
   node_left: { level: 'info', text: 'Node {peer} has stopped.' },
   node_down: { level: 'warn', text: 'Node {peer} is down: it does not answer.' },
+  node_paused: {
+    level: 'warn',
+    text: 'This node did not run for {seconds} s: it was frozen, or its machine is overloaded.',
+  },
   node_back: { level: 'info', text: 'Node {peer} answers again.' },
   node_catching_up: {
     level: 'info',
@@ -42,7 +49,7 @@ export const eventTable = {
   copies_moved: { level: 'info', text: 'No copies are moving any more.' },
   copies_fetched: {
     level: 'info',
-    text: 'Partitions that this node copied anew from others, because too much was missing here: {partitions}.',
+    text: 'Partitions that this node copied in full from other nodes, because it was too far behind: {partitions}.',
   },
   sends_refused: {
     level: 'error',
@@ -53,12 +60,12 @@ export const eventTable = {
   store_back: { level: 'info', text: 'The store answers again, after {seconds} s.' },
   disk_full: {
     level: 'error',
-    text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages; where another copy has room that one leads. Receiving still works.',
+    text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and copies with free space take over as leaders. Receiving still works.',
   },
-  disk_has_room: { level: 'info', text: 'The disk has room again: {freeMiB} MiB are free.' },
+  disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
   clock_set: {
     level: 'warn',
-    text: 'The clock of this machine was set {change}. This node keeps its time for now: it follows a clock that stays so for a minute, and in a cluster only when most machines have the same time. If the clock is wrong, set it right.',
+    text: 'The clock of this machine was set {change}. This node keeps its time for now. It follows the clock after a minute, in a cluster only if most machines agree. If the clock is wrong, correct it.',
   },
   clock_followed: { level: 'info', text: 'This node follows the clock of its machine, which was set {change}.' },
   clock_restored: { level: 'info', text: 'The clock of this machine shows the time of this node again.' },
@@ -75,6 +82,26 @@ export const eventTable = {
 } as const satisfies Readonly<Record<string, EventKind>>;
 
 export type EventCode = keyof typeof eventTable;
+
+/** Section of docs/troubleshooting.md → the events that it explains. */
+const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
+  'node-down': ['node_joined', 'node_left', 'node_down', 'node_paused', 'node_back'],
+  'zookeeper-is-unreachable': ['coordinator_away', 'coordinator_back'],
+  'sends-are-refused': ['sends_refused', 'sends_accepted', 'leaders_missing', 'leaders_complete'],
+  'copies-are-missing': ['node_catching_up', 'node_in_sync', 'copies_moving', 'copies_moved', 'copies_fetched'],
+  'leaders-change': ['leaders_changed', 'controller_changed'],
+  'the-disk-is-full': ['disk_full', 'disk_has_room'],
+  'the-store-is-slow-or-away': ['store_away', 'store_back'],
+  'the-clock-is-wrong': ['clock_set', 'clock_followed', 'clock_restored', 'clock_off', 'clock_right'],
+  'a-certificate-is-refused': ['certificate_renewed', 'certificate_refused'],
+  'a-feature-needs-an-upgrade': ['feature_level_raised'],
+};
+
+/** Returns the link, relative to docs/, to the advice for an event. */
+export function eventHelp(code: string): string | undefined {
+  const section = Object.keys(helpSections).find((name) => helpSections[name]!.includes(code as EventCode));
+  return section && `troubleshooting.md#${section}`;
+}
 
 type NamesIn<Text extends string> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never;
 

@@ -26,6 +26,7 @@ interface OwnSeat {
   readonly controllerEpoch: number;
   /** True once all partition records have been read. */
   isReady: boolean;
+  firstRecords?: ReadonlyMap<number, VersionedRecord>;
   /** Partitions with a proposal in flight. */
   readonly asked: Set<number>;
 }
@@ -64,6 +65,11 @@ export class ControllerDriver {
   /** Records of all partitions; undefined unless this node is the controller and has read them. */
   get records(): ReadonlyMap<number, VersionedRecord> | undefined {
     return this.#seat?.isReady ? this.#seat.controller.records : undefined;
+  }
+
+  /** The records as they were before this controller decided anything. */
+  get firstRecords(): ReadonlyMap<number, VersionedRecord> | undefined {
+    return this.#seat?.firstRecords;
   }
 
   /** Sets this node's incarnation. Call it for the first session; later sessions arrive as events. */
@@ -165,6 +171,7 @@ export class ControllerDriver {
     this.#options.coordinator.readAll((records) => {
       for (const [partition, versioned] of records) seat.controller.recordRead(partition, versioned, this.#now);
       seat.isReady = true;
+      seat.firstRecords ??= records;
     });
   }
 

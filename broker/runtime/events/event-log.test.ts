@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { eventHelp, eventTable } from '../../../proto/event-table.ts';
 import { EventLog, type NodeEvent } from './event-log.ts';
 
 const clock = { now: () => 1_000 };
@@ -43,6 +44,10 @@ test('the newest thousand are kept', () => {
   const { events } = log.since();
   assert.is(events.length, 1_000);
   assert.equal([events[0]!.facts.seconds, events.at(-1)!.facts.seconds], [2_500, 3_499]);
+});
+
+test('every event has a section in the troubleshooting page', () => {
+  for (const code of Object.keys(eventTable)) assert.ok(eventHelp(code), code);
 });
 
 test.run();

@@ -25,9 +25,11 @@ const registered = (name: string, run = 1): [string, RegisteredNode] => [
 function ledBy(leader: string, inSync: readonly string[], replicas = ['n1', 'n2', 'n3']): VersionedRecord {
   const members = inSync.map((node) => ({ node, storageId: node }));
   const record = { leader, leaderIncarnation: `${leader}-1-1`, leaderEpoch: 1, inSync: members, replicas } as const;
-  const rest = { target: undefined, minInSync: 2, minInSyncWanted: 2, uncleanSince: undefined, nonce: '' };
+  const rest = { target: undefined, minInSync: 2, minInSyncWanted: 2, nonce: '' };
   return { version: 1, record: { ...record, ...rest } };
 }
+
+const evenlyLed = () => new Map([1, 2, 3].map((id) => [id, ledBy(`n${id}`, ['n1', 'n2', 'n3'])]));
 
 /** What node n1 reports, which is the controller of three nodes and sees them in one state after the other. */
 class Story {
@@ -36,7 +38,8 @@ class Story {
     nodes: new Map(['n1', 'n2', 'n3'].map((name) => registered(name))),
     connected: new Set(['n2', 'n3']),
     seat: { node: 'n1', incarnation: 'n1-1-1', controllerEpoch: 1 },
-    records: new Map([1, 2, 3].map((id) => [id, ledBy(`n${id}`, ['n1', 'n2', 'n3'])])),
+    records: evenlyLed(),
+    firstRecords: evenlyLed(),
   };
   readonly #events = new EventLog('n1', { now: () => 0 });
   readonly #watch = new EventWatch('n1', this.#events);
@@ -45,6 +48,10 @@ class Story {
 
   constructor() {
     this.pass(5_000);
+  }
+
+  freeze(ms: number): void {
+    this.#now += ms;
   }
 
   /** Gives the texts of what was reported meanwhile. */
@@ -88,7 +95,7 @@ test('trouble of the node itself is reported once when it begins and once when i
   assert.equal(story.pass(30_000), [
     'ZooKeeper answers again, after 30 s.',
     'The store answers again, after 30 s.',
-    'The disk has room again: 1048576 MiB are free.',
+    'The disk has space again: 1048576 MiB are free.',
     'All partitions that this node leads accept sends again.',
   ]);
 });
@@ -142,6 +149,32 @@ test('partitions that nobody can lead are reported after the time that an electi
     'Node n2 is catching up. Partitions of which its copy is behind: 1.',
   ]);
   assert.match(story.pass(3_000).join(), /^Partitions without a leader: 1\. /);
+});
+
+test('a node that was frozen reports its own pause, and only the trouble that outlasts it', () => {
+  const story = new Story();
+  story.freeze(20_000);
+  story.own = { ...quiet, isStoreAway: true, isCoordinatorReachable: false };
+  story.state = { ...story.state, connected: new Set() };
+  assert.equal(story.pass(2_000), ['This node did not run for 20 s: it was frozen, or its machine is overloaded.']);
+  story.own = quiet;
+  story.state = { ...story.state, connected: new Set(['n2']) };
+  assert.equal(story.pass(5_000), ['Node n3 is down: it does not answer.']);
+});
+
+test('a new controller reports the elections that it held before its first comparison', () => {
+  const story = new Story();
+  const records = evenlyLed().set(3, ledBy('n1', ['n1', 'n2', 'n3']));
+  story.state = { ...story.state, firstRecords: evenlyLed(), records };
+  assert.match(story.pass(3_000).join(), /^Partitions with a new leader: 1\. /);
+});
+
+test('the controller is reported only when it is another node than before', () => {
+  const story = new Story();
+  story.state = { ...story.state, seat: { node: 'n1', incarnation: 'n1-1-2', controllerEpoch: 2 } };
+  assert.equal(story.pass(1_000), []);
+  story.state = { ...story.state, seat: { node: 'n2', incarnation: 'n2-1-1', controllerEpoch: 3 } };
+  assert.match(story.pass(1_000).join(), /^Node n2 is the controller now/);
 });
 
 test.run();

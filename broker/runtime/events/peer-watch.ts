@@ -28,7 +28,7 @@ export class PeerWatch {
   readonly #own: string;
   readonly #events: EventLog;
   #peers: Map<string, KnownPeer> | undefined;
-  #controllerEpoch: number | undefined;
+  #controller: string | undefined;
 
   constructor(own: string, events: EventLog) {
     this.#own = own;
@@ -64,9 +64,9 @@ export class PeerWatch {
   }
 
   #lookAtSeat(seat: ControllerSeat | undefined): void {
-    if (seat === undefined || seat.controllerEpoch === this.#controllerEpoch) return;
-    const isFirst = this.#controllerEpoch === undefined;
-    this.#controllerEpoch = seat.controllerEpoch;
+    if (seat === undefined || seat.node === this.#controller) return;
+    const isFirst = this.#controller === undefined;
+    this.#controller = seat.node;
     if (isFirst && seat.node !== this.#own) return;
     this.#events.note('controller_changed', { peer: seat.node }, String(seat.controllerEpoch));
   }

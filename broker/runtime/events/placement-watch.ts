@@ -19,16 +19,20 @@ const leaderlessMs = 5_000;
  * Reports leader changes, and replicas that lag or move. Runs only on the controller, which alone watches all records.
  */
 export class PlacementWatch {
+  readonly firstRecords: Records;
   readonly #events: EventLog;
   readonly #behind = new Map<string, { readonly condition: Condition; isCatchingUp: boolean }>();
   readonly #moving = new Condition(settledMs);
   readonly #leaderless = new Condition(leaderlessMs);
   /** Partition → leader, as last reported. */
-  #reported: ReadonlyMap<number, string> | undefined;
+  #reported: ReadonlyMap<number, string>;
   #seen = '';
   #seenAt = 0;
 
-  constructor(events: EventLog) {
+  /** Leader changes count from `firstRecords`, because a new controller elects before the first comparison. */
+  constructor(events: EventLog, firstRecords: Records) {
+    this.firstRecords = firstRecords;
+    this.#reported = leadersOf(firstRecords);
     this.#events = events;
   }
 
@@ -38,10 +42,8 @@ export class PlacementWatch {
     this.#lookAtLeaders(records, now);
     for (const [node, { storageId }] of nodes) this.#lookAtCopies(all, { node, storageId }, isUp(node), now);
 
-    const moving = this.#moving.look(
-      all.some(({ target }) => target !== undefined),
-      now,
-    );
+    const isMoving = all.some(({ target }) => target !== undefined);
+    const moving = this.#moving.look(isMoving, now);
     if (moving === 'began') this.#events.note('copies_moving', {});
     if (moving === 'ended') this.#events.note('copies_moved', {});
 
@@ -53,17 +55,14 @@ export class PlacementWatch {
 
   /** Reports leaders once an election is over, in one line and not one for each partition. */
   #lookAtLeaders(records: Records, now: number): void {
-    const led = [...records].flatMap(([id, { record }]) => (record.leader === undefined ? [] : [[id, record.leader]]));
-    const leaders = new Map(led as [number, string][]);
-    // The state that the last controller left is not an event.
-    this.#reported ??= leaders;
+    const leaders = leadersOf(records);
     const seen = JSON.stringify([...leaders].sort(([a], [b]) => a - b));
     if (seen !== this.#seen) {
       this.#seen = seen;
       this.#seenAt = now;
     }
     if (now - this.#seenAt < settledMs) return;
-    const partitions = [...leaders].filter(([id, leader]) => this.#reported!.get(id) !== leader).length;
+    const partitions = [...leaders].filter(([id, leader]) => this.#reported.get(id) !== leader).length;
     if (partitions === 0) return;
     this.#reported = leaders;
     const counts = [...Map.groupBy(leaders.values(), (leader) => leader)].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -86,4 +85,10 @@ export class PlacementWatch {
     if (isCatchingUp && !behind.isCatchingUp) this.#events.note('node_catching_up', { peer, partitions });
     behind.isCatchingUp = isCatchingUp;
   }
+}
+
+function leadersOf(records: Records): Map<number, string> {
+  return new Map(
+    [...records].flatMap(([id, { record }]) => (record.leader === undefined ? [] : [[id, record.leader]])),
+  );
 }

@@ -144,7 +144,8 @@ export class Membership {
   get clusterState(): ClusterState | undefined {
     if (this.isAlone || this.#cluster === undefined) return undefined;
     const records = this.isReachable ? this.#controller?.records : undefined;
-    return { nodes: this.#nodes, connected: this.#connected, seat: this.#seat, records };
+    const firstRecords = this.#controller?.firstRecords;
+    return { nodes: this.#nodes, connected: this.#connected, seat: this.#seat, records, firstRecords };
   }
 
   get isAlone(): boolean {
@@ -413,7 +414,9 @@ export class Membership {
   }
 
   #read(partition: number): Promise<VersionedRecord | undefined> {
-    return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (answer) => this.coordinator.read(partition, true, answer));
+    return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (answer) =>
+      this.coordinator.read(partition, true, answer),
+    );
   }
 
   /**

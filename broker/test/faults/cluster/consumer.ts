@@ -68,7 +68,9 @@ export class Consumer {
     const ask = { method: 'POST', path, body, timeoutMs: waitMs + receiveMarginMs } as const;
     const answer = await client.ask(node, ask).catch(() => undefined);
     const receivedAt = now();
-    if (answer?.status !== 200) {
+    // A node that stops answers with no messages, and releases those that the leader has leased to it meanwhile.
+    const isCutShort = answer?.body.messages?.length === 0 && node.address === undefined;
+    if (answer?.status !== 200 || isCutShort) {
       history.failedReceives.push({ group: group.name, via: node.name, askedAt, endedAt: receivedAt });
       return false;
     }

@@ -80,7 +80,7 @@ function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnsw
     return { type: 'published', outcomes: (outcomes ?? []).map(fromPublished), copies: numberOf(copies) };
   }
   if (plain) return decodePlain(plain) as PeerAnswer;
-  throw new Malformed('An answer of a kind that is not known.');
+  throw new Malformed('Unknown kind of answer.');
 }
 
 function fromPublished({ offset, duplicate, refused }: IPublishOutcome): PublishOutcome {
@@ -93,7 +93,7 @@ function fromSettled({ outcome, leaseUntil, delayMs, refused }: ISettleOutcome):
   if (refused) return fromRefused(refused);
   if (outcome === 'extended') return { outcome, leaseUntil: numberOf(leaseUntil) };
   const known = outcomes.find((name) => name === outcome);
-  if (known === undefined) throw new Malformed('An outcome that is not known.');
+  if (known === undefined) throw new Malformed('Unknown outcome.');
   return known === 'returned' && delayMs ? { outcome: known, delayMs: numberOf(delayMs) } : { outcome: known };
 }
 

@@ -107,7 +107,7 @@ function toCall(call: ICallRequest): PeerCall {
     return { type: 'describe', ...(events?.length && { events: recordOf<EventPosition>(decodePlain(events)) }) };
   }
   if (feed) return { type: 'feed', ...recordOf<Omit<Extract<PeerCall, { type: 'feed' }>, 'type'>>(decodePlain(feed)) };
-  throw new Malformed('A call of a kind that is not known.');
+  throw new Malformed('Unknown kind of call.');
 }
 
 function toInput({ publish, receive, settle, other }: IPartitionRequest): Input {
@@ -115,7 +115,7 @@ function toInput({ publish, receive, settle, other }: IPartitionRequest): Input 
   if (receive) return fromReceive(receive);
   if (settle) return fromSettle(settle);
   if (other) return toPlainInput(decodePlain(other));
-  throw new Malformed('A request of a kind that is not known.');
+  throw new Malformed('Unknown kind of request.');
 }
 
 /**
@@ -164,7 +164,7 @@ function toAction({ ack, nack, reject, extend, release }: ISettleItem): SettleAc
   if (reject) return { kind: 'reject', reason: reject.reason ?? '' };
   if (extend) return { kind: 'extend', leaseMs: numberOf(extend.leaseMs) };
   if (release) return { kind: 'release' };
-  throw new Malformed('A settlement of a kind that is not known.');
+  throw new Malformed('Unknown kind of settlement.');
 }
 
 export function fromClaim(claim: ILeaseClaim): LeaseClaim {

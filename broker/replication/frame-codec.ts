@@ -1,9 +1,15 @@
 import protobuf from 'protobufjs/minimal.js';
-import { Frame, type IHeartbeat, type IPart } from '../../proto/peer-messages.ts';
+import {
+  Frame,
+  type IHeartbeat,
+  type IPart,
+  type IPartitionMessage,
+  type IRowBatch,
+} from '../../proto/peer-messages.ts';
 import { encodeReusing } from '../../proto/reused-writer.ts';
+import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import { decoded, Malformed, numberOf } from './malformed.ts';
-import { toPartitionMessage, toPeerMessage } from './peer-message-codec.ts';
+import { decoded, Malformed, numberOf, numbersOf, scalarsOf } from './malformed.ts';
 
 /** The content of a heartbeat. */
 export interface Vitals {
@@ -84,7 +90,7 @@ export class PartJoiner {
   add(part: Uint8Array, isLast: boolean): Uint8Array | undefined {
     this.#bytes += part.length;
     if (this.#bytes > this.#bytesMax)
-      throw new Malformed(`What was sent in parts is longer than ${this.#bytesMax} bytes.`);
+      throw new Malformed(`A message sent in parts is longer than ${this.#bytesMax} bytes.`);
     this.#parts.push(part);
     if (!isLast) return undefined;
     const parts = this.#parts;
@@ -93,4 +99,45 @@ export class PartJoiner {
     this.#bytes = 0;
     return parts.length === 1 ? parts[0] : Buffer.concat(parts, bytes);
   }
+}
+
+/** Wraps a replication message for the encoder. The field names are the same, so nothing is copied. */
+function toPartitionMessage(partition: number, message: PeerMessage): IPartitionMessage {
+  switch (message.type) {
+    case 'append':
+      // The cast is safe: the encoder only reads the arrays.
+      return { partition, append: message.append as NonNullable<IPartitionMessage['append']> };
+    case 'hello':
+      return { partition, hello: { ...message, starts: [...message.starts] } };
+    default:
+      return { partition, [message.type]: message };
+  }
+}
+
+/** Messages that consist of numbers and strings only, the most frequent first. */
+const flatTypes = ['acked', 'confirm', 'confirmed', 'matched', 'tooFarBehind', 'lostData', 'fenced'] as const;
+
+/** Converts a decoded message. Its entries stay views of the received bytes. */
+function toPeerMessage(message: IPartitionMessage): PeerMessage {
+  const { append, hello } = message;
+  if (append)
+    return { type: 'append', append: { ...scalarsOf(append), batches: (append.batches ?? []).map(toRowBatch) } };
+  if (hello) return { type: 'hello', ...scalarsOf(hello), starts: (hello.starts ?? []).map(scalarsOf) };
+  const type = flatTypes.find((known) => message[known]);
+  if (type === undefined) throw new Malformed('Unknown kind of replication message.');
+  return { type, ...scalarsOf(message[type]!) } as PeerMessage;
+}
+
+function toRowBatch({ baseOffset, leaderEpoch, streams, entries, crcs }: IRowBatch): RowBatch {
+  const rows = entries ?? [];
+  if (streams?.length !== rows.length || crcs?.length !== rows.length) {
+    throw new Malformed('The columns of a batch are not equally long.');
+  }
+  return {
+    baseOffset: numberOf(baseOffset),
+    leaderEpoch: numberOf(leaderEpoch),
+    streams: numbersOf(streams),
+    entries: rows,
+    crcs,
+  };
 }

@@ -312,7 +312,7 @@ test('a node of another cluster is refused, with a reason, and logged once howev
       for (const peer of [a, b]) {
         const [error, ...more] = errorsOf(peer);
         assert.equal(more, []);
-        assert.is(error!.message, 'Node a is of cluster other, and node b of test.');
+        assert.is(error!.message, 'Node a belongs to cluster other, and node b to test.');
         assert.is(error!.fields.reason, 'wrong_cluster');
       }
       const error = (await failureOf(a.network.call('b', question))) as PeerUnreachable;

@@ -103,7 +103,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     this.#server.open(this.#identity, end, {
       opened: (from, address, begin) => this.#accept(from, address, begin),
       refused: (refusal) => this.#refused(refusal),
-      failed: (from, error) => this.#log.error({ err: error, peer: from }, 'failed at what another node asked'),
+      failed: (from, error) => this.#log.error({ err: error, peer: from }, 'failed to answer a call of another node'),
     });
     this.know(this.#known);
   }
@@ -152,7 +152,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
   #begin(node: string, address: string): void {
     const { peersMax } = this.#tools.settings;
     if (this.#links.size >= peersMax) {
-      this.#logOnce('too many', node, `There are more than ${peersMax} nodes: node ${node} is not talked to.`);
+      this.#logOnce('too many', node, `There are more than ${peersMax} nodes: node ${node} is ignored.`);
       return;
     }
     const link = new PeerLink({ node, address }, this.#tools, {
@@ -207,7 +207,10 @@ export class GrpcPeerNetwork implements PeerNetwork {
  */
 function checkReachable({ host }: PeerAddress): void {
   if (!isUnspecified(host)) return;
-  throw new PeerNetworkError('bad_address', `Nobody can reach a node at ${host}: say under which address others do.`);
+  throw new PeerNetworkError(
+    'bad_address',
+    `Other nodes cannot connect to ${host}: give this node's address with --peer-advertise.`,
+  );
 }
 
 // biome-ignore lint/correctness/useYield: it breaks off at once.

@@ -35,7 +35,7 @@ export class IncomingCalls {
     const controllers = this.#controllersOf(from);
     const { callsPerPeerMax } = this.#tools.settings;
     if (controllers.size >= callsPerPeerMax) {
-      throw new PeerRefusal('too_many_calls', `Node ${from} asks for more than ${callsPerPeerMax} things at once.`);
+      throw new PeerRefusal('too_many_calls', `Node ${from} has more than ${callsPerPeerMax} open calls.`);
     }
     const controller = new AbortController();
     controllers.add(controller);

@@ -45,7 +45,10 @@ export function identify(caller: Caller, me: PeerIdentity): { readonly from: str
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);
   if (me.isSecure && !isCertificateOf(from, caller.getAuthContext().sslPeerCertificate?.subjectaltname)) {
-    throw new PeerRefusal('wrong_certificate', `Somebody says to be node ${from} and has no certificate of it.`);
+    throw new PeerRefusal(
+      'wrong_certificate',
+      `A peer claims to be node ${from} but has no certificate for that name.`,
+    );
   }
   return { from, address: textOf(metadata, keys.address) };
 }
@@ -54,7 +57,8 @@ export function identify(caller: Caller, me: PeerIdentity): { readonly from: str
 export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: string): void {
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);
-  if (from !== expected) throw new PeerRefusal('wrong_node', `Node ${from} is where ${expected} should be.`);
+  if (from !== expected)
+    throw new PeerRefusal('wrong_node', `Node ${from} answers at the address of node ${expected}.`);
 }
 
 function checkTerms(metadata: Metadata, { node, clusterId }: PeerIdentity, from: string): void {
@@ -73,7 +77,7 @@ function checkTerms(metadata: Metadata, { node, clusterId }: PeerIdentity, from:
     );
   }
   if (theirs !== mine) {
-    throw new PeerRefusal('wrong_cluster', `Node ${from} is of cluster ${theirs}, and node ${node} of ${mine}.`);
+    throw new PeerRefusal('wrong_cluster', `Node ${from} belongs to cluster ${theirs}, and node ${node} to ${mine}.`);
   }
   const to = textOf(metadata, keys.to);
   if (to !== node) throw new PeerRefusal('wrong_node', `Node ${from} looks for node ${to}, and this is ${node}.`);

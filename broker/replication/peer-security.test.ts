@@ -88,7 +88,7 @@ test('who has a certificate of one node cannot speak for another one', () =>
       });
       assert.equal(
         errorsOf(b).map(({ message }) => message),
-        ['Somebody says to be node a and has no certificate of it.'],
+        ['A peer claims to be node a but has no certificate for that name.'],
       );
     } finally {
       await stopPeer(b);

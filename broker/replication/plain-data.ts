@@ -16,7 +16,7 @@ export function encodePlain(value: unknown): Uint8Array {
 export function decodePlain(bytes: Uint8Array): unknown {
   const reader = protobuf.Reader.create(bytes);
   const value = read(reader, 0);
-  if (reader.pos !== reader.len) throw new Malformed('Plain data is longer than what is in it.');
+  if (reader.pos !== reader.len) throw new Malformed('Plain data has trailing bytes.');
   return value;
 }
 
@@ -50,7 +50,7 @@ function write(writer: protobuf.Writer, value: unknown, depth: number): void {
 }
 
 function writeObject(writer: protobuf.Writer, value: object, depth: number): void {
-  if (depth >= depthMax) throw cannotTravel('What is nested so deeply');
+  if (depth >= depthMax) throw cannotTravel('Data nested this deeply');
   const within = depth + 1;
   if (value instanceof Uint8Array) {
     writer.uint32(tag.bytes).bytes(value);
@@ -116,7 +116,7 @@ function read(reader: protobuf.Reader, depth: number): unknown {
     case tag.set:
       return new Set(readItems(reader, within));
     default:
-      throw new Malformed('Plain data of a kind that is not known.');
+      throw new Malformed('Unknown kind of plain data.');
   }
 }
 

@@ -43,7 +43,7 @@ const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
 export function toPlainInput(value: unknown): Input {
   const type = fieldOf(value, 'type');
   if (typeof type !== 'string' || !Object.hasOwn(requests, type)) {
-    throw new Malformed('A request of a kind that is not known.');
+    throw new Malformed('Unknown kind of request.');
   }
   checkFields(value, requests[type as PlainInput['type']]);
   return value as Input;
@@ -59,5 +59,5 @@ const fieldOf = (value: unknown, name: string): unknown => (value as Readonly<Re
 
 function checkFields(value: unknown, fields: Readonly<Record<string, Check>>): void {
   const wrong = Object.entries(fields).find(([name, fits]) => !fits(fieldOf(value, name)));
-  if (wrong !== undefined) throw new Malformed(`The field ${wrong[0]} is not what it should be.`);
+  if (wrong !== undefined) throw new Malformed(`The field ${wrong[0]} is invalid.`);
 }

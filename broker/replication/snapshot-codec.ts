@@ -65,7 +65,7 @@ export class ChunkDecoder {
 
   #add(parts: readonly { readonly group?: number | null; readonly state?: Uint8Array | null }[]): void {
     if (this.#checkpoint === undefined || parts.length > this.#partsLeft)
-      throw new Malformed('A part of no checkpoint.');
+      throw new Malformed('A checkpoint part was not announced.');
     for (const part of parts) this.#checkpoint.parts.push(scalarsOf(part));
     this.#partsLeft -= parts.length;
   }
@@ -82,7 +82,7 @@ function toChunk({ blocks, rows, manifest }: ISnapshotPiece): SnapshotChunk {
   if (rows) return { type: 'rows', rows: (rows.rows ?? []).map(scalarsOf) };
   if (blocks) return { type: 'blocks', blocks: (blocks.blocks ?? []).map(scalarsOf) };
   if (manifest) return { type: 'manifest', manifest: toManifest(manifest) };
-  throw new Malformed('A piece of a snapshot of a kind that is not known.');
+  throw new Malformed('Unknown kind of snapshot piece.');
 }
 
 function toManifest(manifest: ISnapshotManifest): SnapshotManifest {

@@ -6,26 +6,26 @@ export const Cluster = exact(
     id: Type.String(),
     coordinator: Type.String({ description: '`standalone`, or the scheme of its URL' }),
     coordinatorReachable: Type.Boolean({
-      description: 'Without it everything goes on as it is, but nothing is repaired when something fails',
+      description: 'While it is unreachable, messages still flow, but a node that fails is not replaced',
     }),
-    controller: Type.Optional(Type.String({ description: 'The node that decides who leads what' })),
+    controller: Type.Optional(Type.String({ description: 'The node that elects leaders and places copies' })),
     featureLevel: Type.Optional(
       Type.Integer({ minimum: 1, description: 'Rises when all nodes offer a higher level. Absent from older nodes' }),
     ),
-    /** Data partitions: the SDK computes where a queue lives. */
+    /** Number of data partitions. The SDK needs it to compute the partition of a queue. */
     partitionCount: Counter,
     underReplicated: Type.Integer({ minimum: 0, description: 'Partitions that lack a copy in sync, or a leader' }),
     refusingSends: Type.Optional(
       Type.Integer({
         minimum: 0,
         description:
-          'Of the data partitions: those that take no messages now, for they have no leader, too few copies that answer, or no room. Absent from older nodes',
+          'Data partitions that refuse sends because they have no leader, too few live copies or no disk space. Absent from older nodes',
       }),
     ),
     nodes: Type.Array(
       exact({
         name: Type.String(),
-        address: Type.String({ description: 'Where clients reach it; empty when it does not answer' }),
+        address: Type.String({ description: 'URL for clients; empty while the node is down' }),
         version: Type.String(),
         featureLevel: Type.Optional(
           Type.Integer({
@@ -35,16 +35,16 @@ export const Cluster = exact(
         ),
         startedAt: Type.Optional(Instant),
         live: Type.Boolean(),
-        draining: Type.Boolean({ description: 'It gives up what it leads and keeps' }),
-        leads: Type.Integer({ minimum: 0, description: 'Partitions' }),
+        draining: Type.Boolean({ description: 'Its leaders and copies move to other nodes' }),
+        leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
         replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
         freeBytes: Type.Optional(
-          Type.Integer({ minimum: 0, description: 'What its store can still take; absent where that is not known' }),
+          Type.Integer({ minimum: 0, description: 'Free space in its store; absent if unknown' }),
         ),
       }),
       {
         description:
-          'All nodes of the cluster, this one among them; any of them serves everything. A client that was given one address uses all of these from then on, in turn, asks for the list again now and then and when one of them is lost, and keeps the address it was given. It sends its token to no address that is less protected than the one it was given: not to http where it was given https, not to the network where it was given a loopback address',
+          'All nodes of the cluster. Any node serves every request. The SDK uses them all beside the address it was given, and refreshes the list periodically and when a node fails. It never sends its token to a less protected address: not from https to http, and not from loopback to the network',
       },
     ),
     partitions: Type.Array(
@@ -57,11 +57,13 @@ export const Cluster = exact(
             node: Type.String(),
             inSync: Type.Boolean(),
             lag: Type.Optional(
-              Type.Integer({ minimum: 0, description: 'Entries that its disk lacks; absent where that is not known' }),
+              Type.Integer({ minimum: 0, description: 'Entries that the copy lags behind; absent if unknown' }),
             ),
           }),
         ),
-        target: Type.Optional(Type.Array(Type.String(), { description: 'Where its replicas move' })),
+        target: Type.Optional(
+          Type.Array(Type.String(), { description: 'The nodes that will have its copies after the running move' }),
+        ),
         minInSync: Counter,
         highWatermark: Counter,
         logEnd: Counter,
@@ -71,9 +73,9 @@ export const Cluster = exact(
       kind: Type.String(),
       bytes: Counter,
       freeBytes: Type.Optional(Counter),
-      full: Type.Boolean({ description: 'Sends are refused with storage_full; what is left is for settlements' }),
+      full: Type.Boolean({ description: 'Sends are refused with storage_full. The remaining space is kept for acks' }),
       durability: Type.Record(Type.String(), Type.String(), {
-        description: 'Settings of the store as it reports them; "weak": those that may lose what was confirmed',
+        description: 'Durability settings of the store; "weak" lists the settings that may lose confirmed messages',
       }),
     }),
   },
@@ -94,7 +96,7 @@ export const ClusterEventsQuery = exact({
   cursor: Type.Optional(
     Type.String({
       maxLength: 8_192,
-      description: 'Of the last answer: gives what has happened since. Any node takes it',
+      description: 'The cursor of the last answer, to get only newer events. Any node accepts it',
     }),
   ),
 });
@@ -126,7 +128,7 @@ export const Health = exact(
   {
     status: Type.Union([Type.Literal('ok'), Type.Literal('unavailable')]),
     reason: Type.Optional(Type.String()),
-    warning: Type.Optional(Type.String({ description: 'It serves, and something is wrong all the same' })),
+    warning: Type.Optional(Type.String({ description: 'A problem that does not stop the node from serving' })),
   },
   { $id: 'Health' },
 );

@@ -10,7 +10,7 @@ export function clusterText(cluster: Cluster, listed: (partition: Partition) => 
   const { id, coordinator, coordinatorReachable, controller, nodes, partitions, storage } = cluster;
   const reach = coordinatorReachable
     ? ''
-    : ', not reachable: everything goes on, but nothing is repaired when it fails';
+    : ', not reachable: messages still flow, but a node that fails is not replaced';
   return details([
     ['cluster', id],
     ['coordinator', `${coordinator}${reach}`],
@@ -49,7 +49,7 @@ function partitionsText({ partitionCount, partitions, underReplicated, refusingS
   const moving = partitions.filter(({ target }) => target !== undefined).length;
   const facts = [
     underReplicated === 0 ? 'all have a leader and their copies' : `${underReplicated} are missing a copy or a leader`,
-    ...(refusingSends > 0 ? [`${refusingSends} refuse sends for lack of copies or room`] : []),
+    ...(refusingSends > 0 ? [`${refusingSends} refuse sends for lack of copies or disk space`] : []),
     ...(leaderless > 0 ? [`${leaderless} without a leader`] : []),
     ...(moving > 0 ? [`${moving} on the move`] : []),
   ];

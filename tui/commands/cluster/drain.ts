@@ -4,11 +4,11 @@ import { text } from '../print/view.ts';
 
 export const drain = defineCommand({
   name: 'cluster drain',
-  summary: 'Let a node give up what it leads and keeps',
+  summary: 'Move the work of a node to the other nodes',
   details:
-    'Others lead its partitions at once; after a minute its copies move away, too. It stays so over a restart, until --undo.',
+    'Other nodes take over as leaders at once. After a minute its copies move too. The drain survives restarts, until --undo.',
   arguments: { node: one('Name of the node', 'node') },
-  options: { undo: flag('Let it take its share again') },
+  options: { undo: flag('Cancel the drain') },
   examples: ['chasqui cluster drain n2', 'chasqui cluster drain n2 --undo'],
   client: true,
   view: () =>

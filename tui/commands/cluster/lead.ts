@@ -6,10 +6,10 @@ export const lead = defineCommand({
   name: 'cluster lead',
   summary: 'Let another node lead a partition',
   details:
-    'The node needs a copy in sync: see cluster status --partitions. Leases go on there, and it stays the preferred leader. Leaders are kept evenly spread, so another partition may go the other way.',
+    'The node needs a copy in sync: see cluster status --partitions. It keeps the leases and becomes the preferred leader. Leaders are kept evenly spread, so another partition may go the other way.',
   arguments: {
     partition: oneInteger('Number of the partition; 0 is the catalog', 0),
-    node: one('Name of the node that is to lead it', 'node'),
+    node: one('Name of the new leader', 'node'),
   },
   options: {},
   examples: ['chasqui cluster lead 5 n2'],

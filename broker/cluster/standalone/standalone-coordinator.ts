@@ -129,7 +129,6 @@ export class StandaloneCoordinator implements Coordinator {
       target: undefined,
       minInSync: 1,
       minInSyncWanted: 1,
-      uncleanSince: undefined,
       nonce: 'standalone',
     };
     const versioned = { version: 1, record };

@@ -123,7 +123,6 @@ export function sampleRecord(change: Partial<PartitionRecord> = {}): PartitionRe
     target: undefined,
     minInSync: 1,
     minInSyncWanted: 2,
-    uncleanSince: undefined,
     nonce: 'first',
     ...change,
   };

@@ -236,7 +236,6 @@ const changes: readonly (readonly [string, Sentence])[] = [
         leader: undefined,
         leaderIncarnation: undefined,
         target: ['c', 'd'],
-        uncleanSince: 7,
         inSync: [
           { node: 'a', storageId: 'x' },
           { node: 'a', storageId: 'y' },

@@ -43,7 +43,7 @@ test('what cannot be meant is refused with the reason', () => {
     ['zookeeper://zk1/a/', /empty part/],
     ['zookeeper://zk1/a/../b', /"\.\." in the path/],
     ['zookeeper://zk1/ä', /"ä" in the path/],
-    ['zookeeper://zk1/zookeeper/x', /place of ZooKeeper itself/],
+    ['zookeeper://zk1/zookeeper/x', /reserved for ZooKeeper itself/],
     ['zookeeper://user:secret@zk1', /a secret is a setting of its own/],
     ['zookeeper://zk1/a b', /space/],
   ] as const) {

@@ -25,7 +25,7 @@ const serversMax = 32;
 export function parseZooKeeperUrl(url: string): ZooKeeperPlace {
   const refuse = (reason: string): never => {
     // The message leaves the URL out, because it may contain a secret.
-    throw new ZooKeeperUrlError(`the URL of the coordinator is not right: ${reason}`);
+    throw new ZooKeeperUrlError(`the URL of the coordinator is invalid: ${reason}`);
   };
   if (!url.startsWith(scheme)) refuse(`it does not begin with ${scheme}`);
   const rest = url.slice(scheme.length);

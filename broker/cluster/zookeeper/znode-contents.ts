@@ -91,7 +91,6 @@ export const decodeRecord = decoder<PartitionRecord>({
   target: optional(list(text)),
   minInSync: count,
   minInSyncWanted: count,
-  uncleanSince: optional(count),
   nonce: text,
 });
 

@@ -13,7 +13,7 @@ export function reasonAgainstPath(path: string): string | undefined {
   const bad = segments.find((name) => !isSegment(name));
   if (bad === '') return `the path "${path}" has an empty part`;
   if (bad !== undefined) return `"${bad}" in the path may have letters, digits and . _ - only, and is not . or ..`;
-  if (segments[0] === 'zookeeper') return '/zookeeper is the place of ZooKeeper itself';
+  if (segments[0] === 'zookeeper') return '/zookeeper is reserved for ZooKeeper itself';
   return undefined;
 }
 

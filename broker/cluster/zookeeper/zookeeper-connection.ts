@@ -254,7 +254,7 @@ export class ZooKeeperConnection {
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       if (!this.isOpen || this.#requests.size >= requestsMax) {
-        const why = this.isOpen ? 'too much was asked at once' : 'there is no connection to ZooKeeper';
+        const why = this.isOpen ? 'too many open requests to ZooKeeper' : 'there is no connection to ZooKeeper';
         inOrder(() => reject(new ZooKeeperUnreachable(why)));
         return;
       }

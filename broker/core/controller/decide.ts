@@ -72,7 +72,6 @@ function firstRecord(
     target: undefined,
     minInSync: cluster.minInSync,
     minInSyncWanted: cluster.minInSync,
-    uncleanSince: undefined,
     nonce: `${nonce}:${partition}`,
   };
   return { version: 0, record, alive };

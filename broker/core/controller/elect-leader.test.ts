@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PartitionRecord } from '../replica/partition-record.ts';
 import { electLeader, type LiveNode, type LogReport } from './elect-leader.ts';
-import { beginMove, cancelMove, electUnclean, endMove } from './move-replicas.ts';
+import { beginMove, endMove } from './move-replicas.ts';
 
 const member = (node: string) => ({ node, storageId: `${node}-store` });
 
@@ -15,7 +15,6 @@ const record = (changes: Partial<PartitionRecord> = {}): PartitionRecord => ({
   target: undefined,
   minInSync: 2,
   minInSyncWanted: 2,
-  uncleanSince: undefined,
   nonce: 'old',
   ...changes,
 });
@@ -138,22 +137,6 @@ test('replicas move by growing, and shrink when all new ones are in sync; then t
   assert.is(moved.target, undefined);
   assert.is(moved.leader, 'c');
   assert.is(moved.leaderEpoch, 5);
-});
-
-test('a move is called off only while enough of the old replicas are in sync', () => {
-  const moving = beginMove({ version: 7, record: record() }, ['d', 'e'], 'm').record;
-  const cancel = (inSync: readonly string[]) =>
-    cancelMove({ version: 8, record: { ...moving, inSync: inSync.map(member) } }, ['a', 'b', 'c'], 'n')?.record;
-  assert.equal(cancel(['a', 'b', 'd'])!.inSync, ['a', 'b'].map(member));
-  assert.is(cancel(['a', 'd', 'e']), undefined);
-});
-
-test('an unclean election is marked, so that followers may drop what they took for committed', () => {
-  const versioned = { version: 7, record: record() };
-  const elected = electUnclean(versioned, 'c', live('c'), 'n')!.record;
-  assert.is(elected.uncleanSince, 5);
-  assert.equal(elected.inSync, [member('c')]);
-  assert.is(electUnclean(versioned, 'z', live('z'), 'n'), undefined);
 });
 
 test.run();

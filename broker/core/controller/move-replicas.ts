@@ -1,4 +1,4 @@
-import type { PartitionRecord, VersionedRecord } from '../replica/partition-record.ts';
+import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { LiveNode, LiveNodes } from './elect-leader.ts';
 
@@ -37,41 +37,3 @@ const isThere = (live: LiveNode | undefined, storageId: string): boolean =>
   live?.storageId === storageId && !live.isSuspected;
 
 const isFit = ({ isDraining, isSuspected }: LiveNode): boolean => !isDraining && !isSuspected;
-
-/** The move is called off; undefined when too many of the old replicas have left the in-sync set meanwhile. */
-export function cancelMove(
-  { version, record }: VersionedRecord,
-  old: readonly string[],
-  nonce: string,
-): Proposal | undefined {
-  const inSync = record.inSync.filter(({ node }) => old.includes(node));
-  const keepsLeader = record.leader === undefined || old.includes(record.leader);
-  if (record.target === undefined || inSync.length < record.minInSync || !keepsLeader) return undefined;
-  return { version, record: { ...record, inSync, replicas: [...old], target: undefined, nonce }, alive: [] };
-}
-
-/**
- * An operator's word that what is lost is lost: this replica leads although it is not in sync. Only after the members of the
- * in-sync set were stopped for good, or their stores given up: otherwise there are two leaders.
- */
-export function electUnclean(
-  { version, record }: VersionedRecord,
-  node: string,
-  nodes: LiveNodes,
-  nonce: string,
-): Proposal | undefined {
-  const live = nodes.get(node);
-  if (live === undefined || !record.replicas.includes(node)) return undefined;
-  const leaderEpoch = record.leaderEpoch + 1;
-  const unclean: PartitionRecord = {
-    ...record,
-    leader: node,
-    leaderIncarnation: live.incarnation,
-    leaderEpoch,
-    inSync: [{ node, storageId: live.storageId }],
-    minInSync: 1,
-    uncleanSince: leaderEpoch,
-    nonce,
-  };
-  return { version, record: unclean, alive: [{ node, incarnation: live.incarnation }] };
-}

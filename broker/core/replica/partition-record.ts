@@ -22,8 +22,6 @@ export interface PartitionRecord {
   readonly minInSync: number;
   /** The configured minimum. `minInSync` rises to it as replicas catch up, and never falls by itself. */
   readonly minInSyncWanted: number;
-  /** The leader epoch from which on committed entries may be missing, because an operator said so. */
-  readonly uncleanSince: number | undefined;
   /** A unique value of the last write. It tells a writer whose answer was lost whether its change happened. */
   readonly nonce: string;
 }

@@ -1,15 +1,34 @@
 import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Definitions } from '../catalog/definitions.ts';
+import type { SharedCatalog } from '../catalog/shared-catalog.ts';
 import { countOf } from '../count-of.ts';
-import type { NodeRuntime } from '../node-runtime.ts';
-import type { QueueRunner } from '../partition/partition-runner.ts';
+import type { EventLog } from '../events/event-log.ts';
+import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
+import type { PartitionQuery } from '../queries/partition-query.ts';
 import { requireRoomInJournal } from '../store/require-room-in-journal.ts';
+import type { Membership } from './membership.ts';
+import type { NodeDescription } from './node-description.ts';
 import { packReply, type TravellingReply } from './travelling-reply.ts';
+
+interface AnsweringNode {
+  readonly catalog: CatalogRunner;
+  readonly sharedCatalog: SharedCatalog;
+  readonly definitions: Definitions;
+  readonly membership: Membership;
+  readonly events: EventLog;
+  readonly description: NodeDescription;
+  readonly inFlightBytes: number;
+  runner(partition: number): QueueRunner | undefined;
+  query(runner: QueueRunner, query: PartitionQuery): Promise<PeerAnswer>;
+  answerFeed(call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal): Promise<object>;
+  handOver(partition: number): Promise<number>;
+}
 
 /** Answers the call of another node, or rejects with `BrokerError`. `signal` aborts when the caller stops waiting. */
 export async function answerPeer(
-  runtime: NodeRuntime,
+  runtime: AnsweringNode,
   from: string,
   call: PeerCall,
   signal: AbortSignal,
@@ -40,7 +59,7 @@ export async function answerPeer(
   }
 }
 
-function ledHere(runtime: NodeRuntime, partition: number): QueueRunner {
+function ledHere(runtime: AnsweringNode, partition: number): QueueRunner {
   const runner = runtime.runner(partition);
   if (runner?.isServing !== true) throw new BrokerError('partition_unavailable');
   return runner;

@@ -16,7 +16,6 @@ const record: PartitionRecord = {
   target: undefined,
   minInSync: 2,
   minInSyncWanted: 2,
-  uncleanSince: undefined,
   nonce: 'old',
 };
 

@@ -54,7 +54,7 @@ export function nodeReport(
   { all }: HostedPartitions,
   seen: Pick<NodeReport, 'at' | 'unreachable' | 'isClockOff' | 'isFull'>,
 ): NodeReport {
-  const logs = all.filter(({ isRecovered }) => isRecovered).map(({ partition, tail }) => [partition, tail] as const);
+  const logs = all.filter(({ isRecovered }) => isRecovered).map(({ partition, log }) => [partition, log.tail] as const);
   const stuck = all.filter(({ leading }) => leading?.isStuck).map(({ partition }) => partition);
   return { ...seen, logs: new Map(logs), cannotCommit: new Set(stuck) };
 }

@@ -61,7 +61,6 @@ export function adoptedRecords(
       target: undefined,
       minInSync: 1,
       minInSyncWanted: minInSync,
-      uncleanSince: undefined,
       nonce: `adopted by ${node}`,
     });
   }

@@ -102,7 +102,6 @@ export class OneReplica {
       target: undefined,
       minInSync: 2,
       minInSyncWanted: 2,
-      uncleanSince: undefined,
       nonce: 'test',
       ...changes,
     };

@@ -155,10 +155,6 @@ export class ModelCoordinatorClient implements Coordinator {
     this.notice(partition, 0);
   }
 
-  unwatch(partition: number): void {
-    this.#watched.delete(partition);
-  }
-
   read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
     this.#exchange(() => {
       const { records } = this.#look(0, isCurrent);

@@ -122,7 +122,6 @@ export class ReplicaCluster {
       target: undefined,
       minInSync: birth === 'alone' ? 1 : minInSync,
       minInSyncWanted: minInSync,
-      uncleanSince: undefined,
       nonce: 'birth',
     };
     const cluster = { id: 'simulated', partitions: 0, copies, minInSync };

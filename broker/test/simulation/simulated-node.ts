@@ -309,7 +309,6 @@ function heldCoordinator(coordinator: Coordinator, process: ProcessTime): Coordi
     createCluster: (cluster, records, answer) => coordinator.createCluster(cluster, records, held(answer)),
     replaceController: (controllerEpoch) => coordinator.replaceController(controllerEpoch),
     watch: (partition) => coordinator.watch(partition),
-    unwatch: (partition) => coordinator.unwatch(partition),
     read: (partition, isCurrent, answer) => coordinator.read(partition, isCurrent, held(answer)),
     readAll: (answer) => coordinator.readAll(held(answer)),
     propose: (partition, proposal, answer, controllerEpoch) =>

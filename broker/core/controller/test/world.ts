@@ -120,7 +120,6 @@ export const recordOf = (replicas: readonly string[], changes: Partial<Partition
   target: undefined,
   minInSync: 2,
   minInSyncWanted: 2,
-  uncleanSince: undefined,
   nonce: 'old',
   ...changes,
 });

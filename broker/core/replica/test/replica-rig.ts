@@ -18,7 +18,6 @@ export const record = (changes: Partial<PartitionRecord> = {}): PartitionRecord 
   target: undefined,
   minInSync: 2,
   minInSyncWanted: 2,
-  uncleanSince: undefined,
   nonce: 'test',
   ...changes,
 });

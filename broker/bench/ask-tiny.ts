@@ -2,20 +2,14 @@ import assert from 'node:assert/strict';
 import type { Answer, Question, Scale } from './question.ts';
 import { reportAnswer } from './report.ts';
 
-/** Enough to walk through every line, far too little for a figure. */
+/** A scale that runs every line of a bench, but is far too small for real figures. */
 export const tinyScale: Scale = {
   seconds: 0.2,
   rounds: 1,
   queues: 40,
-  listed: 600,
   partitions: 16,
   backlog: 3_000,
-  matches: [1, 4, 16],
-  subscriptions: 60,
-  receivers: 40,
   stores: ['sqlite', 'postgres', 'mysql'],
-  minutes: 3,
-  minuteSeconds: 0.3,
   maintenance: {
     checkpointEntries: 100,
     checkpointMs: 20,
@@ -26,7 +20,7 @@ export const tinyScale: Scale = {
   note: () => {},
 };
 
-/** The answer, which has what every answer has. */
+/** Runs a bench at the tiny scale and checks the parts that all answers share. */
 export async function askTiny(question: Question, scale = tinyScale): Promise<Answer> {
   const answer = await question.answer(scale);
   for (const row of answer.rows) {
@@ -36,6 +30,6 @@ export async function askTiny(question: Question, scale = tinyScale): Promise<An
   }
   for (const { what, value } of answer.findings) assert.ok(Number.isFinite(value), `${what}: ${value}`);
   assert.equal(answer.durability.synchronous, 'FULL', 'figures are of durable messages');
-  assert.match(reportAnswer(question.name, answer), new RegExp(`${answer.counts ?? 'msgs'}/s`));
+  assert.ok(reportAnswer(question.name, answer).includes(answer.findings[0]!.what));
   return answer;
 }

@@ -1,72 +1,31 @@
-// A node as a process of its own, which also answers questions about itself that no client may ask.
-import { setTimeout as sleep } from 'node:timers/promises';
+// The program of a node under measurement. It takes its settings as JSON and sends its address when it serves.
 import { type NodeSettings, startNode } from '../main.ts';
-import { CpuProfile } from './cpu-profile.ts';
-import type { Done } from './measure.ts';
-import { type RouterPlan, sendByRouter } from './router-traffic.ts';
+import { startProfile } from './measure.ts';
 
-export interface Serving {
-  readonly address: string;
-}
+const nodes = [await startNode(JSON.parse(process.argv[2]!) as NodeSettings)];
+let stopProfile: () => Promise<string>;
 
-/** Of the whole process, after collecting garbage; the heap is that of the main thread. */
-export interface Memory {
-  readonly heapBytes: number;
-  readonly arrayBufferBytes: number;
-  readonly rssBytes: number;
-}
-
-export interface NodeAnswers {
-  startProfile(): Promise<true>;
-  /** JSON text. */
-  stopProfile(): Promise<string>;
-  memory(): Promise<Memory>;
-  sendByRouter(plan: RouterPlan): Promise<Done>;
-  /** Starts one more node in this process, and gives its address. */
-  startBeside(settings: NodeSettings): Promise<string>;
-}
-
-export interface Asked {
-  readonly ask: keyof NodeAnswers;
-  readonly given: readonly unknown[];
-}
-
-let profile: CpuProfile | undefined;
-
-const node = await startNode(JSON.parse(process.argv[2]!) as NodeSettings);
-const nodes = [node];
-
-const answers: NodeAnswers = {
+/** The requests that the bench can send over the IPC channel. */
+const requests = {
   async startProfile() {
-    profile = await CpuProfile.start();
-    return true;
+    stopProfile = await startProfile();
+    return '';
   },
-  stopProfile: () => profile!.stop(),
-  memory: readMemory,
-  sendByRouter: (plan) => sendByRouter(node.router, plan),
-  async startBeside(settings) {
-    const another = await startNode(settings);
-    nodes.push(another);
-    return another.addresses[0]!;
+  stopProfile: () => stopProfile(),
+  /** Starts another node in this process and returns its address. */
+  async startBeside(settings: NodeSettings) {
+    nodes.push(await startNode(settings));
+    return nodes.at(-1)!.addresses[0]!;
   },
 };
 
-/** Finalisers run between collections, and pages go back to the system some time after. */
-async function readMemory(): Promise<Memory> {
-  for (let round = 0; round < 5; round++) {
-    globalThis.gc!({ type: 'major', execution: 'sync', flavor: 'last-resort' });
-    await sleep(50);
-  }
-  const { heapUsed, arrayBuffers, rss } = process.memoryUsage();
-  return { heapBytes: heapUsed, arrayBufferBytes: arrayBuffers, rssBytes: rss };
-}
+export type NodeRequest = keyof typeof requests;
 
-process.on('message', async ({ ask, given }: Asked) => {
-  const answer = answers[ask] as (...given: readonly unknown[]) => Promise<unknown>;
-  process.send!(await answer(...given));
+process.on('message', async ([name, settings]: [NodeRequest, NodeSettings]) => {
+  process.send!(await requests[name](settings));
 });
-const stop = () => void Promise.all(nodes.map((each) => each.close())).then(() => process.exit(0));
+const stop = () => void Promise.all(nodes.map((node) => node.close())).then(() => process.exit(0));
 process.once('SIGTERM', stop);
 process.once('disconnect', stop);
-void node.failed.then(() => process.exit(1));
-process.send!({ address: node.addresses[0]! } satisfies Serving);
+void nodes[0]!.failed.then(() => process.exit(1));
+process.send!(nodes[0]!.addresses[0]!);

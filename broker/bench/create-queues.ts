@@ -2,7 +2,7 @@ import { type Chasqui, ChasquiError } from '../../tui/client/client.ts';
 
 const atOnce = 64;
 
-/** Empty queues of these names. */
+/** Creates queues, many at a time. */
 export async function createQueues(client: Chasqui, names: readonly string[]): Promise<void> {
   const left = names.values();
   const lane = async () => {
@@ -11,7 +11,7 @@ export async function createQueues(client: Chasqui, names: readonly string[]): P
   await Promise.all(Array.from({ length: atOnce }, lane));
 }
 
-/** Until it is there: a cluster that is busy with many may not be able to say whether it has made one. */
+/** Creates one queue. Retries on `outcome_unknown`, which a busy cluster may answer. */
 async function create(client: Chasqui, name: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {

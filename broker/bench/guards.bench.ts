@@ -2,25 +2,22 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Pool } from 'undici';
 import { clusterPaths, queuePaths } from '../../proto/http/paths.ts';
+import type { NodeSettings } from '../main.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
-import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { type BenchBroker, nodeSettings, openSession, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
-import { durabilityOf } from './durability-of.ts';
-import { type Done, measure } from './measure.ts';
-import { openSession } from './open-session.ts';
-import { sumTimes } from './process-load.ts';
+import { type Done, measure, median, sumTimes } from './measure.ts';
 import type { Answer, Finding, Question, Row, Scale } from './question.ts';
 import { textPayload } from './traffic.ts';
-import { type BenchNode, type BenchNodeOptions, withBenchNode } from './with-bench-node.ts';
 
 const queue = 'guarded';
 const many = 500;
 const single = 10;
-/** Calls a second, more than anybody makes: counted, and never refused. */
+/** A rate limit so high that calls are counted but never refused. */
 const rateLimit = 1_000_000;
 const turnsPerSecond = 50;
 
-/** A node, and one connection to it. */
+/** One connection to a node with or without TLS or a rate limit. */
 interface Guarded {
   readonly name: string;
   readonly call: (path: string, body: string) => Promise<unknown>;
@@ -47,50 +44,48 @@ const works: Readonly<Record<string, Work>> = {
 };
 
 /**
- * The nodes are in one process, so that its compiled code and its garbage are the same for all. They take turns of a few calls, and the CPU
- * time of each is held against that of the first one just then: what else the machine does hits both. A second node like the first tells
- * how fine this is.
+ * All nodes run in one process, so they share compiled code and garbage collection. They take short turns, and each
+ * turn is compared with that of the plain node, so other load affects both. A second plain node shows the precision of
+ * the measurement.
  */
-function answer(scale: Scale): Promise<Answer> {
-  return withTemporaryFolder((folder) =>
-    withBenchNode({}, async (node) => {
-      const kinds = await startKinds(node, folder);
-      const turns = Math.ceil(turnsPerSecond * scale.seconds * scale.rounds);
-      const findings: Finding[] = [];
-      const rows: Row[] = [];
-      for (const [what, work] of Object.entries(works)) {
-        scale.note(what);
-        const measured = await takeTurns(node, kinds, { what, work, turns });
-        rows.push(...measured.map((each) => middleOf(each, cpuOf)));
-        findings.push(...compared(kinds, measured, what));
-      }
-      for (const { close } of kinds) await close();
-      const read = await measure(node, 'the metrics are read', () => readMetrics(node.url, turns));
-      // Per read, in µs: one a second would be so much of a core.
-      findings.push({
-        what: 'a monitor that reads the metrics every second',
-        value: cpuOf(read) / 10_000,
-        unit: '% of a core',
-      });
-      return { rows, findings, durability: await durabilityOf(node.client) };
-    }),
-  );
+async function answer(scale: Scale): Promise<Answer> {
+  await using node = await startBroker({ ...scale, profileFolder: undefined });
+  const kinds = await startKinds(node);
+  const turns = Math.ceil(turnsPerSecond * scale.seconds * scale.rounds);
+  const findings: Finding[] = [];
+  const rows: Row[] = [];
+  for (const [what, work] of Object.entries(works)) {
+    scale.note(what);
+    const measured = await takeTurns(node, kinds, { what, work, turns });
+    rows.push(...measured.map((each) => median(each, cpuOf)));
+    findings.push(...compared(kinds, measured, what));
+  }
+  for (const { close } of kinds) await close();
+  const read = await measure(node, 'the metrics are read', () => readMetrics(node.url, turns));
+  // Converts µs per read to % of a core at one read per second.
+  findings.push({
+    what: 'a monitor that reads the metrics every second',
+    value: cpuOf(read) / 10_000,
+    unit: '% of a core',
+  });
+  return { rows, findings, durability: node.durability };
 }
 
-async function startKinds(node: BenchNode, folder: string): Promise<readonly Guarded[]> {
+async function startKinds(node: BenchBroker): Promise<readonly Guarded[]> {
+  const { folder } = node;
   const made = makeDevCertificates({ folder, nodes: ['bench'], hosts: ['127.0.0.1'], now: Date.now() });
   const tls = { ...made.nodes.get('bench')!, ca: made.ca };
-  const others: Readonly<Record<string, BenchNodeOptions>> = {
+  const others: Readonly<Record<string, Partial<NodeSettings>>> = {
     'the same again': {},
     'a limit for each user': { rateLimit },
-    TLS: { tls },
+    TLS: { tls, listen: ['https://127.0.0.1:0'] },
   };
   await createQueues(node.client, [queue]);
   const kinds = [connected('in the clear', node.url, node.token)];
   for (const [name, options] of Object.entries(others)) {
     const ca = options.tls && readFileSync(made.ca, 'utf8');
-    const url = await node.startBeside(join(folder, name), options);
-    const { client, token } = await openSession([url], { ca });
+    const url = await node.processes[0]!.ask('startBeside', nodeSettings(join(folder, name), options));
+    const { client, token } = await openSession([url], ca);
     await createQueues(client, [queue]);
     await client.close();
     kinds.push(connected(name, url, token, ca));
@@ -118,8 +113,8 @@ interface Turns {
   readonly turns: number;
 }
 
-/** The rows of each kind, turn by turn. Who comes first changes; the first tenth is for warming up. */
-async function takeTurns(node: BenchNode, kinds: readonly Guarded[], { what, work, turns }: Turns): Promise<Row[][]> {
+/** Measures each node turn by turn, in alternating order. An extra tenth of the turns warms up first. */
+async function takeTurns(node: BenchBroker, kinds: readonly Guarded[], { what, work, turns }: Turns): Promise<Row[][]> {
   const rows = kinds.map((): Row[] => []);
   for (let turn = -Math.ceil(turns / 10); turn < turns; turn++) {
     const order = [...kinds.entries()];
@@ -131,15 +126,15 @@ async function takeTurns(node: BenchNode, kinds: readonly Guarded[], { what, wor
   return rows;
 }
 
-/** What they cost is work of the main thread: storage does the same for all, and would only add its noise. */
+/** Compares the CPU time of the main thread only. Storage does the same work for all nodes and would add noise. */
 function compared(kinds: readonly Guarded[], [plain, ...others]: readonly Row[][], what: string): Finding[] {
-  const whole = sumTimes(middleOf(plain!, cpuOf).nodeMicros);
+  const whole = sumTimes(median(plain!, cpuOf).nodeMicros);
   return others.map((rows, index) => {
     const { name } = kinds[index + 1]!;
     const more = rows.map(({ nodeMicros }, turn) => nodeMicros.main - plain![turn]!.nodeMicros.main);
-    const value = 1 + middleOf(more, Number) / whole;
+    const value = 1 + median(more) / whole;
     const finding = { what: `${name}, ${what}: the node's CPU, with : without`, value, unit: '×' } as const;
-    // Nobody promises that encryption is free.
+    // Only the rate limit has a target. Encryption may cost CPU.
     return name.startsWith('a limit') ? { ...finding, atMost: 1.05 } : finding;
   });
 }
@@ -154,15 +149,11 @@ async function readMetrics(url: string, times: number): Promise<Done> {
   return { messages: times };
 }
 
-/** Of the node, per message. */
+/** The node's CPU time per message, in µs. */
 const cpuOf = ({ nodeMicros }: Row) => sumTimes(nodeMicros);
-
-function middleOf<T>(values: readonly T[], by: (value: T) => number): T {
-  return values.toSorted((a, b) => by(a) - by(b))[values.length >> 1]!;
-}
 
 export const guards: Question = {
   name: 'guards',
-  asks: 'What TLS, a limit for each user, and a monitor that reads the metrics cost',
+  asks: 'The cost of TLS, of a rate limit and of reading the metrics',
   answer,
 };

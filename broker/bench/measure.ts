@@ -1,12 +1,10 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { Session } from 'node:inspector/promises';
 import { join } from 'node:path';
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
-import type { BenchProcess } from './bench-process.ts';
-import { CpuProfile } from './cpu-profile.ts';
-import { readRssBytes, readThreadTimes, subtractTimes, sumTimes, type ThreadTimes } from './process-load.ts';
-import type { Row } from './question.ts';
+import type { Row, ThreadTimes } from './question.ts';
 
-/** What a measured stretch of work did. */
+/** The result of a measured piece of work. */
 export interface Done {
   readonly messages: number;
   readonly latency?: Percentiles | undefined;
@@ -21,7 +19,7 @@ export interface Percentiles {
 export class Latency {
   readonly #histogram: RecordableHistogram = createHistogram({ lowest: 1, highest: 60_000_000, figures: 3 });
 
-  /** `since`: of `performance.now()`. */
+  /** Records the time elapsed since the `performance.now()` value `since`. */
   add(since: number): void {
     this.#histogram.record(Math.max(1, Math.round((performance.now() - since) * 1000)));
   }
@@ -32,25 +30,29 @@ export class Latency {
   }
 }
 
-/** Whose work is measured: one node, or all of a cluster together. */
+/** The nodes whose CPU time and memory are measured together. */
 export interface Measured {
-  readonly processes: readonly BenchProcess[];
+  readonly processes: readonly {
+    pid: number;
+    name: string;
+    ask(request: 'startProfile' | 'stopProfile'): Promise<string>;
+  }[];
   readonly profileFolder: string | undefined;
 }
 
-/** Does the work and says what it cost: this process counts as the client. */
+/** Runs `body` and measures its speed and cost. This process counts as the client. */
 export async function measure(nodes: Measured, work: string, body: () => Promise<Done>): Promise<Row> {
   const { profileFolder } = nodes;
   return profileFolder === undefined ? row(nodes, work, body) : profiled(nodes, profileFolder, work, body);
 }
 
-/** Recording costs time itself: the figures beside a profile are worse than without. */
+/** Measures and writes CPU profiles. Profiling costs time, so the figures are worse than without it. */
 async function profiled(nodes: Measured, folder: string, work: string, body: () => Promise<Done>): Promise<Row> {
   const { processes } = nodes;
-  const client = await CpuProfile.start();
+  const stopProfile = await startProfile();
   await Promise.all(processes.map((node) => node.ask('startProfile')));
   const measured = await row(nodes, work, body);
-  const profiles = new Map([['client', await client.stop()]]);
+  const profiles = new Map([['client', await stopProfile()]]);
   for (const node of processes) profiles.set(node.name, await node.ask('stopProfile'));
   mkdirSync(folder, { recursive: true });
   for (const [side, profile] of profiles) {
@@ -61,30 +63,70 @@ async function profiled(nodes: Measured, folder: string, work: string, body: () 
 
 async function row({ processes }: Measured, work: string, body: () => Promise<Done>): Promise<Row> {
   const pids = processes.map(({ pid }) => pid);
-  const before = { nodes: sumOf(pids.map(readThreadTimes)), client: readThreadTimes(process.pid) };
+  const before = { nodes: readThreadTimes(pids), client: readThreadTimes([process.pid]) };
   const since = performance.now();
   const { messages, latency } = await body();
   const seconds = (performance.now() - since) / 1000;
-  const nodeTimes = subtractTimes(sumOf(pids.map(readThreadTimes)), before.nodes);
-  const clientTimes = subtractTimes(readThreadTimes(process.pid), before.client);
+  const after = { nodes: readThreadTimes(pids), client: readThreadTimes([process.pid]) };
+  const micros = (thread: keyof ThreadTimes) => (after.nodes[thread] - before.nodes[thread]) / messages;
   return {
     work,
     perSecond: messages / seconds,
     ...latency,
     rssBytes: pids.reduce((sum, pid) => sum + readRssBytes(pid), 0),
-    clientMicros: sumTimes(clientTimes) / messages,
-    nodeMicros: perMessage(nodeTimes, messages),
+    clientMicros: (sumTimes(after.client) - sumTimes(before.client)) / messages,
+    nodeMicros: { main: micros('main'), writer: micros('writer'), others: micros('others') },
   };
 }
 
-function sumOf(times: readonly ThreadTimes[]): ThreadTimes {
-  return times.reduce((sum, { main, writer, others }) => ({
-    main: sum.main + main,
-    writer: sum.writer + writer,
-    others: sum.others + others,
-  }));
+/** Starts profiling the main thread. The returned function stops it and gives the text of a `.cpuprofile` file. */
+export async function startProfile(): Promise<() => Promise<string>> {
+  const session = new Session();
+  session.connect();
+  await session.post('Profiler.enable');
+  await session.post('Profiler.start');
+  return async () => {
+    const { profile } = await session.post('Profiler.stop');
+    session.disconnect();
+    return JSON.stringify(profile);
+  };
 }
 
-function perMessage({ main, writer, others }: ThreadTimes, messages: number): ThreadTimes {
-  return { main: main / messages, writer: writer / messages, others: others / messages };
+export function median<T>(values: readonly T[], by: (value: T) => number = Number): T {
+  return values.toSorted((a, b) => by(a) - by(b))[values.length >> 1]!;
+}
+
+/** Reads the CPU time of processes from `/proc`, which costs them nothing. */
+export function readThreadTimes(pids: readonly number[]): ThreadTimes {
+  const times = { main: 0, writer: 0, others: 0 };
+  for (const pid of pids) {
+    for (const thread of readdirSync(`/proc/${pid}/task`)) {
+      // The first number in `schedstat` is the CPU time in ns.
+      times[roleOf(pid, thread)] += Number.parseFloat(readQuietly(`/proc/${pid}/task/${thread}/schedstat`)) / 1000;
+    }
+  }
+  return times;
+}
+
+export function sumTimes({ main, writer, others }: ThreadTimes): number {
+  return main + writer + others;
+}
+
+function readRssBytes(pid: number): number {
+  const found = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'));
+  return Number(found?.[1]) * 1024;
+}
+
+function roleOf(pid: number, thread: string): keyof ThreadTimes {
+  if (Number(thread) === pid) return 'main';
+  return readQuietly(`/proc/${pid}/task/${thread}/comm`).startsWith('sqlite-writer') ? 'writer' : 'others';
+}
+
+/** Reads a file of a thread that may have ended meanwhile. The little time that it used is then lost. */
+function readQuietly(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '0';
+  }
 }

@@ -5,11 +5,10 @@ import { limits } from '../../proto/limits.ts';
 import type { Chasqui } from '../../tui/client/client.ts';
 import { Neighbour, sendFigures } from '../test/rig/neighbour.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
+import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
-import { durabilityOf } from './durability-of.ts';
 import type { Answer, Finding, Question, Scale } from './question.ts';
 import { objectPayload, textPayload } from './traffic.ts';
-import { type BenchNode, withBenchNode } from './with-bench-node.ts';
 
 const everyMs = 10;
 /** The longest p99 that a neighbour's sends may have, whatever other users do. */
@@ -23,9 +22,9 @@ const largePayload = 'x'.repeat(900_000);
 /** Work of one user, during which another one's sends are measured. */
 interface Work {
   readonly name: string;
-  /** Before the measuring. */
-  readonly prepare?: (node: BenchNode, scale: Scale) => Promise<void>;
-  readonly run: (node: BenchNode, scale: Scale) => Promise<void>;
+  /** Runs before the measurement starts. */
+  readonly prepare?: (node: BenchBroker, scale: Scale) => Promise<void>;
+  readonly run: (node: BenchBroker, scale: Scale) => Promise<void>;
 }
 
 const works: readonly Work[] = [
@@ -34,7 +33,7 @@ const works: readonly Work[] = [
   largeBatches('of small objects', (bytes) =>
     Array.from({ length: Math.floor(bytes / JSON.stringify(objectPayload).length) }, () => objectPayload),
   ),
-  { name: 'deleting a queue of large messages', prepare: fillWithLarge, run: deleteAndWaitForRoom },
+  { name: 'deleting a queue of large messages', prepare: fillWithLarge, run: deleteAndWaitForSpace },
   sameInstant('due', 'scheduled', (at) => ({ deliverAt: new Date(at).toISOString() })),
   sameInstant('expiring', 'ready', (at) => ({ ttlMs: Math.max(1, at - Date.now()) })),
 ];
@@ -43,30 +42,29 @@ async function answer(scale: Scale): Promise<Answer> {
   const findings: Finding[] = [];
   let durability: Answer['durability'] = {};
   for (const work of works) {
-    await withBenchNode({ profileFolder: scale.profileFolder, maintenance: scale.maintenance }, async (node) => {
-      await createQueues(node.client, ['neighbour', busy, trial]);
-      scale.note(`${work.name}: preparing`);
-      await work.prepare?.(node, scale);
-      scale.note(`${work.name}: measuring`);
-      const since = performance.now();
-      const plan = { nodes: [node.url], token: node.token, queue: 'neighbour', everyMs };
-      const neighbour = await Neighbour.start(plan);
-      await work.run(node, scale);
-      const { p50, p99, max } = sendFigures(await neighbour.stop());
-      const seconds = (performance.now() - since) / 1000;
-      findings.push(
-        { what: `beside ${work.name}: p50`, value: p50, unit: 'ms' },
-        { what: `beside ${work.name}: p99`, value: p99, unit: 'ms', atMost: p99MsMax },
-        { what: `beside ${work.name}: longest`, value: max, unit: 'ms' },
-        { what: `${work.name}: took`, value: seconds, unit: 's' },
-      );
-      durability = await durabilityOf(node.client);
-    });
+    await using node = await startBroker(scale, [{ maintenance: scale.maintenance }]);
+    await createQueues(node.client, ['neighbour', busy, trial]);
+    scale.note(`${work.name}: preparing`);
+    await work.prepare?.(node, scale);
+    scale.note(`${work.name}: measuring`);
+    const since = performance.now();
+    const plan = { nodes: [node.url], token: node.token, queue: 'neighbour', everyMs };
+    const neighbour = await Neighbour.start(plan);
+    await work.run(node, scale);
+    const { p50, p99, max } = sendFigures(await neighbour.stop());
+    const seconds = (performance.now() - since) / 1000;
+    findings.push(
+      { what: `beside ${work.name}: p50`, value: p50, unit: 'ms' },
+      { what: `beside ${work.name}: p99`, value: p99, unit: 'ms', atMost: p99MsMax },
+      { what: `beside ${work.name}: longest`, value: max, unit: 'ms' },
+      { what: `${work.name}: took`, value: seconds, unit: 's' },
+    );
+    durability = node.durability;
   }
   return { rows: [], findings, durability };
 }
 
-/** One sender, one batch after the other, each as large as a batch may be. */
+/** One producer sends batches of the maximum size, one after the other. */
 function largeBatches(kind: string, payloadOf: (bytes: number) => unknown): Work {
   const count = limits.batchMessagesMax;
   return {
@@ -101,7 +99,7 @@ function sameInstant(what: string, state: 'scheduled' | 'ready', fieldsAt: (at: 
   };
 }
 
-/** How long filling takes for each batch. */
+/** Measures how many ms it takes to send one batch of a backlog. */
 async function batchMsOf(client: Chasqui): Promise<number> {
   const batches = 40;
   const body = bodyOf(Array.from({ length: limits.batchMessagesMax }, () => ({ queue: trial, payload: textPayload })));
@@ -111,20 +109,20 @@ async function batchMsOf(client: Chasqui): Promise<number> {
   return (performance.now() - since) / batches;
 }
 
-/** 2,500 bytes for each message of a backlog. */
-async function fillWithLarge({ client }: BenchNode, { backlog }: Scale): Promise<void> {
+/** Fills the queue with large messages: 2,500 bytes for each message of the scale's backlog. */
+async function fillWithLarge({ client }: BenchBroker, { backlog }: Scale): Promise<void> {
   const body = bodyOf(Array.from({ length: 8 }, () => ({ payload: largePayload })));
   await fill(Math.ceil((backlog * 2_500) / (8 * largePayload.length)), () => send(client, body));
 }
 
-async function deleteAndWaitForRoom(node: BenchNode): Promise<void> {
+async function deleteAndWaitForSpace(node: BenchBroker): Promise<void> {
   const before = usedBytes(node);
   await node.client.queues.remove(busy);
-  await waitUntil('there is room again', () => usedBytes(node) < before / 5, { deadlineMs, everyMs: 200 });
+  await waitUntil('the disk space is free', () => usedBytes(node) < before / 5, { deadlineMs, everyMs: 200 });
 }
 
 /** Size of the data file without its free pages. */
-function usedBytes({ folder }: BenchNode): number {
+function usedBytes({ folder }: BenchBroker): number {
   const database = new DatabaseSync(join(folder, 'chasqui.db'), { readOnly: true });
   try {
     const read = (name: string) => Number(database.prepare(`pragma ${name}`).get()![name]);

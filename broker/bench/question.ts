@@ -1,42 +1,30 @@
 import type { MaintenanceSettings } from '../runtime/store/maintenance.ts';
-import type { ThreadTimes } from './process-load.ts';
 
-/** How much is done to answer a question; a small scale for tests, the full one for claims. */
+/** The size of a bench run: tiny in tests, full for published figures. */
 export interface Scale {
-  /** Of each measured stretch. */
+  /** The duration of each measurement. */
   readonly seconds: number;
-  /** Where several take turns: of which the best counts. Where nodes are killed: how many. */
+  /** The number of rounds when setups take turns. The best round counts. */
   readonly rounds: number;
-  /** Where a question is about many queues. */
+  /** The number of queues that `send` spreads messages over. */
   readonly queues: number;
-  /** Where a question is about more queues than a screen reads at once. */
-  readonly listed: number;
-  /** Where a question is about many partitions. */
+  /** The number of partitions of the large cluster in `partitions`. */
   readonly partitions: number;
-  /** Messages that wait, where a question is about a backlog. */
+  /** The number of waiting messages in `neighbour`. */
   readonly backlog: number;
-  /** How many subscriptions a message matches, from few to many. */
-  readonly matches: readonly number[];
-  /** Subscriptions in all, where a question is about many that do not match. */
-  readonly subscriptions: number;
-  /** Receivers that wait, where a question is about them. */
-  readonly receivers: number;
-  /** Kinds of stores, or URLs of empty databases, that are compared. */
+  /** The stores to compare: kinds of stores, or URLs of empty databases. */
   readonly stores: readonly string[];
-  /** How many minutes a steady state lasts, and how long one is. */
-  readonly minutes: number;
-  readonly minuteSeconds: number;
-  /** Of a node whose steady state is measured; its own when that takes too long to be reached. */
+  /** Faster checkpoints and pruning, for runs that are too short for the defaults. */
   readonly maintenance?: MaintenanceSettings | undefined;
-  /** Messages sent before the measuring, until both sides run compiled code. */
+  /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
-  /** Where node and client leave CPU profiles. */
+  /** The folder for CPU profiles of nodes and client. */
   readonly profileFolder?: string | undefined;
-  /** Says what is being done. */
+  /** Reports progress. */
   readonly note: (text: string) => void;
 }
 
-/** One kind of work, measured. Per message, or whatever the answer counts: µs of CPU. */
+/** One measurement. `clientMicros` and `nodeMicros` are µs of CPU per message. */
 export interface Row {
   readonly work: string;
   readonly perSecond: number;
@@ -47,9 +35,9 @@ export interface Row {
   readonly nodeMicros: ThreadTimes;
 }
 
-export type Unit = '/s' | '×' | 'MiB' | 'bytes' | 'µs' | 'ms' | 's' | '% of a core' | 'messages';
+export type Unit = '/s' | '×' | 'µs' | 'ms' | 's' | '% of a core';
 
-/** One figure that the project makes a claim about, or that explains one. */
+/** A published figure, or one that explains it. `atLeast` and `atMost` are its target. */
 export interface Finding {
   readonly what: string;
   readonly value: number;
@@ -59,11 +47,9 @@ export interface Finding {
 }
 
 export interface Answer {
-  /** What the rows count, when it is not messages. */
-  readonly counts?: string;
   readonly rows: readonly Row[];
   readonly findings: readonly Finding[];
-  /** The storage's settings as the node read them back. */
+  /** The durability settings that the node reports. */
   readonly durability: Readonly<Record<string, string>>;
 }
 
@@ -71,4 +57,13 @@ export interface Question {
   readonly name: string;
   readonly asks: string;
   answer(scale: Scale): Promise<Answer>;
+}
+
+/** CPU time in µs, by thread. */
+export interface ThreadTimes {
+  readonly main: number;
+  /** The SQLite writer thread. */
+  readonly writer: number;
+  /** Storage readers, V8's own threads (garbage collection, compilation), libuv's pool. */
+  readonly others: number;
 }

@@ -1,11 +1,12 @@
 import type { Chasqui } from '../../tui/client/client.ts';
-import { type Done, Latency } from './measure.ts';
+import { type Done, Latency, type Measured, measure } from './measure.ts';
+import type { Row, Scale } from './question.ts';
 
 const words = 'the messenger runs from post to post and hands the knots on before the light is gone ';
 /** A JSON text of 256 bytes. */
 export const textPayload = words.repeat(3).slice(0, 254);
 
-/** The same size as most programs fill it: an object of a few fields. */
+/** A typical payload of the same size: an object with a few fields. */
 export const objectPayload = {
   order: 'order-4711',
   customer: { id: 90210, name: 'Quispe', city: 'Cusco' },
@@ -19,43 +20,25 @@ export const objectPayload = {
   note: words.slice(0, 20),
 };
 
-/** Until so many were sent, or so long has passed; whichever is given and comes first. */
-interface Extent {
+/** Sending ends after `messages` or after `seconds`, whichever comes first. */
+export interface SendPlan {
+  readonly queues: readonly string[];
   readonly inFlight: number;
   readonly messages?: number;
   readonly seconds?: number;
-}
-
-export interface SendPlan extends Extent {
-  readonly queues: readonly string[];
   readonly payload?: unknown;
 }
 
-export interface PublishPlan extends Extent {
-  readonly topic: string;
-  readonly path: string;
-}
-
-/** One client, so many sends in flight at any time, the queues in turn. All are confirmed when it resolves. */
-export function sendMany(client: Chasqui, { queues, payload = textPayload, ...extent }: SendPlan): Promise<Done> {
-  const targets = queues.map((name) => client.queue(name));
-  return repeat(extent, (turn) => targets[turn % targets.length]!.send({ payload }));
-}
-
-/** As `sendMany`, to one address. */
-export function publishMany(client: Chasqui, { topic, path, ...extent }: PublishPlan): Promise<Done> {
-  const target = client.topic(topic);
-  return repeat(extent, () => target.publish(path, { payload: textPayload }));
-}
-
-async function repeat(extent: Extent, send: (turn: number) => Promise<unknown>): Promise<Done> {
-  const { inFlight, messages = Number.POSITIVE_INFINITY, seconds = Number.POSITIVE_INFINITY } = extent;
+/** Keeps `inFlight` sends running, to the queues in turn. Resolves when all are confirmed. */
+export async function sendMany(client: Chasqui, plan: SendPlan): Promise<Done> {
+  const { inFlight, payload = textPayload, messages = Infinity, seconds = Infinity } = plan;
+  const targets = plan.queues.map((name) => client.queue(name));
   const latency = new Latency();
   const deadline = performance.now() + seconds * 1000;
   let sent = 0;
   const lane = async () => {
     for (let since = performance.now(); sent < messages && since < deadline; since = performance.now()) {
-      await send(sent++);
+      await targets[sent++ % targets.length]!.send({ payload });
       latency.add(since);
     }
   };
@@ -66,13 +49,13 @@ async function repeat(extent: Extent, send: (turn: number) => Promise<unknown>):
 export interface DrainPlan {
   readonly queue: string;
   readonly messages: number;
-  /** Fetched and acked by one call each. */
+  /** The number of messages per receive call and per ack call. */
   readonly max: number;
-  /** How many receive side by side; each acks a batch while it fetches the next. */
+  /** The number of parallel consumers. Each acks one batch while it fetches the next. */
   readonly consumers: number;
 }
 
-/** Receive and ack by plain calls, until so many are acked. */
+/** Receives and acks `messages` messages with plain REST calls. */
 export async function drain(client: Chasqui, { queue, messages, max, consumers }: DrainPlan): Promise<Done> {
   const latency = new Latency();
   let wanted = messages;
@@ -104,7 +87,7 @@ export async function drain(client: Chasqui, { queue, messages, max, consumers }
   return { messages, latency: latency.percentiles() };
 }
 
-/** `work` with a handler that does nothing, until so many were handled and acked. */
+/** Receives `messages` messages with `work` and an empty handler. */
 export async function receiveByWork(client: Chasqui, { queue, messages, consumers }: DrainPlan): Promise<Done> {
   const enough = new AbortController();
   let handled = 0;
@@ -116,7 +99,7 @@ export async function receiveByWork(client: Chasqui, { queue, messages, consumer
   return { messages };
 }
 
-/** The iterator; acks gather while the loop goes on. */
+/** Receives `messages` messages with `for await`, without waiting for each ack. */
 export async function receiveByLoop(client: Chasqui, { queue, messages, max }: DrainPlan): Promise<Done> {
   const acks: Promise<void>[] = [];
   for await (const message of client.queue(queue).receive({ max })) {
@@ -125,4 +108,73 @@ export async function receiveByLoop(client: Chasqui, { queue, messages, max }: D
   }
   await Promise.all(acks);
   return { messages };
+}
+
+export const inFlight = 500;
+export const max = 500;
+const consumers = 4;
+/** The expected receive rate. It sizes the backlog so that a measurement takes about `seconds`. */
+export const messagesPerSecond = 25_000;
+
+export interface Contender extends Measured {
+  readonly title: string;
+  readonly client: Chasqui;
+}
+
+/** The best result of each contender for each kind of work. */
+export interface ComparedTraffic<Side extends string> {
+  readonly send: Readonly<Record<Side, Row>>;
+  readonly receive: Readonly<Record<Side, Row>>;
+  readonly single: Readonly<Record<Side, Row>>;
+}
+
+/** Measures the same traffic on each contender. Each must already have the queue. */
+export async function compareTraffic<Side extends string>(
+  contenders: Readonly<Record<Side, Contender>>,
+  queue: string,
+  scale: Scale,
+): Promise<ComparedTraffic<Side>> {
+  const { seconds, warmUp, note } = scale;
+  const all = Object.values<Contender>(contenders);
+  for (const { title, client } of all) {
+    note(`warming up ${title}`);
+    await sendMany(client, { queues: [queue], inFlight, messages: warmUp });
+    await drain(client, { queue, messages: warmUp, max, consumers });
+  }
+  const single = await inTurn(contenders, scale, 'send one at a time', ({ client }) =>
+    sendMany(client, { queues: [queue], inFlight: 1, seconds: seconds / 2 }),
+  );
+  for (const { client } of all) await client.queues.purge(queue);
+  const messages = Math.round(messagesPerSecond * seconds);
+  const send = await inTurn(contenders, scale, `send, ${inFlight} in flight`, ({ client }) =>
+    sendMany(client, { queues: [queue], inFlight, messages }),
+  );
+  const receive = await inTurn(contenders, scale, `receive ${max} + ack`, ({ client }) =>
+    drain(client, { queue, messages, max, consumers }),
+  );
+  return { send, receive, single };
+}
+
+/** Measures the contenders in turns and keeps each one's best round, because other load only makes rounds worse. */
+async function inTurn<Side extends string>(
+  contenders: Readonly<Record<Side, Contender>>,
+  { rounds, note }: Scale,
+  work: string,
+  body: (contender: Contender) => Promise<Done>,
+): Promise<Record<Side, Row>> {
+  const best: Partial<Record<string, Row>> = {};
+  for (let round = 0; round < rounds; round++) {
+    for (const [side, contender] of Object.entries<Contender>(contenders)) {
+      const title = `${work}, ${contender.title}`;
+      note(title);
+      const row = await measure(contender, title, () => body(contender));
+      if (row.perSecond > (best[side]?.perSecond ?? 0)) best[side] = row;
+    }
+  }
+  return best as Record<Side, Row>;
+}
+
+/** Orders the rows for the report: by kind of work, then by contender. */
+export function rowsOf({ send, receive, single }: ComparedTraffic<string>): Row[] {
+  return [send, receive, single].flatMap((rows) => Object.values(rows));
 }

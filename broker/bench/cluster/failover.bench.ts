@@ -1,124 +1,100 @@
-import type { Cluster } from '../../../proto/http/cluster.ts';
-import type { ZooKeeperEnsemble } from '../../test/rig/with-zookeeper.ts';
-import type { BenchProcess } from '../bench-process.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { request } from 'undici';
+import { queuePaths } from '../../../proto/http/paths.ts';
+import { type BenchBroker, inSync, startCluster, withBenchZooKeeper } from '../bench-broker.ts';
 import { createQueues } from '../create-queues.ts';
-import { durabilityOf } from '../durability-of.ts';
-import type { Answer, Finding, Question, Scale } from '../question.ts';
-import { OutageProbe } from './outage-probe.ts';
-import { type BenchCluster, type ClusterPlan, threeCopies, withBenchCluster } from './with-bench-cluster.ts';
-import { withBenchZooKeeper } from './with-bench-zookeeper.ts';
+import { median } from '../measure.ts';
+import type { Finding, Question } from '../question.ts';
 
 const partitions = 12;
-/** Of a session with ZooKeeper, and one more: whoever is silent may be the one that the others are to be protected from. */
-const silenceSeconds = 11;
-const longestSeconds = 3;
-/** One copy goes on alone: with 2 of 2 nothing would be confirmed until the other node is back. */
-const twoNodes: ClusterPlan = { name: 'pair', nodes: 2, copies: 2, minInSync: 1 };
+/** Target outages in seconds. For a frozen node it is a ZooKeeper session timeout plus one second. */
+const targets = { killed: 3, frozen: 11 };
+/** The bench fails if a partition refuses sends for this long. */
+const timeoutMs = 30_000;
 
-/** How long partitions took nothing, ms: those that the node led which is gone, and those that it followed in. */
-interface Outages {
-  readonly led: readonly number[];
-  readonly followed: readonly number[];
-}
+/** A killed node's connections close at once, those of a frozen node stay open. A controller must be replaced first. */
+const failures = [
+  { nodes: 3, isController: false, how: 'killed' },
+  { nodes: 3, isController: true, how: 'killed' },
+  { nodes: 2, isController: false, how: 'killed' },
+  { nodes: 2, isController: true, how: 'killed' },
+  { nodes: 3, isController: false, how: 'frozen' },
+  { nodes: 3, isController: true, how: 'frozen' },
+] as const;
 
-interface Blow {
-  /** Whether the node decides who leads: then another one has to take that over first. */
-  readonly hits: 'controller' | 'other';
-  /** The connections of a killed node end at once; of a silent one nobody knows whether it goes on. */
-  readonly how: 'killed' | 'silent';
-}
+export const failover: Question = {
+  name: 'failover',
+  asks: 'How long a partition refuses sends after its leader or a follower is killed or frozen',
+  answer: (scale) =>
+    withBenchZooKeeper(async (ensemble) => {
+      const findings: Finding[] = [];
+      let durability = {};
+      for (const [index, failure] of failures.entries()) {
+        const { nodes, isController, how } = failure;
+        const title = `${nodes} nodes, ${isController ? 'the controller' : 'a node'} ${how}`;
+        scale.note(title);
+        // A new cluster each time, so that every node leads its share. It must confirm sends with one node down.
+        const plan = { name: `failure${index}-`, nodes, minInSync: nodes - 1, partitions };
+        await using cluster = await startCluster(scale, ensemble, plan);
+        durability = cluster.durability;
+        for (const [role, outages] of Object.entries(await measureOutages(cluster, failure))) {
+          if (outages.length === 0) continue;
+          const what = `${title}, which ${role}: outage`;
+          findings.push({ what: `${what}, median`, value: median(outages), unit: 's', atMost: targets[how] });
+          findings.push({ what: `${what}, longest`, value: Math.max(...outages), unit: 's' });
+        }
+      }
+      return { rows: [], findings, durability };
+    }),
+};
 
-const blows: readonly (Blow & { readonly plan: ClusterPlan })[] = [
-  { plan: threeCopies, hits: 'other', how: 'killed' },
-  { plan: threeCopies, hits: 'controller', how: 'killed' },
-  { plan: twoNodes, hits: 'other', how: 'killed' },
-  { plan: twoNodes, hits: 'controller', how: 'killed' },
-  { plan: threeCopies, hits: 'other', how: 'silent' },
-  { plan: threeCopies, hits: 'controller', how: 'silent' },
-];
-
-async function answer(scale: Scale): Promise<Answer> {
-  return withBenchZooKeeper(async (ensemble) => {
-    const findings: Finding[] = [];
-    let durability: Answer['durability'] = {};
-    for (const { plan, ...blow } of blows) {
-      const struck = await strike(ensemble, plan, blow, scale);
-      durability = struck.durability;
-      const title = `${plan.nodes} nodes, ${blow.hits === 'controller' ? 'the controller' : 'a node'} ${blow.how}`;
-      const atMost = blow.how === 'silent' ? silenceSeconds : longestSeconds;
-      findings.push(...findingsOf(`${title}, which led`, struck.outages.led, atMost));
-      findings.push(...findingsOf(`${title}, which followed`, struck.outages.followed, atMost));
+/**
+ * Makes one node fail while single messages go to every partition through the other nodes. Returns the outages in
+ * seconds, by the failed node's role. An outage ends when a message that was sent after the failure is confirmed.
+ */
+async function measureOutages(cluster: BenchBroker, { isController, how }: (typeof failures)[number]) {
+  const queues = await queuePerPartition(cluster);
+  const map = await inSync(cluster.client);
+  const victim = cluster.processes.find(({ name }) => (name === map.controller) === isController)!;
+  const urls = cluster.processes.filter((node) => node !== victim).map(({ url }) => url);
+  const sendUntilConfirmed = async (queue: string): Promise<number> => {
+    const since = performance.now();
+    for (let turn = 0; !(await send(urls[turn % urls.length]!, queue, cluster.token).catch(() => false)); turn++) {
+      if (performance.now() - since > timeoutMs) throw new Error(`${queue} refused sends for ${timeoutMs} ms`);
+      await sleep(10);
     }
-    return { rows: [], findings, durability };
+    return (performance.now() - since) / 1000;
+  };
+  await Promise.all([...queues.values()].map(sendUntilConfirmed));
+  if (how === 'frozen') victim.freeze();
+  else void victim.end('SIGKILL');
+  const outages: Record<'led' | 'followed', number[]> = { led: [], followed: [] };
+  const measured = [...queues].map(async ([partition, queue]) => {
+    const { leader } = map.partitions.find((each) => each.partition === partition)!;
+    outages[leader === victim.name ? 'led' : 'followed'].push(await sendUntilConfirmed(queue));
   });
+  await Promise.all(measured);
+  return outages;
 }
 
-/** In a cluster that has just begun: each node leads its share. */
-function strike(
-  ensemble: ZooKeeperEnsemble,
-  plan: ClusterPlan,
-  blow: Blow,
-  { note }: Scale,
-): Promise<{ readonly outages: Outages; readonly durability: Answer['durability'] }> {
-  const { hits, how } = blow;
-  return withBenchCluster(ensemble, { ...plan, name: `${plan.name}-${hits}-${how}`, partitions }, async (cluster) => {
-    const queues = await onePerPartition(cluster);
-    const durability = await durabilityOf(cluster.client);
-    const map = await cluster.settled();
-    const victim = cluster.processes.find(({ name }) => (name === map.controller) === (hits === 'controller'))!;
-    note(`${victim.name}, one of ${plan.nodes} nodes, is ${how}`);
-    return { outages: await outagesBy(victim, how, cluster, map, queues), durability };
-  });
-}
-
-/** Partition → a queue in it. */
-async function onePerPartition({ client }: BenchCluster): Promise<ReadonlyMap<number, string>> {
+/** Creates one queue in each partition and returns their names by partition. */
+async function queuePerPartition({ client }: BenchBroker): Promise<ReadonlyMap<number, string>> {
   const found = new Map<number, string>();
   for (let index = 0; found.size < partitions; index++) {
     const name = `outage-${index}`;
     await createQueues(client, [name]);
-    const { partition } = await client.queues.info(name);
-    if (!found.has(partition)) found.set(partition, name);
+    found.set((await client.queues.info(name)).partition, name);
   }
   return found;
 }
 
-async function outagesBy(
-  victim: BenchProcess,
-  how: Blow['how'],
-  cluster: BenchCluster,
-  { partitions }: Cluster,
-  queues: ReadonlyMap<number, string>,
-): Promise<Outages> {
-  const urls = cluster.processes.filter((node) => node !== victim).map(({ url }) => url);
-  const led = new Set(partitions.filter(({ leader }) => leader === victim.name).map(({ partition }) => partition));
-  await using stack = new AsyncDisposableStack();
-  const probes = new Map(
-    [...queues].map(([partition, queue]) => [partition, new OutageProbe(urls, queue, cluster.token)]),
-  );
-  for (const probe of probes.values()) stack.use(probe);
-  await Promise.all([...probes.values()].map((probe) => probe.confirmed()));
-  if (how === 'silent') victim.freeze();
-  const ended = how === 'killed' ? victim.end('SIGKILL') : undefined;
-  const outages = await Promise.all(
-    [...probes].map(async ([partition, probe]) => [partition, await probe.outage()] as const),
-  );
-  await (ended ?? victim.end('SIGKILL'));
-  const ofThose = (isLed: boolean) => outages.filter(([partition]) => led.has(partition) === isLed).map(([, ms]) => ms);
-  return { led: ofThose(true), followed: ofThose(false) };
+/** Sends one message without the SDK's retries. Returns whether it was confirmed. */
+async function send(url: string, queue: string, token: string): Promise<boolean> {
+  const { statusCode, body } = await request(url + queuePaths.messages(queue), {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    body: '{"messages":[{"payload":"x"}]}',
+  });
+  await body.dump();
+  return statusCode === 201;
 }
-
-function findingsOf(what: string, outages: readonly number[], atMost: number): Finding[] {
-  if (outages.length === 0) return [];
-  const inOrder = outages.map((ms) => ms / 1000).sort((a, b) => a - b);
-  const [median, longest] = [inOrder[inOrder.length >> 1]!, inOrder.at(-1)!];
-  return [
-    { what: `${what}: nothing is taken for, median`, value: median, unit: 's', atMost },
-    { what: `${what}: at most`, value: longest, unit: 's' },
-  ];
-}
-export const failover: Question = {
-  name: 'failover',
-  asks: 'For how long a partition takes nothing after kill -9 of its leader, of a follower, of one of two nodes, and when they fall silent',
-  answer,
-};

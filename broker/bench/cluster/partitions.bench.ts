@@ -1,21 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ZooKeeperEnsemble } from '../../test/rig/with-zookeeper.ts';
-import { durabilityOf } from '../durability-of.ts';
-import { readThreadTimes, sumTimes } from '../process-load.ts';
+import { type BenchBroker, inSync, startCluster, withBenchZooKeeper } from '../bench-broker.ts';
+import { readThreadTimes, sumTimes } from '../measure.ts';
 import type { Answer, Question, Scale } from '../question.ts';
-import { type BenchCluster, threeCopies, withBenchCluster } from './with-bench-cluster.ts';
-import { withBenchZooKeeper } from './with-bench-zookeeper.ts';
 
 const few = 8;
 const idleRounds = 3;
-
-interface Observed {
-  readonly birthSeconds: number;
-  readonly restartSeconds: number;
-  /** % of a core, of all nodes. */
-  readonly idle: number;
-  readonly durability: Answer['durability'];
-}
 
 async function answer(scale: Scale): Promise<Answer> {
   return withBenchZooKeeper(async (ensemble) => {
@@ -27,9 +17,9 @@ async function answer(scale: Scale): Promise<Answer> {
     return {
       rows: [],
       findings: [
-        started(`a new cluster with ${few} partitions, until all are led and have their copies`, least.birthSeconds),
-        started(`with ${scale.partitions}`, most.birthSeconds),
-        started(`the ${scale.partitions - few} more`, most.birthSeconds - least.birthSeconds, 5),
+        started(`a new cluster with ${few} partitions, until all are led and have their copies`, least.startSeconds),
+        started(`with ${scale.partitions}`, most.startSeconds),
+        started(`the ${scale.partitions - few} more`, most.startSeconds - least.startSeconds, 5),
         started(`all nodes started again, ${few} partitions`, least.restartSeconds),
         started(`with ${scale.partitions}`, most.restartSeconds, 5),
         { what: `three nodes that nobody uses, ${few} partitions`, value: least.idle, unit: '% of a core' },
@@ -41,26 +31,22 @@ async function answer(scale: Scale): Promise<Answer> {
   });
 }
 
-function observe(ensemble: ZooKeeperEnsemble, partitions: number, { seconds, note }: Scale): Promise<Observed> {
-  note(`a new cluster with ${partitions} partitions`);
-  const plan = { ...threeCopies, name: `of${partitions}x`, partitions };
-  return withBenchCluster(ensemble, plan, async (cluster) => {
-    note(`nobody uses ${partitions} partitions`);
-    const idle = await idleLoad(cluster, seconds);
-    note(`all nodes of ${partitions} partitions start again`);
-    await Promise.all(cluster.processes.map((node) => node.end('SIGTERM')));
-    const since = performance.now();
-    await Promise.all(cluster.processes.map((node) => node.startAgain()));
-    await cluster.settled();
-    const restartSeconds = (performance.now() - since) / 1000;
-    const durability = await durabilityOf(cluster.client);
-    return { birthSeconds: cluster.birthSeconds, restartSeconds, idle, durability };
-  });
+async function observe(ensemble: ZooKeeperEnsemble, partitions: number, scale: Scale) {
+  scale.note(`a new cluster with ${partitions} partitions`);
+  const startedAt = performance.now();
+  await using cluster = await startCluster(scale, ensemble, { name: `of${partitions}x`, partitions });
+  const startSeconds = (performance.now() - startedAt) / 1000;
+  const idle = await idleLoad(cluster, scale.seconds);
+  await Promise.all(cluster.processes.map((node) => node.end('SIGTERM')));
+  const stoppedAt = performance.now();
+  await Promise.all(cluster.processes.map((node) => node.start()));
+  await inSync(cluster.client);
+  return { startSeconds, restartSeconds: (performance.now() - stoppedAt) / 1000, idle, durability: cluster.durability };
 }
 
-/** The least of some rounds: nodes that have just started still have something to do. */
-async function idleLoad({ processes }: BenchCluster, seconds: number): Promise<number> {
-  const used = () => processes.reduce((sum, { pid }) => sum + sumTimes(readThreadTimes(pid)), 0);
+/** The idle load in % of a core. It is the lowest of several rounds, because new nodes are still busy at first. */
+async function idleLoad({ processes }: BenchBroker, seconds: number): Promise<number> {
+  const used = () => sumTimes(readThreadTimes(processes.map(({ pid }) => pid)));
   let least = Number.POSITIVE_INFINITY;
   for (let round = 0; round < idleRounds; round++) {
     const before = used();
@@ -73,6 +59,6 @@ async function idleLoad({ processes }: BenchCluster, seconds: number): Promise<n
 
 export const partitions: Question = {
   name: 'partitions',
-  asks: 'How soon a cluster of many partitions serves, and what those cost that nobody uses',
+  asks: 'How soon a cluster of many partitions serves, and the cost of idle partitions',
   answer,
 };

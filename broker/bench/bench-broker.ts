@@ -1,0 +1,147 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { extname, join } from 'node:path';
+import type { Cluster } from '../../proto/http/cluster.ts';
+import { limits } from '../../proto/limits.ts';
+import { type Chasqui, connect } from '../../tui/client/client.ts';
+import type { NodeSettings } from '../main.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
+import { withZooKeeper, type ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
+import type { NodeRequest } from './bench-node.ts';
+import type { Scale } from './question.ts';
+
+const program = join(import.meta.dirname, `bench-node${extname(import.meta.filename)}`);
+
+/** The process of one node. */
+export class BenchProcess {
+  #settings: NodeSettings;
+  #child!: ChildProcess;
+
+  constructor(settings: NodeSettings) {
+    this.#settings = settings;
+  }
+
+  get pid(): number {
+    return this.#child.pid!;
+  }
+
+  get url(): string {
+    return this.#settings.listen[0]!;
+  }
+
+  get name(): string {
+    return this.#settings.node;
+  }
+
+  /** Resolves when the node serves. A second start uses the same address and data. */
+  async start(): Promise<void> {
+    this.#child = fork(program, [JSON.stringify(this.#settings)], { execArgv: [], stdio: ['ignore', 2, 2, 'ipc'] });
+    const [url] = await Promise.race([once(this.#child, 'message'), once(this.#child, 'exit')]);
+    if (typeof url !== 'string') throw new Error(`the node ended with code ${url}`);
+    this.#settings = { ...this.#settings, listen: [url] };
+  }
+
+  async ask(request: NodeRequest, settings?: NodeSettings): Promise<string> {
+    this.#child.send([request, settings]);
+    return (await once(this.#child, 'message'))[0];
+  }
+
+  /** Stops the process with its connections open. To other nodes that looks like a pulled cable. */
+  freeze(): void {
+    this.#child.kill('SIGSTOP');
+  }
+
+  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    if (this.#child.kill(signal)) await once(this.#child, 'exit');
+  }
+}
+
+export function nodeSettings(data: string, changes: Partial<NodeSettings>): NodeSettings {
+  return {
+    node: 'bench',
+    data,
+    store: `sqlite:${join(data, 'chasqui.db')}`,
+    acceptWeakDurability: true, // The report shows weak settings.
+    listen: ['http://127.0.0.1:0'],
+    partitions: limits.partitionsDefault,
+    localAdmin: false,
+    registration: 'open',
+    logLevel: 'warn',
+    insecure: false,
+    ...changes,
+  };
+}
+
+/** Registers a user and connects as that user. `token` is for calls without the SDK. */
+export async function openSession(nodes: readonly string[], ca?: string) {
+  const account = { username: 'bench', password: 'only for measuring' };
+  await using anonymous = await connect({ nodes, ca });
+  await anonymous.users.register(account);
+  const { refreshToken, accessToken } = await anonymous.sessions.logIn(account);
+  return { client: await connect({ nodes, refreshToken, ca }), token: accessToken };
+}
+
+export type BenchBroker = Awaited<ReturnType<typeof startBroker>>;
+
+/** Starts one process for each of `nodes`, and a client. Disposing of the result ends them and removes their data. */
+export async function startBroker({ profileFolder }: Scale, nodes: readonly Partial<NodeSettings>[] = [{}]) {
+  await using stack = new AsyncDisposableStack();
+  const folder = mkdtempSync(join(tmpdir(), 'chasqui-'));
+  const remove = () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  stack.use(atExit(remove)); // A backlog is too large to leave behind after Ctrl-C.
+  stack.defer(remove);
+  const processes = nodes.map((changes) => new BenchProcess(nodeSettings(join(folder, changes.node ?? ''), changes)));
+  for (const node of processes) stack.defer(() => node.end('SIGKILL'));
+  await Promise.all(processes.map((node) => node.start()));
+  const session = await openSession(processes.map(({ url }) => url));
+  const { storage } = await inSync(stack.use(session.client));
+  const durability = { store: storage.kind, ...storage.durability };
+  const { url } = processes[0]!;
+  return Object.assign(stack.move(), session, { url, processes, folder, profileFolder, durability });
+}
+
+/** Waits until every partition has a leader and all its replicas. */
+export function inSync(client: Chasqui): Promise<Cluster> {
+  const look = async () => {
+    const map = await client.cluster();
+    return map.underReplicated === 0 && map.nodes.every(({ live }) => live) && map;
+  };
+  return waitUntil('all copies are in sync', look, { deadlineMs: 120_000 });
+}
+
+export interface ClusterPlan {
+  /** Names the nodes and the path in ZooKeeper. It must differ between clusters. */
+  readonly name: string;
+  readonly nodes?: number;
+  readonly copies?: number;
+  readonly minInSync?: number;
+  readonly partitions?: number;
+}
+
+export function startCluster(scale: Scale, ensemble: ZooKeeperEnsemble, plan: ClusterPlan): Promise<BenchBroker> {
+  const { name, nodes = 3, copies = nodes, minInSync = 2, partitions = limits.partitionsDefault } = plan;
+  const peers = { peerListen: '127.0.0.1:0', peerAdvertise: undefined, secret: 'only for measuring', tls: undefined };
+  const cluster = { ...peers, coordinator: ensemble.url(`/${name}`), expectNodes: nodes, copies, minInSync };
+  // At any other log level the nodes would report each node that the bench kills.
+  const shared = { partitions, logLevel: 'fatal', cluster };
+  const settings = Array.from({ length: nodes }, (_, index) => ({ ...shared, node: `${name}${index + 1}` }));
+  return startBroker(scale, settings);
+}
+
+/** Runs ZooKeeper with Debian's tick time, because the session timeout is part of what is measured. */
+export function withBenchZooKeeper<T>(body: (ensemble: ZooKeeperEnsemble) => Promise<T>): Promise<T> {
+  return withZooKeeper({ tickMs: 2_000 }, async (ensemble) => {
+    using _kill = atExit(() => {
+      for (const server of ensemble.servers) server.killNow();
+    });
+    return await body(ensemble);
+  });
+}
+
+/** Runs `cleanUp` if the process exits before the result is disposed of. */
+function atExit(cleanUp: () => void): Disposable {
+  process.once('exit', cleanUp);
+  return { [Symbol.dispose]: () => process.off('exit', cleanUp) };
+}

@@ -3,8 +3,8 @@ import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialect
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 
 /**
- * A backup of a store that may be in use, as a file that a node can begin with (`sqlite:FILE`); resolves with its size in bytes.
- * Rejects with `StorageError`: `invalid` where there is no store, or one in a database that has tools for it.
+ * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the
+ * store is missing or is in a database server, which has its own backup tools.
  */
 export async function backUpStore(store: string, to: string, options: BackupOptions): Promise<number> {
   const [, file] = /^sqlite:(.*)$/.exec(store) ?? [];

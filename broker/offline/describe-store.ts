@@ -4,16 +4,16 @@ import { withExistingStore } from './with-existing-store.ts';
 
 export interface StoreDescription extends StorageStats {
   readonly storageId: string;
-  /** Of the cluster that it belongs to, if of one node; undefined: no node has ever served with it. */
+  /** The id of the store's cluster. A single node has one too. Undefined if no node has served from the store. */
   readonly cluster: string | undefined;
-  /** Those that the cluster has, and those of which there is a copy here. */
+  /** The cluster's number of partitions. `copies` counts the replicas in this store. */
   readonly partitions: number;
   readonly copies: number;
-  /** In all logs, from the first that is complete. */
+  /** The number of entries from floor to end, summed over all partitions. */
   readonly entries: number;
 }
 
-/** What the store of a stopped node is and holds. Rejects with `StorageError`. */
+/** Describes the store of a stopped node. Rejects with `StorageError`. */
 export function describeStore(url: string): Promise<StoreDescription> {
   return withExistingStore(url, async (storage, identity) => {
     const cluster = await storedCluster(storage, identity);

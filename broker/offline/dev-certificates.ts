@@ -17,29 +17,29 @@ export interface DevCertificates {
   /** The certificate that all nodes trust. */
   readonly ca: string;
   readonly nodes: ReadonlyMap<string, CertificateFiles>;
-  /** What was not there before, or is of no use any more. */
+  /** The files that were written because they were missing or no longer valid. */
   readonly made: readonly string[];
 }
 
 export interface DevCertificateOptions {
   readonly folder: string;
   readonly nodes: readonly string[];
-  /** Names and addresses that the certificate of each node has beside the name of the node. */
+  /** Host names and IP addresses to add to each node's certificate. */
   readonly hosts?: readonly string[];
-  /** ms since 1970. */
+  /** The current time in ms since 1970. */
   readonly now: number;
 }
 
 const dayMs = 24 * 3600_000;
 const caDays = 3_650;
 const nodeDays = 365;
-/** One that ends sooner is made anew. */
+/** A certificate that expires within this many days is renewed. */
 const renewDays = 30;
 const authority = 'Chasqui development CA';
 
 /**
- * An authority for one cluster and a certificate for each of its nodes, in a folder, readable by their owner alone. What is
- * there and good stays as it is: a node more is a call more. For trying out; the keys of a real cluster do not lie together.
+ * Creates a CA and one certificate per node in a folder, readable by the owner only. Valid files are kept, so calling
+ * it again adds nodes. This is for development: the keys of a real cluster should not share a folder.
  */
 export function makeDevCertificates({ folder, nodes, hosts = [], now }: DevCertificateOptions): DevCertificates {
   for (const node of nodes) checkName(node);
@@ -58,13 +58,13 @@ export function makeDevCertificates({ folder, nodes, hosts = [], now }: DevCerti
   return { ca: caFiles.cert, nodes: new Map(files), made };
 }
 
-/** It becomes a part of file names. */
+/** Checks a node name, which becomes part of file names. */
 function checkName(node: string): void {
   if (new RegExp(limits.namePattern).test(node)) return;
   throw new BrokerError('invalid_name', { detail: `A node cannot be called ${JSON.stringify(node)}.` });
 }
 
-/** As a certificate can have it: no wildcard, for it proves nothing among nodes. */
+/** Checks a host name or IP address. Wildcards are refused, because they identify no node. */
 function checkHost(host: string): void {
   const label = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';
   if (isIP(host) !== 0 || (host.length <= 253 && new RegExp(`^${label}(?:\\.${label})*$`).test(host))) return;
@@ -84,7 +84,7 @@ interface Identity {
   readonly key: KeyObject;
 }
 
-/** Undefined when it is not there, cannot be read as what it should be, or is not good any more. */
+/** Reads a certificate and its key. Undefined if they are missing, unreadable, mismatched or not wanted. */
 function existing(
   { cert, key }: CertificateFiles,
   isWanted: (found: X509Certificate) => boolean,
@@ -139,20 +139,20 @@ function newKeys(): { publicKey: KeyObject; privateKey: KeyObject } {
   return generateKeyPairSync('ec', { namedCurve: 'P-256' });
 }
 
-/** Good for clocks that are a little behind, too. Certificates know whole seconds. */
+/** The validity period, in whole seconds. It starts an hour ago, to allow for clocks that are behind. */
 function validity(now: number, days: number): { notBefore: Date; notAfter: Date } {
   const second = Math.floor(now / 1000) * 1000;
   return { notBefore: new Date(second - 3600_000), notAfter: new Date(second + days * dayMs) };
 }
 
-/** The key first: a certificate that is there has one. */
+/** Writes the key first, so that no certificate exists without its key. */
 function write({ cert, key }: CertificateFiles, pem: string, privateKey: KeyObject, made: string[]): void {
   writeWhole(key, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
   writeWhole(cert, pem);
   made.push(key, cert);
 }
 
-/** Never readable by others, not even for a moment, and never half of it. */
+/** Writes a file atomically. It is never readable by other users. */
 function writeWhole(path: string, content: string): void {
   const unfinished = `${path}.new`;
   rmSync(unfinished, { force: true });

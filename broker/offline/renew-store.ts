@@ -2,15 +2,15 @@ import { withExistingStore } from './with-existing-store.ts';
 
 export interface RenewedStore {
   readonly storageId: string;
-  /** The id it had. */
+  /** The previous storage id. */
   readonly before: string;
-  /** Copies of partitions in it. */
+  /** The number of partition replicas in the store. */
   readonly copies: number;
 }
 
 /**
- * Gives the store of a stopped node another id, for it was put back from a copy: no other node relies on what it may lack any
- * more. Rejects with `StorageError`.
+ * Gives a restored store a new id, so that other nodes no longer rely on writes that it may lack. The node must be
+ * stopped. Rejects with `StorageError`.
  */
 export function renewStore(url: string): Promise<RenewedStore> {
   return withExistingStore(url, async (storage, { storageId: before, partitions }) => ({

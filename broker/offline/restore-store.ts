@@ -8,20 +8,20 @@ import { forgetStore } from '../runtime/store/store-note.ts';
 
 export interface RestoredStore {
   readonly bytes: number;
-  /** Where that is now which was there before; undefined: nothing was. */
+  /** The new path of the replaced store. Undefined if there was none. */
   readonly before: string | undefined;
 }
 
 interface RestoreOptions extends BackupOptions {
-  /** Folder of the node's own files. */
+  /** The node's data folder. */
   readonly data: string;
-  /** Names what was there before. */
+  /** The current time, used in the new name of the replaced store. */
   readonly now: Date;
 }
 
 /**
- * Puts a backup where a stopped node finds its store. What was there gets another name, with its log: beside the backup SQLite
- * would take that log for the backup's own. Rejects with `StorageError`.
+ * Replaces the store of a stopped node with a backup. The old store is renamed together with its write-ahead log, which
+ * SQLite would otherwise apply to the backup. Rejects with `StorageError`.
  */
 export async function restoreStore(
   backup: string,
@@ -54,14 +54,14 @@ export async function restoreStore(
   }
 }
 
-/** Root may do this for a service that runs as somebody else. */
+/** Gives the files to the folder's owner, because root may restore for a service that runs as another user. */
 function giveToOwner(folder: string, files: readonly string[]): void {
   if (process.getuid?.() !== 0) return;
   const { uid, gid } = statSync(folder);
   for (const file of files) chownSync(file, uid, gid);
 }
 
-/** The log last: without it the database would seem whole. */
+/** Renames a database, then its log. The other order could leave a database that looks complete but is not. */
 function setAside(path: string, to: string): string | undefined {
   const parts = ['', '-wal', '-shm'].filter((part) => existsSync(`${path}${part}`));
   for (const part of parts) renameSync(`${path}${part}`, `${to}${part}`);

@@ -34,12 +34,12 @@ import {
 } from '@peculiar/asn1-x509';
 
 export interface CertificateWish {
-  /** Common names. */
+  /** The common names of subject and issuer. */
   readonly subject: string;
   readonly issuer: string;
-  /** Undefined: of an authority, which signs others. */
+  /** The URI that names the node. Undefined for a CA certificate. */
   readonly uri: string | undefined;
-  /** DNS names and addresses, beside it. */
+  /** DNS names and IP addresses, as further alternative names. */
   readonly hosts: readonly string[];
   readonly publicKey: KeyObject;
   readonly issuerKey: KeyObject;
@@ -50,7 +50,7 @@ export interface CertificateWish {
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
 const commonName = '2.5.4.3';
 
-/** A certificate as PEM, signed with ECDSA. Node itself reads certificates and makes none. */
+/** Creates a PEM certificate signed with ECDSA. Node can read certificates but cannot create them. */
 export function signCertificate(wish: CertificateWish): string {
   const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
   const toBeSigned = new TBSCertificate({
@@ -73,7 +73,7 @@ export function signCertificate(wish: CertificateWish): string {
   return `-----BEGIN CERTIFICATE-----\n${base64.replace(/.{64}(?=.)/g, '$&\n')}\n-----END CERTIFICATE-----\n`;
 }
 
-/** Positive, and as short as it can be. */
+/** A random serial number. DER requires it to be positive and without leading zeros. */
 function serialNumber(): ArrayBuffer {
   const bytes = randomBytes(16);
   bytes[0] = (bytes[0]! & 0x3f) | 0x40;

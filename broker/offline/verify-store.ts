@@ -12,15 +12,16 @@ export interface VerifiedPartition {
   readonly partition: number;
   readonly rows: number;
   readonly bytes: number;
-  /** Entries that were folded again to compare the newest checkpoint; undefined: no older state is kept to begin with. */
+  /** The number of entries replayed to check the newest checkpoint. Undefined if no older state is left. */
   readonly replayed: number | undefined;
-  /** What is wrong, in one sentence; undefined when all is well. */
+  /** One sentence about the damage. Undefined if the partition is intact. */
   readonly damage: string | undefined;
 }
 
 /**
- * Reads every row of a stopped node's store, which checks their checksums, and replays the log from the checkpoint before the
- * newest one, or from its beginning, to see that both come to the same. Rejects with `StorageError` when it cannot be read at all.
+ * Verifies the checksum of every row in a stopped node's store. Also replays each log from the previous checkpoint, or
+ * from its start, and compares the result with the newest checkpoint. Rejects with `StorageError` if the store cannot
+ * be read at all.
  */
 export function verifyStore(
   url: string,
@@ -34,11 +35,11 @@ export function verifyStore(
 
 export interface StoreFailure {
   readonly reason: string;
-  /** Accepts the store as it is. */
+  /** The code for `--accept-storage`. */
   readonly code: string;
 }
 
-/** Why the node of this data folder does not begin with its store; undefined: it has not failed. */
+/** The recorded failure that keeps the node of this data folder from starting, if there is one. */
 export async function failureOf(store: string, data: string): Promise<StoreFailure | undefined> {
   const { failure, code } = (await noteOf(store, data)) ?? {};
   return failure === undefined || code === undefined ? undefined : { reason: failure, code };
@@ -62,7 +63,7 @@ async function verify(storage: StorageAdapter, state: PartitionState, signal: Ab
   return { partition, rows: sum.rows, bytes: sum.bytes, replayed, damage };
 }
 
-/** The entries between two states that were compared. Rejects with `corrupt` when they are not the same. */
+/** Replays the log up to the newest checkpoint and returns the entry count. Rejects with `corrupt` on a mismatch. */
 async function replay(storage: StorageAdapter, state: PartitionState): Promise<number | undefined> {
   const { partition, floor } = state;
   const newest = await storage.loadCheckpoint(partition, 'newest');

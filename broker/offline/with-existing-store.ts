@@ -2,8 +2,8 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 
 /**
- * Opens the store of a stopped node for as long as `body` runs, however durable it is: that is for the node to refuse. Makes
- * none where there is none. Rejects with `StorageError`; `in_use` while a node runs on it.
+ * Opens the existing store of a stopped node while `body` runs. Weak durability is accepted: only a node refuses that.
+ * Rejects with `StorageError`, for example `in_use` while a node runs.
  */
 export async function withExistingStore<T>(
   url: string,

@@ -8,13 +8,15 @@ import type { Clock } from '../time/clock.ts';
 import { Feed, type FeedEntry, type FeedSubject, feedEntry } from './feed.ts';
 
 /**
- * All who look at what comes in, over one upstream: partitions tell of a message once, and only while somebody looks; those who
- * look at the same share a feed. A feed that nobody polls any more is given up; nothing of it is stored.
+ * Holds the live feeds of this node, in memory only. Readers of the same queue or filter share one feed, so a message
+ * costs one step per feed, however many read it. Partitions report messages only while a feed wants them. A feed that
+ * nobody polls any more is closed. A node sees only the partitions that it leads: the router merges the feeds of all
+ * nodes.
  */
 export class FeedHub {
   readonly #clock: Pick<Clock, 'steady'>;
   readonly #tellPartitions: (input: InputOf<'watch'>) => void;
-  /** The one that was polled longest ago first. */
+  /** Open feeds by id, least recently polled first. */
   readonly #feeds = new Map<string, Feed>();
   readonly #byGroup = new Map<number, Feed>();
   readonly #byFilter = new Map<string, Feed>();
@@ -26,17 +28,17 @@ export class FeedHub {
     this.#tellPartitions = tellPartitions;
   }
 
-  /** How many are open. */
+  /** The number of open feeds. */
   get size(): number {
     return this.#feeds.size;
   }
 
-  /** What all of them hold. */
+  /** The memory used by all feeds. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** The feed of this subject; one that begins now if there was none. @throws BrokerError `limit_reached` */
+  /** Returns the feed for a subject, and starts one if there is none. @throws BrokerError `limit_reached` */
   open(user: string, subject: FeedSubject): Feed {
     const known =
       subject.kind === 'filter' ? this.#byFilter.get(formatLevels(subject.levels)) : this.#byGroup.get(subject.group);
@@ -54,14 +56,14 @@ export class FeedHub {
     return this.#feeds.get(id);
   }
 
-  /** It was polled. */
+  /** Marks a feed as just polled. */
   touch(feed: Feed): void {
     feed.usedAt = this.#clock.steady();
     this.#feeds.delete(feed.id);
     this.#feeds.set(feed.id, feed);
   }
 
-  /** What a partition that begins to lead is to tell of. */
+  /** The `watch` inputs for a partition that this node starts to lead. */
   watched(): InputOf<'watch'>[] {
     const addresses = this.#filters.size > 0 ? (['addresses'] as const) : [];
     return [...this.#byGroup.keys(), ...addresses].map((what) => ({ type: 'watch', what, on: true }));
@@ -75,7 +77,7 @@ export class FeedHub {
     for (const feed of this.#filters.matches(address.split('/'))) this.#add(feed, shown);
   }
 
-  /** Its feed ends; what it holds can still be read. */
+  /** Ends the feed of a deleted group. Its remaining messages can still be read. */
   groupRemoved(group: number): void {
     this.#byGroup.get(group)?.finish();
   }
@@ -84,7 +86,7 @@ export class FeedHub {
     for (const feed of [...this.#feeds.values()]) this.#close(feed);
   }
 
-  /** Gives up those that nobody came back to. */
+  /** Closes feeds that were not polled for `feedKeepMs`. */
   tick(): void {
     const old = this.#clock.steady() - limits.feedKeepMs;
     for (const feed of this.#feeds.values()) {
@@ -94,7 +96,7 @@ export class FeedHub {
     }
   }
 
-  /** Beyond what all may hold, the feed that was polled longest ago drops everything. */
+  /** Adds a message to a feed. Over the total memory limit, the least recently polled feeds are emptied. */
   #add(feed: Feed | undefined, shown: FeedEntry): void {
     if (feed === undefined) return;
     const before = feed.bytes;
@@ -138,7 +140,7 @@ export class FeedHub {
     feed.wake();
   }
 
-  /** At a limit the user's own feed that waits longest for its next poll is given up: who left it will not miss it. */
+  /** At a feed limit, closes the user's longest idle feed, which was probably abandoned. Throws if none is idle. */
   #makeRoomFor(user: string): void {
     const own = [...this.#feeds.values()].filter((feed) => feed.user === user);
     const isFull = this.#feeds.size >= limits.feedsMax;

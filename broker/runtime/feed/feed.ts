@@ -3,7 +3,7 @@ import type { IEntry } from '../../../proto/log-messages.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import type { Levels } from '../../core/routing/filter.ts';
 
-/** What a feed looks at: a group, or the addresses that match a filter. `name`: the group's, or the filter in its canonical form. */
+/** The source of a feed: a group, or all addresses that match a filter. A filter's `name` is its canonical form. */
 export type FeedSubject =
   | { readonly kind: 'queue' | 'subscription'; readonly name: string; readonly group: number }
   | { readonly kind: 'filter'; readonly name: string; readonly levels: Levels };
@@ -16,7 +16,7 @@ export interface FeedEntry {
   readonly bytes: number;
 }
 
-/** What an object costs beside the bytes a client gave. */
+/** The estimated memory of an entry's objects, on top of the message size. */
 const overheadBytes = 256;
 
 export function feedEntry(partition: number, offset: number, entry: IEntry): FeedEntry {
@@ -25,32 +25,31 @@ export function feedEntry(partition: number, offset: number, entry: IEntry): Fee
 
 export interface FeedPage {
   readonly entries: readonly FeedEntry[];
-  /** Where the next page begins. */
+  /** The position of the next page. */
   readonly next: number;
-  /** How many are missing before it. */
+  /** The number of messages that were dropped before the reader got them. */
   readonly dropped: number;
 }
 
 /**
- * The newest messages of what is looked at, for all who look at it. Each has a position, counted from 0. Readers keep their own
- * place: what a reader missed is the difference between where it wants to go on and what is still there, and a poll can be
- * repeated.
+ * A ring of the newest messages of one subject, shared by all its readers. Messages have positions from 0. Each reader
+ * keeps its own position, so it can repeat a poll and can tell how many messages it missed.
  */
 export class Feed {
   readonly id: string;
-  /** Who asked for it first. */
+  /** The user who opened the feed. */
   readonly user: string;
   readonly subject: FeedSubject;
-  /** When it was polled last, ms. */
+  /** The time of the last poll, in ms. */
   usedAt = 0;
-  /** Of what it holds. */
+  /** The total size of the messages in the feed. */
   bytes = 0;
-  /** What it looked at is no more. */
+  /** Whether the queue or subscription was deleted. */
   hasEnded = false;
   readonly #entries: FeedEntry[] = [];
-  /** Of `#entries`: those before are gone. */
+  /** The index of the oldest message in `#entries`. Earlier slots are dropped. */
   #head = 0;
-  /** Position of the first that is there. */
+  /** The position of the oldest message. */
   #first = 0;
   #waiting = new Set<() => void>();
 
@@ -60,17 +59,17 @@ export class Feed {
     this.subject = subject;
   }
 
-  /** The position of what comes next. */
+  /** The position that the next message will get. */
   get end(): number {
     return this.#first + this.#entries.length - this.#head;
   }
 
-  /** How many polls wait. */
+  /** The number of waiting polls. */
   get waiting(): number {
     return this.#waiting.size;
   }
 
-  /** Makes room by dropping the oldest; the newest stays, however large. */
+  /** Adds a message and drops the oldest ones over the limits. The newest always stays, however large it is. */
   add(entry: FeedEntry): void {
     this.#entries.push(entry);
     this.bytes += entry.bytes;
@@ -94,13 +93,13 @@ export class Feed {
     return { entries, next: from + entries.length, dropped: from - position };
   }
 
-  /** Calls back once, with the next message or the end; gives back how to call it off. */
+  /** Calls back once, at the next message or the end of the feed. Returns a function that cancels. */
   onMore(callback: () => void): () => void {
     this.#waiting.add(callback);
     return () => this.#waiting.delete(callback);
   }
 
-  /** Nothing more will come. */
+  /** Ends the feed and wakes its readers. */
   finish(): void {
     this.hasEnded = true;
     this.wake();
@@ -118,12 +117,12 @@ export class Feed {
     this.#entries[this.#head] = gone;
     this.#head += 1;
     this.#first += 1;
-    // Moving what is left is worth it only now and then.
+    // Compact the array only occasionally, because that moves all entries.
     if (this.#head < 1024 && this.#head < this.#entries.length) return;
     this.#entries.splice(0, this.#head);
     this.#head = 0;
   }
 }
 
-/** In the place of what was dropped, so that nothing holds its bytes. */
+/** Replaces a dropped entry, so that its bytes can be garbage collected. */
 const gone: FeedEntry = { partition: 0, offset: 0, entry: {}, bytes: 0 };

@@ -5,23 +5,23 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { Journal } from '../store/journal.ts';
 import type { RefusingSends } from './refusing-sends.ts';
 
-/** What a node has and has done, at one moment. Of messages: of partitions that it leads. */
+/** A snapshot of a node's metrics. Message counts cover only the partitions that it leads. */
 export interface NodeFigures {
   readonly isReady: boolean;
   readonly isCoordinatorReachable: boolean;
   readonly led: number;
   readonly followed: number;
-  /** Of those that it leads. */
+  /** Partitions led here that have a replica out of sync, also if their leader cannot serve yet. */
   readonly lackingCopies: number;
   readonly refusingSends: RefusingSends;
   readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
-  /** Since the process began. */
+  /** Counters since the process started. */
   readonly accepted: number;
   readonly acked: number;
   readonly delivered: number;
   readonly redelivered: number;
   readonly failures: Readonly<Failures>;
-  /** Of all copies. */
+  /** The size of the in-memory state of all replicas on this node. */
   readonly fold: Readonly<FoldSize>;
   readonly journal: Pick<Journal, 'handedInBytes' | 'inFlightBytes'>;
   readonly storage: Pick<StorageStats, 'bytes' | 'freeBytes'>;

@@ -12,13 +12,13 @@ export interface QueueFigures {
   readonly name: string;
   readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
   readonly consumers: number;
-  /** Undefined: the store did not say it in time, or it is a sum. */
+  /** The age of the oldest message. Undefined for a sum, or if the store did not answer in time. */
   readonly oldestAgeSeconds?: number | undefined;
   /** A sum has no totals: they would shrink when a queue is deleted. */
   readonly totals?: Readonly<Record<'accepted' | 'acked', number>>;
 }
 
-/** How long a scrape waits for the store to say how old messages are. */
+/** How long a scrape waits for the store to read the ages of messages. */
 const patienceMs = 1_000;
 
 interface Source {
@@ -28,7 +28,7 @@ interface Source {
   readonly max: number;
 }
 
-/** The figures of single queues and subscriptions. Counts only what the partitions led here hold of them. */
+/** The figures of individual queues and subscriptions, counting only the partitions that this node leads. */
 export async function queueFigures(
   { runtime, after, max }: Source,
   query: QueueMetricsQuery,

@@ -2,11 +2,11 @@ import { lacksRoom } from '../../core/partition/admission.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
-/** Partitions that take no messages at the moment, by what they lack. */
+/** The number of partitions that refuse sends now, by cause. */
 export interface RefusingSends {
-  /** Led here, and too few of their copies answer. */
+  /** Partitions led here with too few replicas in sync. */
   readonly copies: number;
-  /** Led here, and there is no room for more on the disks that must have each message. */
+  /** Partitions led here where a required replica is out of disk space. */
   readonly room: number;
   /** Partitions without a leader in the whole cluster, counted by the controller. */
   readonly leader: number;

@@ -29,7 +29,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   newest: readNewest,
 };
 
-/** Answers from what this copy of the partition has folded, and from its leader's leases and rates. Rejects with `BrokerError`. */
+/** Answers a query from the replica's state and the leader's leases and rates. Rejects with `BrokerError`. */
 export async function answerQuery<Q extends PartitionQuery>(source: QuerySource, query: Q): Promise<AnswerOf<Q>> {
   return (answering[query.type] as unknown as Answering<Q>)(source, query);
 }

@@ -8,10 +8,10 @@ import type { AnswerOf, BrowsedRow, BrowseState, PageLimits, QueryOf } from './p
 import { groupIn, type QuerySource } from './query-source.ts';
 import { searchedRow } from './searched-row.ts';
 
-/** Of a search: then others have their turn. */
+/** The number of messages that a search examines before it lets other work run. */
 const looksAtOnce = 500;
 
-/** Nothing is consumed. Rejects with `BrokerError` `queue_not_found` or `invalid_search`. */
+/** Lists a group's messages without consuming them. Rejects with `queue_not_found` or `invalid_search`. */
 export async function browseGroup(
   source: QuerySource,
   { group: id, state, from: start, until, search }: QueryOf<'browse'>,
@@ -30,11 +30,11 @@ interface Slice {
   readonly state: BrowseState;
   readonly from: number;
   readonly until: PageLimits;
-  /** Undefined: all are wanted. */
+  /** The search filter. Undefined matches all messages. */
   readonly isFound: Search | undefined;
 }
 
-/** Looks on from `from`; where to go on, undefined at the end. */
+/** Adds the next slice to the page. Returns the offset to continue at, or undefined at the end. */
 async function browseSlice(
   source: QuerySource,
   group: DeliveryGroup,
@@ -47,7 +47,7 @@ async function browseSlice(
   if (wanted.length === 0) return undefined;
   const found = await source.storage.readOffsets(source.partition, wanted, { rows, bytes: until.bytes - page.bytes });
   const causes = await causesOfDeath(source, group, state === 'dead' ? found.map(({ offset }) => offset) : []);
-  // A message that ended meanwhile may have no row any more; the page goes on behind what was looked at.
+  // A message that ended meanwhile may have lost its row. Continue after the offsets that were examined.
   let last = found.at(-1)?.offset ?? wanted.at(-1)!;
   for (const row of found) {
     page.bytes += row.bytes.length;

@@ -2,15 +2,15 @@ import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { QuerySource } from './query-source.ts';
 import { readEntries } from './read-entries.ts';
 
-/** Why a message died, and what its last consumer said; empty where there is nothing to say. */
+/** Why a message became a dead letter, and its last consumer's error. Either may be empty. */
 export interface CauseOfDeath {
   readonly reason: string;
   readonly error: string;
 }
 
 /**
- * Of the dead letters among `offsets`: what the entries that buried them say. One entry buries as many as were settled together,
- * so others may be in the answer. Who died twice is in two of them: the later one counts.
+ * Reads the causes of the dead letters among `offsets` from the log. One entry covers all messages that were settled
+ * together, so the result may have more. If a message died twice, the later entry counts.
  */
 export async function causesOfDeath(
   source: QuerySource,

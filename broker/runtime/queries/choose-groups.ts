@@ -12,9 +12,9 @@ import type { RankedQueue } from './partition-query.ts';
 import { isBefore, Nearest } from './rank-queues.ts';
 
 export interface QueueMetricsQuery {
-  /** Undefined: a caller without a token. */
+  /** The caller of `/metrics`. Undefined without a token. */
   readonly caller?: Actor | undefined;
-  /** Names that are always included, as `nameMatcher` reads it. */
+  /** A `nameMatcher` pattern for names that are always included. */
   readonly match?: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface HiddenSum {
   leased: number;
   scheduled: number;
   dead: number;
-  /** Each consumer once for each queue or subscription. */
+  /** The distinct pairs of group and consumer. */
   readonly consumers: Set<string>;
 }
 
@@ -36,7 +36,7 @@ export interface ChosenGroups {
 /** Limits the unconsumed groups, and the matching ones, that are included besides the busiest. */
 const extraMax = 500;
 
-/** Groups that are looked at before other work of the node has its turn. */
+/** The number of groups examined before other work may run. */
 const sliceSize = 1_000;
 
 const anyone: Actor = { user: '', admin: false };
@@ -84,7 +84,7 @@ class Choice {
   readonly #busiest: Nearest;
   readonly #unconsumed = new Nearest(extraMax, isHigher);
   readonly #matching = new Nearest(extraMax, isHigher);
-  /** By id. A subscription in several partitions is ranked by the sum of its parts. */
+  /** The load of each subscription by id, summed over its partitions. */
   readonly #subscriptions = new Map<number, Load>();
   readonly #hidden: HiddenSum = { ready: 0, leased: 0, scheduled: 0, dead: 0, consumers: new Set() };
 

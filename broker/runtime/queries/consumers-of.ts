@@ -10,7 +10,7 @@ interface Consumer {
   leaseUntil: number | undefined;
 }
 
-/** @throws BrokerError `queue_not_found` */
+/** Lists the consumers of a group that wait or hold leases. @throws BrokerError `queue_not_found` */
 export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>): readonly ConsumerPart[] {
   const dispatcher = source.leader?.dispatcher(groupIn(source, group).id);
   if (dispatcher === undefined) return [];
@@ -30,7 +30,7 @@ export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>
   return [...consumers.values()];
 }
 
-/** Who waits or holds leases, each once. */
+/** The distinct names of the consumers that wait or hold leases. */
 export function consumerNames({ waiters, leases }: GroupDispatcher): string[] {
   const names = new Set<string>();
   for (const waiter of waiters.values()) names.add(nameOf(waiter));

@@ -7,11 +7,14 @@ type Event = Omit<MessageEvent, 'at'>;
 interface Place {
   readonly group: number;
   readonly offset: number;
-  /** Nothing happened to it so far: it waits in the order of the log, where intervals name it. What came back is named itself. */
+  /** Whether the message has no events yet. Intervals cover only such messages. Returned ones are listed one by one. */
   readonly isInOrder: boolean;
 }
 
-/** What an entry at `entryOffset` says of one message in one group, which was `before` till then; `unknown` where that was pruned. */
+/**
+ * The event that a log entry records for one message in one group, if any. `before` is the message's previous event, or
+ * `unknown` if that was pruned.
+ */
 export function eventOf(
   entry: IEntry,
   entryOffset: number,
@@ -66,7 +69,7 @@ function revived({ due, redriven, sought }: IEntry, place: Place): Event | undef
   return names(sought, place) ? { type: 'dropped', reason: 'seek' } : undefined;
 }
 
-/** Entries that end all that waits, or all dead letters, name none of them. */
+/** The event for a purge or a seek to the end. These entries drop messages without listing them. */
 function swept(
   { purged, seekBegun }: IEntry,
   entryOffset: number,
@@ -81,7 +84,7 @@ function swept(
       ? { type: 'dropped', by: purged.by || undefined, reason: 'purged' }
       : undefined;
   }
-  // Where nothing of before is delivered no slices say what is passed over.
+  // A seek to the end has no later entries that list the skipped messages.
   const isPassed = seekBegun?.group === group && (seekBegun.from ?? 0) >= entryOffset;
   return isPassed && isLive ? { type: 'dropped', by: seekBegun.by || undefined, reason: 'seek' } : undefined;
 }

@@ -5,7 +5,7 @@ import type { QuerySource } from './query-source.ts';
 
 const scanLimit = 1_000;
 
-/** At most `limit` matches of a group or a topic from `from` on, wherever they are known; undefined when there are none. */
+/** Finds up to `limit` matches of a group or topic from `from` on, in memory or in the store. Undefined if none. */
 export async function matchesFrom(
   { partition, log, storage }: QuerySource,
   id: number,
@@ -17,7 +17,7 @@ export async function matchesFrom(
   for (;;) {
     const found = fold.matches.after(id, position, limit);
     if (found !== 'stored') return found;
-    // What is stored while the store is read may be in neither answer: it is looked for from here.
+    // A checkpoint during the read can move matches from memory to the store. Continue from here to miss none.
     const storedEnd = fold.matches.storedUntil(id);
     const stored = await storedMatches(storage, partition, id, position, limit);
     if (stored !== undefined) return stored;
@@ -25,7 +25,7 @@ export async function matchesFrom(
   }
 }
 
-/** At most `limit` offsets ≥ `from` of messages that wait in the order of the log and are `wanted`. */
+/** Finds up to `limit` `wanted` messages from `from` on that were never settled, returned or scheduled. */
 export async function waitingInOrder(
   source: QuerySource,
   group: DeliveryGroup,

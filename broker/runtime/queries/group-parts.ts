@@ -3,7 +3,7 @@ import { consumerNames } from './consumers-of.ts';
 import type { GroupCounts, GroupPart, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-/** From the fold and the leases; never from the store. */
+/** The counts of these groups in this partition. It never reads the store. */
 export function groupParts(source: QuerySource, { ids }: QueryOf<'groups'>): GroupPart[] {
   const { groups } = source.log.fold;
   const { now } = source;

@@ -4,7 +4,7 @@ import type { GroupFold } from '../../core/group/group-fold.ts';
 import { matchesFrom } from './find-matches.ts';
 import type { QuerySource } from './query-source.ts';
 
-/** Whether the message at this offset belongs to the group, which is to be a queue or a subscription of its address. */
+/** Whether the message at this offset belongs to the queue or subscription. */
 export async function isMatch(
   source: QuerySource,
   group: DeliveryGroup,
@@ -22,8 +22,9 @@ export async function isMatch(
 }
 
 /**
- * How it ended in a subscription is forgotten with the history, though its topic may keep it longer. A subscription that was
- * filled was given what topics kept then: of what they do not keep now nobody knows any more.
+ * Whether the message is known to have ended in this subscription. That is forgotten with the history, even if the
+ * topic keeps the message. A backfilled subscription got only the messages that its topics kept then, so nothing is
+ * known about messages that they no longer keep.
  */
 function hasEndedIn(fold: GroupFold, group: DeliveryGroup, offset: number, { stream }: IMessage): boolean {
   if (offset < fold.trimmed || offset < group.start || offset >= group.nextMatchFrom) return false;

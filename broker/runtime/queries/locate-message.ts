@@ -6,7 +6,10 @@ import type { AnswerOf, QueryOf } from './partition-query.ts';
 import { groupIn, type QuerySource } from './query-source.ts';
 import { readMessage } from './read-message.ts';
 
-/** Rejects with `BrokerError` `queue_not_found`, `message_gone` or `message_not_found`: it may belong to another group. */
+/**
+ * Finds a group's message for deletion. Rejects with `queue_not_found`, `message_gone`, or `message_not_found`, also
+ * for a message of another group.
+ */
 export async function locateMessage(
   source: QuerySource,
   { group: id, offset }: QueryOf<'locate'>,

@@ -5,30 +5,30 @@ import type { MessageEvent, StatusInGroup } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { readEntries } from './read-entries.ts';
 
-/** So far the log is looked through, without the messages in it; in slices, between which others have their turn. */
+/** The most entries that one search scans. It skips message bodies and works in slices, so other work can run. */
 const looksMax = 50_000;
 const looksAtOnce = 2_000;
-/** Of a group: the newest. */
+/** The most events reported per group. The newest are kept. */
 const eventsMax = 200;
 
-/** One group's part of it, as the group is when the search begins: what happens meanwhile is not told. */
+/** The search for a message's events in one group. Events after its start are not reported. */
 export interface HistorySearch {
   readonly group: number;
-  /** Where the log ended then. */
+  /** The commit position at the start of the search. */
   readonly until: number;
-  /** The entry that made it a dead letter. */
+  /** The offset of the entry that made the message a dead letter. */
   readonly burial: number | undefined;
-  /** A seek may bring it back; and a subscription that begins in the past gets it only when it is filled. */
+  /** In a subscription the search goes on after an end: a seek or a backfill may deliver the message later. */
   readonly isSubscription: boolean;
   readonly events: MessageEvent[];
-  /** Nothing more can be found. */
+  /** Whether no more events can follow. */
   isOver: boolean;
-  /** What is found may not be all. */
+  /** Whether events may be missing. */
   isShort: boolean;
 }
 
 export function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number): HistorySearch {
-  // What waits in the order of the log was never given back.
+  // A message that still waits in log order has no events.
   const isOver = group.live > 0 && group.isWaitingInOrder(offset);
   return {
     group: group.id,
@@ -41,12 +41,12 @@ export function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset:
   };
 }
 
-/** All entries from here on are in the store: of one that was copied or came as a snapshot, later ones than of its history. */
+/** The offset from which the store has every entry. After a copy or snapshot the floor is above the history's start. */
 const firstKept = ({ floor, fold }: QuerySource['log']): number => Math.max(floor, fold.trimmed);
 
 /**
- * What the log says of a message, group by group. No index leads there: the entries after it are looked through, for most is said
- * soon.
+ * Finds a message's events in each group by scanning the entries after it. There is no index, because it would slow
+ * down every delivery, and most events follow soon after the message.
  */
 export async function messageHistory(
   source: QuerySource,
@@ -66,7 +66,7 @@ export async function messageHistory(
   for (const search of searches.filter(({ isOver }) => !isOver)) {
     // Entries may have been pruned while others were read.
     search.isShort ||= from < until || firstKept(source.log) > begin;
-    // The fold knows which entry buried a dead letter, however far away it is.
+    // The fold knows the entry that made a dead letter, even beyond the scan limit.
     if (search.burial !== undefined) await lookThrough(source, [search], offset, [search.burial]);
   }
   return searches.map(({ events, isShort }) => ({ events, ...(isShort ? { eventsMissing: true } : {}) }));
@@ -84,7 +84,7 @@ async function lookThrough(
 
 function note(search: HistorySearch, offset: number, entryOffset: number, entry: IEntry): void {
   const { events, group, isShort } = search;
-  // What was said before was about others.
+  // A backfill added the message only here, so earlier entries were about other messages.
   if (entry.filled?.group === group && entry.filled.messages?.some((each) => each.offset === offset)) {
     events.length = 0;
     search.isShort = false;
@@ -101,7 +101,7 @@ function note(search: HistorySearch, offset: number, entryOffset: number, entry:
   search.isOver = isLast(event, entryOffset, search);
 }
 
-/** It has ended and nothing brings it back, or it is the dead letter that this entry made it. */
+/** Whether this is the message's last event: it ended for good, or became the dead letter that it is now. */
 function isLast({ type }: MessageEvent, entryOffset: number, { burial, isSubscription }: HistorySearch): boolean {
   if (type === 'dead') return burial === entryOffset;
   return (type === 'acked' || type === 'expired' || type === 'dropped') && !isSubscription;

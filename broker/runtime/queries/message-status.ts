@@ -8,7 +8,7 @@ import type { QuerySource } from './query-source.ts';
 import { readMessage } from './read-message.ts';
 import { whyEnded } from './why-ended.ts';
 
-/** Rejects with `BrokerError` `message_gone` or `message_not_found`. */
+/** The state of a message in each of its groups. Rejects with `message_gone` or `message_not_found`. */
 export async function messageStatus(
   source: QuerySource,
   { offset, history }: QueryOf<'status'>,
@@ -16,11 +16,11 @@ export async function messageStatus(
   const { bytes, message, publishedAt } = await readMessage(source, offset);
   const { fold } = source.log;
   const { stream, address } = { stream: message.stream ?? 0, address: message.address ?? '' };
-  // How it ended is forgotten with the history, even while its row is still there.
+  // The outcome of a message is forgotten with the history, even if its row still exists.
   if (offset < fold.trimmed && !fold.isRetained(offset, stream, address)) throw new BrokerError('message_gone');
   const groups = await groupsOf(source, offset, message);
   if (groups.length > 0 || address !== '') {
-    // Before anything is waited for: what is told leads to the state that is shown.
+    // Start the searches before the next await, so that the events match the reported state.
     const searches = history ? groups.map((group) => beginHistory(source, group, offset)) : [];
     const states = await Promise.all(groups.map((group) => statusIn(source, group, { offset, publishedAt })));
     if (!history) return { bytes, groups: states };
@@ -31,7 +31,7 @@ export async function messageStatus(
   return { bytes, groups: [gone] };
 }
 
-/** The groups that a message belongs to, among those that are there now. */
+/** The existing groups that a message belongs to. */
 async function groupsOf(source: QuerySource, offset: number, message: IMessage): Promise<DeliveryGroup[]> {
   const { fold } = source.log;
   const { stream, address } = message;

@@ -9,10 +9,10 @@ interface Known {
   readonly publishedAt: number;
 }
 
-/** As somebody asked last: the oldest message of a backlog that nobody works on stays the same, and is not looked for again. */
+/** Caches each group's oldest message, so that a backlog without consumers costs only one read. */
 const knownOf = new WeakMap<DeliveryGroup, Known>();
 
-/** Of the groups that are here and have messages that have not ended. */
+/** The publish time of the oldest unsettled message in each of these groups. Empty groups are left out. */
 export async function oldestMessages(
   source: QuerySource,
   { ids }: QueryOf<'oldest'>,
@@ -36,7 +36,7 @@ export async function oldestMessages(
   });
 }
 
-/** Another one whenever another message may be the oldest. */
+/** A cache key that changes whenever the group's oldest message may have changed. */
 function placeOf({ cursor, movedAt, nextMatchFrom, returned, scheduled }: DeliveryGroup): string {
   return [cursor, cursor < nextMatchFrom, returned.firstOffset(), scheduled.firstOffset(), movedAt].join(' ');
 }

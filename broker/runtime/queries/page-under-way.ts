@@ -1,6 +1,6 @@
 import type { PageLimits } from './partition-query.ts';
 
-/** What a page has so far: rows that are wanted, and how much was looked at for them. */
+/** A page being built: the matching rows, and the number and bytes of the rows examined. */
 export interface PageUnderWay<Row> {
   readonly rows: Row[];
   looks: number;

@@ -5,9 +5,8 @@ export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
 export type MessageState = BrowseState | 'acked' | 'expired' | 'dropped';
 
 /**
- * By the number of messages that have not ended (`depth`) and their bytes, of those that are ready, leased or scheduled, of
- * dead letters, of all that it holds (`held`), by who receives, or by messages a second: in and out together (`rate`), or one of
- * them.
+ * A value to sort queues by. `depth` and `bytes` cover the ready, leased and scheduled messages, and `held` adds the
+ * dead letters. `in` and `out` are messages per second, and `rate` is their sum.
  */
 export type QueueMeasure =
   | 'depth'
@@ -22,77 +21,77 @@ export type QueueMeasure =
   | 'in'
   | 'out';
 
-/** Where something stands in an order of queues, be it there or not. */
+/** A position in a sorted list of queues. No queue has to exist at it. */
 export type RankPlace = 'first' | 'last' | { readonly value: number; readonly name: string };
 
-/** Which queues, and in which order: by name where they are equal. */
+/** Selects and sorts queues. Ties are sorted by name. */
 export interface Ranking {
   readonly by: QueueMeasure;
   readonly order: 'asc' | 'desc';
-  /** Who asks: what is not shown to them has no place. */
+  /** The caller. Queues that they may not see are left out. */
   readonly shownTo: Actor;
   readonly owner: string | undefined;
   readonly prefix: string;
   readonly match: string | undefined;
 }
 
-/** Which messages of a topic are wanted. */
+/** Selects messages of a topic. */
 export interface TopicWish {
   readonly topic: number;
-  /** Published at it or later, ms. */
+  /** The earliest publish time, in ms. */
   readonly since: number;
-  /** That the address matches. */
+  /** A filter that the address must match. */
   readonly filter: string | undefined;
-  /** As `parseSearch` reads it. */
+  /** A search expression for `parseSearch`. */
   readonly search?: string | undefined;
 }
 
-/** What can be asked about one partition: plain data, like the answers, for who asks may be on another node. */
+/** A read-only question to one partition. Queries and answers are plain data, because they travel between nodes. */
 export type PartitionQuery =
   | { readonly type: 'groups'; readonly ids: readonly number[] }
   | { readonly type: 'topics'; readonly ids: readonly number[] }
-  /** So many queues before a place in this order, and so many from there on. */
+  /** Lists `before` queues before the position `from`, and `after` queues from there on. */
   | (Ranking & {
       readonly type: 'ranking';
       readonly from: RankPlace;
       readonly before: number;
       readonly after: number;
     })
-  /** What a queue is ranked by; undefined where it is not known. */
+  /** Gets the sort value of one queue, or undefined if the queue is not here. */
   | { readonly type: 'measure'; readonly group: number; readonly by: QueueMeasure }
   | { readonly type: 'totals' }
   | { readonly type: 'consumers'; readonly group: number }
-  /** When the oldest message that has not ended was published, of each of these groups. */
+  /** Gets the publish time of the oldest unsettled message of each group. */
   | { readonly type: 'oldest'; readonly ids: readonly number[] }
-  /** Messages of the group in this state, by offset, from `from` on, until one of the limits is reached. */
+  /** Lists a page of a group's messages in one state, from offset `from` on. */
   | {
       readonly type: 'browse';
       readonly group: number;
       readonly state: BrowseState;
       readonly from: number;
       readonly until: PageLimits;
-      /** As `parseSearch` reads it. */
+      /** A search expression for `parseSearch`. */
       readonly search?: string | undefined;
     }
-  /** With its `history`: what the log says happened to it. */
+  /** Gets the state of a message, and with `history` its events. */
   | { readonly type: 'status'; readonly offset: number; readonly history: boolean }
-  /** What must be said of a message of the group to delete it. */
+  /** Gets the facts that an entry needs to delete one message of a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
-  /** What a topic keeps, from `from` on, until one of the limits is reached. */
+  /** Lists a page of a topic's retained messages, from offset `from` on. */
   | (TopicWish & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
-  /** What a topic was given last, the last first. */
+  /** Lists the latest messages of a topic, newest first. */
   | (TopicWish & { readonly type: 'newest'; readonly limit: number });
 
 export type QueryOf<T extends PartitionQuery['type']> = Extract<PartitionQuery, { type: T }>;
 
-/** A page ends where one of these is reached: messages that are wanted, those that were looked at, and the bytes of these. */
+/** A page ends at the first limit reached: matching messages, examined messages (`looks`), or examined bytes. */
 export interface PageLimits {
   readonly rows: number;
   readonly looks: number;
   readonly bytes: number;
 }
 
-/** Exact per group: accepted = ready + leased + scheduled + acked + dead + expired + dropped. */
+/** A group's message counts. Always: accepted = ready + leased + scheduled + acked + dead + expired + dropped. */
 export interface GroupCounts {
   readonly accepted: number;
   readonly ready: number;
@@ -107,21 +106,21 @@ export interface GroupCounts {
 /** One partition's part of a group. */
 export interface GroupPart {
   readonly id: number;
-  /** Of the definition that the partition obeys. */
+  /** The catalog offset of the definition that the partition has applied. */
   readonly catalogOffset: number;
   readonly counts: GroupCounts;
-  /** Of the messages that have not ended. */
+  /** The size of the unsettled messages. */
   readonly bytes: number;
   readonly inPerSecond: number;
   readonly outPerSecond: number;
-  /** Who waits or holds leases, each once: `user/consumer`. */
+  /** The distinct consumers that wait or hold leases, as `user/consumer`. */
   readonly consumers: readonly string[];
   readonly filling: boolean;
   readonly seeking: boolean;
 }
 
 export interface OldestMessage {
-  /** Of its group. */
+  /** The id of the message's group. */
   readonly id: number;
   readonly publishedAt: number;
 }
@@ -143,10 +142,10 @@ export interface RankedQueue {
 }
 
 export interface RankedPart {
-  /** Before the place, the nearest first. */
+  /** The queues before the position, nearest first. */
   readonly before: readonly RankedQueue[];
   readonly after: readonly RankedQueue[];
-  /** How many stand before the place, and how many there are. */
+  /** The number of all queues before the position. */
   readonly preceding: number;
   readonly total: number;
 }
@@ -154,16 +153,16 @@ export interface RankedPart {
 export interface ConsumerPart {
   readonly consumer: string;
   readonly user: string;
-  /** Receivers of this consumer that wait now. */
+  /** The number of this consumer's waiting receive calls. */
   readonly waiting: number;
   readonly leased: number;
-  /** The first of its leases to run out, ms. */
+  /** The earliest deadline of its leases, in ms. */
   readonly leaseUntil: number | undefined;
 }
 
-/** A message as it stands in the log, and what is known of it in its group. */
+/** A message's log row and its delivery state in one group. */
 export interface BrowsedRow extends ReadRow {
-  /** Deliveries so far that ended without success. */
+  /** The number of failed deliveries. */
   readonly attempts: number;
   readonly dueAt: number | undefined;
   readonly leaseUntil: number | undefined;
@@ -176,25 +175,25 @@ export interface StatusInGroup {
   readonly kind: 'queue' | 'subscription';
   readonly name: string;
   readonly state: MessageState;
-  /** For dead letters and dropped messages: why. */
+  /** Why the message became a dead letter or was dropped. */
   readonly reason: string | undefined;
   readonly attempts: number;
   readonly dueAt?: number | undefined;
-  /** Of one that waits. */
+  /** The expiry time of a ready or scheduled message. */
   readonly expiresAt?: number | undefined;
   readonly leaseUntil?: number | undefined;
   readonly consumer?: string | undefined;
   readonly events?: readonly MessageEvent[] | undefined;
-  /** There may be more events than these. */
+  /** Whether `events` may be incomplete. */
   readonly eventsMissing?: boolean | undefined;
 }
 
-/** What happened to a message in one group, as an entry of the log says it. */
+/** One step in the history of a message in a group. */
 export interface MessageEvent {
   readonly at: number;
-  /** `returned`: a delivery ended without success; `again`: a seek delivers it once more. */
+  /** The kind of event. `returned` is a failed delivery, and `again` a redelivery caused by a seek. */
   readonly type: 'returned' | 'due' | 'redriven' | 'again' | 'acked' | 'dead' | 'expired' | 'dropped';
-  /** Undefined: the node itself. */
+  /** The user who caused the event. Undefined if the broker did. */
   readonly by?: string | undefined;
   readonly attempts?: number | undefined;
   readonly reason?: string | undefined;
@@ -204,20 +203,20 @@ export interface MessageEvent {
 
 export interface PageOf<Row> {
   readonly rows: readonly Row[];
-  /** What was looked at, and its bytes. */
+  /** The number of messages examined. `bytes` is their size. */
   readonly looks: number;
   readonly bytes: number;
-  /** Where to go on; undefined at the end. */
+  /** The offset of the next page. Undefined at the end. */
   readonly next: number | undefined;
 }
 
 interface Answers {
-  /** Those that are here. */
+  /** Only the requested groups that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];
   readonly ranking: RankedPart;
   readonly measure: number | undefined;
-  /** Messages that have not ended. */
+  /** Sums over all groups. `messages` counts the unsettled ones. */
   readonly totals: {
     readonly messages: number;
     readonly dead: number;
@@ -229,7 +228,7 @@ interface Answers {
   readonly oldest: readonly OldestMessage[];
   readonly browse: PageOf<BrowsedRow>;
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };
-  /** `from`: the group's match before it plus one. */
+  /** `from` is the offset of the group's previous message plus one. */
   readonly locate: { readonly from: number; readonly size: number };
   readonly topicPage: PageOf<ReadRow>;
   readonly newest: readonly ReadRow[];

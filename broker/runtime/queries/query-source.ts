@@ -8,32 +8,32 @@ import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 
-/** What questions about a partition are answered from. It changes while an answer waits for the store: look each time. */
+/** The state that queries read. It can change during an await, so read its properties again afterwards. */
 export interface QuerySource {
   readonly partition: number;
   readonly log: Pick<PartitionLog<GroupFold>, 'floor' | 'fold' | 'highWatermark'>;
-  /** Leases, waiting receivers and rates; a copy that does not lead has none. */
+  /** Leases, waiting consumers and rates. Undefined on a follower. */
   readonly leader: Pick<QueuePartition, 'dispatcher' | 'rates' | 'totals'> | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'readBlocks' | 'readOffsets' | 'readStreams'>;
   readonly now: number;
 }
 
-/** @throws BrokerError `queue_not_found`, whichever kind it is: a partition knows groups only. */
+/** Gets a group. Throws `queue_not_found` also for a subscription, because a partition knows only groups. */
 export function groupIn({ log }: QuerySource, id: number): DeliveryGroup {
   const group = log.fold.groups.get(id);
   if (group === undefined) throw new BrokerError('queue_not_found');
   return group;
 }
 
-/** @throws BrokerError `topic_not_found`: it was removed, or the partition does not obey its definition yet */
+/** Gets a topic. Throws `topic_not_found` if it was removed or the partition has not applied its definition yet. */
 export function topicIn({ log }: QuerySource, id: number): TopicStream {
   const topic = log.fold.topics.get(id);
   if (topic === undefined) throw new BrokerError('topic_not_found');
   return topic;
 }
 
-/** What changes with the leader is looked up each time. */
+/** Creates the query source of a partition. It uses getters, because a leader change replaces these objects. */
 export function querySourceOf(
   runner: QueueRunner,
   runtime: { readonly storage: QuerySource['storage']; readonly now: number },

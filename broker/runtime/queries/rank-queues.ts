@@ -7,7 +7,7 @@ import type { AnswerOf, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking 
 import type { QuerySource } from './query-source.ts';
 import { toHundredths } from './to-hundredths.ts';
 
-/** Those next to a place, on both sides, in one pass over all: far down costs what the beginning costs, and nothing else is sorted. */
+/** Finds the queues on both sides of a position in one pass. Only they are sorted, so every page costs the same. */
 export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): RankedPart {
   const { order, from } = query;
   const isWanted = wantedBy(query);
@@ -24,7 +24,7 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
     if (from === 'first' || (from !== 'last' && !isBefore(queue, from, order))) after.offer(queue);
     else preceding.push(queue);
   }
-  // Names are often given in order: backwards most of them are farther than what was found already.
+  // Queues are often created in name order. Going backwards then rejects most of them with one comparison.
   for (const queue of preceding.reverse()) before.offer(queue);
   return { before: before.all(), after: after.all(), preceding: preceding.length, total };
 }
@@ -41,12 +41,12 @@ export function isBefore(a: Rank, b: Rank, order: Ranking['order']): boolean {
   return a.name < b.name;
 }
 
-/** The first so many of all that are offered. */
+/** Keeps the best `count` of all offered queues. */
 export class Nearest {
   readonly #count: number;
   readonly #isNearer: (a: RankedQueue, b: RankedQueue) => boolean;
   #kept: RankedQueue[] = [];
-  /** What is not nearer than this is not among them. */
+  /** The worst queue kept at the last sort. A new one must be better. */
   #farthest: RankedQueue | undefined;
 
   constructor(count: number, isNearer: (a: RankedQueue, b: RankedQueue) => boolean) {
@@ -57,13 +57,13 @@ export class Nearest {
   offer(queue: RankedQueue): void {
     if (this.#count === 0 || (this.#farthest !== undefined && !this.#isNearer(queue, this.#farthest))) return;
     this.#kept.push(queue);
-    // Sorted now and then rather than kept in order.
+    // Sort only when the list has doubled, which is cheaper than keeping it sorted.
     if (this.#kept.length < 2 * this.#count) return;
     this.#kept = this.all();
     this.#farthest = this.#kept.at(-1);
   }
 
-  /** The nearest first. */
+  /** Returns the kept queues, best first. */
   all(): RankedQueue[] {
     return this.#kept.sort((a, b) => (this.#isNearer(a, b) ? -1 : 1)).slice(0, this.#count);
   }
@@ -81,7 +81,7 @@ function wantedBy({ shownTo, owner, prefix, match }: Ranking): (definition: Grou
 
 function measureOf({ leader, now }: QuerySource, by: QueueMeasure): (group: DeliveryGroup) => number {
   const rates = ({ id }: DeliveryGroup) => leader?.rates(id, now) ?? { inPerSecond: 0, outPerSecond: 0 };
-  // Most of very many hold nothing, and need no look at leases.
+  // Most queues are empty, so skip the lease lookup for them.
   const leased = ({ id, live }: DeliveryGroup) => (live === 0 ? 0 : (leader?.dispatcher(id)?.leases.size ?? 0));
   switch (by) {
     case 'depth':

@@ -3,7 +3,7 @@ import type { QuerySource } from './query-source.ts';
 
 const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
 
-/** The entries at these offsets, ascending, as far as they are there: read in slices, so that long ones do not fill the memory. */
+/** Reads the entries at these offsets in ascending order and skips missing ones. Slices limit the memory used. */
 export async function* readEntries(
   { partition, storage }: Pick<QuerySource, 'partition' | 'storage'>,
   offsets: Iterable<number>,

@@ -5,11 +5,11 @@ import type { QuerySource } from './query-source.ts';
 export interface FoundMessage {
   readonly bytes: Uint8Array;
   readonly message: IMessage;
-  /** ms since 1970. */
+  /** The publish time in ms since 1970. */
   readonly publishedAt: number;
 }
 
-/** The row of one message. @throws BrokerError `message_gone`: older than the history; `message_not_found`: never was one */
+/** Reads one message. Throws `message_gone` if it was pruned, `message_not_found` if the offset holds no message. */
 export async function readMessage({ partition, log, storage }: QuerySource, offset: number): Promise<FoundMessage> {
   if (offset >= log.highWatermark) throw new BrokerError('message_not_found');
   const [row] = await storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 });

@@ -5,15 +5,15 @@ import type { QueryOf } from './partition-query.ts';
 import { type QuerySource, topicIn } from './query-source.ts';
 import { wantedBy } from './topic-wish.ts';
 
-/** Messages looked at, whether they are wanted or not. */
+/** The most messages that `readNewest` examines. */
 const looksMax = 10_000;
 const bytesMax = 8 * 1024 * 1024;
-/** So few that all of them fit into one read, however large they are: the end of a slice is what is wanted first. */
+/** A backward slice is small enough for one read at any message size, because its last rows are needed first. */
 const sliceRows = 16;
 const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
 const matchesAtOnce = 500;
 
-/** The newest messages that a topic keeps here, the last first: read backwards slice by slice. Rejects as `readTopicPage` does. */
+/** Reads a topic's latest messages in this partition, newest first. Rejects as `readTopicPage` does. */
 export async function readNewest(source: QuerySource, query: QueryOf<'newest'>): Promise<ReadRow[]> {
   const { topic, limit } = query;
   const isWanted = wantedBy(query, source);
@@ -36,7 +36,7 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   return found.slice(0, limit);
 }
 
-/** The last matches before `below`, ascending: looked for in a stretch that grows until it holds enough of them. */
+/** The last matches before `below`, ascending. It widens the searched range until it has enough. */
 async function lastMatches(source: QuerySource, topic: number, below: number): Promise<number[]> {
   const first = topicIn(source, topic).trimmed;
   for (let stretch = 4 * sliceRows; ; stretch *= 8) {

@@ -8,7 +8,7 @@ import { wantedBy } from './topic-wish.ts';
 const rowsAtOnce = 500;
 const readBytesMax = 8 * 1024 * 1024;
 
-/** In the order of the partition. Rejects with `BrokerError` `invalid_filter`, `invalid_search` or `topic_not_found`. */
+/** Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or `topic_not_found`. */
 export async function readTopicPage(
   source: QuerySource,
   query: QueryOf<'topicPage'>,
@@ -31,7 +31,7 @@ interface Slice {
   readonly isWanted: (row: ReadRow) => boolean;
 }
 
-/** Reads on from `from`; where to go on, undefined at the end of the partition. */
+/** Adds the next slice to the page. Returns the offset to continue at, or undefined at the end. */
 async function readSlice(
   source: QuerySource,
   { topic, from, until, isWanted }: Slice,

@@ -4,7 +4,7 @@ import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { SearchedMessage } from '../../core/search/parse-search.ts';
 import type { CauseOfDeath } from './causes-of-death.ts';
 
-/** A message as it stands in the log, for a search. */
+/** Decodes a log row into the form that searches match against. */
 export function searchedRow(partition: number, { offset, bytes }: ReadRow, cause?: CauseOfDeath): SearchedMessage {
   const { timestamp, message } = Entry.decode(bytes);
   const died = cause === undefined ? '' : `${cause.reason} ${cause.error}`;

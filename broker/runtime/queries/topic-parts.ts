@@ -1,7 +1,7 @@
 import type { QueryOf, TopicPart } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-/** From the fold; never from the store. */
+/** The counts of these topics in this partition. It never reads the store. */
 export function topicParts({ log, leader, now }: QuerySource, { ids }: QueryOf<'topics'>): TopicPart[] {
   return ids.flatMap((id) => {
     const stream = log.fold.topics.get(id);

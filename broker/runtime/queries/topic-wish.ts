@@ -6,7 +6,7 @@ import type { TopicWish } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { searchedRow } from './searched-row.ts';
 
-/** Whether a message of the topic is wanted. @throws BrokerError `invalid_filter` or `invalid_search` */
+/** Builds the test for a topic's messages. @throws BrokerError `invalid_filter` or `invalid_search` */
 export function wantedBy(
   { since, filter, search }: Omit<TopicWish, 'topic'>,
   { now, partition }: Pick<QuerySource, 'now' | 'partition'>,

@@ -12,7 +12,7 @@ export const droppedReasons: Readonly<Record<number, string>> = {
   [Outcome.DROPPED_DELETED]: 'deleted',
 };
 
-/** Of a dead letter: what the entry that buried it says. Of a dropped message: by what it was dropped. */
+/** Why a message became a dead letter or was dropped. Undefined in other states. */
 export async function whyEnded(
   source: QuerySource,
   group: DeliveryGroup,

@@ -2,7 +2,7 @@ import type { CheckpointPart, IndexBlock, StorageAdapter } from '../../../storag
 import type { Fold, FoldPart } from '../../core/log/fold.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 
-/** What a checkpoint writes, taken at one instant: the fold at `offset`. */
+/** The contents of a checkpoint: the state of the fold at `offset`, captured at one instant. */
 export interface CheckpointPlan {
   readonly offset: number;
   readonly header: Uint8Array;
@@ -10,11 +10,11 @@ export interface CheckpointPlan {
   readonly blocks: readonly IndexBlock[];
 }
 
-/** Rows of one slice: a transaction of a few milliseconds, so that appends in between do not wait. */
+/** Limits of one checkpoint transaction. It should take a few milliseconds, because appends wait for it. */
 const sliceParts = 500;
 const sliceBytes = 512 * 1024;
 
-/** `blocks`: where the matches since the last checkpoint are. */
+/** Captures a checkpoint. `blocks` index the messages since the last one. */
 export function planCheckpoint(log: PartitionLog<Fold>, blocks: readonly IndexBlock[]): CheckpointPlan {
   const stored = new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1]));
   const parts = log.fold.takeDirtyParts(stored);

@@ -9,10 +9,10 @@ const reasons: Readonly<Record<string, string>> = {
   EEXIST: 'a file is in its place',
 };
 
-/** Makes the folder of a node's own files unless it is there. Rejects with a sentence for the operator when it is of no use. */
+/** Creates the data folder if needed. Rejects with advice for the operator if it cannot be written. */
 export async function prepareDataFolder(folder: string): Promise<void> {
   try {
-    // Before it is made: of a disk that can only be read Node says that there is no such folder.
+    // Check first: on a read-only disk, `mkdir` misleadingly reports a missing folder.
     await access(await nearest(folder), constants.W_OK);
     await mkdir(folder, { recursive: true, mode: 0o700 });
   } catch (error) {
@@ -21,7 +21,7 @@ export async function prepareDataFolder(folder: string): Promise<void> {
   }
 }
 
-/** The folder itself, or the first above it that is there. */
+/** The folder if it exists, or else its nearest existing parent. */
 async function nearest(folder: string): Promise<string> {
   const isThere = await access(folder).then(
     () => true,

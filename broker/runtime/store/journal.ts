@@ -2,12 +2,12 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { AppendBatch, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 
-/** Whoever hands in writes hears of each of them, in order. */
+/** A partition that writes through the journal. It is told the result of each write, in order. */
 export interface JournalOwner {
   readonly partition: number;
-  /** The oldest write is on the disk. */
+  /** Called when the owner's oldest pending write is durable. */
   written(): void;
-  /** None of the writes that were not answered is, nor will be, known for certain. */
+  /** Called when all of the owner's pending writes have failed. None of them was stored or will be. */
   notWritten(code: ErrorCode): void;
 }
 
@@ -21,14 +21,14 @@ interface Item {
   readonly bytes: number;
 }
 
-/** Everybody waits for the transaction that is under way, so it takes no more than this, or one larger write. */
+/** The size limit of a transaction, because all other writes wait for it. A single write may be larger. */
 const transactionBytesMax = 2 * 1024 * 1024;
-/** Larger writes share half of a transaction, so that there is room for small ones in each. */
+/** Writes above this size may fill only half of a transaction, so small writes always fit in. */
 const smallBytesMax = 64 * 1024;
 
 /**
- * The one writer for all partitions of a node: what arrives while a transaction is in flight forms the next one (group
- * commit), so an fsync is shared by everything that waits for it.
+ * The single writer for all partitions of a node. Writes that arrive during a transaction form the next one and share
+ * its fsync (group commit).
  */
 export class Journal {
   readonly #storage: StorageAdapter;
@@ -37,14 +37,14 @@ export class Journal {
   #waiting: Item[] = [];
   #writing: Promise<void> | undefined;
   #failed = false;
-  /** When the transaction that is under way began. */
+  /** The start time of the running transaction. */
   #writingSince: number | undefined;
-  /** Bytes handed in and not durable yet. */
+  /** Bytes submitted but not yet durable. */
   inFlightBytes = 0;
-  /** Bytes ever handed in. */
+  /** Bytes submitted since the start. */
   handedInBytes = 0;
 
-  /** `onWritten` hears how long each transaction took, and how much was in it. */
+  /** `onWritten` receives the duration and size of each transaction. */
   constructor(
     storage: StorageAdapter,
     onFailure: (error: Error) => void,
@@ -55,7 +55,7 @@ export class Journal {
     this.#onWritten = onWritten;
   }
 
-  /** How long the transaction that is under way has taken; 0 without one. */
+  /** The age of the running transaction, or 0 if none is running. */
   get writingMs(): number {
     return this.#writingSince === undefined ? 0 : performance.now() - this.#writingSince;
   }
@@ -65,11 +65,11 @@ export class Journal {
     this.#waiting.push({ owner, write, bytes });
     this.inFlightBytes += bytes;
     this.handedInBytes += bytes;
-    // A microtask later: what other partitions hand in for the same request goes into the same transaction.
+    // Start a microtask later, so that the writes of other partitions for the same request join the transaction.
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
 
-  /** Resolves when nothing waits any more. */
+  /** Resolves when no write is pending. */
   async drained(): Promise<void> {
     while (this.#writing !== undefined) await this.#writing;
   }
@@ -104,8 +104,8 @@ export class Journal {
   }
 
   /**
-   * The oldest write and those that fit beside it: small ones of other partitions overtake large ones. The order within a partition
-   * stays. A truncation goes by itself.
+   * Takes the oldest write and all others that fit. Small writes may overtake large ones of other partitions, never of
+   * their own. A truncation gets its own transaction.
    */
   #takeTransaction(): Item[] {
     const taken = this.#waiting.splice(0, 1);
@@ -127,7 +127,7 @@ export class Journal {
     return taken;
   }
 
-  /** Nothing of the transaction was stored, so nothing that follows it can be: whoever waits hears the same. */
+  /** Handles a failed transaction. On a full disk all waiting writes fail too, because they may build on it. */
   #refuse(items: readonly Item[], error: unknown): void {
     if (!(error instanceof StorageError && error.code === 'full')) {
       this.#failed = true;

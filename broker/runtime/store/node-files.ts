@@ -3,15 +3,15 @@ import { join } from 'node:path';
 
 export interface NodeNote {
   readonly address: string;
-  /** Whom to trust there, as PEM; undefined: whom everybody trusts. */
+  /** The CA certificate of the address, as PEM. Undefined if the system's CAs apply. */
   readonly ca: string | undefined;
-  /** Id of its cluster. A node alone has one, too; it stays when the address changes. */
+  /** The cluster id, which stays when the address changes. A single node has one too. */
   readonly cluster: string;
   readonly pid: number;
   readonly startedAt: number;
 }
 
-/** What a running node leaves in its data folder for the commands of the same user: where it is, and a session. */
+/** The files in the data folder that tell local commands the running node's address and an admin session. */
 export class NodeFiles {
   readonly #note: string;
   readonly #token: string;
@@ -34,7 +34,7 @@ export class NodeFiles {
   }
 }
 
-/** Never half written, and never readable by others. */
+/** Writes a file atomically, readable by its owner only. */
 async function replace(path: string, text: string): Promise<void> {
   const temporary = `${path}.${process.pid}`;
   await writeFile(temporary, text, { mode: 0o600 });

@@ -4,7 +4,7 @@ import type { Garbage, GarbageInterval, RemovedGroup } from '../../core/group/ga
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import { unpackOffsets } from '../../core/group/offset-pack.ts';
 
-/** Rows given to the store at once. It deletes them in transactions that are limited by bytes. */
+/** The rows per call to the store, which splits large deletes into transactions by bytes. */
 const sliceRows = 1_000;
 const readBytesMax = 4 * 1024 * 1024;
 const blocksAtOnce = 8;
@@ -18,12 +18,12 @@ type BlockKey = PruneSlice['blocksRemoved'][number];
 
 const keyOf = ({ group, lane, firstOffset }: IndexBlock): BlockKey => ({ group, lane, firstOffset });
 
-/** Garbage taken at one instant; what is noted later belongs to the next round. */
+/** The garbage at one instant. Later garbage belongs to the next round. */
 export interface GarbageRound {
   readonly offsets: readonly number[];
   readonly intervals: readonly GarbageInterval[];
   readonly removedGroups: readonly RemovedGroup[];
-  /** Rows at or above it are the business of whoever raises the floor. */
+  /** This round deletes only rows below this floor. `raiseFloor` handles the others. */
   readonly floor: number;
 }
 
@@ -38,14 +38,14 @@ export function takeGarbage(garbage: Garbage): GarbageRound {
   return { offsets, intervals, removedGroups, floor: garbage.floor };
 }
 
-/** Deletes rows below the floor that ended, and what is left of removed groups. */
+/** Deletes ended messages below the floor, and the remaining rows and blocks of removed groups. */
 export async function pruneGarbage(storage: PrunedStorage, partition: number, round: GarbageRound): Promise<void> {
   for (const rows of chunks(round.offsets)) await storage.prune(partition, { ...nothing, rows });
   for (const interval of round.intervals) await pruneInterval(storage, partition, interval);
   for (const group of round.removedGroups) await pruneRemovedGroup(storage, partition, group, round.floor);
 }
 
-/** Index blocks whose matches all lie below the cursor are not read again. `cursors`: of the groups that changed. */
+/** Deletes the index blocks that lie wholly below their group's cursor. `cursors` has the groups that changed. */
 export async function pruneBlocks(
   storage: PrunedStorage,
   partition: number,
@@ -59,7 +59,7 @@ export async function pruneBlocks(
   }
 }
 
-/** Whether there may be more. */
+/** Deletes a few blocks below the cursor. Returns true if more may be left. */
 async function prunePassedBlocks(
   storage: PrunedStorage,
   partition: number,
@@ -73,12 +73,12 @@ async function prunePassedBlocks(
 }
 
 export interface FloorMoved {
-  /** It is decided what below `floor` stays: who ends from now on is garbage. */
+  /** Called before the rows below `floor` are examined. Messages there that end from now on count as garbage. */
   readonly decided: (floor: number) => void;
   readonly stored: (floor: number) => void;
 }
 
-/** Moves the floor up to `target`, slice by slice; below it only rows that are needed stay. `fold`: of a data partition. */
+/** Raises the floor to `target` in slices and deletes unneeded rows below it. The catalog passes no `fold`. */
 export async function raiseFloor(
   storage: PrunedStorage,
   partition: number,
@@ -88,7 +88,7 @@ export async function raiseFloor(
   moved: FloorMoved,
 ): Promise<void> {
   for await (const { found, next } of slices(storage, partition, floor, target)) {
-    // First: what ends while addresses are read is garbage then, or nobody would delete it.
+    // Announce first. Otherwise a message that ends while the rows are read would never be deleted.
     moved.decided(next);
     const rows = fold ? await needlessRows(storage, partition, fold, found) : found.map(({ offset }) => offset);
     await storage.prune(partition, { ...nothing, rows, floor: next });
@@ -96,7 +96,10 @@ export async function raiseFloor(
   }
 }
 
-/** Deletes rows below the floor that no topic and no subscription needs any more; resolves with how many are left. */
+/**
+ * Deletes rows below the floor that no topic or subscription needs, and returns how many remain. A topic shares its
+ * rows with its subscriptions. There are no reference counts: a row's address decides whether it is needed.
+ */
 export async function sweepSharedRows(
   storage: PrunedStorage,
   partition: number,
@@ -115,7 +118,7 @@ export async function sweepSharedRows(
 
 interface Slice {
   readonly found: readonly RowHead[];
-  /** Where the next slice begins. */
+  /** The offset where the next slice starts. */
   readonly next: number;
 }
 
@@ -139,7 +142,7 @@ async function* slices(
   }
 }
 
-/** Those that the fold does not need; for messages of topics it has to look at the address. */
+/** The offsets of the rows that the fold does not need. Topic messages are read, because their address decides. */
 async function needlessRows(
   storage: PrunedStorage,
   partition: number,

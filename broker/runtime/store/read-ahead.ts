@@ -2,26 +2,26 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { storedMatches } from './stored-matches.ts';
 
-/** So many rows are worth a read of their own, however few each receiver takes. */
+/** The minimum size of a read-ahead after a hit, however few rows each consumer takes. */
 const usefulRows = 64;
 
 type Store = Pick<StorageAdapter, 'readBlocks' | 'readOffsets'>;
 
 interface Ahead {
-  /** Ascending; what was taken is gone. */
+  /** The rows not yet taken, ascending. */
   readonly rows: readonly ReadRow[];
   readonly bytes: number;
 }
 
 /**
- * The rows that the receivers of a group will ask for next, read from the store while they work on what they have: without
- * it each of their calls waits for the disk. Bounded in bytes over all groups, oldest out; a group whose rows had to go
- * before they were used begins again with few.
+ * Reads a group's next rows while its consumers work on the current ones. Without it a consumer of a backlog waits for
+ * the disk half of the time. All groups share one byte limit, and the oldest rows are evicted. A group whose rows were
+ * evicted unused starts again with small reads.
  */
 export class ReadAhead {
   readonly #storage: Store;
   readonly #bytesMax: number;
-  /** By partition and group: a subscription has messages at the same offsets of several partitions. */
+  /** Rows by partition and group. A subscription can have the same offsets in several partitions. */
   readonly #ahead = new Map<string, Ahead>();
   readonly #reading = new Map<string, Promise<void>>();
   #bytes = 0;
@@ -35,7 +35,7 @@ export class ReadAhead {
     return this.#bytes;
   }
 
-  /** Rows of the first of `offsets`, at least of half of them: fewer are not worth an answer. Waits for what is on its way. */
+  /** Takes the rows for the first `offsets`, after any running read. Undefined if fewer than half are here. */
   async take(partition: number, group: number, offsets: readonly number[]): Promise<ReadRow[] | undefined> {
     const place = placeOf(partition, group);
     await this.#reading.get(place);
@@ -49,8 +49,8 @@ export class ReadAhead {
   }
 
   /**
-   * Reads what follows `offset`, unless something is left. `asked`: how many rows the receivers wanted just now;
-   * `wasHit`: they got them from here.
+   * Starts reading the rows after `offset`, unless some are left. `asked` is the size of the last request, and `wasHit`
+   * tells whether it was served from here.
    */
   async begin(partition: number, group: number, offset: number, asked: number, wasHit: boolean): Promise<void> {
     const place = placeOf(partition, group);
@@ -91,7 +91,7 @@ function placeOf(partition: number, group: number): string {
   return `${partition}/${group}`;
 }
 
-/** The rows of the first of `offsets`, as far as there is no gap, and the rows that come after them. */
+/** Splits `rows` into the rows for the first `offsets`, up to the first missing one, and the later rows. */
 function pick(rows: readonly ReadRow[], offsets: readonly number[]): { found: ReadRow[]; rest: readonly ReadRow[] } {
   const found: ReadRow[] = [];
   let index = 0;

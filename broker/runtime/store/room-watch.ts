@@ -2,41 +2,41 @@ import type { StorageAdapter, StorageStats } from '../../../storage-adapters/sto
 import { lacksRoom } from '../../core/partition/admission.ts';
 import type { Journal } from './journal.ts';
 
-/** Another program may fill the disk, or make room, while nothing is appended here. */
+/** The interval without appends: another program may fill the disk or free space. */
 const idleMs = 1_000;
-/** Appends that fill less than this part of what was free cannot have filled it: asking costs more than a message. */
+/** Measure early only after appends used this fraction of the free space. A measurement costs more than a message. */
 const tellingPart = 1 / 64;
 
-/** A store that takes longer to answer is away. */
+/** A store that takes longer than this to answer counts as unavailable. */
 const awayMs = 2_000;
 
-/** Asks the store for its figures, above all how much it can still take: now and then, and sooner the less there is. */
+/** Polls the store's size and free space. The less space is left, the more often it asks. */
 export class RoomWatch {
   readonly #storage: StorageAdapter;
   readonly #journal: Journal;
   #isMeasuring = false;
   #measuredAt = Number.NEGATIVE_INFINITY;
-  /** What the journal had been handed then, and what the store could take. */
+  /** The journal's byte count at the last measurement. */
   #measuredBytes = 0;
   #isFull = false;
   #stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };
 
-  /** The last answer of the store, which may be away by now. */
+  /** The last figures that the store reported. */
   get stats(): StorageStats {
     return this.#stats;
   }
 
-  /** What the store could take when it was asked last; undefined: it does not know, or has not answered yet. */
+  /** The free space at the last measurement. Undefined if the store cannot tell or has not answered yet. */
   get freeBytes(): number | undefined {
     return this.#stats.freeBytes;
   }
 
-  /** Whether the disk is too full for new messages. It ends only with clearly more room, because leaders move each time. */
+  /** Whether the disk is too full for sends. It resets only at twice the threshold, since each change moves leaders. */
   get isFull(): boolean {
     return this.#isFull;
   }
 
-  /** The store does not answer. One on the disk of this machine may only be busy with other reads, so there writes alone count. */
+  /** Whether the store is not answering. For a local store only writes count, because its readers may just be busy. */
   isAway(now: number): boolean {
     const isServer = !this.#storage.supports.freeBytes;
     return this.#journal.writingMs > awayMs || (isServer && this.#isMeasuring && now - this.#measuredAt > awayMs);
@@ -47,7 +47,7 @@ export class RoomWatch {
     this.#journal = journal;
   }
 
-  /** `undefined`: nothing new. A store that does not know has room for everything. */
+  /** Measures the free space, or returns undefined if that is not due. Infinity if the store cannot tell. */
   async measure(now: number): Promise<number | undefined> {
     const { handedInBytes } = this.#journal;
     const appended = handedInBytes - this.#measuredBytes;

@@ -1,12 +1,12 @@
 interface Chunk {
   readonly partition: number;
   readonly baseOffset: number;
-  /** Empty when it is forgotten before its turn. */
+  /** The encoded entries. Emptied when the chunk is removed before its eviction. */
   entries: readonly Uint8Array[];
   readonly bytes: number;
 }
 
-/** First in, first out, and also last out. `shift` of a long array moves all of it, and there are as many chunks as commits. */
+/** A double-ended queue. `Array.shift` would move all elements, and there is one chunk per commit. */
 class ChunkQueue {
   readonly #chunks: (Chunk | undefined)[] = [];
   #head = 0;
@@ -27,7 +27,7 @@ class ChunkQueue {
     if (this.size === 0) return undefined;
     const first = this.#chunks[this.#head];
     this.#chunks[this.#head++] = undefined;
-    // Moving what is left is worth it only now and then.
+    // Compact the array only occasionally, because that moves all elements.
     if (this.#head < 1024 || this.#head < this.size) return first;
     this.#chunks.splice(0, this.#head);
     this.#head = 0;
@@ -39,10 +39,10 @@ class ChunkQueue {
   }
 }
 
-/** The newest entries of all partitions, so that consumers who keep up never read from disk. Bounded in bytes; oldest out. */
+/** Caches the newest entries of all partitions up to a byte limit, so consumers that keep up never read from disk. */
 export class RowCache {
   readonly #bytesMax: number;
-  /** Oldest first. */
+  /** The chunks of all partitions, oldest first. */
   readonly #order = new ChunkQueue();
   readonly #chunks = new Map<number, ChunkQueue>();
   #bytes = 0;
@@ -77,7 +77,7 @@ export class RowCache {
     return chunk?.entries[offset - chunk.baseOffset];
   }
 
-  /** Entries ≥ `from` were never stored. */
+  /** Removes the entries from offset `from` on, after they were truncated or not stored. */
   removeFrom(partition: number, from: number): void {
     const chunks = this.#chunks.get(partition);
     while (chunks !== undefined && chunks.size > 0 && chunks.at(chunks.size - 1)!.baseOffset >= from) {
@@ -92,7 +92,7 @@ export class RowCache {
     this.#forget(oldest);
   }
 
-  /** Once each: what was removed has nothing left when its turn to go comes. */
+  /** Frees a chunk's entries. Idempotent, because a removed chunk is evicted again later. */
   #forget(chunk: Chunk): void {
     if (chunk.entries.length > 0) this.#bytes -= chunk.bytes;
     chunk.entries = [];

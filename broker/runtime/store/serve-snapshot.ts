@@ -5,10 +5,10 @@ import type { After } from '../time/within-time.ts';
 import type { Maintenance } from './maintenance.ts';
 import { exportSnapshot, type SnapshotChunk, type SnapshotOrigin } from './snapshot.ts';
 
-/** A snapshot of which nothing is read for so long holds up pruning no more. */
+/** A snapshot that is not read for this long is cancelled, so that pruning can continue. */
 const snapshotIdleMs = 20_000;
 
-/** The snapshot of a partition for another node: while it is being read nothing is pruned. */
+/** Streams a partition's snapshot to another node. Pruning is paused meanwhile. */
 export async function* serveSnapshot(
   partition: number,
   origin: SnapshotOrigin,
@@ -32,7 +32,7 @@ export async function* serveSnapshot(
   try {
     await begun.promise;
     for await (const chunk of followerReads.each(exportSnapshot(storage, partition, origin))) {
-      // Whoever reads it may be gone without a word.
+      // The receiver may have died without closing the stream.
       const stopTimer = after(snapshotIdleMs, end);
       yield chunk;
       stopTimer();

@@ -5,20 +5,20 @@ import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { type FoundNote, readStoreNote, writeStoreNote } from './store-note.ts';
 
 export interface StoreGuardOptions {
-  /** Folder of the node's own files. */
+  /** The node's data folder. */
   readonly data: string;
   /** URL of the store. */
   readonly store: string;
-  /** Whether no other node has a copy. */
+  /** Whether this is a single node, with the only copy of its data. */
   readonly isAlone: boolean;
-  /** The code of the doubt that the operator has looked into. */
+  /** The code that the operator gave with `--accept-storage`. */
   readonly accepted: string | undefined;
   readonly log: Pick<Logger, 'warn' | 'info'>;
 }
 
 const restoring = 'put back a backup with chasqui storage restore';
 
-/** The node does not begin with this store before its operator has decided. The message is one sentence for them. */
+/** The node refuses its store until the operator decides. The message is one sentence for the operator. */
 export class StoreRefusal extends Error {
   constructor(message: string) {
     super(message);
@@ -27,8 +27,9 @@ export class StoreRefusal extends Error {
 }
 
 /**
- * Sees to it that a node which has the only copy of its data neither goes on with a store that failed, nor begins anew where its
- * data was, as if nothing had happened. In a cluster the others have the data, and the coordinator knows which stores to trust.
+ * Keeps a single node from silently starting on a store that failed, was emptied or belongs to another node. It
+ * recognises the data by the cluster id, which backups, copies and renewed stores share. A cluster needs no guard:
+ * other nodes have the data, and the coordinator knows which stores to trust.
  */
 export class StoreGuard {
   readonly #options: StoreGuardOptions;
@@ -36,7 +37,7 @@ export class StoreGuard {
   #note: FoundNote | undefined;
   #cluster: string | undefined;
   #isAccepted = false;
-  /** Both write the same file: a failure is noted after everything else, and then it stays. */
+  /** The two writes of the note. The failure is written last and is never overwritten. */
   #served: Promise<void> | undefined;
   #failed: Promise<void> | undefined;
 
@@ -46,8 +47,8 @@ export class StoreGuard {
   }
 
   /**
-   * To be called before the store is opened: of an empty file SQLite makes a new store, and removes the log that lies beside it.
-   * Rejects with `StoreRefusal`.
+   * Checks the store before it is opened, because SQLite would turn an empty file into a new store and delete the
+   * write-ahead log beside it. Rejects with `StoreRefusal`.
    */
   async admit(): Promise<void> {
     const { data, store, accepted, isAlone, log } = this.#options;
@@ -65,7 +66,7 @@ export class StoreGuard {
     if (accepted !== undefined && !this.#isAccepted) log.info('there is nothing that --accept-storage would change');
   }
 
-  /** The node is about to serve what the store holds of this cluster. Rejects with `StoreRefusal` when it held something else. */
+  /** Records the store's cluster id before the node serves. Rejects with `StoreRefusal` if the id has changed. */
   async served(cluster: string): Promise<void> {
     const { data, isAlone, log } = this.#options;
     const isSame = this.#cluster === cluster;
@@ -80,7 +81,7 @@ export class StoreGuard {
     await this.#served;
   }
 
-  /** Remembers why the node has to stop, if it is because of its store; as well as a disk that fails lets it. Idempotent. */
+  /** Records a store failure that stops the node, as far as the failing disk allows. Idempotent. */
   async failed(error: unknown): Promise<void> {
     const { data, isAlone, log } = this.#options;
     if (!isAlone || !isDoubtful(error)) return;
@@ -95,7 +96,7 @@ export class StoreGuard {
     await this.#failed;
   }
 
-  /** @throws StoreRefusal */
+  /** Throws `StoreRefusal` unless the operator gave the code of the current note. */
   #accept(reason: string, advice: string): void {
     const { accepted, log } = this.#options;
     const { code } = this.#note!;
@@ -107,7 +108,7 @@ export class StoreGuard {
   }
 }
 
-/** What is known of this store. Of another one than before nothing is: who names that has decided already. */
+/** Reads the note about this store. A note about another URL is ignored: the operator changed that on purpose. */
 export async function noteOf(store: string, data: string): Promise<FoundNote | undefined> {
   const note = await readStoreNote(data);
   return note?.place === undefined || note.place === placeOf(store, data) ? note : undefined;
@@ -118,7 +119,10 @@ function failureText({ failure, writtenAt }: FoundNote): string {
   return `The store failed at ${at} (${failure}), and there is no other copy`;
 }
 
-/** Starting again does not mend it. Whoever calls a store that has failed is told so with the first failure as the cause. */
+/**
+ * Whether a restart cannot fix the error. An unreachable server or a read-only disk does not count: its data is intact.
+ * Later calls to a failed store carry the first failure as their cause.
+ */
 function isDoubtful(error: unknown): error is StorageError {
   if (!(error instanceof StorageError)) return false;
   return error.code === 'doubtful' || error.code === 'corrupt' || isDoubtful(error.cause);
@@ -128,7 +132,7 @@ function sqliteFile(store: string): string | undefined {
   return store.startsWith('sqlite:') ? resolve(store.slice('sqlite:'.length)) : undefined;
 }
 
-/** Without a password, and the same when the whole folder is moved. */
+/** Identifies a store's location, without password. It stays the same when the whole data folder is moved. */
 function placeOf(store: string, data: string): string {
   const file = sqliteFile(store);
   if (file !== undefined) return `sqlite:${relative(data, file)}`;
@@ -142,7 +146,7 @@ async function isEmpty(file: string): Promise<boolean> {
   return found === undefined || found.size === 0;
 }
 
-/** Somebody may want to look at what is left. */
+/** Renames a leftover file, so that the operator can still inspect it. */
 async function setAside(file: string, code: string): Promise<void> {
   await unlessMissing(rename(file, `${file}.${code}`));
 }

@@ -2,25 +2,27 @@ import { randomBytes } from 'node:crypto';
 import { type FileHandle, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** What a node remembers of its store in a file of its own: the store itself may be gone, or not to be trusted. */
+/** The node's record of its store, kept in `store.json` because the store itself may be lost or damaged. */
 export interface StoreNote {
-  /** Where the store is. */
+  /** The location of the store. */
   readonly place: string | undefined;
-  /** Id of the cluster whose data it holds, if of one node; undefined: no node has served with it. */
+  /** The id of the store's cluster. A single node has one too. Undefined if no node has served from the store. */
   readonly cluster: string | undefined;
-  /** Why the node had to stop; undefined: its store has not failed, or that was accepted. */
+  /** The store failure that stopped the node. Undefined if there was none, or the operator accepted it. */
   readonly failure: string | undefined;
 }
 
 export interface FoundNote extends StoreNote {
   readonly writtenAt: Date;
-  /** Of the note as it is: the next one has another, so what is accepted once is not accepted for ever. */
+  /**
+   * The code for `--accept-storage`. Each note has a new one, so a restarting service cannot accept a later failure.
+   */
   readonly code: string;
 }
 
 const pathOf = (data: string) => join(data, 'store.json');
 
-/** Undefined where no node has served yet, or only an older version. One that cannot be read was written by a node whose disk failed. */
+/** Reads the note. Undefined if no node has written one. An unreadable note counts as a disk failure. */
 export async function readStoreNote(data: string): Promise<FoundNote | undefined> {
   const path = pathOf(data);
   let text: string;
@@ -53,7 +55,7 @@ const unreadable = (path: string, writtenAt: Date): Written => ({
   code: Math.floor(writtenAt.getTime()).toString(36),
 });
 
-/** Rejects when it may not outlive a power cut. It is there all the same where only a sync has failed. */
+/** Writes the note atomically. If a sync fails it still writes the note, then rejects. */
 export async function writeStoreNote(data: string, note: StoreNote): Promise<void> {
   const failures: unknown[] = [];
   const sync = (file: FileHandle) => file.sync().catch((error) => failures.push(error));
@@ -67,7 +69,7 @@ export async function writeStoreNote(data: string, note: StoreNote): Promise<voi
   if (failures.length > 0) throw failures[0];
 }
 
-/** Whatever store the node has next, it is taken as it is. */
+/** Deletes the note, so that the node accepts the next store as it is. */
 export async function forgetStore(data: string): Promise<void> {
   await rm(pathOf(data), { force: true });
 }

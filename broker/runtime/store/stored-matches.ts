@@ -2,14 +2,14 @@ import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/stora
 import { unpackOffsets } from '../../core/group/offset-pack.ts';
 import type { MatchRun } from '../../core/group/recent-matches.ts';
 
-/** A queue that has its log for itself finds enough in these … */
+/** The size of the first read. It is enough for a queue that has its partition to itself. */
 const firstBlocks = 2;
-/** … one that shares it with many others has few matches in each, and looks on. */
+/** The limit of further reads. A queue that shares its partition has few matches in each block. */
 const blocksMax = 64;
 
 /**
- * At most `limit` matches ≥ `from` out of stored index blocks; undefined when they have none. The run ends where some are
- * missing between two blocks: what follows a gap begins elsewhere, and is found by asking from there.
+ * Reads up to `limit` matches from offset `from` on from the stored index blocks. Undefined if there are none. The run
+ * ends at a gap between two blocks: the caller asks again from there.
  */
 export async function storedMatches(
   storage: Pick<StorageAdapter, 'readBlocks'>,
@@ -35,7 +35,7 @@ function runOf(blocks: readonly IndexBlock[], from: number, limit: number): Matc
   const offsets: number[] = [];
   let runFrom: number | undefined;
   for (const block of blocks) {
-    // What had ended when a checkpoint was written is in none of its blocks; what came before may be in an older one.
+    // A checkpoint omits messages that had already ended, so its block may not continue the previous one.
     const isBehindGap = offsets.length > 0 && block.from !== offsets.at(-1)! + 1;
     if (offsets.length >= limit || isBehindGap) break;
     const all = unpackOffsets(block.offsets);

@@ -3,7 +3,7 @@ import type { LogRow, PartitionState, StorageAdapter } from '../../../storage-ad
 
 const limit = { rows: 2_000, bytes: 4 * 1024 * 1024 };
 
-/** All that a store has of a partition, in order: the rows below the floor that are still needed, then the log. */
+/** Reads all rows of a partition in order: the retained rows below the floor, then the log. */
 export async function* storedRows(
   storage: StorageAdapter,
   { partition, floor, end }: PartitionState,
@@ -12,7 +12,7 @@ export async function* storedRows(
   yield* storedLog(storage, partition, floor, end);
 }
 
-/** The entries of [from, end), all of which are there. */
+/** Reads the entries of [start, end), which must be at or above the floor. */
 export function storedLog(
   storage: StorageAdapter,
   partition: number,
@@ -26,7 +26,7 @@ async function* inPieces(start: number, read: (from: number) => Promise<LogRow[]
   for (let rows = await read(start); rows.length > 0; rows = await read(rows.at(-1)!.offset + 1)) yield rows;
 }
 
-/** Of rows: two stores with the same sum hold the same. */
+/** A summary of rows. Two stores with equal summaries hold the same rows. */
 export interface RowSum {
   readonly rows: number;
   readonly bytes: number;

@@ -9,14 +9,14 @@ interface NodeFiles {
   readonly name: string;
   readonly cert: string;
   readonly key: string;
-  /** The options of `serve` that name them. */
+  /** The `serve` options that use these files. */
   readonly options: string;
 }
 
 interface Made {
   readonly ca: string;
   readonly nodes: readonly NodeFiles[];
-  /** Files that were not there, or no longer good. */
+  /** The files that were written because they were missing or no longer valid. */
   readonly made: readonly string[];
 }
 

@@ -6,7 +6,7 @@ import { integer, type OptionSet, text, type ValuesOf } from '../option.ts';
 const defaults = { peerListen: '127.0.0.1:7471', expectNodes: 3, copies: 3, minInSync: 2 };
 const copiesMax = 7;
 
-/** The options of a node that is one of several. */
+/** The options of a node in a cluster. */
 export const clusterOptions = {
   coordinator: text('url', 'What nodes share: standalone: (the node is alone; default) or zookeeper://HOST,HOST/PATH'),
   peerListen: text('host:port', `Where other nodes reach this one; default ${defaults.peerListen}`),
@@ -20,14 +20,14 @@ export const clusterOptions = {
   peerKey: text('file', 'Its key'),
 } satisfies OptionSet;
 
-/** The coordinator of a node that is no part of a cluster. */
+/** The coordinator URL of a single node. */
 export const alone = 'standalone:';
 
 type Given = ValuesOf<typeof clusterOptions> & { readonly node: string | undefined };
 
 export const secretVariable = 'CHASQUI_NODE_CLUSTER_SECRET';
 
-/** Undefined for a node that is alone. @throws CommandError `usage` */
+/** Builds the cluster settings. Undefined for a single node. @throws CommandError `usage` */
 export function clusterSettings(
   given: Given,
   env: Readonly<Record<string, string | undefined>>,

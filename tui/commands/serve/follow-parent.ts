@@ -1,17 +1,17 @@
 import { usageError } from '../command-error.ts';
 import type { Serving } from './run-node.ts';
 
-/** Sent by the process that started the node: the node goes on without it. */
+/** The IPC message with which the parent process tells the node to keep running without it. */
 export const stayMessage = 'stay';
 
 export interface Parent {
-  /** Fires when the process that started this one has gone, by kill -9 too. */
+  /** Fires when the parent process has ended, even by kill -9. */
   readonly gone: AbortSignal;
-  /** Tells it that the node serves. */
+  /** Tells the parent process that the node is serving. */
   tell(serving: Serving): void;
 }
 
-/** The process at the other end of the IPC channel. @throws CommandError `usage` when there is none */
+/** Watches the parent process through the IPC channel. @throws CommandError `usage` if there is no channel */
 export function followParent(): Parent {
   if (process.channel === undefined || !process.connected) {
     throw usageError('--stop-with-parent is for programs that start a node with an IPC channel.');

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { usageError } from '../command-error.ts';
 
 export interface StorePlace {
-  /** Folder of the node's own files. */
+  /** The node's data folder. */
   readonly data: string;
   /** URL of the store. */
   readonly store: string;

@@ -9,16 +9,16 @@ import { parseSettings, type Setting } from './parse-settings.ts';
 export type Env = Readonly<Record<string, string | undefined>>;
 
 const prefix = 'CHASQUI_NODE_';
-/** Kubernetes sets these for a service that is called chasqui-node. */
+/** Matches the variables that Kubernetes sets for a service named chasqui-node. */
 const ofKubernetes = /^CHASQUI_NODE_(SERVICE|PORT)(_|$)/;
 
-/** `CHASQUI_NODE_LOG_LEVEL` for `logLevel`, `CHASQUI_NODE_NAME` for `node`. */
+/** The variable for an option: `CHASQUI_NODE_LOG_LEVEL` for `logLevel`, `CHASQUI_NODE_NAME` for `node`. */
 export function variableName(key: string): string {
   const words = key === 'node' ? 'name' : key.replace(/[A-Z]/g, (letter) => `_${letter}`);
   return `${prefix}${words.toUpperCase()}`;
 }
 
-/** A file of settings, one `CHASQUI_NODE_…=value` a line: what systemd calls an EnvironmentFile. */
+/** A settings file with one `CHASQUI_NODE_…=value` per line, like systemd's EnvironmentFile. */
 export interface ConfigFile {
   readonly path: string;
   readonly variables: Env;
@@ -37,7 +37,7 @@ export function fromHome(path: string, env: Env): string {
 /** The value of --config that means: read no file. */
 export const noFile = 'none';
 
-/** The file that was named, else `node.env` beside the contexts if it is there. @throws CommandError `usage` */
+/** Reads the named settings file, or else `node.env` in the config folder if it exists. @throws CommandError `usage` */
 export function readConfigFile(
   typed: string | undefined,
   env: Env,
@@ -59,7 +59,9 @@ export function readConfigFile(
   return { path, variables, before: parseEnv(text) as Env };
 }
 
-/** systemd takes a remark behind a value for a part of it, a shell does not. */
+/**
+ * Refuses an unclear "#" in a critical setting. For systemd a trailing comment is part of the value, for a shell not.
+ */
 function refuseAmbiguous({ name, line, beforeRemark, hasBareHash }: Setting, path: string): void {
   if (!delicate.includes(name)) return;
   const place = `${path}, line ${line}`;
@@ -94,7 +96,7 @@ function readText(path: string, isNamed: boolean): string | undefined {
     if (!isNamed && (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw usageError(`The settings cannot be read: ${(error as Error).message}`);
   }
-  // A full disk leaves an empty file; the node would begin anew with the defaults.
+  // A full disk can leave an empty file. With the default settings the node would start on a new, empty store.
   if (isNamed && bytes.length === 0 && statSync(path).isFile()) {
     throw usageError(`${path} is empty; for a node without settings write --config ${noFile}.`);
   }

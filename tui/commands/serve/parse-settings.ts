@@ -5,26 +5,27 @@ export interface Setting {
   readonly name: string;
   readonly value: string;
   readonly line: number;
-  /** The value as far as a "#" after a space, outside of quotes: what follows may be a remark. */
+  /** The value without its trailing comment, if it has an unquoted "#" after a space. */
   readonly beforeRemark: string | undefined;
-  /** There is a "#" outside of quotes. */
+  /** Whether the value has an unquoted "#". */
   readonly hasBareHash: boolean;
 }
 
 type Value = Pick<Setting, 'value' | 'beforeRemark' | 'hasBareHash'>;
 
-/** A remark, or nothing. */
+/** Matches blank lines and comment lines. */
 const emptyLines = /(?:[ \t]*(?:[#;].*)?\n)*[ \t]*(?:[#;].*$)?/y;
 const nameAndSign = /(?:export[ \t]+)?(\w+)[ \t]*=/y;
 const toEndOfLine = /(?:\\[\s\S]|[^\\\n])*/y;
 const quoted = { "'": /[ \t]*'([^'\n]*)'/y, '"': /[ \t]*"((?:\\[\s\S]|[^"\\\n])*)"/y } as const;
-/** Word processors put them in place of quotes and spaces. */
+/** Matches typographic quotes and spaces, as word processors insert them, at either end of a value. */
 const lookalike = /^[\u2018-\u201f\xab\xbb\xa0\u2000-\u200f]|[\u2018-\u201f\xab\xbb\xa0\u2000-\u200f]$/;
 
 /**
- * Reads settings as systemd reads an `EnvironmentFile=`: a "#" or ";" begins a remark only at the start of a line, quotes are
- * taken away, and a "\" at its end continues a line. As in a shell, `export` is passed over, and a remark may follow quotes.
- * Refuses what systemd would pass over or change without a word. @throws CommandError `usage`, with the line
+ * Parses settings as systemd parses an `EnvironmentFile=`. A "#" or ";" starts a comment only at the start of a line.
+ * Quotes are removed, and a trailing "\" continues the line. As in a shell, `export` is skipped and a comment may
+ * follow a quoted value. Lines that systemd would silently skip or change are refused.
+ * @throws CommandError `usage`, with the line number
  */
 export function parseSettings(text: string, path: string): Setting[] {
   const reader = new SettingsReader(text.replace(/\r\n?/g, '\n'), path);

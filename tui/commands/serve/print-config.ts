@@ -9,7 +9,7 @@ import { type Env, variableName } from './node-variables.ts';
 export interface ConfigRow {
   readonly setting: string;
   readonly value: unknown;
-  /** The option, the variable or the file that says so, or `default`. */
+  /** The source of the value: an option, a variable, a file or `default`. */
   readonly from: string;
 }
 

@@ -2,22 +2,22 @@ import type { NodeSettings, RunningNode } from '../../../broker/main.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 
-/** A node that serves. */
+/** Describes a running node. */
 export interface Serving {
   readonly addresses: readonly string[];
   readonly data: string;
   readonly pid: number;
-  /** Whether anyone may register there. */
+  /** Whether anyone may register an account. */
   readonly registration?: 'open' | 'closed';
-  /** Name of the context that was saved for it. */
+  /** The name of the context that was saved for the node. */
   readonly context?: string;
-  /** It had been started before, by someone else. */
+  /** Whether the node was already running, started by another process. */
   readonly attached?: boolean;
 }
 
 /**
- * Runs a node in this process: gives out where it listens once it serves, and ends when it was closed cleanly, after the
- * first interrupt or when `stop` fires. @throws CommandError when it cannot start, or cannot go on
+ * Runs a node in this process. Yields its addresses once it serves. Ends after a clean shutdown, which the first
+ * interrupt or `stop` begins. @throws CommandError if the node cannot start or fails
  */
 export async function* runNode(
   settings: NodeSettings,
@@ -27,7 +27,7 @@ export async function* runNode(
   const { startNode } = await import('../../../broker/main.ts');
   const stopped = stop === undefined ? signal : AbortSignal.any([signal, stop]);
   let node: RunningNode | undefined;
-  // From the beginning on: who reloads a service does not know whether it serves yet.
+  // Listen before the start: a reload may arrive while the node is not serving yet.
   const stopReloading = shell.onReload(() => node?.renewCertificates());
   let failure: Error | undefined;
   try {
@@ -43,7 +43,7 @@ export async function* runNode(
   if (failure !== undefined) throw new CommandError('node_failed', `The node cannot go on: ${failure.message}`);
 }
 
-/** `undefined` when it is to be stopped, the reason when it cannot go on. */
+/** Waits until the node is told to stop (undefined) or fails (the error). */
 function endOf(node: RunningNode, stop: AbortSignal): Promise<Error | undefined> {
   return new Promise((resolve) => {
     if (stop.aborted) resolve(undefined);
@@ -52,7 +52,7 @@ function endOf(node: RunningNode, stop: AbortSignal): Promise<Error | undefined>
   });
 }
 
-/** Errors of the broker are sentences for the operator; some have a code of their own. Known by shape: nothing of the broker is imported. */
+/** Converts an error of the broker to a CommandError. It goes by name, because broker classes are not imported here. */
 export function refusalToStart(error: unknown): unknown {
   const { name, code, reason, message } = error as { name?: string; code?: string; reason?: string; message: string };
   if (name === 'StorageError' && code === 'in_use') return new CommandError('data_in_use', message, { cause: error });

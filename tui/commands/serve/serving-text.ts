@@ -18,7 +18,7 @@ export function servingText({ addresses, data, registration, context, attached }
   ]);
 }
 
-/** In a pipe stdout has it as JSON; whoever reads the log wants it too. */
+/** Writes the addresses to stderr too when stdout is a pipe and gets JSON, so that they appear in the log. */
 export function noteServing(serving: Serving, { shell, note }: CommandContext): void {
   if (shell.terminal.stdout) return;
   for (const line of servingText(serving).split('\n')) note(line);

@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 import { usageError } from '../command-error.ts';
 
-/** The reverse proxies whose `X-Forwarded-For` a node believes. @throws CommandError `usage` */
+/** Parses the reverse proxies whose `X-Forwarded-For` header the node trusts. @throws CommandError `usage` */
 export function trustedProxies(typed: readonly string[]): readonly string[] {
   const addresses = typed.flatMap((list) => list.split(',')).map((address) => address.trim());
   const wrong = addresses.find((address) => !isAddressOrRange(address));

@@ -1,6 +1,6 @@
 const url = /^([a-z][a-z0-9+.-]*:\/\/)(?:([^/?#]*)@)?([^/?#]*)(.*)$/is;
 
-/** The URL of a store as it may be shown. Where it does not say for sure what the password is, only its scheme is left. */
+/** A store URL without its password. If it is unclear where the password ends, only the scheme is shown. */
 export function withoutPassword(store: string): string {
   const [, scheme, credentials, host = '', rest = ''] = url.exec(store) ?? [];
   if (scheme === undefined) return store;

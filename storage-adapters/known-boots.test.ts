@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { bootsMax, withBoot } from './known-boots.ts';
 
-/** Opened so often, by processes that never registered, after `registered` did. */
+/** The boot names after `registered`, followed by `times` processes that never registered. */
 function openedAfter(registered: readonly string[], times: number): readonly string[] {
   let boots = registered;
   for (let i = 0; i < times; i++) boots = withBoot(boots, `unregistered ${i}`);

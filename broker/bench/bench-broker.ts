@@ -54,7 +54,9 @@ export class BenchProcess {
   }
 
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    if (this.#child.kill(signal)) await once(this.#child, 'exit');
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    this.#child.kill(signal);
+    await once(this.#child, 'exit');
   }
 }
 
@@ -79,7 +81,9 @@ export async function openSession(nodes: readonly string[], ca?: string) {
   const account = { username: 'bench', password: 'only for measuring' };
   await using anonymous = await connect({ nodes, ca });
   await anonymous.users.register(account);
-  const { refreshToken, accessToken } = await anonymous.sessions.logIn(account);
+  // A login gives no refresh token until the catalog of a new cluster can commit.
+  const logIn = () => anonymous.sessions.logIn(account).then((tokens) => tokens.refreshToken !== undefined && tokens);
+  const { refreshToken, accessToken } = await waitUntil('a session is stored', logIn, { everyMs: 1_000 });
   return { client: await connect({ nodes, refreshToken, ca }), token: accessToken };
 }
 

@@ -13,7 +13,7 @@ import { type VerifiedPartition, verifyStore } from './verify-store.ts';
 
 const patient: CopyOptions = { signal: new AbortController().signal, onProgress: () => {} };
 
-/** The store of a node that has stopped, with a pruned log, waiting messages and dead letters; and a place for a copy. */
+/** Provides a stopped node's store, with a pruned log, waiting messages and dead letters, and a URL to copy it to. */
 function withStores(body: (from: string, to: string) => Promise<void>): Promise<void> {
   return withTemporaryFolder(async (folder) => {
     const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(folder, name)}`) as [string, string];
@@ -22,7 +22,7 @@ function withStores(body: (from: string, to: string) => Promise<void>): Promise<
   });
 }
 
-/** Why it does not come about. */
+/** The error that `work` rejects with, as text. */
 function refusal(work: Promise<unknown>): Promise<string> {
   return work.then(
     () => 'it came about',
@@ -36,7 +36,7 @@ async function verified(store: string): Promise<VerifiedPartition[]> {
   return found;
 }
 
-/** One bit of a message falls over. */
+/** Flips one bit of a stored message. */
 function damageOne(file: string): void {
   const database = new Database(file);
   const row = database.prepare('select rowid, bodies from log_segments where partition_id > 0 limit 1').get();

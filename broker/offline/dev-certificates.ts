@@ -47,12 +47,23 @@ export function makeDevCertificates({ folder, nodes, hosts = [], now }: DevCerti
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const made: string[] = [];
   const caFiles = { cert: join(folder, 'ca.pem'), key: join(folder, 'ca.key.pem') };
-  const ca = existing(caFiles, (certificate) => isGood(certificate, now)) ?? makeAuthority(caFiles, now, made);
+  /** Creates and writes a certificate with a new key. Without `issuerKey` it is a self-signed CA. */
+  const issue = (files: CertificateFiles, subject: string, issuerKey?: KeyObject): KeyObject => {
+    const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    const names = { subject, issuer: authority, uri: issuerKey && nodeUri(subject), hosts };
+    const period = validity(now, issuerKey === undefined ? caDays : nodeDays);
+    // The key is written first, so that no certificate exists without its key.
+    writeWhole(files.key, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
+    writeWhole(files.cert, signCertificate({ ...names, ...period, publicKey, issuerKey: issuerKey ?? privateKey }));
+    made.push(files.key, files.cert);
+    return privateKey;
+  };
+  const caKey = existingKey(caFiles, (certificate) => isGood(certificate, now)) ?? issue(caFiles, authority);
   const files = nodes.map((node): [string, CertificateFiles] => {
     const names = { cert: join(folder, `node-${node}.pem`), key: join(folder, `node-${node}.key.pem`) };
     const isOurs = (certificate: X509Certificate) =>
-      isGood(certificate, now) && certificate.verify(createPublicKey(ca.key)) && namesAll(certificate, node, hosts);
-    if (existing(names, isOurs) === undefined) makeNode({ node, hosts, issuerKey: ca.key, now }, names, made);
+      isGood(certificate, now) && certificate.verify(createPublicKey(caKey)) && namesAll(certificate, node, hosts);
+    if (existingKey(names, isOurs) === undefined) issue(names, node, caKey);
     return [node, names];
   });
   return { ca: caFiles.cert, nodes: new Map(files), made };
@@ -79,19 +90,14 @@ function namesAll(certificate: X509Certificate, node: string, hosts: readonly st
   return names.includes(`URI:${nodeUri(node)}`) && hosts.every((host) => isNamed(host) !== undefined);
 }
 
-interface Identity {
-  readonly certificate: X509Certificate;
-  readonly key: KeyObject;
-}
-
-/** Reads a certificate and its key. Undefined if they are missing, unreadable, mismatched or not wanted. */
-function existing(
+/** Reads the key of a certificate. Undefined if the files are missing, unreadable, mismatched or not wanted. */
+function existingKey(
   { cert, key }: CertificateFiles,
   isWanted: (found: X509Certificate) => boolean,
-): Identity | undefined {
+): KeyObject | undefined {
   try {
     const found = { certificate: new X509Certificate(readFileSync(cert)), key: createPrivateKey(readFileSync(key)) };
-    return found.certificate.checkPrivateKey(found.key) && isWanted(found.certificate) ? found : undefined;
+    return found.certificate.checkPrivateKey(found.key) && isWanted(found.certificate) ? found.key : undefined;
   } catch {
     return undefined;
   }
@@ -101,55 +107,10 @@ function isGood({ validTo, validFrom }: X509Certificate, now: number): boolean {
   return Date.parse(validFrom) <= now && Date.parse(validTo) > now + renewDays * dayMs;
 }
 
-function makeAuthority(files: CertificateFiles, now: number, made: string[]): Identity {
-  const { publicKey, privateKey } = newKeys();
-  const pem = signCertificate({
-    subject: authority,
-    issuer: authority,
-    ...{ uri: undefined, hosts: [] },
-    publicKey,
-    issuerKey: privateKey,
-    ...validity(now, caDays),
-  });
-  write(files, pem, privateKey, made);
-  return { certificate: new X509Certificate(pem), key: privateKey };
-}
-
-interface NodeWish {
-  readonly node: string;
-  readonly hosts: readonly string[];
-  readonly issuerKey: KeyObject;
-  readonly now: number;
-}
-
-function makeNode({ node, hosts, issuerKey, now }: NodeWish, files: CertificateFiles, made: string[]): void {
-  const { publicKey, privateKey } = newKeys();
-  const pem = signCertificate({
-    subject: node,
-    issuer: authority,
-    ...{ uri: nodeUri(node), hosts },
-    publicKey,
-    issuerKey,
-    ...validity(now, nodeDays),
-  });
-  write(files, pem, privateKey, made);
-}
-
-function newKeys(): { publicKey: KeyObject; privateKey: KeyObject } {
-  return generateKeyPairSync('ec', { namedCurve: 'P-256' });
-}
-
 /** The validity period, in whole seconds. It starts an hour ago, to allow for clocks that are behind. */
 function validity(now: number, days: number): { notBefore: Date; notAfter: Date } {
   const second = Math.floor(now / 1000) * 1000;
   return { notBefore: new Date(second - 3600_000), notAfter: new Date(second + days * dayMs) };
-}
-
-/** Writes the key first, so that no certificate exists without its key. */
-function write({ cert, key }: CertificateFiles, pem: string, privateKey: KeyObject, made: string[]): void {
-  writeWhole(key, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
-  writeWhole(cert, pem);
-  made.push(key, cert);
 }
 
 /** Writes a file atomically. It is never readable by other users. */

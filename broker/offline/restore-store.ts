@@ -39,7 +39,7 @@ export async function restoreStore(
   const lock = takeLock(path);
   try {
     const draft = `${path}.restored`;
-    rmSync(draft, { force: true }); // Of a process that was killed.
+    rmSync(draft, { force: true }); // A killed restore may have left one.
     await backUpSqlite(backup, draft, options);
     giveToOwner(dirname(path), [draft, `${path}.lock`]);
     const stamp = now.toISOString().replace(/[-:]|\.\d+/g, '');

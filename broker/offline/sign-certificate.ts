@@ -33,7 +33,7 @@ import {
   Version,
 } from '@peculiar/asn1-x509';
 
-export interface CertificateWish {
+export interface CertificateRequest {
   /** The common names of subject and issuer. */
   readonly subject: string;
   readonly issuer: string;
@@ -51,19 +51,21 @@ const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
 const commonName = '2.5.4.3';
 
 /** Creates a PEM certificate signed with ECDSA. Node can read certificates but cannot create them. */
-export function signCertificate(wish: CertificateWish): string {
+export function signCertificate(request: CertificateRequest): string {
   const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
   const toBeSigned = new TBSCertificate({
     version: Version.v3,
     serialNumber: serialNumber(),
     signature: algorithm,
-    issuer: nameOf(wish.issuer),
-    subject: nameOf(wish.subject),
-    validity: new Validity({ notBefore: wish.notBefore, notAfter: wish.notAfter }),
-    subjectPublicKeyInfo: keyInfo(wish.publicKey),
-    extensions: new Extensions(extensionsOf(wish)),
+    issuer: nameOf(request.issuer),
+    subject: nameOf(request.subject),
+    validity: new Validity({ notBefore: request.notBefore, notAfter: request.notAfter }),
+    subjectPublicKeyInfo: keyInfo(request.publicKey),
+    extensions: new Extensions(extensionsOf(request)),
   });
-  const signatureValue = toArrayBuffer(sign('sha256', Buffer.from(AsnConvert.serialize(toBeSigned)), wish.issuerKey));
+  const signatureValue = toArrayBuffer(
+    sign('sha256', Buffer.from(AsnConvert.serialize(toBeSigned)), request.issuerKey),
+  );
   const certificate = new Certificate({
     tbsCertificate: toBeSigned,
     signatureAlgorithm: algorithm,
@@ -80,7 +82,7 @@ function serialNumber(): ArrayBuffer {
   return toArrayBuffer(bytes);
 }
 
-function extensionsOf({ uri, hosts, publicKey, issuerKey }: CertificateWish): Extension[] {
+function extensionsOf({ uri, hosts, publicKey, issuerKey }: CertificateRequest): Extension[] {
   const isAuthority = uri === undefined;
   const usage = isAuthority ? KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign : KeyUsageFlags.digitalSignature;
   const constraints = isAuthority

@@ -3,7 +3,7 @@ import { mysqlStores } from '../test/server-stores.ts';
 
 const { kind, test } = mysqlStores('mariadb');
 
-// Fewer than with SQLite: an operation is some round trips.
+// Fewer runs than for SQLite, because each operation takes several round trips.
 registerSameAnswers(kind, { runs: 40, test });
 
 test.run();

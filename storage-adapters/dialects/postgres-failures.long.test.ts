@@ -17,7 +17,7 @@ registerServerFailures(test, server, {
   },
 });
 
-/** Into which databases, and how. The test itself asks in "postgres". */
+/** Sets the server's access rules. The test's own connection uses the database "postgres". */
 function letIn(rig: TestServer, rules: readonly string[]): Promise<unknown> {
   const lines = rules.map((rule) => `('${rule} all 127.0.0.1/32 scram-sha-256')`).join(', ');
   const copy = `format('copy (values %s) to %L', $values$${lines}$values$, current_setting('hba_file'))`;

@@ -27,7 +27,7 @@ const mysql = {
   },
 };
 
-/** Weak settings, or why it is refused, of a server that reports this: one of each age, or a replica, is not at hand. */
+/** The weak settings or the refusal for a fake server. Real replicas and servers of every version are not available. */
 async function judge({ server, sound }: { server: DatabaseServer; sound: SqlRow }, differs: SqlRow): Promise<string> {
   const run = async () => ({ rows: [{ ...sound, ...differs }], changed: 0 });
   const settings = server.readSettings({ run } as unknown as ServerConnection);

@@ -15,7 +15,7 @@ import { configureWriter, readDurability } from './sqlite-connection.ts';
 const withPath = (body: (path: string) => Promise<void>) =>
   withTemporaryFolder((folder) => body(join(folder, 'store.db')));
 
-/** A store with some rows in partition 1, closed. */
+/** Creates a store with some rows in partition 1, and closes it. */
 async function makeStore(path: string): Promise<void> {
   const adapter = openStorage(`sqlite:${path}`);
   await adapter.open();
@@ -34,7 +34,7 @@ async function withOpen(path: string, body: (adapter: StorageAdapter) => Promise
   }
 }
 
-/** Who has opened it, this time included. */
+/** Opens and closes the store, and returns its boot names. */
 async function openOnce(path: string): Promise<readonly string[]> {
   const adapter = openStorage(`sqlite:${path}`);
   const { boots } = await adapter.open();
@@ -119,7 +119,7 @@ test('bytes that changed on the disk are `corrupt`, whichever page they are in',
     await makeStore(path);
     const { size } = statSync(path);
     const file = openSync(path, 'r+');
-    // Every page but those with the schema and the small tables, which opening reads.
+    // Damage all pages except those that `open` reads: the schema and the small tables.
     for (let at = 20 * 4096; at < size; at += 4096) writeSync(file, new Uint8Array(600).fill(0x5a), 0, 600, at + 1_000);
     closeSync(file);
     const adapter = openStorage(`sqlite:${path}`);

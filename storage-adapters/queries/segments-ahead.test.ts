@@ -11,7 +11,7 @@ import { performRead, performReadAhead, type ReadOperation } from './read-operat
 interface Asked {
   readonly answer: unknown;
   readonly statements: number;
-  /** Rows of all answers. */
+  /** The total number of rows that the statements returned. */
   readonly rows: number;
 }
 

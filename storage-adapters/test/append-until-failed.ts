@@ -2,7 +2,7 @@ import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageError } from '../storage-adapter.ts';
 
-// Appends until a write fails, then says how that and every later call failed.
+// A program that appends until a write fails, then prints the errors of that call and of later ones.
 const adapter = openStorage(process.argv[2]!);
 await adapter.open();
 const code = (error: StorageError) => error.code;

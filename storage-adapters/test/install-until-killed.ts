@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs';
 import { sampleRows } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 
-// Begins to install a snapshot in partition 1 and never finishes; says each step that is done.
+// A program that starts to install a snapshot in partition 1, prints each step, and never finishes.
 const adapter = openStorage(process.argv[2]!);
 await adapter.open();
 await adapter.beginInstall(1);

@@ -1,4 +1,4 @@
-/** What write-until-killed writes, and its test expects. */
+/** The data that `write-until-killed.ts` writes and its tests expect. */
 export const partitions = [1, 2, 3];
 export const rowsPerBatch = 100;
 export const rowSize = 1_500;

@@ -19,7 +19,7 @@ const length = 1_000_000;
 const limit = { rows: 100, bytes: 1e6 };
 const groups = Array.from({ length: 100 }, (_, i) => 10 * i + 1);
 
-/** Of a log that ends at `end`. */
+/** Sample reads for a log that ends at `end`. */
 function readsOf(partition: number, end: number): readonly ReadOperation[] {
   const [half, scattered] = [
     Math.floor(end / 2),
@@ -68,7 +68,7 @@ function readsOfMysql(schema: string): string {
     where variable_name like 'Handler\\_read\\_%'`;
 }
 
-/** Reading the counters is some of what MySQL counts. */
+/** The most rows that one operation may read. MySQL also counts the reads of its own counters. */
 const rowsMax = 5_000;
 
 export function registerLongLog(
@@ -87,7 +87,7 @@ export function registerLongLog(
     const connection = await databaseServer.connect();
     try {
       const run: Run = (what, query) => runWatched(connection, databaseServer.beginWrite, rowsRead[kind], what, query);
-      // PostgreSQL goes on with what it has planned while tables were short, until it is told otherwise.
+      // Force the worst case: PostgreSQL keeps the plans that it made while the tables were small.
       if (scheme !== 'mysql:') await connection.command('set plan_cache_mode = force_generic_plan');
       await tryAll(run, 2, short);
       for (const sql of [lengthen, addBlocks, addParts]) await rig.ask(database, sql);
@@ -101,7 +101,7 @@ export function registerLongLog(
 
 const numbers = 'with recursive numbers (i) as (select 1 union all select i + 1 from numbers where i < 1000)';
 
-/** A thousand times a thousand rows like the first one. */
+/** SQL that adds a million rows like the first one. */
 const lengthen = `insert into log_segments (partition_id, first_offset, last_offset, leader_epoch, heads, bodies)
   ${numbers} select 1, 1000 * (a.i - 1) + b.i, 1000 * (a.i - 1) + b.i, 1, heads, bodies
     from log_segments cross join numbers as a cross join numbers as b where partition_id = 1`;
@@ -114,7 +114,7 @@ const addBlocks = `insert into index_blocks
 const addParts = `insert into checkpoint_parts (partition_id, group_id, checkpoint_offset, state)
   ${numbers} select 1, 100 * a.i + b.i, 1, '' from numbers as a cross join numbers as b where b.i <= 100`;
 
-/** MySQL and MariaDB rightly prefer it for a table of some rows, and plan anew each time. */
+/** Whether a plan scans a large table. For a few rows MySQL and MariaDB rightly scan, and they replan each time. */
 function readsAll({ type, rows }: SqlRow): boolean {
   return (type === 'ALL' || type === 'index') && Number(rows) > 1_000;
 }
@@ -145,7 +145,7 @@ async function runWatched<Result>(
   return runTransaction(connection, { begin, query: watched() });
 }
 
-/** The same; fails at a statement whose plan is to read all of a table that may be long, or to sort. */
+/** Runs a query, and fails if the plan of a statement scans a table that may be large, or sorts. */
 function* explained<Result>(query: Query<Result>): Query<Result> {
   let step = query.next([]);
   while (!step.done) {

@@ -4,10 +4,10 @@ import { registerServerFailures } from './server-failures.ts';
 import type { mysqlServer } from './server-stores.ts';
 import { refusal, withStore } from './with-store.ts';
 
-/** What MySQL and MariaDB must both survive. */
+/** Registers the failure tests for MySQL and MariaDB. */
 export function registerMysqlFailures(
   { server, test }: ReturnType<typeof mysqlServer>,
-  /** The setting of the server that refuses tables without one. */
+  /** The server option that refuses tables without a primary key. */
   requirePrimaryKey: string,
 ): void {
   registerServerFailures(test, server, {

@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs';
 import { openStorage } from '../open-storage.ts';
 
-// Removes partition 1; says when it counts as empty, while most of its rows are still there.
+// A program that removes partition 1. It prints a line once that counts as empty, while most rows still exist.
 const adapter = openStorage(process.argv[2]!);
 await adapter.open();
 const removed = adapter.removePartition(1);

@@ -6,10 +6,10 @@ import type { RegisterTest } from '../conformance/suite.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';
 
-/** MySQL and MariaDB go on telling what they told before, unless they are left alone for a tenth of a second. */
+/** Poll slowly: MySQL and MariaDB refresh their transaction list only after 100 ms without a query. */
 const seldom = { everyMs: 200 };
 
-/** Others use the same server. What they are in the way of is done when they are gone. */
+/** Registers tests in which another client blocks the store. The store must finish its work afterwards. */
 export function registerContention(test: RegisterTest, server: () => Promise<TestServer>): void {
   test('a lock that somebody holds for longer than a statement waits only delays a write', () =>
     besideAnother(server, async ({ other, adapter, waiting }) => {
@@ -76,7 +76,7 @@ interface Contended {
   readonly cancelWaiting: () => Promise<void>;
 }
 
-/** One entry is there before; two, the second once, after `body`. */
+/** Runs `body` with a second session and a store of one entry. Afterwards the store must have exactly two. */
 async function besideAnother(
   server: () => Promise<TestServer>,
   body: (contended: Contended) => Promise<void>,

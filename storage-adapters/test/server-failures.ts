@@ -10,17 +10,17 @@ import type { TestServer } from './server-stores.ts';
 import { registerTls, type TlsTraits } from './server-tls.ts';
 import { emptyDatabase, refusal, withStore } from './with-store.ts';
 
-/** What differs when the same is done to another server. */
+/** The parts of the failure tests that differ between servers. */
 export interface ServerTraits {
-  /** Arguments with which it may lose what it has confirmed, and what a refusal says then. */
+  /** Server arguments that weaken durability, and the refusal that they must cause. */
   readonly weak: { readonly args: readonly string[]; readonly says: string };
   readonly readOnly: readonly string[];
-  /** Of `create database`: text is not stored as UTF-8. */
+  /** Options for `create database` that select an encoding other than UTF-8. */
   readonly otherCharset: string;
   readonly tls: TlsTraits;
 }
 
-/** One entry after another, while something happens to the server. All are there, once, in order. */
+/** Appends entries while `mishap` runs, then checks that each is stored once and in order. */
 async function appendThrough(adapter: StorageAdapter, partition: number, mishap: () => Promise<void>): Promise<void> {
   let end = 0;
   let isOver = false;
@@ -37,7 +37,7 @@ async function appendThrough(adapter: StorageAdapter, partition: number, mishap:
   assert.equal(rows.at(-1), sampleRows({ partition, from: end - 1 })[0]);
 }
 
-/** What may befall a node's connection with its database, and what it must make of it. */
+/** Registers the tests for failures of a database server and of the connection to it. */
 export function registerServerFailures(test: RegisterTest, server: () => Promise<TestServer>, traits: ServerTraits) {
   registerLostConnections(test, server);
   registerContention(test, server);

@@ -29,22 +29,22 @@ interface TestSession {
 export interface TestServer {
   readonly process: DatabaseProcess;
   readonly port: number;
-  /** Of this database, as `--store` takes it; another host when something stands between. */
+  /** The `--store` URL of a database. Pass `host` to connect through a proxy. */
   url(database: string, host?: string): string;
-  /** An empty one; its name. */
+  /** Creates an empty database and returns its name. */
   createDatabase(options?: string): Promise<string>;
   endSessions(database: string): Promise<void>;
   ask(database: string, sql: string): Promise<unknown[]>;
   openSession(database: string): Promise<TestSession>;
   setReadOnly(isReadOnly: boolean): Promise<void>;
   cancelWaiting(database: string): Promise<void>;
-  /** Which transaction waits for a lock, if one does; another name for each try. */
+  /** Identifies the transaction that waits for a lock, if any. Each retry has a new id. */
   waitingTransaction(database: string): Promise<unknown>;
-  /** Changes a bit wherever the column has exactly these bytes; how often. */
+  /** Flips a bit wherever the column contains these bytes. Returns the number of rows changed. */
   flipBit(database: string, column: { table: string; name: string }, bytes: Uint8Array): Promise<number>;
 }
 
-/** Of which the store has checksums of its own. */
+/** The columns that the store protects with checksums. */
 const columns = [
   { table: 'log_segments', name: 'bodies' },
   { table: 'checkpoints', name: 'header' },
@@ -52,7 +52,7 @@ const columns = [
   { table: 'index_blocks', name: 'offsets' },
 ];
 
-/** Empty stores in a server. To empty a database takes a tenth of the time that it takes to make one. */
+/** Provides empty stores. It reuses databases, because emptying one is ten times as fast as creating one. */
 class ServerStores {
   readonly #server: () => Promise<TestServer>;
   readonly #free: string[] = [];
@@ -78,7 +78,7 @@ class ServerStores {
 }
 
 interface ServerOfFile<Server> {
-  /** Begins it when it is first asked for; it runs for as long as the tests of the file. */
+  /** Starts the server on first use. It runs until the tests of the file end. */
   readonly server: () => Promise<Server>;
   /** Counts its tests as skipped where the server is not installed. */
   readonly test: SkippableTest;
@@ -88,7 +88,7 @@ interface StoresOfFile extends ServerOfFile<TestServer> {
   readonly kind: StoreKind;
 }
 
-/** A PostgreSQL server with the settings that a node asks for. */
+/** A PostgreSQL server with durable settings. */
 export function postgresServer(args: readonly string[] = []): ServerOfFile<PostgresRig> {
   return serverOfFile(postgresPackages, new SharedServer<PostgresRig>((body) => withPostgres(body, args)));
 }
@@ -98,18 +98,18 @@ const mysqlServers = {
   mysql: { packages: mysqlPackages, withServer: withMysql },
 } as const;
 
-/** The same of MySQL, or of MariaDB, which the same dialect is for. */
+/** A MySQL or MariaDB server with durable settings. */
 export function mysqlServer(name: keyof typeof mysqlServers, args: readonly string[] = []): ServerOfFile<MysqlRig> {
   const { packages, withServer } = mysqlServers[name];
   return serverOfFile(packages, new SharedServer<MysqlRig>((body) => withServer(body, args)));
 }
 
-/** Stores whose server waits for no disk: for what does not depend on it. */
+/** Stores in a PostgreSQL server without fsync, for tests that do not depend on durability. */
 export function postgresStores(): StoresOfFile {
   return storesIn('postgres', postgresServer(hastyPostgres));
 }
 
-/** The same in MySQL or MariaDB. */
+/** Stores in a MySQL or MariaDB server without fsync. */
 export function mysqlStores(name: keyof typeof mysqlServers): StoresOfFile {
   return storesIn(name, mysqlServer(name, hastyMysql));
 }

@@ -10,11 +10,11 @@ import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, refusal, withStore } from './with-store.ts';
 
 export interface TlsTraits {
-  /** Arguments with which the server has this certificate. */
+  /** The arguments that make the server use this certificate. */
   args(files: CertificateFiles): readonly string[];
-  /** Whether nodes that speak no TLS are turned away, from the next start of the server on. */
+  /** Sets whether the server refuses clients without TLS, from its next start on. */
   requireTls(server: TestServer, required: boolean): Promise<unknown>;
-  /** What they are told. */
+  /** The error that a client without TLS gets. */
   readonly refusal: string;
 }
 
@@ -59,7 +59,7 @@ async function tryCertificates(rig: TestServer, database: string, folder: string
   assert.match(await refusal(url('localhost', trusted)), 'name the server in the URL as its certificate does');
 }
 
-/** A server reads no key that others could read. */
+/** Gives the files to the server's user. A server refuses a key that others can read. */
 function giveToServer(folder: string): void {
   const { uid, gid } = serverUser;
   if (uid === undefined) return;

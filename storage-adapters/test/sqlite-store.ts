@@ -4,7 +4,7 @@ import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import type { StoreKind } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 
-/** In the file itself: SQLite has no checksums of its own. */
+/** Flips a bit directly in the file. SQLite has no checksums and does not notice. */
 async function flipBit(path: string, bytes: Uint8Array): Promise<number> {
   const file = readFileSync(path);
   let count = 0;

@@ -14,8 +14,8 @@ export async function withStore<T>(url: string, body: (store: OpenStore) => Prom
 }
 
 /**
- * Every partition as it must be after write-until-killed was killed at any instant: whole batches, exact rows, a checkpoint
- * that fits its parts. Resolves to where the logs end.
+ * Checks a store after `write-until-killed.ts` was killed: whole batches, exact rows, and a consistent checkpoint in
+ * every partition. Returns the end of the logs.
  */
 export async function verifyKilledStore(store: OpenStore, confirmed: number): Promise<number> {
   const { end } = store.state(1);

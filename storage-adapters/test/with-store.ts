@@ -23,7 +23,7 @@ export async function withStore(
   }
 }
 
-/** The sentence with which a store does not open. */
+/** The error message of a store that refuses to open. */
 export async function refusal(url: string): Promise<string> {
   const adapter = openStorage(url);
   const message = await adapter.open().then(

@@ -3,7 +3,7 @@ import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import { keepsRow, partitions, rowSize, rowsPerBatch, stateOf } from './killed-store.ts';
 
-// Appends, takes checkpoints and prunes without end; says the log's end each time it has been promised that it is durable.
+// A program that appends, checkpoints and prunes for ever. It prints the log's end after each durable append.
 const adapter = openStorage(process.argv[2]!);
 const { partitions: found } = await adapter.open();
 let end = found[0]?.end ?? 0;

@@ -14,7 +14,7 @@ function rig() {
   const told: string[] = [];
   const hub = new FeedHub(clock, ({ what, on }) => told.push(`${on ? 'watch' : 'leave'} ${what}`));
   let offset = 0;
-  /** A message that was accepted: of queue 1, 2 … or with an address. */
+  /** Accepts a message for a queue (by number) or for a topic address. */
   const accept = (to: number | string, bytes = 10) => {
     const message = { stream: 1, payload: new Uint8Array(bytes), ...(typeof to === 'string' ? { address: to } : {}) };
     const groups = typeof to === 'string' ? [] : [to];

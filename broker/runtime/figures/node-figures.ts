@@ -31,6 +31,7 @@ export function partitionFigures(
   hosted: HostedPartitions,
 ): Omit<NodeFigures, 'isReady' | 'isCoordinatorReachable' | 'refusingSends' | 'journal' | 'storage'> {
   const led = hosted.all.filter(({ isServing }) => isServing);
+  const records = hosted.all.flatMap(({ leading }) => leading?.view.record ?? []);
   const fold = { ...noFold };
   const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
   for (const { machine, log } of hosted.data) {
@@ -47,10 +48,7 @@ export function partitionFigures(
   return {
     led: led.length,
     followed: hosted.all.length - led.length,
-    lackingCopies: led.filter(({ leading }) => {
-      const { replicas, inSync } = leading!.view.record;
-      return inSync.length < replicas.length;
-    }).length,
+    lackingCopies: records.filter(({ replicas, inSync }) => inSync.length < replicas.length).length,
     messages,
     fold,
     ...counted(hosted),

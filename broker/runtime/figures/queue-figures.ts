@@ -19,7 +19,7 @@ export interface QueueFigures {
 }
 
 /** How long a scrape waits for the store to read the ages of messages. */
-const patienceMs = 1_000;
+const timeoutMs = 1_000;
 
 interface Source {
   readonly runtime: NodeRuntime;
@@ -39,7 +39,7 @@ export async function queueFigures(
   const { records, hidden } = await chooseGroups(led, runtime.catalog.log.fold, options);
   const ids = records.map(({ id }) => id);
   const oldest = await askAll(led, (runner) =>
-    withinTime(after, patienceMs, (answer: (found: readonly OldestMessage[]) => void) =>
+    withinTime(after, timeoutMs, (answer: (found: readonly OldestMessage[]) => void) =>
       runtime.query(runner, { type: 'oldest', ids }).then(answer, () => answer([])),
     ),
   );

@@ -1,16 +1,11 @@
 import { browseGroup } from './browse-group.ts';
-import { consumersOf } from './consumers-of.ts';
-import { groupParts } from './group-parts.ts';
-import { locateMessage } from './locate-message.ts';
-import { messageStatus } from './message-status.ts';
+import { locateMessage, messageStatus } from './message-status.ts';
 import { oldestMessages } from './oldest-messages.ts';
+import { consumersOf, groupParts, partitionTotals, topicParts } from './partition-counts.ts';
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
-import { partitionTotals } from './partition-totals.ts';
 import type { QuerySource } from './query-source.ts';
 import { measureQueue, rankQueues } from './rank-queues.ts';
-import { readNewest } from './read-newest.ts';
-import { readTopicPage } from './read-topic-page.ts';
-import { topicParts } from './topic-parts.ts';
+import { readNewest, readTopicPage } from './topic-pages.ts';
 
 type Answering<Q extends PartitionQuery> = (source: QuerySource, query: Q) => AnswerOf<Q> | Promise<AnswerOf<Q>>;
 

@@ -1,15 +1,19 @@
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
-import { parseSearch, type Search } from '../../core/search/parse-search.ts';
-import { type CauseOfDeath, causesOfDeath } from './causes-of-death.ts';
+import { parseSearch } from '../../core/search/parse-search.ts';
 import { waitingInOrder } from './find-matches.ts';
-import { isFull, type PageUnderWay } from './page-under-way.ts';
-import type { AnswerOf, BrowsedRow, BrowseState, PageLimits, QueryOf } from './partition-query.ts';
+import type { AnswerOf, BrowsedRow, BrowseState, QueryOf } from './partition-query.ts';
 import { groupIn, type QuerySource } from './query-source.ts';
-import { searchedRow } from './searched-row.ts';
+import {
+  buildPage,
+  type DeadLetterCause,
+  type PartialPage,
+  readDeadLetterCauses,
+  searchedRow,
+} from './read-entries.ts';
 
 /** The number of messages that a search examines before it lets other work run. */
-const looksAtOnce = 500;
+const examinedAtOnce = 500;
 
 /** Lists a group's messages without consuming them. Rejects with `queue_not_found` or `invalid_search`. */
 export async function browseGroup(
@@ -18,48 +22,29 @@ export async function browseGroup(
 ): Promise<AnswerOf<QueryOf<'browse'>>> {
   const group = groupIn(source, id);
   const isFound = search === undefined ? undefined : parseSearch(search, source.now);
-  const page: PageUnderWay<BrowsedRow> = { rows: [], looks: 0, bytes: 0 };
-  let from: number | undefined = start;
-  while (from !== undefined && !isFull(page, until)) {
-    from = await browseSlice(source, group, { state, from, until, isFound }, page);
-  }
-  return { ...page, next: from };
-}
-
-interface Slice {
-  readonly state: BrowseState;
-  readonly from: number;
-  readonly until: PageLimits;
-  /** The search filter. Undefined matches all messages. */
-  readonly isFound: Search | undefined;
-}
-
-/** Adds the next slice to the page. Returns the offset to continue at, or undefined at the end. */
-async function browseSlice(
-  source: QuerySource,
-  group: DeliveryGroup,
-  { state, from, until, isFound }: Slice,
-  page: PageUnderWay<BrowsedRow>,
-): Promise<number | undefined> {
-  const rows = isFound === undefined ? until.rows - page.rows.length : Math.min(looksAtOnce, until.looks - page.looks);
-  const offsets = await offsetsInState(source, group, state, from, rows + 1);
-  const wanted = offsets.slice(0, rows);
-  if (wanted.length === 0) return undefined;
-  const found = await source.storage.readOffsets(source.partition, wanted, { rows, bytes: until.bytes - page.bytes });
-  const causes = await causesOfDeath(source, group, state === 'dead' ? found.map(({ offset }) => offset) : []);
-  // A message that ended meanwhile may have lost its row. Continue after the offsets that were examined.
-  let last = found.at(-1)?.offset ?? wanted.at(-1)!;
-  for (const row of found) {
-    page.bytes += row.bytes.length;
-    const cause = causes.get(row.offset);
-    if (isFound !== undefined && !isFound(searchedRow(source.partition, row, cause))) continue;
-    page.rows.push(browsed(source, group, row, state, cause));
-    if (page.rows.length < until.rows) continue;
-    last = row.offset;
-    break;
-  }
-  page.looks += wanted.filter((offset) => offset <= last).length;
-  return offsets.find((offset) => offset > last);
+  const sliceSize = ({ rows, looks }: PartialPage<BrowsedRow>) =>
+    isFound === undefined ? until.rows - rows.length : Math.min(examinedAtOnce, until.looks - looks);
+  return buildPage<BrowsedRow>(start, until, async (from, page) => {
+    const rows = sliceSize(page);
+    const offsets = await offsetsInState(source, group, state, from, rows + 1);
+    const wanted = offsets.slice(0, rows);
+    if (wanted.length === 0) return undefined;
+    const found = await source.storage.readOffsets(source.partition, wanted, { rows, bytes: until.bytes - page.bytes });
+    const causes = await readDeadLetterCauses(source, group, state === 'dead' ? found.map(({ offset }) => offset) : []);
+    // A message that ended meanwhile may have lost its row. Continue after the offsets that were examined.
+    let last = found.at(-1)?.offset ?? wanted.at(-1)!;
+    for (const row of found) {
+      page.bytes += row.bytes.length;
+      const cause = causes.get(row.offset);
+      if (isFound !== undefined && !isFound(searchedRow(source.partition, row, cause))) continue;
+      page.rows.push(browsed(source, group, row, state, cause));
+      if (page.rows.length < until.rows) continue;
+      last = row.offset;
+      break;
+    }
+    page.looks += wanted.filter((offset) => offset <= last).length;
+    return offsets.find((offset) => offset > last);
+  });
 }
 
 function browsed(
@@ -67,7 +52,7 @@ function browsed(
   group: DeliveryGroup,
   { offset, bytes }: ReadRow,
   state: BrowseState,
-  cause: CauseOfDeath | undefined,
+  cause: DeadLetterCause | undefined,
 ): BrowsedRow {
   const lease = state === 'leased' ? leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
   const exception = group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);

@@ -7,7 +7,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import { consumerNames } from './consumers-of.ts';
+import { consumerNames } from './partition-counts.ts';
 import type { RankedQueue } from './partition-query.ts';
 import { isBefore, Nearest } from './rank-queues.ts';
 

@@ -1,6 +1,13 @@
 import { type IEntry, Outcome, PurgeScope } from '../../../proto/log-messages.ts';
 import type { MessageEvent } from './partition-query.ts';
-import { droppedReasons } from './why-ended.ts';
+
+export const droppedReasons: Readonly<Record<number, string>> = {
+  [Outcome.DROPPED_OVERFLOW]: 'overflow',
+  [Outcome.DROPPED_PURGED]: 'purged',
+  [Outcome.DROPPED_CANCELLED]: 'cancelled',
+  [Outcome.DROPPED_SEEK]: 'seek',
+  [Outcome.DROPPED_DELETED]: 'deleted',
+};
 
 type Event = Omit<MessageEvent, 'at'>;
 

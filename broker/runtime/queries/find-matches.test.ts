@@ -7,7 +7,7 @@ import type { QuerySource } from './query-source.ts';
 
 const topic = 7;
 
-/** A topic of which some matches are stored and some are in memory. A read of the store sees it as it was when it was asked. */
+/** A topic index that is partly stored and partly in memory. A slow read returns the state from its start. */
 class SlowIndex {
   readonly #fold = new GroupFold();
   readonly #blocks: IndexBlock[] = [];
@@ -29,7 +29,7 @@ class SlowIndex {
     this.#fold.endFlush(blocks);
   }
 
-  /** What was passed is not needed any more. */
+  /** Deletes the stored blocks that are no longer needed. */
   prune(): void {
     this.#blocks.length = 0;
   }

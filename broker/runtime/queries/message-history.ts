@@ -6,8 +6,8 @@ import type { QuerySource } from './query-source.ts';
 import { readEntries } from './read-entries.ts';
 
 /** The most entries that one search scans. It skips message bodies and works in slices, so other work can run. */
-const looksMax = 50_000;
-const looksAtOnce = 2_000;
+const examinedMax = 50_000;
+const examinedAtOnce = 2_000;
 /** The most events reported per group. The newest are kept. */
 const eventsMax = 200;
 
@@ -17,14 +17,14 @@ export interface HistorySearch {
   /** The commit position at the start of the search. */
   readonly until: number;
   /** The offset of the entry that made the message a dead letter. */
-  readonly burial: number | undefined;
+  readonly deadLetterEntry: number | undefined;
   /** In a subscription the search goes on after an end: a seek or a backfill may deliver the message later. */
   readonly isSubscription: boolean;
   readonly events: MessageEvent[];
   /** Whether no more events can follow. */
   isOver: boolean;
   /** Whether events may be missing. */
-  isShort: boolean;
+  isIncomplete: boolean;
 }
 
 export function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number): HistorySearch {
@@ -33,11 +33,11 @@ export function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset:
   return {
     group: group.id,
     until: log.highWatermark,
-    burial: group.dead.get(offset)?.at,
+    deadLetterEntry: group.dead.get(offset)?.at,
     isSubscription: group.isSubscription,
     events: [],
     isOver,
-    isShort: !isOver && firstKept(log) > offset + 1,
+    isIncomplete: !isOver && firstKept(log) > offset + 1,
   };
 }
 
@@ -56,23 +56,23 @@ export async function messageHistory(
   const until = searches[0]?.until ?? 0;
   const begin = Math.max(offset + 1, firstKept(source.log));
   let from = begin;
-  for (let looks = 0; from < until && looks < looksMax; looks += looksAtOnce) {
+  for (let looks = 0; from < until && looks < examinedMax; looks += examinedAtOnce) {
     if (searches.every(({ isOver }) => isOver)) break;
-    const rows = await source.storage.readStreams(source.partition, from, until, looksAtOnce);
+    const rows = await source.storage.readStreams(source.partition, from, until, examinedAtOnce);
     const entries = rows.filter(({ stream }) => stream === 0).map((row) => row.offset);
-    await lookThrough(source, searches, offset, entries);
-    from = rows.length < looksAtOnce ? until : rows.at(-1)!.offset + 1;
+    await scanEntries(source, searches, offset, entries);
+    from = rows.length < examinedAtOnce ? until : rows.at(-1)!.offset + 1;
   }
   for (const search of searches.filter(({ isOver }) => !isOver)) {
     // Entries may have been pruned while others were read.
-    search.isShort ||= from < until || firstKept(source.log) > begin;
+    search.isIncomplete ||= from < until || firstKept(source.log) > begin;
     // The fold knows the entry that made a dead letter, even beyond the scan limit.
-    if (search.burial !== undefined) await lookThrough(source, [search], offset, [search.burial]);
+    if (search.deadLetterEntry !== undefined) await scanEntries(source, [search], offset, [search.deadLetterEntry]);
   }
-  return searches.map(({ events, isShort }) => ({ events, ...(isShort ? { eventsMissing: true } : {}) }));
+  return searches.map(({ events, isIncomplete }) => ({ events, ...(isIncomplete ? { eventsMissing: true } : {}) }));
 }
 
-async function lookThrough(
+async function scanEntries(
   source: QuerySource,
   searches: readonly HistorySearch[],
   offset: number,
@@ -83,26 +83,30 @@ async function lookThrough(
 }
 
 function note(search: HistorySearch, offset: number, entryOffset: number, entry: IEntry): void {
-  const { events, group, isShort } = search;
+  const { events, group, isIncomplete } = search;
   // A backfill added the message only here, so earlier entries were about other messages.
   if (entry.filled?.group === group && entry.filled.messages?.some((each) => each.offset === offset)) {
     events.length = 0;
-    search.isShort = false;
+    search.isIncomplete = false;
     return;
   }
-  const before = events.at(-1) ?? (isShort ? 'unknown' : undefined);
+  const before = events.at(-1) ?? (isIncomplete ? 'unknown' : undefined);
   const event = eventOf(entry, entryOffset, { group, offset }, before);
   if (event === undefined) return;
   events.push(event);
   if (events.length > eventsMax) {
     events.shift();
-    search.isShort = true;
+    search.isIncomplete = true;
   }
   search.isOver = isLast(event, entryOffset, search);
 }
 
 /** Whether this is the message's last event: it ended for good, or became the dead letter that it is now. */
-function isLast({ type }: MessageEvent, entryOffset: number, { burial, isSubscription }: HistorySearch): boolean {
-  if (type === 'dead') return burial === entryOffset;
+function isLast(
+  { type }: MessageEvent,
+  entryOffset: number,
+  { deadLetterEntry, isSubscription }: HistorySearch,
+): boolean {
+  if (type === 'dead') return deadLetterEntry === entryOffset;
   return (type === 'acked' || type === 'expired' || type === 'dropped') && !isSubscription;
 }

@@ -2,7 +2,7 @@ import { nameMatcher } from '../../../proto/name-matcher.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { GroupDefinition } from '../../core/group/group-definition.ts';
-import { consumerNames } from './consumers-of.ts';
+import { consumerNames } from './partition-counts.ts';
 import type { AnswerOf, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { toHundredths } from './to-hundredths.ts';

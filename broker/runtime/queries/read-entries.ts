@@ -1,7 +1,12 @@
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
+import type { SearchedMessage } from '../../core/search/parse-search.ts';
+import type { PageLimits, PageOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
+export const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
 
 /** Reads the entries at these offsets in ascending order and skips missing ones. Slices limit the memory used. */
 export async function* readEntries(
@@ -15,4 +20,58 @@ export async function* readEntries(
     const last = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
     left = left.filter((offset) => offset > last);
   }
+}
+
+/** Decodes a log row into the form that searches match against. */
+export function searchedRow(partition: number, { offset, bytes }: ReadRow, cause?: DeadLetterCause): SearchedMessage {
+  const { timestamp, message } = Entry.decode(bytes);
+  const died = cause === undefined ? '' : `${cause.reason} ${cause.error}`;
+  return { id: formatMessageId(partition, offset), timestamp, message: message ?? {}, cause: died };
+}
+
+/** Why a message became a dead letter, and its last consumer's error. Either may be empty. */
+export interface DeadLetterCause {
+  readonly reason: string;
+  readonly error: string;
+}
+
+/**
+ * Reads the causes of the dead letters among `offsets` from the log. One entry covers all messages that were settled
+ * together, so the result may have more. If a message died twice, the later entry counts.
+ */
+export async function readDeadLetterCauses(
+  source: QuerySource,
+  group: DeliveryGroup,
+  offsets: readonly number[],
+): Promise<Map<number, DeadLetterCause>> {
+  const causes = new Map<number, DeadLetterCause>();
+  const letters = offsets.flatMap((offset) => group.dead.get(offset) ?? []);
+  const entries = letters.map(({ at }) => at);
+  for await (const { entry } of readEntries(source, entries))
+    for (const { offset, reason, error } of entry.settled?.dead ?? [])
+      causes.set(offset ?? 0, { reason: reason ?? '', error: error ?? '' });
+  return causes;
+}
+
+/** A page being built: the matching rows, and the number and bytes of the rows examined. */
+export interface PartialPage<Row> {
+  readonly rows: Row[];
+  looks: number;
+  bytes: number;
+}
+
+/** Builds a page by calling `addSlice`, which returns the next offset, until the page is full or the rows end. */
+export async function buildPage<Row>(
+  start: number,
+  until: PageLimits,
+  addSlice: (from: number, page: PartialPage<Row>) => Promise<number | undefined>,
+): Promise<PageOf<Row>> {
+  const page: PartialPage<Row> = { rows: [], looks: 0, bytes: 0 };
+  let next: number | undefined = start;
+  while (next !== undefined && !isFull(page, until)) next = await addSlice(next, page);
+  return { ...page, next };
+}
+
+export function isFull<Row>({ rows, looks, bytes }: PartialPage<Row>, until: PageLimits): boolean {
+  return rows.length >= until.rows || looks >= until.looks || bytes >= until.bytes;
 }

@@ -9,11 +9,11 @@ import { Maintenance, type MaintenanceSettings } from './maintenance.ts';
 const ann = { user: 'ann', admin: false };
 const message = { queue: 'orders', payload: new Uint8Array(1), contentType: 'text/plain', headers: [], key: '' };
 
-/** A store that has no room to move a floor, or takes its time for it, when it is told to. */
+/** A store that can be told to fail with a full disk, or to stall, when a floor is raised. */
 class StubbornStorage extends MemoryStorageAdapter {
   keepsFloor = false;
   looks: Promise<void> = Promise.resolve();
-  /** What there was before each write of a checkpoint, when somebody wants to know: a node may end there. */
+  /** If set, collects a copy of the store before each checkpoint write, as a crash there would leave it. */
   ends: MemoryStorageAdapter[] | undefined;
 
   override async readStreams(...asked: Parameters<MemoryStorageAdapter['readStreams']>) {
@@ -52,7 +52,7 @@ test('of a queue that is removed while a checkpoint of it begins no index stays 
         await settled();
       };
       storage.keepsFloor = true;
-      // The end of the history is decided in one round, and comes about in the next.
+      // One round requests the trim, and the next one carries it out.
       for (let count = 0; count < 3; count++) await round();
       assert.is.not(await blocksOf(storage, stored), 0);
       storage.keepsFloor = false;
@@ -147,7 +147,7 @@ test('two who read a snapshot, and a round that comes due meanwhile, have their 
   assert.equal(course, ['first begins', 'first ends', 'second begins', 'second ends', 'round']);
 });
 
-/** A node that stops leaves deleting to the next run. */
+/** Runs a node on the store for a minute, so that it deletes what the stopped node left. */
 function runForAMinute(storage: MemoryStorageAdapter, maintenance: Partial<MaintenanceSettings>): Promise<void> {
   return withRuntime(({ clock }) => passMinute(clock), { storage, maintenance });
 }
@@ -163,7 +163,7 @@ async function blocksOf(storage: MemoryStorageAdapter, { partition, group }: { p
   return (await storage.readBlocks(partition, group, 0, 0, 100)).length;
 }
 
-/** Everything that follows without time passing has happened. */
+/** Resolves after all work that needs no timer has run. */
 function settled(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

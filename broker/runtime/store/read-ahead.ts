@@ -37,14 +37,14 @@ export class ReadAhead {
 
   /** Takes the rows for the first `offsets`, after any running read. Undefined if fewer than half are here. */
   async take(partition: number, group: number, offsets: readonly number[]): Promise<ReadRow[] | undefined> {
-    const place = placeOf(partition, group);
-    await this.#reading.get(place);
-    const ahead = this.#ahead.get(place);
+    const key = keyOf(partition, group);
+    await this.#reading.get(key);
+    const ahead = this.#ahead.get(key);
     if (ahead === undefined) return undefined;
-    this.#forget(place, ahead);
+    this.#forget(key, ahead);
     const { found, rest } = pick(ahead.rows, offsets);
     if (found.length * 2 < offsets.length) return undefined;
-    if (rest.length > 0) this.#keep(place, rest);
+    if (rest.length > 0) this.#keep(key, rest);
     return found;
   }
 
@@ -53,14 +53,14 @@ export class ReadAhead {
    * tells whether it was served from here.
    */
   async begin(partition: number, group: number, offset: number, asked: number, wasHit: boolean): Promise<void> {
-    const place = placeOf(partition, group);
-    if (this.#reading.has(place) || this.#ahead.has(place)) return;
+    const key = keyOf(partition, group);
+    if (this.#reading.has(key) || this.#ahead.has(key)) return;
     const reading = this.#read(partition, group, offset + 1, wasHit ? Math.max(asked, usefulRows) : asked);
-    this.#reading.set(place, reading);
+    this.#reading.set(key, reading);
     try {
       await reading;
     } finally {
-      this.#reading.delete(place);
+      this.#reading.delete(key);
     }
   }
 
@@ -68,12 +68,12 @@ export class ReadAhead {
     const run = await storedMatches(this.#storage, partition, group, from, count);
     if (run === undefined) return;
     const limit = { rows: count, bytes: this.#bytesMax / 4 };
-    this.#keep(placeOf(partition, group), await this.#storage.readOffsets(partition, run.offsets, limit));
+    this.#keep(keyOf(partition, group), await this.#storage.readOffsets(partition, run.offsets, limit));
   }
 
-  #keep(place: string, rows: readonly ReadRow[]): void {
+  #keep(key: string, rows: readonly ReadRow[]): void {
     const bytes = rows.reduce((sum, row) => sum + row.bytes.length, 0);
-    this.#ahead.set(place, { rows, bytes });
+    this.#ahead.set(key, { rows, bytes });
     this.#bytes += bytes;
     for (const [oldest, ahead] of this.#ahead) {
       if (this.#bytes <= this.#bytesMax) break;
@@ -81,13 +81,13 @@ export class ReadAhead {
     }
   }
 
-  #forget(place: string, ahead: Ahead): void {
-    this.#ahead.delete(place);
+  #forget(key: string, ahead: Ahead): void {
+    this.#ahead.delete(key);
     this.#bytes -= ahead.bytes;
   }
 }
 
-function placeOf(partition: number, group: number): string {
+function keyOf(partition: number, group: number): string {
   return `${partition}/${group}`;
 }
 

@@ -6,7 +6,7 @@ import { RoomWatch } from './room-watch.ts';
 
 const mebibyte = 1024 * 1024;
 
-/** A store that can take so much, and says how often it was asked. */
+/** A store with this much free space, which counts how often it is measured. */
 function withRoom(freeBytes: number | undefined) {
   const journal = { handedInBytes: 0 };
   const asked = { times: 0 };

@@ -5,7 +5,7 @@ import type { Journal } from './journal.ts';
 /** The interval without appends: another program may fill the disk or free space. */
 const idleMs = 1_000;
 /** Measure early only after appends used this fraction of the free space. A measurement costs more than a message. */
-const tellingPart = 1 / 64;
+const remeasureFraction = 1 / 64;
 
 /** A store that takes longer than this to answer counts as unavailable. */
 const awayMs = 2_000;
@@ -51,7 +51,7 @@ export class RoomWatch {
   async measure(now: number): Promise<number | undefined> {
     const { handedInBytes } = this.#journal;
     const appended = handedInBytes - this.#measuredBytes;
-    const isDue = appended > this.#room * tellingPart || now - this.#measuredAt >= idleMs;
+    const isDue = appended > this.#room * remeasureFraction || now - this.#measuredAt >= idleMs;
     if (!isDue || this.#isMeasuring) return undefined;
     this.#isMeasuring = true;
     this.#measuredAt = now;

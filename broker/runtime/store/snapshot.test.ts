@@ -50,7 +50,7 @@ test('a snapshot that lacks one retained row is refused, and the partition stays
     { maintenance },
   ));
 
-/** The first `count` chunks; then the connection is lost. */
+/** Yields the first `count` chunks, then fails like a lost connection. */
 async function* brokenOff(chunks: AsyncGenerator<SnapshotChunk>, count: number): AsyncGenerator<SnapshotChunk> {
   let left = count;
   for await (const chunk of chunks) {

@@ -10,7 +10,7 @@ import { testNodeSettings } from '../../test/rig/with-node.ts';
 import { StoreGuard, StoreRefusal } from './store-guard.ts';
 
 interface Start {
-  /** Whose data is in the store. */
+  /** The cluster id found in the store. */
   readonly cluster?: string;
   readonly store?: string;
   readonly accepted?: string | undefined;
@@ -19,7 +19,7 @@ interface Start {
 
 const log = { info: () => {}, warn: () => {} };
 
-/** What a node does with its guard until it serves; its store is a file that nobody opens. */
+/** Calls the guard as a starting node does. The store is a file that is never opened. */
 async function start(data: string, { cluster = 'mine', isAlone = true, accepted, store }: Start = {}) {
   const file = join(data, 'chasqui.db');
   const guard = new StoreGuard({ data, store: store ?? `sqlite:${file}`, isAlone, accepted, log });
@@ -29,7 +29,7 @@ async function start(data: string, { cluster = 'mine', isAlone = true, accepted,
   return guard;
 }
 
-/** The code that accepts what the node does not begin with. */
+/** Asserts that the start is refused, and returns the code for `--accept-storage`. */
 async function refusal(starting: Promise<unknown>, sentence: RegExp): Promise<string> {
   const error = await starting.then(
     () => new Error('it serves'),
@@ -75,7 +75,7 @@ test('a node alone does not begin with other data in the place of its own, but w
 
 test('a node alone whose disk failed says when and why at each start, until that is accepted; the next failure is another one', () =>
   withTemporaryFolder(async (data) => {
-    // Whoever calls a store that has failed hears of the first failure as the cause.
+    // Later calls to a failed store carry the first failure as their cause.
     await (await start(data)).failed(new StorageError('failed', broken.message, broken));
     const accepted = await refusal(
       start(data),

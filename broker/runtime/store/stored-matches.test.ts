@@ -11,7 +11,7 @@ function blockOf(from: number, offsets: readonly number[]): IndexBlock {
   return { group, lane: 0, from, firstOffset, lastOffset, offsets: packOffsets(offsets) };
 }
 
-/** A store that has these blocks of one group, and counts how many it hands out. */
+/** A store with these blocks of one group. It counts how many are read. */
 class StoredBlocks {
   read = 0;
   readonly #blocks: readonly IndexBlock[];
@@ -46,7 +46,7 @@ test('no more come than are asked for, and no more blocks are read than they are
 });
 
 test('a run ends where a block is missing: what ended before a checkpoint is not in its blocks', async () => {
-  // 85 and 86 had ended when the second one was written: the interval of 89 begins behind 86, not behind 81.
+  // 85 and 86 had ended when the second block was written, so the interval of 89 starts after 86, not after 81.
   const store = new StoredBlocks(blockOf(81, [81]), blockOf(87, [89]), blockOf(90, [92]));
   assert.equal(await store.matches(60), { from: 81, offsets: [81] });
   assert.equal(await store.matches(82), { from: 87, offsets: [89, 92] });

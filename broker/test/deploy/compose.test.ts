@@ -41,7 +41,7 @@ const environment = ({ environment }: Service): Record<string, string> => ({
   ...Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, String(value)])),
 });
 
-/** Where a service finds a secret → the file that it is, beside `deploy/`. */
+/** Maps each secret's path in the container to its source file. */
 const secretFiles = ({ secrets: given = [] }: Service): Map<string, string> =>
   new Map(
     given.map((one) => {
@@ -50,7 +50,7 @@ const secretFiles = ({ secrets: given = [] }: Service): Map<string, string> =>
     }),
   );
 
-/** What each node is started with, where the secret is what a file of that name in `folder` says. */
+/** The settings that a service starts its node with. Its secrets are read from `folder`. */
 async function settingsOf(service: Service, folder: string): Promise<NodeSettings> {
   const env = environment(service);
   const secret = secretFiles(service).get(env.CHASQUI_NODE_CLUSTER_SECRET_FILE!);

@@ -24,7 +24,7 @@ const only = (stage: readonly Instruction[], name: string) => {
   assert.is(found.length, 1, `${name} is there once`);
   return found[0]!;
 };
-/** Those of all `RUN`, what stands in `"$(…)"` as well. */
+/** The commands of all `RUN` instructions, including those inside `"$(…)"`. */
 const commandsOf = (stage: readonly Instruction[]) =>
   all(stage, 'RUN').flatMap(({ rest }) => [
     ...[...rest.matchAll(/"\$\((.*?)\)"/g)].map(([, inner]) => inner!),

@@ -1,19 +1,19 @@
 import { join } from 'node:path';
 import { installScript } from '../readme/install-program.ts';
 
-/** `$1` is `root@ADDRESS`; ends like ssh where there is no such machine. */
+/** Shell code that finds the machine for `$1` (`root@ADDRESS`), or fails as ssh would. */
 const findMachine = `machine=$MACHINES/\${1#root@}
 [ -d "$machine" ] || { echo "ssh: connect to host \${1#root@} port 22: No route to host" >&2; exit 255; }
 `;
 
-/** A machine is a folder, and what is done there is done here: with its paths in that folder, and its own home. */
+/** A fake ssh. It runs the command locally, with paths and home inside the machine's folder. */
 const ssh = `#!/bin/sh
 ${findMachine}shift
 command=$(printf '%s' "$*" | sed "s#/opt/chasqui#$PROGRAM#g; s#/etc/chasqui#$machine/etc/chasqui#g; s#/var/lib/#$machine/var/lib/#g")
 cd "$machine/root" && HOME=$machine/root MACHINE=$machine exec sh -c "$command"
 `;
 
-/** Options, files, and `root@ADDRESS:PATH`. */
+/** A fake scp. It takes options, files and `root@ADDRESS:PATH`. */
 const scp = `#!/bin/sh
 shift
 for target; do :; done
@@ -22,15 +22,15 @@ ${findMachine}shift
 while [ $# -gt 1 ]; do cp -r "$1" "$machine\${target#*:}" || exit 1; shift; done
 `;
 
-/** Its services end as they are told to; then nobody finds it any more. */
+/** A fake poweroff. It stops the machine's services and makes the machine unreachable. */
 const poweroff = `#!/bin/sh
 systemctl stop chasqui && kill "$(cat "$MACHINE/run/zookeeper.pid")" && rm "$MACHINE/run/zookeeper.pid" && mv "$MACHINE" "$MACHINE.off"
 `;
 
-/** Ends what runs on any machine. Nothing that it has is needed any more. */
+/** Shell code that kills the services of all machines. Their data is not needed afterwards. */
 export const endMachines = 'kill -9 $(cat "$MACHINES"/*/run/*.pid)';
 
-/** What stands for ssh, scp and what is called on a machine, in a folder of programs. */
+/** Writes the fake ssh, scp and machine commands into the folder `bin`. */
 export function installStandIns(bin: string): void {
   const systemctl = join(import.meta.dirname, 'systemctl.js');
   installScript(bin, 'ssh', ssh);

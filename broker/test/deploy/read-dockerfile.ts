@@ -2,7 +2,7 @@ export interface Instruction {
   readonly name: string;
   /** Options such as `--from=build`, without the dashes. */
   readonly options: Readonly<Record<string, string>>;
-  /** What follows them, on one line. */
+  /** The arguments after the options, joined into one line. */
   readonly rest: string;
 }
 
@@ -19,14 +19,14 @@ export function readDockerfile(text: string): Instruction[][] {
   return stages;
 }
 
-/** The exec form, in which no shell stands between a signal and the program. @throws when it is another */
+/** Parses the exec form, which lets signals reach the program without a shell. Throws for the shell form. */
 export function execForm({ rest }: Instruction): string[] {
   const words: unknown = JSON.parse(rest.replace(/^CMD /, ''));
   if (Array.isArray(words) && words.every((word) => typeof word === 'string')) return words;
   throw new Error(`not in exec form: ${rest}`);
 }
 
-/** What `ENV` sets. Quotes are refused. */
+/** The variables that `ENV` sets. Quotes are refused. */
 export function environmentOf(stage: readonly Instruction[]): Record<string, string> {
   const words = stage.filter(({ name }) => name === 'ENV').flatMap(({ rest }) => rest.split(/\s+/));
   return Object.fromEntries(

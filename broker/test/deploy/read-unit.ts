@@ -1,4 +1,4 @@
-/** Section → its assignments in order; a key may be there more than once. */
+/** The assignments of each section, in order. A key may repeat. */
 export type Unit = ReadonlyMap<string, readonly Assignment[]>;
 
 interface Assignment {
@@ -6,7 +6,7 @@ interface Assignment {
   readonly value: string;
 }
 
-/** A unit file of systemd. What it would read otherwise than this does is refused: lines that go on, keys before a section. */
+/** Parses a systemd unit file. Refuses syntax that it might misread: continued lines, and keys before a section. */
 export function readUnit(text: string): Unit {
   const unit = new Map<string, Assignment[]>();
   let section: Assignment[] | undefined;
@@ -27,7 +27,7 @@ export function valuesOf(unit: Unit, section: string, key: string): string[] {
   return (unit.get(section) ?? []).filter((one) => one.key === key).map(({ value }) => value);
 }
 
-/** A file with one `NAME=VALUE` a line, as `EnvironmentFile=` names it. Quotes are refused: systemd takes them away. */
+/** Parses an `EnvironmentFile=`. Quotes are refused, because systemd would remove them. */
 export function readEnvironmentFile(text: string): Record<string, string> {
   return Object.fromEntries(
     meaningfulLines(text).map((line) => {

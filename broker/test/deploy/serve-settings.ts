@@ -3,7 +3,7 @@ import { loadCommands, nouns } from '../../../tui/commands/registry.ts';
 import { type NodeOptions, nodeSettings, nodeVariables } from '../../../tui/commands/serve/node-options.ts';
 import type { NodeSettings } from '../../main.ts';
 
-/** What `chasqui …` would start a node with. @throws CommandError `usage`; Error for a command that starts none */
+/** The node settings that a command line gives. Throws for wrong usage, or if the command starts no node. */
 export async function serveSettings(
   words: readonly string[],
   env: Readonly<Record<string, string>>,

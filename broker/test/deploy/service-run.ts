@@ -1,22 +1,22 @@
 import { readEnvironmentFile, type Unit, valuesOf } from './read-unit.ts';
 
-/** What systemd makes of a service. */
+/** How systemd would run a service. */
 export interface ServiceRun {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Folders that it makes before the start. */
+  /** The folders that systemd creates before the start. */
   readonly state: readonly string[];
-  /** Files that it copies into the folder of the credentials. */
+  /** The files that systemd copies into the credentials folder. */
   readonly credentials: readonly { readonly name: string; readonly source: string }[];
-  /** SIGKILL comes so long after SIGTERM. */
+  /** The time between SIGTERM and SIGKILL. */
   readonly stopMs: number;
 }
 
-/** Where a system has what specifiers stand for. */
+/** The folders that systemd's specifiers expand to. */
 export interface SystemFolders {
-  /** `%S` */
+  /** The value of `%S`. */
   readonly state: string;
-  /** `%t/credentials/%n` */
+  /** The value of `%t/credentials/%n`. */
   readonly credentials: string;
 }
 
@@ -40,7 +40,7 @@ export function runOfService(unit: Unit, folders: SystemFolders, readFile: (path
   };
 }
 
-/** What systemd would take apart, or put in, otherwise than at spaces is refused. */
+/** Expands the known specifiers. Refuses any other syntax that systemd would interpret. */
 function expanded(value: string, { state, credentials }: SystemFolders): string {
   const known = value.replaceAll('%S', state).replaceAll('%t/credentials/%n', credentials);
   if (/[%$'"\\]| {2}/.test(known)) throw new Error(`not understood in a unit: ${value}`);

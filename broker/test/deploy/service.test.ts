@@ -17,7 +17,7 @@ import { runOfService, type ServiceRun } from './service-run.ts';
 const unitText = readFileSync('deploy/chasqui.service', 'utf8');
 const envText = readFileSync('deploy/chasqui.env', 'utf8');
 
-/** What systemd would run on a machine where `/etc/chasqui` is as it should be. */
+/** Provides the command and settings that systemd would use on a provisioned machine. */
 function withService(env: string, body: (run: ServiceRun, settings: NodeSettings) => unknown): Promise<void> {
   return withTemporaryFolder(async (credentials) => {
     const run = runOfService(readUnit(unitText), { state: '/var/lib', credentials }, (path) => {
@@ -105,7 +105,7 @@ test('systemd, where it is installed, understands all of the unit', () =>
       writeFileSync(file, text.replaceAll('/opt/chasqui', process.cwd()));
       return spawnSync('systemd-analyze', ['verify', '--man=no', file], { encoding: 'utf8' }).stderr.split('\n');
     };
-    // Of versions 254 and 260; older ones do without.
+    // These keys need systemd 254 or 260. Older versions ignore them.
     const isOld = (line: string) => /Unknown key.*'(?:Restart(?:Steps|MaxDelaySec)|RefreshOnReload)'/.test(line);
     const ours = (lines: string[]) => lines.filter((line) => line.includes('chasqui.service') && !isOld(line));
     assert.equal(ours(said(unitText)), []);

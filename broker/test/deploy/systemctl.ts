@@ -1,6 +1,6 @@
 /**
- * A stand-in for systemctl on a machine that is a folder (`MACHINE`): it runs the one service that it is told of as its unit
- * says, but as this user and without the walls. `PROGRAM` is what stands at /opt/chasqui there.
+ * A fake systemctl for the machine in the folder `MACHINE`. It runs one service from its unit file, as the current user
+ * and without sandboxing. `PROGRAM` replaces /opt/chasqui.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -13,15 +13,15 @@ const shownSubnet = '10.0.0.';
 const machinesMax = 5;
 const parts = ['root', 'etc', 'run', 'var/lib'] as const;
 
-/** Machines on addresses of loopback, each a folder, seen from the desk of who runs them. */
+/** Simulated machines, as an operator's workstation sees them. Each is a folder with a loopback address. */
 export interface Machines {
-  /** In a clone, with an empty home. */
+  /** The operator's shell, in a clone and with an empty home. */
   readonly shell: Shell;
-  /** A text of `deploy/` or the README, with the addresses that machines have here. */
+  /** Replaces the example addresses in a text with the addresses of these machines. */
   here(text: string): string;
 }
 
-/** Empty machines, three of them with a server of ZooKeeper as `deploy/zoo.cfg` has it. They end with the shell, and that with us. */
+/** Provides empty machines. Three run ZooKeeper with `deploy/zoo.cfg`. They end with the shell or this process. */
 export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promise<T> {
   return withSubnet((subnet) =>
     withRepositoryCopy((program) =>
@@ -31,7 +31,7 @@ export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promi
         for (const file of globSync(join(program, 'deploy/*'))) writeFileSync(file, here(readFileSync(file, 'utf8')));
         const places = makeMachines(folder, subnet);
         return withShell(desk(folder, program), (shell) => {
-          // Nobody waits for them: nodes do.
+          // There is no need to wait for ZooKeeper here: the nodes do.
           const servers = startServers(places.slice(0, 3), join(program, 'deploy/zoo.cfg'), subnet);
           return body({ shell, here }).catch((error: unknown) => {
             showLogs(folder, servers);
@@ -45,7 +45,7 @@ export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promi
 
 const escaped = (text: string) => text.replaceAll('.', '\\.');
 
-/** The folder of each. */
+/** Creates the machines and returns their folders. */
 function makeMachines(folder: string, subnet: string): string[] {
   const places = Array.from({ length: machinesMax }, (_, index) => join(folder, `${subnet}${index + 1}`));
   for (const place of places) for (const part of parts) mkdirSync(join(place, part), { recursive: true });
@@ -69,7 +69,7 @@ function desk(folder: string, program: string): Parameters<typeof withShell>[0] 
 
 function startServers(places: readonly string[], config: string, subnet: string): ZooKeeperServer[] {
   const lines = readFileSync(config, 'utf8').split('\n');
-  // A server has a folder of its own here, and says itself where it listens.
+  // Each test server sets its own data folder and client address.
   const settings = lines.filter((line) => !/^(?:#|dataDir=|clientPort=|$)/.test(line));
   const clientPort = Number(/^clientPort=(\d+)$/m.exec(lines.join('\n'))![1]);
   return places.map((place, index) => {

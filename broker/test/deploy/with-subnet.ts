@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 const port = 7470;
 
 /**
- * Addresses of loopback for programs whose ports are fixed, as `127.X.Y.`. They belong to who listens on the last of them: so
- * runs beside each other do not meet, and those of a process that was killed are free.
+ * Reserves a loopback subnet `127.X.Y.` for programs with fixed ports, by listening on its last address. So parallel
+ * runs do not collide, and a killed process frees its subnet.
  */
 export async function withSubnet<T>(body: (subnet: string) => Promise<T>): Promise<T> {
   const subnet = `127.${randomInt(1, 255)}.${randomInt(256)}.`;

@@ -13,7 +13,7 @@ import { missingPowerCuts } from './synced-disk.ts';
 
 const test = testUnless(missingPowerCuts());
 
-/** Of a node that does not begin with its store, and whose store is sound. */
+/** The `--accept-storage` code of a node that refuses to start although its store is intact. */
 async function codeOfRefusal(node: NodeProcess): Promise<string> {
   const refusal = await node.restart().then(
     () => 'it serves',

@@ -17,8 +17,7 @@ export class PoweredNodes {
   }
 
   /**
-   * Cuts the power of all of them at once and starts them again. The first time nothing is left of what was not synced, the
-   * second time something of it by `random`, and so on.
+   * Cuts the power of all nodes and restarts them. Cuts alternate between losing all unsynced data and a random part.
    */
   async cut(random: Random): Promise<void> {
     await Promise.all(this.#nodes.map((node) => node.kill('SIGKILL')));
@@ -28,7 +27,7 @@ export class PoweredNodes {
   }
 }
 
-/** The nodes serve; they are stopped and started again so that from now on it is known what of their data is synced. */
+/** Restarts running nodes on disks that track which data is synced, so that their power can be cut. */
 export function withPower<T>(
   nodes: readonly NodeProcess[],
   environment: Readonly<Record<string, string>>,

@@ -11,7 +11,7 @@ const test = testUnless(missingPowerCuts());
 
 interface Bench {
   readonly disk: SyncedDisk;
-  /** Runs these lines in the folder; `fs` is there, and `sync(path)`. It ends by SIGKILL, as a program does that loses its power. */
+  /** Runs JavaScript in the folder, with `fs` and `sync(path)`. The program ends by SIGKILL, as in a power cut. */
   run(program: string): void;
   /** The content of each file that is left. */
   left(): Record<string, string>;

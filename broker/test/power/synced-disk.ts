@@ -17,29 +17,29 @@ import { fileURLToPath } from 'node:url';
 import { missingPackage } from '../rig/test-unless.ts';
 import type { Random } from '../simulation/random.ts';
 
-/** The source folder: what tsc does not compile stays there. */
+/** The C file is read from the source tree, because tsc does not copy it. */
 const source = fileURLToPath(new URL('../../../../broker/test/power/unsynced-writes.c', import.meta.url));
-/** Environment of a program whose SQLite is to confirm what is not on the disk; see there. */
+/** Environment that makes SQLite confirm unsynced commits. See `weak-commits.ts`. */
 export const weakCommits = { NODE_OPTIONS: `--import=${new URL('weak-commits.js', import.meta.url)}` };
-/** What a disk writes whole or not at all. */
+/** The unit that a disk writes atomically. */
 const sectorBytes = 512;
 
-/** Files by their content, folders by what is in them. */
+/** A folder tree in memory: file contents and subfolders by name. */
 interface Folder extends Map<string, Buffer | Folder> {}
 
-/** Where something is on the disk, and where the program sees it, when there. */
+/** The paths of a file's synced copy and of the file that the program sees, where they exist. */
 interface Place {
   readonly synced: string | undefined;
   readonly live: string | undefined;
 }
 
-/** A folder whose power can be cut: what the programs that were given `environment` wrote in it and did not sync is lost. */
+/** A folder that simulates power cuts. Programs that run with `environment` lose their unsynced writes in it. */
 export class SyncedDisk {
   readonly environment: Readonly<Record<string, string>>;
   readonly #folder: string;
   readonly #disk: string;
 
-  /** What is in `folder` by now counts as synced. `disk` is an empty folder of its own. */
+  /** The current contents of `folder` count as synced. `disk` must be an empty folder for the synced copies. */
   constructor(folder: string, disk: string) {
     this.#folder = realpathSync(folder);
     this.#disk = join(realpathSync(disk), 'synced');
@@ -51,9 +51,8 @@ export class SyncedDisk {
   }
 
   /**
-   * To be called when nobody writes any more, by SIGKILL. Without `random` nothing that was not synced is left. With it some
-   * is, as a disk writes when it likes: of each folder the names as they were synced or as they were seen last, of each file
-   * the one length or the other, and any of the sectors.
+   * Cuts the power. Kill all writers first. Without `random` all unsynced data is lost. With it a part survives, as on
+   * a real disk: each folder has its old or new names, each file its old or new length and any mix of sectors.
    */
   cut(random?: Random): void {
     const synced = join(this.#disk, keyOf(this.#folder));
@@ -90,7 +89,7 @@ export class SyncedDisk {
     return { synced: existsSync(synced) ? synced : undefined, live };
   }
 
-  /** Makes the disk as it is when everything in the folder has been synced; what it is made of is told in the library. */
+  /** Records everything in the folder as synced. `unsynced-writes.c` describes the layout. */
   #keepAll(folder: string): void {
     const shadow = join(this.#disk, keyOf(folder));
     mkdirSync(shadow, { recursive: true });
@@ -114,7 +113,7 @@ export function missingPowerCuts(): string | undefined {
   return missingPackage('tcc', 'libc6-dev');
 }
 
-/** As the library names shadows. */
+/** The name of a file's synced copy, as `unsynced-writes.c` builds it. */
 function keyOf(path: string): string {
   const { ino, birthtimeNs } = lstatSync(path, { bigint: true });
   return `${ino}-${birthtimeNs}`;

@@ -1,7 +1,7 @@
 import Database from 'better-sqlite3';
 
-// Loaded before a node (`--import`): its SQLite runs with `synchronous = NORMAL`, which syncs the log only when it is copied
-// into the database, and says FULL. A proof against power cuts that such a node passes proves nothing.
+// Preloaded with `--import`: makes SQLite run with `synchronous = NORMAL`, which does not sync commits, but report
+// FULL. A power-cut test must fail with such a node, or it proves nothing.
 const { pragma } = Database.prototype;
 Database.prototype.pragma = function (this: Database.Database, text, options) {
   if (text === 'synchronous') return 2;

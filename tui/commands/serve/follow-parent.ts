@@ -25,7 +25,7 @@ export function followParent(): Parent {
   return {
     gone: gone.signal,
     tell(serving) {
-      process.send?.(serving, undefined, undefined, () => {}); // Should it be gone, `gone` says so.
+      process.send?.(serving, undefined, undefined, () => {}); // `gone` reports a dead parent.
     },
   };
 }

@@ -9,22 +9,22 @@ import { type Spawned, spawnChasqui } from '../test/spawn-chasqui.ts';
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 interface Start {
-  /** Name of a folder. */
+  /** The name of the data folder. */
   readonly data: string;
-  /** Undefined: it is alone. */
+  /** The cluster to join. Undefined for a single node. */
   readonly cluster?: string;
   readonly options?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
 }
 
 interface Place {
-  /** `chasqui serve`, until it serves. */
+  /** Runs `chasqui serve` and waits until it serves. */
   started(start: Start): Promise<Spawned>;
-  /** What it says when it does not begin, and its exit code. */
+  /** The output and exit code of a node that refuses to start. */
   refusal(start: Start): Promise<{ readonly code: unknown; readonly said: string }>;
 }
 
-/** Room for nodes of clusters that one node is enough for. */
+/** Provides a folder and a ZooKeeper for starting one-node clusters. */
 function withPlace(body: (place: Place) => Promise<void>): Promise<void> {
   return withZooKeeper({ tickMs: 500 }, (ensemble) =>
     withTemporaryFolder(async (folder) => {
@@ -61,7 +61,7 @@ async function stop({ child, ended }: Spawned): Promise<void> {
   assert.is(await ended, 0);
 }
 
-/** For a process whose clock is two hours ahead. */
+/** A Node option that sets a process's clock two hours ahead. */
 const twoHoursAhead = `--import=data:text/javascript,${encodeURIComponent('const now=Date.now;Date.now=()=>now()+72e5')}`;
 
 test('a node that does not belong there does not begin, and says why in one sentence', () =>

@@ -6,7 +6,7 @@ import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.t
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { spawnChasqui } from '../test/spawn-chasqui.ts';
 
-/** Two signals that come sooner after each other are one, which npm has passed on. */
+/** Signals that are closer together count as one, because npm forwards a duplicate. */
 const apartMs = 100;
 
 /** A listener that never closes, as one would that waits for a client for ever. */

@@ -12,7 +12,7 @@ import { runCommandLine, type Started, startCommandLine, withCommands } from '..
 const quiet = ['--log-level', 'silent'];
 const anywhere = ['--listen', 'http://127.0.0.1:0'];
 
-/** Until it is interrupted; fails when it does not end with exit code 0 then. */
+/** Runs the command during `use`, then interrupts it and expects exit code 0. */
 async function whileRunning(command: readonly string[], use: (serving: Started) => Promise<void>): Promise<void> {
   const started = startCommandLine(command);
   const ended = started.ended.then(({ err }) => err);
@@ -53,7 +53,7 @@ test('up takes a free port when nobody named one and the default is taken, and k
   withCommands(async ({ folder }) => {
     const { hostname, port } = new URL(defaultUrl);
     const server = createServer().listen({ host: hostname, port: Number(port), exclusive: true });
-    // Taken by something else already: as good.
+    // If another program already has the port, that serves the test equally well.
     await Promise.race([once(server, 'listening'), once(server, 'error')]).catch(() => undefined);
     try {
       const command = ['up', '--data', join(folder, 'other'), '--store', 'memory:', ...quiet];

@@ -23,7 +23,7 @@ interface Folded {
   readonly hash: string;
 }
 
-/** What the log of each partition comes to, at its end or where `until` ends. */
+/** Folds each partition's log up to its end, or up to the end in `until`. */
 function foldsOf(store: string, until?: ReadonlyMap<number, Folded>): Promise<ReadonlyMap<number, Folded>> {
   return withExistingStore(store, async (storage, { partitions }) => {
     const folds = new Map<number, Folded>();

@@ -31,7 +31,7 @@ async function storage(verb: string, store: string, ...args: string[]) {
   return ran;
 }
 
-/** All that a client finds in it. */
+/** Everything that a client can see in the store. */
 const contentsOf = (store: string) =>
   withRuntime(contents, { storage: openStorage(store, { acceptWeakDurability: true }), maintenance });
 

@@ -27,7 +27,7 @@ test('a backup is verified and put back, in place of what is there or in an empt
     const verified = await storage('verify', file);
     assert.is(verified.exitCode, 0, verified.err);
     assert.ok(verified.rows.length > 1);
-    // A log of a database that is not there any more: beside the backup SQLite would read it as the backup's.
+    // A leftover write-ahead log, which SQLite would apply to the restored backup.
     writeFileSync(join(data, 'chasqui.db-wal'), 'of another database');
     for (const place of [data, join(folder, 'empty')]) {
       const { exitCode, err, rows } = await storage('restore', file, '--data', place);

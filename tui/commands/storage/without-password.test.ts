@@ -11,6 +11,7 @@ test('the URL of a store is shown without its password, also one that is not esc
     ['postgres://ana:sec/ret@db/x', 'postgres://…'],
     ['postgres://ana:sec@r/et@db/x', 'postgres://…'],
     ['postgres://ana:sec@r#et', 'postgres://…'],
+    ['postgres://ana@db/x?password=secret', 'postgres://…'],
     ['mysql://ana:secret', 'mysql://…'],
   ] as const) {
     assert.is(withoutPassword(store), shown);

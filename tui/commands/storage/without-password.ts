@@ -4,7 +4,7 @@ const url = /^([a-z][a-z0-9+.-]*:\/\/)(?:([^/?#]*)@)?([^/?#]*)(.*)$/is;
 export function withoutPassword(store: string): string {
   const [, scheme, credentials, host = '', rest = ''] = url.exec(store) ?? [];
   if (scheme === undefined) return store;
-  if (/[@#]/.test(rest) || (credentials === undefined && host.includes(':'))) return `${scheme}…`;
+  if (/[@#]|password=/i.test(rest) || (credentials === undefined && host.includes(':'))) return `${scheme}…`;
   const user = credentials === undefined ? '' : `${credentials.replace(/:.*/s, '')}@`;
   return `${scheme}${user}${host}${rest}`;
 }

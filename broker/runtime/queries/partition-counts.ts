@@ -1,0 +1,101 @@
+import type { GroupDispatcher } from '../../core/dispatch/group-dispatcher.ts';
+import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import type { AnswerOf, ConsumerPart, GroupCounts, GroupPart, QueryOf, TopicPart } from './partition-query.ts';
+import { groupIn, type QuerySource } from './query-source.ts';
+
+/** The counts of these groups in this partition. It never reads the store. */
+export function groupParts(source: QuerySource, { ids }: QueryOf<'groups'>): GroupPart[] {
+  const { groups } = source.log.fold;
+  const { now } = source;
+  return ids.flatMap((id) => {
+    const group = groups.get(id);
+    return group === undefined ? [] : [partOf(source, group, now)];
+  });
+}
+
+function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
+  const { id, definition, liveBytes, fillFrom, seek } = group;
+  const dispatcher = leader?.dispatcher(id);
+  const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? { inPerSecond: 0, outPerSecond: 0 };
+  return {
+    id,
+    catalogOffset: definition.catalogOffset,
+    counts: countsOf(group, dispatcher?.leases.size ?? 0),
+    bytes: liveBytes,
+    inPerSecond,
+    outPerSecond,
+    consumers: dispatcher === undefined ? [] : consumerNames(dispatcher),
+    filling: fillFrom !== undefined,
+    seeking: seek !== undefined,
+  };
+}
+
+function countsOf(group: DeliveryGroup, leased: number): GroupCounts {
+  return {
+    accepted: group.accepted,
+    ready: group.live - group.scheduled.count - leased,
+    leased,
+    scheduled: group.scheduled.count,
+    acked: group.acked,
+    dead: group.dead.count,
+    expired: group.expired,
+    dropped: group.droppedTotal,
+  };
+}
+
+/** The counts of these topics in this partition. It never reads the store. */
+export function topicParts({ log, leader, now }: QuerySource, { ids }: QueryOf<'topics'>): TopicPart[] {
+  return ids.flatMap((id) => {
+    const stream = log.fold.topics.get(id);
+    if (stream === undefined) return [];
+    const { definition, accepted, kept, keptBytes } = stream;
+    const inPerSecond = leader?.rates(id, now).inPerSecond ?? 0;
+    return [{ id, catalogOffset: definition.catalogOffset, accepted, kept, bytes: keptBytes, inPerSecond }];
+  });
+}
+
+export function partitionTotals({ log, leader, now, redelivered }: QuerySource): AnswerOf<QueryOf<'totals'>> {
+  let dead = 0;
+  for (const group of log.fold.groups.values()) dead += group.dead.count;
+  return {
+    messages: log.fold.liveTotal,
+    dead,
+    inPerSecond: leader?.totals.in.rate(now) ?? 0,
+    outPerSecond: leader?.totals.out.rate(now) ?? 0,
+    redeliveredPerSecond: redelivered.rate(now),
+  };
+}
+
+type Consumer = { -readonly [Key in keyof ConsumerPart]: ConsumerPart[Key] };
+
+/** Lists the consumers of a group that wait or hold leases. @throws BrokerError `queue_not_found` */
+export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>): readonly ConsumerPart[] {
+  const dispatcher = source.leader?.dispatcher(groupIn(source, group).id);
+  if (dispatcher === undefined) return [];
+  const consumers = new Map<string, Consumer>();
+  const of = ({ consumer, user }: Pick<Consumer, 'consumer' | 'user'>) => {
+    const key = nameOf({ consumer, user });
+    const known = consumers.get(key) ?? { consumer, user, waiting: 0, leased: 0, leaseUntil: undefined };
+    consumers.set(key, known);
+    return known;
+  };
+  for (const waiter of dispatcher.waiters.values()) of(waiter).waiting += 1;
+  for (const lease of dispatcher.leases.values()) {
+    const holder = of(lease);
+    holder.leased += 1;
+    holder.leaseUntil = Math.min(holder.leaseUntil ?? Number.POSITIVE_INFINITY, lease.deadline);
+  }
+  return [...consumers.values()];
+}
+
+/** The distinct names of the consumers that wait or hold leases. */
+export function consumerNames({ waiters, leases }: GroupDispatcher): string[] {
+  const names = new Set<string>();
+  for (const waiter of waiters.values()) names.add(nameOf(waiter));
+  for (const lease of leases.values()) names.add(nameOf(lease));
+  return [...names];
+}
+
+function nameOf({ consumer, user }: Pick<Consumer, 'consumer' | 'user'>): string {
+  return `${user}/${consumer}`;
+}

@@ -1,0 +1,97 @@
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import { addressTest } from '../../core/routing/address-test.ts';
+import { parseSearch } from '../../core/search/parse-search.ts';
+import { matchesFrom } from './find-matches.ts';
+import type { AnswerOf, QueryOf, TopicWish } from './partition-query.ts';
+import { type QuerySource, topicIn } from './query-source.ts';
+import { buildPage, isFull, readAtOnce, searchedRow } from './read-entries.ts';
+
+/** Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or `topic_not_found`. */
+export async function readTopicPage(
+  source: QuerySource,
+  query: QueryOf<'topicPage'>,
+): Promise<AnswerOf<QueryOf<'topicPage'>>> {
+  const { topic, until } = query;
+  const isWanted = wantedBy(query, source);
+  return buildPage(Math.max(query.from, topicIn(source, topic).trimmed), until, async (from, page) => {
+    const run = await matchesFrom(source, topic, from, readAtOnce.rows);
+    if (run === undefined) return undefined;
+    const rows = await source.storage.readOffsets(source.partition, run.offsets, readAtOnce);
+    for (const { offset, bytes } of rows) {
+      if (isFull(page, until)) return offset;
+      page.looks += 1;
+      page.bytes += bytes.length;
+      const row = { offset, bytes };
+      if (isWanted(row)) page.rows.push(row);
+    }
+    return (rows.length < readAtOnce.rows && rows.length > 0 ? rows.at(-1)!.offset : run.offsets.at(-1)!) + 1;
+  });
+}
+
+/** The most messages that `readNewest` examines. */
+const examinedMax = 10_000;
+
+/** A backward slice is small enough for one read at any message size, because its last rows are needed first. */
+const sliceRows = 16;
+const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
+
+/** Reads a topic's latest messages in this partition, newest first. Rejects as `readTopicPage` does. */
+export async function readNewest(source: QuerySource, query: QueryOf<'newest'>): Promise<ReadRow[]> {
+  const { topic, limit } = query;
+  const isWanted = wantedBy(query, source);
+  const found: ReadRow[] = [];
+  let below = topicIn(source, topic).nextMatchFrom;
+  let looks = 0;
+  let read = 0;
+  while (found.length < limit && looks < examinedMax && read < readAtOnce.bytes) {
+    const offsets = await lastMatches(source, topic, below);
+    if (offsets.length === 0) break;
+    const rows = await source.storage.readOffsets(source.partition, offsets, wholeSlice);
+    for (const { offset, bytes } of rows.toReversed()) {
+      const row = { offset, bytes };
+      if (isWanted(row)) found.push(row);
+      read += bytes.length;
+    }
+    looks += offsets.length;
+    below = offsets[0]!;
+  }
+  return found.slice(0, limit);
+}
+
+/** The last matches before `below`, ascending. It widens the searched range until it has enough. */
+async function lastMatches(source: QuerySource, topic: number, below: number): Promise<number[]> {
+  const first = topicIn(source, topic).trimmed;
+  for (let width = 4 * sliceRows; ; width *= 8) {
+    const from = Math.max(first, below - width);
+    const found = await lastBetween(source, topic, from, below);
+    if (found.length >= sliceRows || from === first) return found;
+  }
+}
+
+async function lastBetween(source: QuerySource, topic: number, from: number, below: number): Promise<number[]> {
+  let last: number[] = [];
+  for (let position = from; position < below; ) {
+    const run = await matchesFrom(source, topic, position, readAtOnce.rows);
+    if (run === undefined) break;
+    last = [...last, ...run.offsets.filter((offset) => offset < below)].slice(-sliceRows);
+    position = run.offsets.at(-1)! + 1;
+  }
+  return last;
+}
+
+/** Builds the test for a topic's messages. @throws BrokerError `invalid_filter` or `invalid_search` */
+function wantedBy(
+  { since, filter, search }: Omit<TopicWish, 'topic'>,
+  { now, partition }: Pick<QuerySource, 'now' | 'partition'>,
+): (row: ReadRow) => boolean {
+  if (since === 0 && filter === undefined && search === undefined) return () => true;
+  const isAddressed = filter === undefined ? () => true : addressTest(filter);
+  if (isAddressed === undefined) throw new BrokerError('invalid_filter');
+  const isFound = search === undefined ? () => true : parseSearch(search, now);
+  return (row) => {
+    const searched = searchedRow(partition, row);
+    return searched.timestamp >= since && isAddressed(searched.message.address ?? '') && isFound(searched);
+  };
+}

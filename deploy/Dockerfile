@@ -4,10 +4,10 @@ FROM debian:trixie-slim AS build
 RUN apt-get update && apt-get install -y --no-install-recommends npm libatomic1
 WORKDIR /build
 COPY package.json package-lock.json ./
-# First without the sources, so that a change of them costs no download. The scripts of the package `node` bring Node itself.
+# Install before copying the sources, so that this layer stays cached. The package `node` downloads Node in its scripts.
 RUN npm ci --ignore-scripts && npm rebuild node
 COPY . .
-# What a package would have, with the locked dependencies that it needs at run time, and the Node that it was tested with.
+# Collect the packed program, its locked runtime dependencies and the Node version that it was tested with.
 RUN mkdir /opt/chasqui /opt/node \
   && tar -xzf "$(npm pack --silent)" -C /opt/chasqui --strip-components=1 \
   && cp node_modules/node/bin/node /opt/node/ \
@@ -25,7 +25,7 @@ RUN apt-get update \
 COPY --from=build /opt/node/node /usr/local/bin/node
 COPY --from=build /opt/chasqui /opt/chasqui
 USER chasqui
-# In a container all its addresses are as far as the network that it was given. TLS takes a certificate of yours.
+# Listen on all addresses: the container's network decides who can connect. For TLS, supply your own certificate.
 ENV HOME=/var/lib/chasqui \
   CHASQUI_NODE_DATA=/var/lib/chasqui \
   CHASQUI_NODE_LISTEN=http://0.0.0.0:7470 \
@@ -33,7 +33,7 @@ ENV HOME=/var/lib/chasqui \
 VOLUME /var/lib/chasqui
 EXPOSE 7470 7471
 STOPSIGNAL SIGTERM
-# A node says in its data folder where it listens. It asks itself, so that any certificate will do.
+# The node writes its address to node.json. The check stays inside the container, so it accepts any certificate.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
   CMD ["node", "-e", "const { address } = require(process.env.CHASQUI_NODE_DATA + '/node.json'); require(address.split(':')[0]).get(address + '/readyz', { rejectUnauthorized: false }, ({ statusCode }) => process.exit(statusCode === 200 ? 0 : 1)).on('error', () => process.exit(1))"]
 ENTRYPOINT ["chasqui"]

@@ -1,5 +1,5 @@
-# Three nodes and a ZooKeeper ensemble on one machine, to see a cluster in containers. What it shows is right for three
-# machines as well, but for the ports: one disk under three copies is no protection.
+# Three nodes and a ZooKeeper ensemble on one machine, for trying out a cluster. Apart from the ports, the settings also
+# fit three machines. Use three in production: three copies on one disk are no protection.
 #
 #   chasqui cert dev --nodes n1,n2,n3 --out certs && openssl rand -hex 32 > cluster.secret
 #   sudo chown 10001 certs/node-*.pem certs/ca.pem cluster.secret    (the user in the image; compose mounts them as they are)
@@ -13,7 +13,7 @@ x-node: &node
   build: { context: .., dockerfile: deploy/Dockerfile }
   depends_on: [zk1, zk2, zk3]
   restart: unless-stopped
-  # At SIGTERM a node hands over what it leads, lets calls end and writes a last checkpoint.
+  # On SIGTERM a node transfers its leadership, lets calls finish and writes a last checkpoint.
   stop_grace_period: 60s
   ulimits: { nofile: 65536 }
   read_only: true
@@ -31,7 +31,7 @@ x-settings: &settings
   CHASQUI_NODE_REGISTRATION: closed
 
 x-zookeeper: &zookeeper
-  # 3.9.4 or newer: older ones can lose what they confirmed.
+  # 3.9.4 or newer: older ones can lose confirmed writes.
   image: zookeeper:3.9.6
   restart: unless-stopped
   healthcheck:
@@ -42,7 +42,7 @@ x-zookeeper: &zookeeper
 
 x-ensemble: &ensemble
   ZOO_SERVERS: server.1=zk1:2888:3888;2181 server.2=zk2:2888:3888;2181 server.3=zk3:2888:3888;2181
-  # Nobody else removes old snapshots.
+  # Without this, old snapshots are never deleted.
   ZOO_AUTOPURGE_PURGEINTERVAL: 24
   ZOO_AUTOPURGE_SNAPRETAINCOUNT: 3
   ZOO_ADMINSERVER_ENABLED: 'false'
@@ -50,7 +50,7 @@ x-ensemble: &ensemble
 services:
   n1:
     <<: *node
-    # The address that a node listens at is the one that clients in this network are told.
+    # A node advertises its listen address to clients, so it must resolve in this network.
     environment: { <<: *settings, CHASQUI_NODE_NAME: n1, CHASQUI_NODE_LISTEN: 'http://n1:7470', CHASQUI_NODE_PEER_LISTEN: 'n1:7471' }
     ports: ['127.0.0.1:7470:7470']
     volumes: ['n1:/var/lib/chasqui']

@@ -1,5 +1,5 @@
-# For a Prometheus that reads these nodes: prometheus --config.file deploy/prometheus.yaml
-# Paths begin at this file. The rules ask for the job by its name.
+# Scrapes the nodes: prometheus --config.file deploy/prometheus.yaml
+# Paths are relative to this file. The alert rules depend on the job name.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -8,10 +8,10 @@ scrape_configs:
   - job_name: chasqui
     scheme: https
     tls_config: { ca_file: ../certs/ca.pem }
-    # Only to see private queues by name. An admin makes the token, and a new one before it expires:
+    # Optional: shows private queues by name. An admin creates the token and must replace it before it expires:
     #   chasqui token create prometheus --for '*' --publish --expires 365d --raw > prometheus.token
     # authorization: { credentials_file: prometheus.token }
-    # Only to see more queues than the busiest, by name:
+    # Optional: adds queues by name, besides the busiest:
     # params: { match: ['^billing'] }
     static_configs:
       - targets: ['10.0.0.1:7470', '10.0.0.2:7470', '10.0.0.3:7470']

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Brings a node to a machine that has the program in /opt/chasqui, and starts it: settings, secret, certificate, unit.
-# Again, with what has changed, is no harm: the node takes it at its next restart, certificates also at a reload. Run it where certs/ and cluster.secret are.
+# Copies settings, secret and certificate to a machine that has Chasqui in /opt/chasqui, and starts the service.
+# Run it in the folder with certs/ and cluster.secret. It is safe to run again: changes apply at the next restart,
+# and certificates also at a reload.
 set -eu
 [ $# = 2 ] || { echo "usage: $0 NAME ADDRESS" >&2; exit 2; }
 name=$1 address=$2

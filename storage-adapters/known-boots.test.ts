@@ -9,12 +9,12 @@ function openedAfter(registered: readonly string[], times: number): readonly str
   return boots;
 }
 
-test('whoever opens a store comes after those who did before', () => {
+test('a new boot name is added at the end', () => {
   assert.equal(withBoot([], 'first'), ['first']);
   assert.equal(withBoot(['first', 'second'], 'third'), ['first', 'second', 'third']);
 });
 
-test('a store that is opened without end keeps the one that registered and the newest, in a list that ends', () => {
+test('a full list keeps the registered boot and the newest ones', () => {
   const boots = openedAfter(['registered'], 5_000);
   assert.is(boots.length, bootsMax);
   assert.is(boots[0], 'registered');
@@ -22,7 +22,7 @@ test('a store that is opened without end keeps the one that registered and the n
   assert.is(boots.at(-1), 'unregistered 4999');
 });
 
-test('nobody is left out before the list is full', () => {
+test('no name is dropped before the list is full', () => {
   assert.is(openedAfter(['registered'], bootsMax - 1).length, bootsMax);
   assert.ok(openedAfter(['registered'], bootsMax - 1).includes('unregistered 0'));
 });

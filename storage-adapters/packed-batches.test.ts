@@ -23,7 +23,7 @@ test('batches come out of their two buffers as they went in', () => {
   assert.equal(rows, samples.map(sampleRows));
 });
 
-test('the buffers are theirs alone, to be handed over', () => {
+test('the buffers are not shared, so they can be transferred', () => {
   const batches = samples.map(sampleBatch);
   const { bytes } = packBatches(batches);
   assert.is(bytes.length, bytes.buffer.byteLength);

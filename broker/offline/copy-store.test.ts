@@ -62,7 +62,7 @@ test('a node that begins with the copy of a store has every message, dead letter
     assert.ok(found.some(({ dead }) => dead.length > 0));
   }));
 
-test('a copy that was broken off begins no node, and the next try makes it whole', () =>
+test('no node starts on an interrupted copy, and the next attempt completes it', () =>
   withStores(async (from, to) => {
     const stop = new AbortController();
     const onProgress = (done: number) => done === 2 && stop.abort();
@@ -73,14 +73,14 @@ test('a copy that was broken off begins no node, and the next try makes it whole
     assert.match(await refusal(copyStore(from, to, patient)), /name an empty one/);
   }));
 
-test('what is not there is not copied, and nothing is made', () =>
+test('copying a missing store fails and creates nothing', () =>
   withTemporaryFolder(async (folder) => {
     const [from, to] = [join(folder, 'from'), join(folder, 'to')];
     assert.match(await refusal(copyStore(`sqlite:${from}`, `sqlite:${to}`, patient)), /There is no store at/);
     assert.equal([existsSync(from), existsSync(to)], [false, false]);
   }));
 
-test('a sound store is verified, by replaying what can be; a bit that has changed is found and named', () =>
+test('an intact store passes verification, and a flipped bit is found and named', () =>
   withStores(async (from) => {
     const sound = await verified(from);
     assert.equal(

@@ -22,16 +22,16 @@ export interface CopiedStore {
 
 export interface CopyOptions {
   readonly signal: AbortSignal;
-  /** Partitions that are done, of how many, and the rows of all so far. */
+  /** Reports the partitions done, their total, and the rows copied so far. */
   readonly onProgress: (done: number, of: number, rows: number) => void;
-  /** Also to a database server that may lose what it has confirmed. */
+  /** Accepts a target database whose settings may lose confirmed writes. */
   readonly acceptWeakDurability?: boolean;
 }
 
 /**
- * Copies what the store of a stopped node holds into an empty one of any kind, and reads it there again to compare. Stopped in
- * the middle it leaves no catalog, without which no node begins; the next try removes what there is. Rejects with
- * `StorageError`: `invalid` when the other store is in use by a node already.
+ * Copies the store of a stopped node into an empty store of any kind, then reads the copy back to compare. An
+ * interrupted copy has no catalog, so no node starts on it, and the next attempt empties it first. Rejects with
+ * `invalid` if the target already holds a node's data.
  */
 export function copyStore(from: string, to: string, options: CopyOptions): Promise<CopiedStore> {
   const { signal, onProgress } = options;
@@ -41,7 +41,7 @@ export function copyStore(from: string, to: string, options: CopyOptions): Promi
     try {
       await empty(target, there);
       let total = noRows;
-      // The catalog last: with it the copy is one that a node can begin with.
+      // Copy the catalog last: a node can start on the copy as soon as it has one.
       const inOrder = partitions.toSorted((a, b) => b.partition - a.partition);
       for (const [index, state] of inOrder.entries()) {
         const copied = await copyPartition(source, target, state, signal);

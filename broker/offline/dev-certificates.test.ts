@@ -32,7 +32,7 @@ test('nobody but their owner can read the files', () =>
     assert.equal(modes, [0o600, 0o600, 0o600, 0o600]);
   }));
 
-test('what is there stays as it is, and a node more is made with the same authority', () =>
+test("valid files are kept, and a new node's certificate has the same CA", () =>
   withTemporaryFolder(async (folder) => {
     const first = makeDevCertificates({ folder, nodes: ['a', 'b'], now });
     assert.is(first.made.length, 6);
@@ -44,7 +44,7 @@ test('what is there stays as it is, and a node more is made with the same author
     assert.ok(new X509Certificate(read(nodes.get('c')!.cert)).verify(new X509Certificate(read(ca)).publicKey));
   }));
 
-test('what is damaged, of another authority or soon over is made anew', () =>
+test('a certificate that is damaged, from another CA or about to expire is replaced', () =>
   withTemporaryFolder(async (folder) => {
     const { nodes, ca } = makeDevCertificates({ folder, nodes: ['a', 'b'], now });
     const [a, b] = [nodes.get('a')!, nodes.get('b')!];
@@ -58,7 +58,7 @@ test('what is damaged, of another authority or soon over is made anew', () =>
     assert.is(muchLater.made.length, 4);
   }));
 
-test('hosts are named beside the node, and one more is another certificate', () =>
+test('a certificate lists its hosts, and adding a host replaces it', () =>
   withTemporaryFolder(async (folder) => {
     const make = (...hosts: string[]) => makeDevCertificates({ folder, nodes: ['a'], hosts, now });
     const { nodes } = make('broker.example', '10.0.0.1', 'fd00::1');

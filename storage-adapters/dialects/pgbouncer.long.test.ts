@@ -7,7 +7,7 @@ import { refusal, withStore } from '../test/with-store.ts';
 
 const test = testUnless(missingPackage(...postgresPackages, ...pgbouncerPackages));
 
-test('a pooler that lends a session for one transaction is refused, and the store stays free for the next node', () =>
+test('a pooler in transaction mode is refused, and the store stays free for the next node', () =>
   withPostgres(async (server) => {
     const database = await server.createDatabase();
     await withPgbouncer(server, 'transaction', async (host) => {
@@ -23,7 +23,7 @@ test('a pooler that lends a session for one transaction is refused, and the stor
     });
   }));
 
-test('a pooler that leaves a session to its client is as good as the server: one node at a time, and nothing is lost', () =>
+test('a pooler in session mode allows one node at a time and loses nothing', () =>
   withPostgres(async (server) => {
     const database = await server.createDatabase();
     await withPgbouncer(server, 'session', async (host) => {

@@ -16,7 +16,7 @@ function refusal(rest: string): string {
   return 'accepted';
 }
 
-test('a URL says who, where and which database; sentences leave out who', () => {
+test('a URL gives user, host and database, and messages omit the user', () => {
   assert.equal(parse('//ana:p%40ss%2Fword@127.0.0.1/chasqui'), {
     host: '127.0.0.1',
     port: 5432,
@@ -32,7 +32,7 @@ test('a URL says who, where and which database; sentences leave out who', () => 
   assert.is(parse('//ana@localhost/x?socket=/run/postgresql').place, 'postgres:///run/postgresql/x');
 });
 
-test('what leaves the machine is encrypted, to a server that proves who it is, unless the URL says otherwise', () => {
+test('connections to other machines use verified TLS unless the URL says otherwise', () => {
   assert.is(parse('//ana@db.example/x').tls, 'verify-full');
   assert.is(parse('//ana@127.evil.example/x').tls, 'verify-full');
   assert.is(parse('//ana@db.example/x?sslmode=disable').tls, 'disable');
@@ -40,7 +40,7 @@ test('what leaves the machine is encrypted, to a server that proves who it is, u
   assert.is(parse('//ana@db/x?sslrootcert=/etc/ca.pem').authority, '/etc/ca.pem');
 });
 
-test('a URL that is none is refused with an example, and its password is not repeated', () => {
+test('an invalid URL is refused with an example and without its password', () => {
   for (const rest of ['', 'db/x', '//', '//db/x', '//ana:secret@db', '//ana:secret@db/', '//ana:secret@db:port/x']) {
     const message = refusal(rest);
     assert.match(message, 'write postgres://USER:PASSWORD@HOST:PORT/DATABASE');

@@ -59,7 +59,7 @@ test('each setting that may lose a commit is named with the value that it needs'
   assert.is(await judge(mysql, { innodb_flush_log_at_trx_commit: 3 }), '', 'stricter than 1');
 });
 
-test('an error that passes is told from one that stays, whatever the server calls it', () => {
+test('temporary and permanent errors are told apart on each server', () => {
   const kindsOf = (errors: readonly object[]) => errors.map((error) => serverError(error, 'db').kind);
   const mysqlKinds = (numbers: readonly number[]) =>
     numbers.map((errno) => serverError({ errno, sqlState: 'HY000', message: '' }, 'db').kind);

@@ -9,7 +9,7 @@ import { verifyKilledStore, withStore } from '../test/verify-killed-store.ts';
 const withUrl = (body: (url: string) => Promise<void>) =>
   withTemporaryFolder((folder) => body(`sqlite:${join(folder, 'store.db')}`));
 
-test('killed with SIGKILL at any instant, all that was confirmed is there, and nothing by halves', () =>
+test('after SIGKILL at any instant, all confirmed writes exist and none is partial', () =>
   withUrl(async (url) => {
     let end = 0;
     for (const lines of [1, 3, 4, 7, 8, 14]) {

@@ -135,7 +135,7 @@ test('bytes that changed on the disk are `corrupt`, whichever page they are in',
     await adapter.close();
   }));
 
-test('what stands beside the entries of a segment has a checksum: streams, offsets and leader epoch', () =>
+test('streams, offsets and leader epoch of a segment are protected by a checksum', () =>
   withPath(async (path) => {
     await makeStore(path);
     const last = 'where last_offset = (select max(last_offset) from log_segments)';
@@ -155,7 +155,7 @@ test('what stands beside the entries of a segment has a checksum: streams, offse
     await withOpen(path, async (adapter) => assert.is((await adapter.readStreams(1, 1_990, 2_000, 99)).length, 10));
   }));
 
-test('a bit of the row of a partition, or of its epochs, that changed does not empty it or take a promise back', () =>
+test('a flipped bit in a partition row or its epochs neither empties it nor lowers its epoch', () =>
   withPath(async (path) => {
     await makeStore(path);
     for (const [damage, repair] of [
@@ -188,7 +188,7 @@ test('a store from before there were checksums opens, is read, and has them for 
     await assertCode(openStorage(`sqlite:${path}`).open(), 'corrupt');
   }));
 
-test('a store from before it knew who opened it opens, and knows this process and those that follow', () =>
+test('a store from before boot names opens, and records them from then on', () =>
   withPath(async (path) => {
     await makeStore(path);
     tamper(path, "drop table boots; delete from knex_migrations where name = '0003-remember-boots'");
@@ -199,7 +199,7 @@ test('a store from before it knew who opened it opens, and knows this process an
     await withOpen(path, async (adapter) => assert.is((await adapter.read(1, 0, 1e9, unlimited)).length, 2_000));
   }));
 
-test('a store that was opened without end, and never registered, keeps the first and the newest who did', () =>
+test('a store in a restart loop keeps the first and the newest boot names', () =>
   withPath(async (path) => {
     const [first] = await openOnce(path);
     const sequence = `with recursive n(i) as (select 2 union all select i + 1 from n where i < ${bootsMax + 50})`;

@@ -49,7 +49,7 @@ test('a full disk is `full`: nothing was written, reading goes on, and so does w
     assert.is(store.state(1).end, end + 50);
   }));
 
-test('what was deleted inside the file counts as room, though the disk has no more of it', () =>
+test('free pages inside the file count as free space on a full disk', () =>
   withSmallStore(async ({ adapter }) => {
     await adapter.append([sampleBatch({ partition: 1, from: 0, count: 1_000, size: 1_000 })]);
     await adapter.completeCheckpoint(1, 1_000, new Uint8Array(8));
@@ -60,7 +60,7 @@ test('what was deleted inside the file counts as room, though the disk has no mo
     assert.ok(gained > 500_000, `${gained} bytes`);
   }));
 
-test('writes that were sent behind one that found no room are refused with it', () =>
+test('writes queued behind one that hit a full disk fail with it', () =>
   withSmallStore(async (store) => {
     const large = sampleBatch({ partition: 1, from: 0, count: 10, size: 1_000_000 });
     for (let round = 0; round < 2; round++) {

@@ -72,7 +72,7 @@ test(`a power cut while the store is made leaves one that can be opened (SEED=${
   }
 });
 
-test('the same finds out a store that does not sync each commit', () =>
+test('the power-cut test detects a store that does not sync each commit', () =>
   withPoweredStore(async ({ disk, writer, verify }) => {
     const child = writer(weakCommits);
     await child.until(2);

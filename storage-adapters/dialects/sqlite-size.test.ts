@@ -111,16 +111,16 @@ test('free pages are given back to the disk step by step, and nothing else chang
     connection.close();
   }));
 
-test('pages are spare when nothing has needed them for half a minute', () => {
+test('pages are released after ten seconds without use', () => {
   const spare = new SparePages();
   const seen = [
     [0, 100_000],
-    [10, 50_000],
-    [20, 90_000],
-    [31, 90_000],
-    [40, 90_000],
-    [62, 80_000],
-    [93, 10_000],
+    [3, 50_000],
+    [7, 90_000],
+    [11, 90_000],
+    [14, 90_000],
+    [22, 80_000],
+    [33, 10_000],
   ].map(([seconds, free]) => spare.look(free!, seconds! * 1_000));
   const reserve = 16_384;
   assert.equal(seen, [0, 0, 0, 50_000 - reserve, 0, 80_000 - reserve, 0]);

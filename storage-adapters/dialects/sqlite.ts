@@ -260,7 +260,7 @@ function syncNames(folder: string): void {
 /** Free pages that are kept for the next writes: 64 MiB. */
 const reserve = 16_384;
 /** Pages that stayed free for this long are returned to the file system. */
-const spareMs = 30_000;
+const spareMs = 10_000;
 
 /** Decides how many free pages to return to the file system: only pages that stayed unused for a whole period. */
 export class SparePages {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-/** A program of this folder in a process of its own; it speaks in lines. */
+/** Runs a program of this folder as a child process and collects its output lines. */
 export class ChildProgram {
   readonly lines: string[] = [];
   readonly #process: ChildProcess;
@@ -33,7 +33,7 @@ export class ChildProgram {
     return new ChildProgram(spawn('bash', shell, { stdio: ['pipe', 'pipe', 'inherit'] }));
   }
 
-  /** Resolves when it has written so many lines, or has ended. */
+  /** Resolves when the program has printed `count` lines or has ended. */
   async until(count: number): Promise<readonly string[]> {
     while (this.lines.length < count && !this.#ended) {
       await new Promise<void>((resolve) => {
@@ -48,7 +48,7 @@ export class ChildProgram {
     await this.ended();
   }
 
-  /** All its lines, once it has ended by itself: it does so when its standard input closes. */
+  /** Closes the program's standard input, which ends it, and returns all its lines. */
   async ended(): Promise<readonly string[]> {
     this.#process.stdin?.end();
     await this.until(Number.POSITIVE_INFINITY);

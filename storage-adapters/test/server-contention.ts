@@ -58,7 +58,7 @@ export function registerContention(test: RegisterTest, server: () => Promise<Tes
         await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
         const others = await takeAllConnections(rig, database);
         const before = proxy.connections;
-        const read = adapter.read(1, 0, 9, unlimited); // The first: its session is still to be made.
+        const read = adapter.read(1, 0, 9, unlimited); // The first read must open a new session.
         await waitUntil('it was refused twice', () => proxy.connections > before + 2);
         for (const other of others) await other.end();
         assert.is((await read).length, 1);

@@ -47,7 +47,7 @@ export function registerServerFailures(test: RegisterTest, server: () => Promise
 }
 
 function registerLostConnections(test: RegisterTest, server: () => Promise<TestServer>): void {
-  test('whose sessions are ended goes on, and loses and doubles nothing', async () => {
+  test('a store whose sessions are killed goes on, without loss or duplicates', async () => {
     const { url, database, rig } = await emptyDatabase(server);
     await withStore(url, async (adapter) => {
       await appendThrough(adapter, 1, async () => {
@@ -160,7 +160,7 @@ function registerOtherNodes(test: RegisterTest, server: () => Promise<TestServer
 }
 
 function registerRefusals(test: RegisterTest, server: () => Promise<TestServer>, traits: ServerTraits): void {
-  test('who cannot use the database hears why, and nothing is made', async () => {
+  test('a user who cannot use the database is told why, and nothing is created', async () => {
     const { url, database, rig } = await emptyDatabase(server);
     assert.match(await refusal(url.replace('of%20a%20test', 'wrong')), 'the URL of the store has the password');
     assert.match(await refusal(rig.url('store_of_nobody')), /store_of_nobody.*; create it first/);

@@ -19,12 +19,12 @@ export interface TlsTraits {
 }
 
 export function registerTls(test: RegisterTest, server: () => Promise<TestServer>, traits: TlsTraits): void {
-  test('a server that speaks no TLS is refused where the way to it must be private', async () => {
+  test('a server without TLS is refused when TLS is required', async () => {
     const { url } = await emptyDatabase(server);
     assert.match(await refusal(`${url}?sslmode=require`), 'add ?sslmode=disable if nobody can listen');
   });
 
-  test('the way to a server is encrypted, and leads to the one that its certificate names', async () => {
+  test('the connection is encrypted, and the server must match its certificate', async () => {
     const { rig, database } = await emptyDatabase(server);
     await traits.requireTls(rig, true);
     try {

@@ -35,7 +35,7 @@ function refusal(open: () => void): string {
   return 'none';
 }
 
-test('those who look at the same share a feed', () => {
+test('readers of the same subject share a feed', () => {
   const { hub } = rig();
   assert.is(hub.open('ann', queue(1)), hub.open('bob', queue(1)));
   assert.is(hub.open('ann', filter('a/#')), hub.open('bob', filter('a/#')));
@@ -43,7 +43,7 @@ test('those who look at the same share a feed', () => {
   assert.is(hub.size, 3);
 });
 
-test('partitions are asked to tell of what somebody looks at, and not any longer than that', () => {
+test('partitions report messages only while a feed wants them', () => {
   const { hub, told } = rig();
   for (const subject of [queue(1), queue(1), filter('a/#'), filter('#')]) hub.open('ann', subject);
   assert.equal(told, ['watch 1', 'watch addresses']);
@@ -59,7 +59,7 @@ test('each feed gets what it looks at, and nothing else', () => {
   assert.equal([one, two, orders, all].map(count), [2, 1, 1, 3]);
 });
 
-test('a feed that is not polled any more is given up, one that is waited for or polled again is kept', () => {
+test('a feed without polls is closed, and one with a waiting or recent poll stays', () => {
   const { clock, hub } = rig();
   const [left, waiting, used] = [hub.open('ann', queue(1)), hub.open('ann', queue(2)), hub.open('ann', queue(3))];
   waiting.onMore(() => {});
@@ -75,7 +75,7 @@ test('a feed that is not polled any more is given up, one that is waited for or 
   );
 });
 
-test('at the limit of a user the feed that was left longest ago makes room, and when all are in use there is none', () => {
+test('at the limit per user the longest idle feed is closed, and without an idle one the new feed is refused', () => {
   const { hub } = rig();
   const feeds = Array.from({ length: limits.feedsPerUserMax }, (_, n) => hub.open('ann', queue(n)));
   hub.touch(feeds[0]!);
@@ -116,7 +116,7 @@ test('a thousand feeds that nobody reads cost a bounded memory, and the one that
   assert.ok(hub.bytes > limits.feedsBytesMax / 2, 'the limit was met');
 });
 
-test('closing all wakes those who wait', () => {
+test('closing all feeds wakes waiting polls', () => {
   const { hub } = rig();
   let woken = 0;
   for (let n = 0; n < 3; n++) hub.open('ann', queue(n)).onMore(() => woken++);

@@ -52,7 +52,7 @@ test('of too many bytes the oldest are dropped, but never the newest', () => {
   assert.equal(offsets(feed.read(0)), [10]);
 });
 
-test('what was dropped costs nothing any more, and counts for those who had not read it', () => {
+test('dropped messages free their memory and are counted for readers that missed them', () => {
   const feed = filled(3_000, 10);
   feed.dropAll();
   assert.is(feed.bytes, 0);
@@ -61,7 +61,7 @@ test('what was dropped costs nothing any more, and counts for those who had not 
   assert.equal(offsets(feed.read(0)), [3_000]);
 });
 
-test('all who wait hear of the next message or the end, once', () => {
+test('each waiting poll is woken once, by the next message or the end', () => {
   const feed = newFeed();
   const heard: string[] = [];
   feed.onMore(() => heard.push('first'));

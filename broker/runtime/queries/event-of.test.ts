@@ -7,7 +7,7 @@ const message = { group: 1, offset: 5 };
 const typeOf = (entry: IEntry, before: Parameters<typeof eventOf>[3]) => eventOf(entry, 9, message, before)?.type;
 const event = (type: 'returned' | 'dead' | 'acked') => ({ at: 0, type });
 
-test('an interval ends what waits in the order of the log, not what came back and lies in it', () => {
+test('a settled interval ends waiting messages, but not returned ones inside it', () => {
   const settled = { group: 1, outcome: Outcome.ACKED, intervals: [0, 8], exceptions: [] };
   assert.is(typeOf({ settled }, undefined), 'acked');
   assert.is(typeOf({ settled }, event('returned')), undefined);
@@ -15,7 +15,7 @@ test('an interval ends what waits in the order of the log, not what came back an
   assert.is(typeOf({ settled: { ...settled, group: 2 } }, undefined), undefined);
 });
 
-test('a purge ends what it is meant for, and nothing of which it is not known what it was', () => {
+test('a purge ends only messages in its scope, and none whose state is unknown', () => {
   const purged = (scope: number) => ({ purged: { group: 1, scope } });
   const { PURGE_ALL, PURGE_DEAD, PURGE_WAITING } = PurgeScope;
   const told = (scope: number) =>

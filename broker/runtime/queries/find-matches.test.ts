@@ -57,7 +57,7 @@ class SlowIndex {
   }
 }
 
-test('what came to be stored during a read that found nothing is not passed over', async () => {
+test('matches that a checkpoint stores during a read are not skipped', async () => {
   const index = new SlowIndex();
   const passed = index.publish();
   index.store();

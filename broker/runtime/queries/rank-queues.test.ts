@@ -14,7 +14,7 @@ const group = fc.record({
   isPrivate: fc.boolean(),
 });
 
-test('the queues next to a place in an order are those of all that the actor is shown, sorted', () => {
+test('a ranking lists the visible queues around a position, sorted', () => {
   const wishes = fc.record({
     by: fc.constantFrom('depth', 'held', 'dead'),
     order: fc.constantFrom('asc', 'desc'),

@@ -38,7 +38,7 @@ class StubbornStorage extends MemoryStorageAdapter {
   }
 }
 
-test('of a queue that is removed while a checkpoint of it begins no index stays behind', async () => {
+test('a queue that is removed during its checkpoint leaves no index blocks', async () => {
   const storage = new StubbornStorage();
   const maintenance = { checkpointEntries: 4, checkpointMs: 0, history: { bytes: 200, ms: 1_000_000 } };
   let stored = { partition: 0, group: 0 };
@@ -70,7 +70,7 @@ test('of a queue that is removed while a checkpoint of it begins no index stays 
   assert.is(await blocksOf(storage, stored), 0);
 });
 
-test('wherever a node ends, no index that it has passed stays behind after the next', async () => {
+test('after a crash at any point, the next run deletes the consumed index blocks', async () => {
   const maintenance = { checkpointEntries: 1, checkpointMs: 0 };
   for (const passed of [1, 2]) {
     const storage = new StubbornStorage();
@@ -127,7 +127,7 @@ test('history that is over is trimmed once, and a node at rest writes nothing mo
   );
 });
 
-test('two who read a snapshot, and a round that comes due meanwhile, have their turn one after the other', async () => {
+test('two snapshots and a maintenance round run one after the other', async () => {
   const maintenance = new Maintenance(
     new MemoryStorageAdapter(),
     { now: () => 0, steady: () => 0, setBy: 0, every: () => () => {} },
@@ -170,7 +170,7 @@ function settled(): Promise<void> {
   });
 }
 
-test('where room is short, what is over goes at once, though little has come', async () => {
+test('when disk space is low, settled messages are deleted at once', async () => {
   class SmallStore extends MemoryStorageAdapter {
     override async stats() {
       return { ...(await super.stats()), freeBytes: limits.freeBytesReserve * 1.5 };
@@ -201,7 +201,7 @@ test('where room is short, what is over goes at once, though little has come', a
 
 const large = { ...message, payload: Buffer.alloc(900_000), dueAt: 0, sequence: undefined };
 
-test('the room of a few large messages is free within a minute after their acks', async () => {
+test('the space of a few large messages is free within a minute of their acks', async () => {
   const storage = new MemoryStorageAdapter();
   await withRuntime(
     async ({ router, clock }) => {
@@ -218,7 +218,7 @@ test('the room of a few large messages is free within a minute after their acks'
   );
 });
 
-test('the room of a deleted queue is free within a minute, and a stop before that leaves it to the next run', async () => {
+test('the space of a deleted queue is free within a minute, or in the next run after a stop', async () => {
   for (const stopsBefore of [false, true]) {
     const storage = new MemoryStorageAdapter();
     const maintenance = { history: { bytes: 1_000_000, ms: 3_600_000 } };

@@ -16,12 +16,12 @@ import {
 } from './prune.ts';
 
 export interface MaintenanceSettings {
-  /** A checkpoint after so many entries … */
+  /** A checkpoint is due after this many entries. */
   readonly checkpointEntries: number;
-  /** … but not before so long, unless eight times as many came. */
+  /** The minimum time between checkpoints, unless eight times `checkpointEntries` have arrived. */
   readonly checkpointMs: number;
   readonly history: HistoryLimits;
-  /** Offsets that ended below the floor in topics and subscriptions before somebody looks which rows can go. */
+  /** Shared rows are swept after this many topic and subscription messages have ended below the floor. */
   readonly sweepOffsets: number;
 }
 
@@ -32,70 +32,73 @@ export const maintenanceDefaults: MaintenanceSettings = {
   sweepOffsets: 1_000,
 };
 
-/** So many times less history is kept where room is short: still more than the largest message. */
+/** Divides the history limit when disk space is low. The result still exceeds the largest message. */
 const shortHistory = 32;
-/** A checkpoint is due after so many bytes, too: large messages are few. */
+/** A checkpoint is also due after this many bytes, because a few large messages do not reach the entry count. */
 const checkpointBytesMax = 8 * 1024 * 1024;
 /** Longest time that deletable rows wait for a checkpoint. */
 const garbageMs = 10_000;
-/** Rows that topics share are looked at this often, where few ended, and for a twentieth of the time at most. */
+/** Shared rows are swept at this interval even if few messages ended, using at most 1/`sweepShare` of the time. */
 const sweepMs = 30_000;
 const sweepShare = 20;
-/** The last checkpoints take no longer: a node that stops refuses everybody meanwhile. */
+/** The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile. */
 const finishMs = 1_000;
 
 export interface MaintainedPartition {
   readonly partition: number;
   readonly log: PartitionLog<Fold>;
-  /** This node decides what the partition's log says. */
+  /** Whether this node leads the partition and serves it. */
   readonly isServing: boolean;
   tell(input: { readonly type: 'trim'; readonly below: number }): void;
 }
 
 interface Progress {
   checkpointOffset: number;
-  /** Bytes of the log up to there. */
+  /** The log's total bytes at the last checkpoint. */
   checkpointBytes: number;
   checkpointAt: number;
-  /** The entry may still be under way. */
-  trimAsked: number;
-  /** Taken for a checkpoint that did not come about: deleted with the next. */
+  /** The offset of the last requested trim. Its entry may not be committed yet. */
+  trimRequested: number;
+  /** Garbage of checkpoints that failed. The next checkpoint deletes it. */
   readonly unpruned: GarbageRound[];
-  /** When the rows that topics share may be looked at again, though few ended. */
+  /** The earliest time of the next periodic sweep of shared rows. */
   sweepAt: number;
 }
 
-/** The node stops: what is not deleted yet is left to the next run, which finds it again after its last checkpoint. */
-class LeftToNextRun extends Error {}
+/** Aborts pruning when the node stops. The next start finds the same garbage by replaying from the last checkpoint. */
+class PruningAborted extends Error {}
 
-/** Checkpoints and pruning of all partitions, one after the other, in slices between the journal's transactions. */
+/** Writes checkpoints and prunes logs, one partition at a time, in slices between the journal's transactions. */
 export class Maintenance {
-  /** What is over then goes at once: whoever makes room by settling would wait for it until much more has come, which is refused. */
+  /**
+   * Set when disk space is low: settled messages are then deleted at once. Otherwise pruning would wait for new
+   * entries, which a full node refuses.
+   */
   isShortOfRoom = false;
   readonly #storage: StorageAdapter;
-  /** Deletes nothing more once the node stops. */
+  /** The store as pruning sees it. It refuses to delete once the node is stopping. */
   readonly #pruned: PrunedStorage;
-  /** When the last checkpoints must be written, ms. */
+  /** The deadline for the last checkpoints, in ms. Set when the node stops. */
   #finishBy: number | undefined;
   readonly #clock: Clock;
   readonly #settings: MaintenanceSettings;
   readonly #progress = new Map<MaintainedPartition, Progress>();
-  /** The round that is under way, or waits for its turn. */
+  /** The round that is running or queued. */
   #running: Promise<void> | undefined;
-  /** Ends when everything has that was begun. */
+  /** Resolves when all queued work has ended. */
   #last: Promise<void> = Promise.resolve();
 
   constructor(storage: StorageAdapter, clock: Clock, settings: MaintenanceSettings) {
     this.#storage = storage;
     this.#pruned = {
       readBlocks: async (...asked) => {
-        this.#mustHaveTime();
+        this.#checkDeadline();
         return storage.readBlocks(...asked);
       },
       readOffsets: (...asked) => storage.readOffsets(...asked),
       readStreams: (...asked) => storage.readStreams(...asked),
       prune: async (...asked) => {
-        if (this.#finishBy !== undefined) throw new LeftToNextRun();
+        if (this.#finishBy !== undefined) throw new PruningAborted();
         await storage.prune(...asked);
       },
     };
@@ -103,7 +106,7 @@ export class Maintenance {
     this.#settings = settings;
   }
 
-  /** Before the partition's log is replayed: what ended since its checkpoint is noted as garbage again. */
+  /** Call this before a log is replayed, so that messages ended since its checkpoint count as garbage again. */
   prepare({ span, fold }: PartitionLog<Fold>, floor: number): void {
     span.sampleBytes = Math.ceil(this.#settings.history.bytes / 256);
     if (fold instanceof GroupFold) fold.garbage.floor = floor;
@@ -113,26 +116,26 @@ export class Maintenance {
     const checkpointAt = this.#clock.steady();
     const checkpointBytes = partition.log.span.totalBytes;
     const checkpoint = { checkpointOffset, checkpointBytes, checkpointAt };
-    this.#progress.set(partition, { ...checkpoint, trimAsked: 0, unpruned: [], sweepAt: 0 });
+    this.#progress.set(partition, { ...checkpoint, trimRequested: 0, unpruned: [], sweepAt: 0 });
   }
 
-  /** Nothing of it is under way when it resolves, nor will be until it is added again. */
+  /** Stops maintaining a partition. Resolves when no work on it is running. */
   async remove(partition: MaintainedPartition): Promise<void> {
     this.#progress.delete(partition);
     await this.#last;
   }
 
-  /** Does what is due; while a round runs it returns that one. */
+  /** Runs all work that is due, or returns the round that is already running. */
   run(): Promise<void> {
-    this.#running ??= this.#alone(() => this.#round(false)).finally(() => {
+    this.#running ??= this.#exclusive(() => this.#round(false)).finally(() => {
       this.#running = undefined;
     });
     return this.#running;
   }
 
   /**
-   * A last checkpoint, so that the next start has little to replay. It deletes nothing: a partition that would have to delete first
-   * keeps the checkpoint that it has.
+   * Writes last checkpoints, so that the next start has little to replay. Nothing is deleted: a partition that would
+   * have to prune first keeps its old checkpoint.
    */
   finish(): Promise<void> {
     this.#finishBy = this.#clock.steady() + finishMs;
@@ -140,19 +143,19 @@ export class Maintenance {
   }
 
   checkpointAll(): Promise<void> {
-    return this.#alone(() => this.#round(true));
+    return this.#exclusive(() => this.#round(true));
   }
 
-  /** Runs `work` after a checkpoint of everything, while nothing is checkpointed or pruned. */
+  /** Checkpoints all partitions, then runs `work` while checkpoints and pruning are paused. */
   pause<T>(work: () => Promise<T>): Promise<T> {
-    return this.#alone(async () => {
+    return this.#exclusive(async () => {
       await this.#round(true);
       return work();
     });
   }
 
-  /** One after the other: two checkpoints of a partition at once would lose blocks, and a snapshot is read as it was begun. */
-  #alone<T>(work: () => Promise<T>): Promise<T> {
+  /** Runs work exclusively. Two concurrent checkpoints would lose blocks, and a snapshot needs unchanging rows. */
+  #exclusive<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work);
     this.#last = result.then(
       () => {},
@@ -161,17 +164,17 @@ export class Maintenance {
     return result;
   }
 
-  #mustHaveTime(): void {
-    if (this.#finishBy !== undefined && this.#clock.steady() > this.#finishBy) throw new LeftToNextRun();
+  #checkDeadline(): void {
+    if (this.#finishBy !== undefined && this.#clock.steady() > this.#finishBy) throw new PruningAborted();
   }
 
   async #round(everything: boolean): Promise<void> {
     for (const [partition, progress] of this.#progress) {
       if (!everything) this.#maybeTrim(partition, progress);
       if (everything ? partition.log.highWatermark > progress.checkpointOffset : this.#isDue(partition, progress)) {
-        await this.#checkpoint(partition, progress).catch(ignoreLeftToNextRun);
+        await this.#checkpoint(partition, progress).catch(ignoreAborted);
       } else if (this.#isSweepDue(partition, progress)) {
-        await this.#sweep(partition, progress, partition.log.fold as GroupFold).catch(ignoreLeftToNextRun);
+        await this.#sweep(partition, progress, partition.log.fold as GroupFold).catch(ignoreAborted);
       }
     }
   }
@@ -187,56 +190,59 @@ export class Maintenance {
     return (isLong && age >= checkpointMs) || (age >= garbageMs && hasGarbage(log, progress));
   }
 
-  /** Few rows ended, and they may be large. What was before a start is not known: the first look comes after a checkpoint. */
+  /**
+   * Whether a periodic sweep is due: few messages have ended, but they may be large. After a start their number is
+   * unknown (infinite), and the first sweep follows a checkpoint instead.
+   */
   #isSweepDue({ log: { fold } }: MaintainedPartition, { sweepAt }: Progress): boolean {
     if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) return false;
     const { sharedEnded } = fold.garbage;
     return sharedEnded > 0 && Number.isFinite(sharedEnded) && this.#clock.steady() >= sweepAt;
   }
 
-  /** Asks once: the span is trimmed when the entry is committed. */
+  /** Requests a trim of old history, once for each offset. It takes effect when its entry is committed. */
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
     if (!partition.isServing) return;
     const { bytes, ms } = this.#settings.history;
     const history = { bytes: this.isShortOfRoom ? bytes / shortHistory : bytes, ms };
     const below = partition.log.span.trimBelow(history, this.#clock.now());
-    if (below === undefined || below <= progress.trimAsked) return;
-    progress.trimAsked = below;
+    if (below === undefined || below <= progress.trimRequested) return;
+    progress.trimRequested = below;
     partition.tell({ type: 'trim', below });
   }
 
   async #checkpoint(partition: MaintainedPartition, progress: Progress): Promise<void> {
     const { log } = partition;
     const { checkpointOffset, checkpointBytes } = progress;
-    this.#mustHaveTime();
+    this.#checkDeadline();
     progress.checkpointOffset = log.highWatermark;
     progress.checkpointBytes = log.span.totalBytes;
     progress.checkpointAt = this.#clock.steady();
     const blocks = log.fold instanceof GroupFold ? log.fold.beginFlush() : [];
-    // At the same instant: what is removed later, while blocks of it are written, goes with the next checkpoint.
+    // Take the garbage at the same instant. A group removed while its blocks are written waits for the next checkpoint.
     if (log.fold instanceof GroupFold) progress.unpruned.push(takeGarbage(log.fold.garbage));
     const plan = planCheckpoint(log, blocks);
-    // So are the cursors: for what is passed later the garbage that goes before its index is not taken yet.
+    // Take the cursors now too. Later cursors would delete index blocks that later garbage still needs.
     const cursors = log.fold instanceof GroupFold ? cursorsOf(plan, log.fold) : new Map();
     try {
       if (log.fold instanceof GroupFold) {
-        // A floor that the store had no room for; what it leaves behind may be in this round's garbage.
+        // First finish a floor move that a full disk interrupted. Rows that it keeps may be in this round's garbage.
         await this.#raiseFloor(partition, log, log.fold.garbage.floor);
         await this.#checkpointGroups(partition.partition, log.fold, plan, cursors, progress.unpruned);
       } else await writeCheckpoint(this.#storage, partition.partition, plan);
     } catch (error) {
-      // A full disk: nothing of it counts, the next one writes it.
+      // The checkpoint failed, for example on a full disk. The next one must write the same parts.
       progress.checkpointOffset = checkpointOffset;
       progress.checkpointBytes = checkpointBytes;
       log.fold.markDirty(plan.parts.map(({ group }) => group));
       throw error;
     }
-    // The checkpoint stands, whether or not the store has room to delete.
+    // The checkpoint is valid even if the deletes below fail on a full disk.
     await this.#raiseFloor(partition, log, Math.min(log.trimmed, plan.offset));
     if (log.fold instanceof GroupFold) await this.#maybeSweep(partition, progress, log.fold);
   }
 
-  /** Deletes first: where the node ends before the checkpoint counts, the next one begins before it and deletes again. */
+  /** Prunes, then writes the checkpoint. After a crash in between, replay finds the same garbage again. */
   async #checkpointGroups(
     partition: number,
     fold: GroupFold,
@@ -251,7 +257,7 @@ export class Maintenance {
     fold.endFlush(plan.blocks);
   }
 
-  /** Each shared row is looked at about twice before it goes: whenever half of them may be garbage. */
+  /** Sweeps when half of the shared rows may be garbage, so each row is examined about twice before it is deleted. */
   async #maybeSweep(partition: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
     const { sharedEnded, sharedRows } = fold.garbage;
     if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) await this.#sweep(partition, progress, fold);
@@ -286,16 +292,16 @@ export class Maintenance {
   }
 }
 
-/** Something can be deleted with the next checkpoint. */
+/** Whether the next checkpoint can delete something. */
 function hasGarbage({ fold, floor, trimmed }: PartitionLog<Fold>, { unpruned }: Progress): boolean {
   return trimmed > floor || unpruned.length > 0 || (fold instanceof GroupFold && !fold.garbage.isEmpty);
 }
 
-function ignoreLeftToNextRun(error: unknown): void {
-  if (!(error instanceof LeftToNextRun)) throw error;
+function ignoreAborted(error: unknown): void {
+  if (!(error instanceof PruningAborted)) throw error;
 }
 
-/** Of the groups that the checkpoint writes. */
+/** The first offset still needed by each group in the checkpoint. */
 function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, number> {
   const cursors = new Map<number, number>();
   for (const { group } of parts) {

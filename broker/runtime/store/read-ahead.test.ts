@@ -43,7 +43,7 @@ class StoredRows {
 
 const found = (rows: readonly { readonly offset: number }[] | undefined) => rows?.map(({ offset }) => offset);
 
-test('what follows is there when it is asked for, without another read', async () => {
+test('the next rows are ready without another read', async () => {
   const store = await new StoredRows().open();
   const ahead = new ReadAhead(store, 1_000_000);
   await ahead.begin(1, 1, 9, 10, false);
@@ -52,7 +52,7 @@ test('what follows is there when it is asked for, without another read', async (
   assert.is(ahead.bytes, 0);
 });
 
-test('whoever asks while the read is on its way waits for it', async () => {
+test('a request waits for a running read', async () => {
   const ahead = new ReadAhead(await new StoredRows().open(), 1_000_000);
   const reading = ahead.begin(1, 1, -1, 4, false);
   assert.equal(found(await ahead.take(1, 1, [0, 1, 2, 3])), [0, 1, 2, 3]);
@@ -66,7 +66,7 @@ test('rows that nobody wants any more are passed over, the others stay for the n
   assert.equal(found(await ahead.take(1, 1, [4, 5, 6])), [4, 5, 6]);
 });
 
-test('it answers with what it has of the first half at least, and never with a gap', async () => {
+test('an answer has at least the first half of the rows, and no gap', async () => {
   const ahead = new ReadAhead(await new StoredRows().open(), 1_000_000);
   await ahead.begin(1, 1, -1, 4, false);
   assert.equal(found(await ahead.take(1, 1, offsetsFrom(0, 8))), [0, 1, 2, 3]);
@@ -106,7 +106,7 @@ test('beyond the allowed bytes the group that was read first loses its rows', as
   for (const group of [2, 3, 4, 5]) assert.equal(found(await ahead.take(1, group, [0])), [0]);
 });
 
-test('of a subscription each partition has rows of its own, at whatever offsets', async () => {
+test('a subscription has separate rows in each partition, even at the same offsets', async () => {
   const store = await new StoredRows().open();
   const ahead = new ReadAhead(store, 1_000_000);
   await ahead.begin(1, 1, -1, 4, false);
@@ -120,7 +120,7 @@ test('a read that is larger than a quarter of the allowed bytes is cut short', a
   assert.equal(found(await ahead.take(1, 1, offsetsFrom(0, 20))), offsetsFrom(0, 10));
 });
 
-test('a failed read is the business of whoever began it and whoever waits for it', async () => {
+test('a failed read rejects its caller and all waiting requests', async () => {
   const failing = {
     readBlocks: () => Promise.reject(new Error('the disk is gone')),
     readOffsets: () => Promise.resolve([]),

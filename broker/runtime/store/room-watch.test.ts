@@ -27,7 +27,7 @@ test('the store is asked at first, and then once a second while little is append
   assert.is(asked.times, 2);
 });
 
-test('it is asked sooner when a good part of what was free may be filled', async () => {
+test('free space is measured sooner after large appends', async () => {
   const { journal, watch } = withRoom(64 * mebibyte);
   await watch.measure(1_000);
   journal.handedInBytes = 0.9 * mebibyte;
@@ -36,7 +36,7 @@ test('it is asked sooner when a good part of what was free may be filled', async
   assert.is(await watch.measure(1_100), 64 * mebibyte);
 });
 
-test('one that does not know has room for everything, and is asked once a second all the same', async () => {
+test('a store that cannot tell its free space is never full, and is still polled every second', async () => {
   const { journal, watch } = withRoom(undefined);
   assert.is(await watch.measure(1_000), Number.POSITIVE_INFINITY);
   journal.handedInBytes = 10_000 * mebibyte;
@@ -44,7 +44,7 @@ test('one that does not know has room for everything, and is asked once a second
   assert.is(await watch.measure(2_000), Number.POSITIVE_INFINITY);
 });
 
-test('a disk is full until there is clearly room again', async () => {
+test('a disk counts as full until clearly more space is free', async () => {
   const room = { freeBytes: 0 };
   const stats = () => Promise.resolve({ bytes: 0, ...room, durability: {} });
   const watch = new RoomWatch({ stats } as unknown as StorageAdapter, { handedInBytes: 0 } as Journal);

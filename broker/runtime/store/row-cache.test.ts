@@ -35,7 +35,7 @@ test('entries that were never stored are forgotten with their bytes', () => {
   assert.is(cache.get(1, 1)?.[0], 7);
 });
 
-test('what was forgotten before its turn is not counted again when that comes', () => {
+test('a removed chunk is not subtracted again when it is evicted', () => {
   const cache = new RowCache(400);
   for (let round = 0; round < 50; round++) {
     cache.add(1, round, [entry(1)]);
@@ -47,7 +47,7 @@ test('what was forgotten before its turn is not counted again when that comes', 
   }
 });
 
-test('a hundred thousand small commits more than it holds cost no more each than the first ones', () => {
+test('the cost of adding stays constant after a hundred thousand evictions', () => {
   const cache = new RowCache(50_000 * 10);
   const tookMs: number[] = [];
   for (let from = 0; from < 200_000; from += 5_000) {

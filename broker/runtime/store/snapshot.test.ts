@@ -59,7 +59,7 @@ async function* brokenOff(chunks: AsyncGenerator<SnapshotChunk>, count: number):
   }
 }
 
-test('of a snapshot that breaks off, wherever it does, nothing stays, nor of what was there before; a later one is taken', () =>
+test('an interrupted snapshot leaves the partition empty, and a later one is installed', () =>
   withRuntime(
     async (rig) => {
       await makeHistory(rig);

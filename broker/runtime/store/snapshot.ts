@@ -14,7 +14,7 @@ import type { StoredLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
 import { addRows, noRows } from './stored-rows.ts';
 
-/** In this order: the checkpoint, its index blocks, every retained row, and last the manifest that proves them complete. */
+/** A part of a snapshot. The order is: checkpoint, index blocks, retained rows, and the manifest that verifies them. */
 export type SnapshotChunk =
   | { readonly type: 'checkpoint'; readonly checkpoint: Checkpoint }
   | { readonly type: 'blocks'; readonly blocks: readonly IndexBlock[] }
@@ -29,10 +29,7 @@ export interface SnapshotOrigin {
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };
 const blocksAtOnce = 32;
 
-/**
- * A partition as of its newest checkpoint: the fold there plus every row below it that the fold still needs. Nothing may be
- * pruned while it runs.
- */
+/** Reads a partition's newest checkpoint and every row below it that is still needed. Pruning must be paused. */
 export async function* exportSnapshot(
   storage: StorageAdapter,
   partition: number,
@@ -44,7 +41,7 @@ export async function* exportSnapshot(
   yield { type: 'checkpoint', checkpoint };
   const end = checkpoint.offset;
   let retained = noRows;
-  // The catalog's fold holds all there is to know: it keeps no rows.
+  // The catalog retains no rows: its checkpoint has all its state.
   if (partition !== catalogPartition) {
     const fold = new GroupFold();
     fold.restore(ReplicaState.decode(checkpoint.header).fold, checkpoint.parts);
@@ -58,7 +55,10 @@ export async function* exportSnapshot(
   yield { type: 'manifest', manifest: { floor: end, end, currentEpoch: origin.leaderEpoch, epochs, retained } };
 }
 
-/** Replaces what the partition holds. Interrupted, it leaves the partition empty. Rejects with `invalid` if anything is missing. Resolves with what there is now. */
+/**
+ * Replaces a partition with a snapshot and returns its manifest. An interruption leaves the partition empty. Rejects
+ * with `invalid` if the snapshot is incomplete.
+ */
 export async function installSnapshot(
   storage: StorageAdapter,
   partition: number,
@@ -79,7 +79,10 @@ export async function installSnapshot(
   throw new StorageError('invalid', `The snapshot of partition ${partition} ended before its manifest.`);
 }
 
-/** What there is of the partition after it: nothing when the snapshot did not arrive whole. Rejects when the store fails. */
+/**
+ * Installs a snapshot and describes the resulting log, which is empty if the snapshot was incomplete. Rejects only if
+ * the store fails.
+ */
 export async function takeSnapshot(
   storage: StorageAdapter,
   partition: number,
@@ -95,7 +98,7 @@ export async function takeSnapshot(
   }
 }
 
-/** Where the messages of each group are that are in no part of the fold. */
+/** Reads the stored index blocks of all groups. */
 export async function* storedBlocks(
   storage: StorageAdapter,
   partition: number,

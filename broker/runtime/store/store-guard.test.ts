@@ -43,7 +43,7 @@ async function refusal(starting: Promise<unknown>, sentence: RegExp): Promise<st
 const emptied = /chasqui\.db is empty or gone, and this node had data in it: put back a backup/;
 const broken = new StorageError('doubtful', 'the disk is broken');
 
-test('a node alone does not begin anew where its store was cut to nothing or removed, and what is left of it stays', () =>
+test('a single node refuses an empty or missing store, and keeps the leftover files', () =>
   withTemporaryFolder(async (data) => {
     const [file, log] = [join(data, 'chasqui.db'), join(data, 'chasqui.db-wal')];
     writeFileSync(file, ''); // As a power cut at the very first start leaves it.
@@ -63,7 +63,7 @@ test('a node alone does not begin anew where its store was cut to nothing or rem
     await start(data);
   }));
 
-test('a node alone does not begin with other data in the place of its own, but with any store that is named anew', () =>
+test('a single node refuses foreign data in its store, but accepts a new store URL', () =>
   withTemporaryFolder(async (data) => {
     const [first, second] = ['postgres://ann:secret@db/first', 'postgres://ann:secret@db/second'];
     await start(data, { store: first });
@@ -73,7 +73,7 @@ test('a node alone does not begin with other data in the place of its own, but w
     await start(data, { store: second });
   }));
 
-test('a node alone whose disk failed says when and why at each start, until that is accepted; the next failure is another one', () =>
+test('a single node reports a disk failure at each start until it is accepted, and the next failure has a new code', () =>
   withTemporaryFolder(async (data) => {
     // Later calls to a failed store carry the first failure as their cause.
     await (await start(data)).failed(new StorageError('failed', broken.message, broken));
@@ -106,7 +106,7 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
     });
 });
 
-test('a database server that was away is nothing to be accepted, nor is what happens in a cluster', () =>
+test('a database outage, or a failure in a cluster, needs no acceptance', () =>
   withTemporaryFolder(async (data) => {
     await (await start(data)).failed(new StorageError('failed', 'it did not come back'));
     rmSync(join(data, 'chasqui.db'));

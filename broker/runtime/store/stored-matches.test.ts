@@ -45,14 +45,14 @@ test('no more come than are asked for, and no more blocks are read than they are
   assert.is(store.read, 2);
 });
 
-test('a run ends where a block is missing: what ended before a checkpoint is not in its blocks', async () => {
+test('a run ends at a gap between blocks', async () => {
   // 85 and 86 had ended when the second block was written, so the interval of 89 starts after 86, not after 81.
   const store = new StoredBlocks(blockOf(81, [81]), blockOf(87, [89]), blockOf(90, [92]));
   assert.equal(await store.matches(60), { from: 81, offsets: [81] });
   assert.equal(await store.matches(82), { from: 87, offsets: [89, 92] });
 });
 
-test('nothing is read on behind a gap', async () => {
+test('no blocks are read after a gap', async () => {
   const blocks = Array.from({ length: 40 }, (_, i) => blockOf(10 * i, [10 * i]));
   const store = new StoredBlocks(...blocks);
   assert.equal(await store.matches(0), { from: 0, offsets: [0] });

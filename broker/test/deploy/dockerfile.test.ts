@@ -31,7 +31,7 @@ const commandsOf = (stage: readonly Instruction[]) =>
     ...rest.replace(/"\$\(.*?\)"/g, '…').split(' && '),
   ]);
 
-test('it builds in one stage and runs in another, of a Debian with a name, and downloads with apt-get and npm alone', () => {
+test('the image has a build stage and a run stage on a named Debian release, and downloads only with apt-get and npm', () => {
   assert.is(stages.length, 2);
   for (const stage of stages) assert.match(only(stage, 'FROM').rest, /^debian:[a-z]+-slim( AS build)?$/);
   assert.equal(all([...build, ...final], 'ADD'), []);
@@ -39,7 +39,7 @@ test('it builds in one stage and runs in another, of a Debian with a name, and d
   for (const command of commandsOf([...build, ...final])) assert.match(command, known);
 });
 
-test('what is copied into the build is in git and not ignored; what is no source, and secrets, stay outside', () => {
+test('the build copies only tracked sources, and no secrets', () => {
   const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
     encoding: 'utf8',
   }).split('\0');
@@ -56,7 +56,7 @@ test('what is copied into the build is in git and not ignored; what is no source
   }
 });
 
-test('what goes from one stage to the other was made in the first', () => {
+test('the run stage copies only files that the build stage creates', () => {
   const made = commandsOf(build).join('\n');
   for (const { rest, options } of all(final, 'COPY')) {
     assert.is(options.from, 'build');
@@ -89,7 +89,7 @@ test('it runs a node as a user of its own, in exec form, and every variable it s
   assert.equal(settings.listen, ['http://0.0.0.0:7470']);
 });
 
-test('its health is that of the node, wherever that listens: whether it serves, with any certificate', () =>
+test('the health check asks the node at its real address, with any certificate', () =>
   withTemporaryFolder(async (folder) => {
     const made = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
     const tls = { ca: made.ca, ...made.nodes.get('n1')! };

@@ -54,15 +54,15 @@ test('the unit runs one of three nodes, over TLS, with the settings of the examp
     for (const { name, source } of credentials) assert.is(source, `/etc/chasqui/${name}`);
   }));
 
-test('the example names every variable that a node reads, but for itself', () => {
+test('the example names every variable of a node except the settings file', () => {
   const shown = readEnvironmentFile(envText.replaceAll('\n#CHASQUI_', '\nCHASQUI_'));
   const { config, ...others } = nodeOptions;
   assert.ok(config);
   assert.equal(Object.keys(shown).sort(), Object.keys(others).map(variableName).sort());
 });
 
-test('what the example has commented out is the default', async () => {
-  const [own, ofUnit] = envText.split('# Named by') as [string, string];
+test('the commented-out settings of the example are the defaults', async () => {
+  const [own, ofUnit] = envText.split('# Set by') as [string, string];
   assert.match(ofUnit, /^#CHASQUI_NODE_DATA/m);
   const told = own.replaceAll('\n#CHASQUI_', '\nCHASQUI_');
   assert.is.not(told, own);
@@ -82,7 +82,7 @@ test('what the example has commented out is the default', async () => {
   );
 });
 
-test('the unit keeps the node from what it does not need, tries for ever, and waits until it has closed', () => {
+test('the unit sandboxes the node, always restarts it and waits for its shutdown', () => {
   const service = (key: string) => valuesOf(readUnit(unitText), 'Service', key).join(' ');
   for (const key of ['DynamicUser', 'NoNewPrivileges', 'ProtectHome', 'PrivateTmp', 'PrivateDevices']) {
     assert.is(service(key), 'yes', key);
@@ -112,13 +112,13 @@ test('systemd, where it is installed, understands all of the unit', () =>
     assert.is(ours(said(unitText.replace('ProtectHome', 'ProtectHouse'))).length, 1);
   }));
 
-test('what a unit says in a way that is not understood here is refused, not passed over', () => {
+test('unit syntax that the test parser does not know is refused', () => {
   assert.throws(() => readUnit('ExecStart=x'), /not understood/);
   assert.throws(() => readUnit('[Service]\nExecStart=x \\\n  y'), /not understood/);
   assert.throws(() => readEnvironmentFile('A="x"'), /not understood/);
   for (const [lines, reason] of [
     ['ExecStart=%h/x', /not understood in a unit: %h/],
-    ['ExecStart=%d/x', /not understood in a unit: %d/], // Nor by systemd before 251.
+    ['ExecStart=%d/x', /not understood in a unit: %d/], // systemd before 251 does not know it either.
     ['ExecStart=x $Y', /not understood in a unit: x/],
     ['ExecStart=x\nExecStart=y', /ExecStart= is not there once/],
     ['ExecStart=x\nTimeoutStopSec=1min', /not understood as seconds/],

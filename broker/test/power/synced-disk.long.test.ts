@@ -49,7 +49,7 @@ function withBench(files: Readonly<Record<string, string>>, body: (bench: Bench)
   });
 }
 
-test('of a file there is left what was written before its last sync, and nothing that came later', () =>
+test('a file keeps only the data written before its last sync', () =>
   withBench({ a: 'old old' }, ({ disk, run, left }) => {
     run(`
       const a = fs.openSync('a', 'r+');
@@ -62,7 +62,7 @@ test('of a file there is left what was written before its last sync, and nothing
     assert.equal(left(), { a: 'new old' });
   }));
 
-test('what was left by one cut is there after the next', () =>
+test('data that survived one power cut survives the next', () =>
   withBench({ a: '1' }, ({ disk, run, left }) => {
     run(`fs.appendFileSync('a', '2'); sync('a'); fs.appendFileSync('a', 'x');`);
     disk.cut();
@@ -121,7 +121,7 @@ test('a folder is there when the one above it was synced', () =>
     assert.equal(left(), { 'kept/a': 'kept' });
   }));
 
-test('by chance some sectors are left that were not synced; those that were are left always', () =>
+test('a random cut keeps some unsynced sectors and all synced ones', () =>
   withBench({ a: '', b: 'b' }, ({ disk, run, left }) => {
     const seen = new Set<string>();
     const random = new Random(1);

@@ -1,18 +1,15 @@
 /*
- * Loaded before a program (LD_PRELOAD), this keeps in $POWER_DISK what a power cut would leave of the folder $POWER_FOLDER:
- * what was synced, and nothing else. Nothing is passed over in favour of the program: what it writes in a way that is not
- * caught here (mmap, writev, O_TRUNC) counts as never done.
+ * Simulates power cuts. Preloaded with LD_PRELOAD, it keeps the synced state of the folder $POWER_FOLDER in $POWER_DISK.
+ * Writes that it does not intercept (mmap, writev, O_TRUNC) count as lost, so mistakes never favour the program.
  *
- * - A file is known by its inode and the time it was made, so that it stays itself when it is renamed, and is another one
- *   when its number is used again. Its shadow $POWER_DISK/INODE-TIME has its content as of its last fsync or fdatasync.
- * - Names are harsher than on most file systems: made, renamed or removed, they are on the disk when their folder is synced,
- *   and not before, even if the file itself was. The shadow of a folder has a hard link to the shadow of each file, and a
- *   symbolic link to that of each folder. A file with a name that was never synced itself is empty.
- *   What is to be synced must be open for reading, too.
- * - A sync counts when it returns; of one that a kill interrupts there may be a part. No other write goes on meanwhile, so
- *   that what it brought to the disk is known exactly. With $POWER_SYNC_MS it takes so much longer.
- * - While there is a file $POWER_FAILS syncs fail, and are worse than none, as on Linux: what they were to bring to the disk can
- *   still be read, and no later sync brings it.
+ * - A file is identified by inode and creation time, which survives a rename and detects a reused inode. Its shadow
+ *   $POWER_DISK/INODE-TIME has its content as of its last fsync or fdatasync.
+ * - A new, renamed or removed name is durable only when its folder is synced. That is stricter than most file systems.
+ *   A folder's shadow has a hard link to the shadow of each file, and a symbolic link to that of each subfolder.
+ *   A file whose name was synced, but not its content, is empty. A file must be open for reading to be synced.
+ * - A sync counts when it returns. A kill during a sync may leave a part. Other writes wait meanwhile, so the synced
+ *   state is exact. $POWER_SYNC_MS makes each sync slower.
+ * - While the file $POWER_FAILS exists, syncs fail as on Linux: the data stays readable, but no later sync writes it.
  */
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -35,7 +32,7 @@ struct file {
   int64_t size;
 };
 
-/* What was written since the last sync: no more than `from` to `to`. What lies between and was not written is the same there. */
+/* The range that covers all writes since the last sync. Unwritten bytes inside it equal those of the shadow. */
 struct unsynced {
   char key[64];
   int64_t from, to;
@@ -180,7 +177,7 @@ static int sync_and_keep(int fd, int (*sync_it)(int)) {
   return result;
 }
 
-/* `offset` is where it begins, or -1 for wherever the file stands. */
+/* `offset` is the start of the write, or -1 for the current file position. */
 #define WRITE_AND_NOTE(fd, offset, call)                                           \
   struct file file;                                                                \
   if (!is_watched(fd, &file)) return call; /* a socket, say, that may wait long */ \
@@ -193,7 +190,7 @@ static int sync_and_keep(int fd, int (*sync_it)(int)) {
   pthread_mutex_unlock(&one_at_a_time);                                            \
   return written
 
-/* Whatever lies beyond the new end, now or later, is not what was there before. */
+/* After a truncation all bytes beyond the new end count as changed, even if the file grows again. */
 #define TRUNCATE_AND_NOTE(fd, length, call)      \
   struct file file;                              \
   if (!is_watched(fd, &file)) return call;       \

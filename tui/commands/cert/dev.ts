@@ -24,15 +24,15 @@ const defaultFolder = 'certs';
 
 export const dev = defineCommand({
   name: 'cert dev',
-  summary: 'Make an authority and certificates for the nodes of a cluster',
+  summary: 'Create a CA and certificates for the nodes of a cluster',
   details: [
-    'What is there and good stays as it is: for a node more, run it again with its name.',
-    'A certificate lasts a year and is made anew in its last month. Each node needs ca.pem and its own two files; ca.key.pem, which signs, stays here.',
+    'Valid files are kept. To add a node, run the command again with its name.',
+    'A certificate lasts a year and is renewed in its last month. Each node needs ca.pem and its own two files. Keep the signing key ca.key.pem here.',
   ].join('\n'),
   arguments: {},
   options: {
-    nodes: text('names', 'Names of the nodes, with commas between'),
-    out: text('folder', `Where the files are; default ${defaultFolder}`),
+    nodes: text('names', 'Names of the nodes, separated by commas'),
+    out: text('folder', `Folder for the files; default ${defaultFolder}`),
     host: repeated('name', 'A host name or address to put into each certificate; nodes need none'),
   },
   examples: ['chasqui cert dev --nodes n1,n2,n3', 'chasqui cert dev --nodes n4 --out certs --host broker.example'],

@@ -14,7 +14,7 @@ test('a node is alone unless it is told otherwise', () => {
   assert.is(clusterSettings({ ...none, coordinator: 'standalone:' }, {}), undefined);
 });
 
-test('a cluster has three nodes, three copies and two that must have a message; of fewer nodes fewer', () => {
+test('a cluster defaults to three nodes, three copies and two in sync, and to fewer with fewer nodes', () => {
   assert.equal(clusterSettings(one, env), {
     coordinator: 'zookeeper://zk1,zk2/chasqui',
     peerListen: '127.0.0.1:7471',
@@ -29,7 +29,7 @@ test('a cluster has three nodes, three copies and two that must have a message; 
   assert.equal([small.copies, small.minInSync], [1, 1]);
 });
 
-test('what is missing or cannot be meant is a usage error that says what to write', () => {
+test('a missing or impossible cluster option is a usage error with advice', () => {
   const cases: readonly (readonly [Partial<Given>, Record<string, string>, RegExp])[] = [
     [{ coordinator: 'etcd://x' }, env, /write standalone: or zookeeper:/],
     [{ node: undefined }, env, /add --node NAME/],

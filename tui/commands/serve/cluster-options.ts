@@ -8,16 +8,16 @@ const copiesMax = 7;
 
 /** The options of a node in a cluster. */
 export const clusterOptions = {
-  coordinator: text('url', 'What nodes share: standalone: (the node is alone; default) or zookeeper://HOST,HOST/PATH'),
-  peerListen: text('host:port', `Where other nodes reach this one; default ${defaults.peerListen}`),
-  peerAdvertise: text('host:port', 'Where they reach it, if that is elsewhere'),
-  expectNodes: integer(`A new cluster is born when so many nodes live; default ${defaults.expectNodes}`),
+  coordinator: text('url', 'The coordinator: standalone: (a single node; default) or zookeeper://HOST,HOST/PATH'),
+  peerListen: text('host:port', `Address to listen on for other nodes; default ${defaults.peerListen}`),
+  peerAdvertise: text('host:port', 'Address that other nodes connect to; default --peer-listen'),
+  expectNodes: integer(`Number of nodes that a new cluster waits for; default ${defaults.expectNodes}`),
   copies: integer(`Copies of each partition of a new cluster; default ${defaults.copies}`),
   minInSync: integer(`Copies that must have a message before it is confirmed; default ${defaults.minInSync}`),
   clusterSecretFile: text('file', 'A secret that all nodes of the cluster share, or $CHASQUI_NODE_CLUSTER_SECRET'),
-  peerCa: text('file', 'The authority that nodes trust; with --peer-cert and --peer-key nodes talk over TLS'),
+  peerCa: text('file', 'CA certificate that nodes trust; with --peer-cert and --peer-key nodes talk over TLS'),
   peerCert: text('file', 'The certificate of this node, for other nodes'),
-  peerKey: text('file', 'Its key'),
+  peerKey: text('file', 'Private key for --peer-cert'),
 } satisfies OptionSet;
 
 /** The coordinator URL of a single node. */

@@ -25,7 +25,7 @@ test('without options a node listens on loopback, keeps its data at home and let
   });
 });
 
-test('what was typed comes before a variable, a variable before the default', () => {
+test('an option overrides a variable, and a variable the default', () => {
   const env = {
     ...home,
     CHASQUI_NODE_DATA: '/v',

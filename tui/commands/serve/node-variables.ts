@@ -27,7 +27,7 @@ export interface ConfigFile {
 }
 
 /** Settings where a misread value would go unnoticed: the node would create an empty store, or use a wrong secret. */
-const delicate = [variableName('data'), variableName('store'), `${prefix}CLUSTER_SECRET`];
+const critical = [variableName('data'), variableName('store'), `${prefix}CLUSTER_SECRET`];
 
 /** Replaces `~` at the start of a path by the home folder. */
 export function fromHome(path: string, env: Env): string {
@@ -55,17 +55,19 @@ export function readConfigFile(
     path,
   );
   for (const setting of settings) refuseAmbiguous(setting, path);
-  const variables = Object.fromEntries(settings.map(({ name, value, beforeRemark }) => [name, beforeRemark ?? value]));
+  const variables = Object.fromEntries(
+    settings.map(({ name, value, beforeComment }) => [name, beforeComment ?? value]),
+  );
   return { path, variables, before: parseEnv(text) as Env };
 }
 
 /**
  * Refuses an unclear "#" in a critical setting. For systemd a trailing comment is part of the value, for a shell not.
  */
-function refuseAmbiguous({ name, line, beforeRemark, hasBareHash }: Setting, path: string): void {
-  if (!delicate.includes(name)) return;
+function refuseAmbiguous({ name, line, beforeComment, hasBareHash }: Setting, path: string): void {
+  if (!critical.includes(name)) return;
   const place = `${path}, line ${line}`;
-  if (beforeRemark !== undefined) {
+  if (beforeComment !== undefined) {
     throw usageError(`${place}: put the remark on a line of its own, or the value in quotes if "#" belongs to it.`);
   }
   if (!hasBareHash || !name.endsWith('SECRET')) return;

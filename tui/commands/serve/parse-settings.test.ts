@@ -36,7 +36,7 @@ test('a value is read as systemd reads it', () => {
   }
 });
 
-test('remarks, empty lines, spaces and export are passed over', () => {
+test('comments, empty lines, spaces and export are skipped', () => {
   const text = '\n# one\n ; two \\\n\n  A = 1\nexport B=2\r\nC="3" # three\n#';
   const settings = parseSettings(text, 'FILE').map(({ name, value, line }) => [name, value, line]);
   assert.equal(settings, [
@@ -46,14 +46,14 @@ test('remarks, empty lines, spaces and export are passed over', () => {
   ]);
 });
 
-test('a "#" that may begin a remark is told from one within a value', () => {
+test('a trailing comment is told apart from a "#" inside a value', () => {
   const [remark, within, inQuotes] = parseSettings('A=warn  # quiet\nB=a#b\nC="a #b"', 'FILE');
-  assert.equal([remark?.value, remark?.beforeRemark], ['warn  # quiet', 'warn']);
-  assert.equal([within?.beforeRemark, within?.hasBareHash], [undefined, true]);
-  assert.equal([inQuotes?.beforeRemark, inQuotes?.hasBareHash], [undefined, false]);
+  assert.equal([remark?.value, remark?.beforeComment], ['warn  # quiet', 'warn']);
+  assert.equal([within?.beforeComment, within?.hasBareHash], [undefined, true]);
+  assert.equal([inQuotes?.beforeComment, inQuotes?.hasBareHash], [undefined, false]);
 });
 
-test('what would be read otherwise than it looks is refused with its line', () => {
+test('a line that would be misread is refused with its number', () => {
   assert.match(refusal('A=1\nlog-level: warn'), 'FILE, line 2: write CHASQUI_NODE_LOG_LEVEL=warn');
   assert.match(refusal('A=1\n\nB="x\nC=2'), 'FILE, line 3: the quote " is not closed');
   assert.match(refusal('A=C:\\data'), 'line 1: a "\\" before "d" gets lost: put the value in single quotes');

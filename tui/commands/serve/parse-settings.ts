@@ -6,12 +6,12 @@ export interface Setting {
   readonly value: string;
   readonly line: number;
   /** The value without its trailing comment, if it has an unquoted "#" after a space. */
-  readonly beforeRemark: string | undefined;
+  readonly beforeComment: string | undefined;
   /** Whether the value has an unquoted "#". */
   readonly hasBareHash: boolean;
 }
 
-type Value = Pick<Setting, 'value' | 'beforeRemark' | 'hasBareHash'>;
+type Value = Pick<Setting, 'value' | 'beforeComment' | 'hasBareHash'>;
 
 /** Matches blank lines and comment lines. */
 const emptyLines = /(?:[ \t]*(?:[#;].*)?\n)*[ \t]*(?:[#;].*$)?/y;
@@ -54,8 +54,8 @@ class SettingsReader {
     if (name === undefined) throw this.#refusal('write CHASQUI_NODE_LOG_LEVEL=warn, or # and a remark');
     const inQuotes = this.#inQuotes();
     const rest = this.#take(toEndOfLine)![0].trimStart();
-    const isRemark = inQuotes !== undefined && rest.startsWith('#');
-    const read = this.#plain(inQuotes ?? '', isRemark ? '' : rest);
+    const isComment = inQuotes !== undefined && rest.startsWith('#');
+    const read = this.#plain(inQuotes ?? '', isComment ? '' : rest);
     const found = lookalike.exec(read.value)?.[0];
     if (found === undefined) return { name, line: this.#line, ...read };
     const code = found.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0');
@@ -81,10 +81,10 @@ class SettingsReader {
     const [, lost] = /(?<!\\)\\(\w)/.exec(trimmed) ?? [];
     if (lost !== undefined) throw this.#refusal(`a "\\" before "${lost}" gets lost: put the value in single quotes`);
     const unescaped = (text: string): string => before + text.replace(/\\([\s\S])/g, unescapePlain);
-    const remarkAt = trimmed.search(/[ \t]+#/);
+    const commentAt = trimmed.search(/[ \t]+#/);
     return {
       value: unescaped(trimmed),
-      beforeRemark: remarkAt < 0 ? undefined : unescaped(trimmed.slice(0, remarkAt)),
+      beforeComment: commentAt < 0 ? undefined : unescaped(trimmed.slice(0, commentAt)),
       hasBareHash: /(?<!\\)#/.test(trimmed),
     };
   }

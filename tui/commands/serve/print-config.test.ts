@@ -41,7 +41,7 @@ test('the password of a database is not printed', async () => {
   assert.not.match(out, /geheim/);
 });
 
-test('what is no setting, or no line of settings, stops the start and is named', async () => {
+test('an unknown setting or a malformed line stops the start and is named', async () => {
   for (const [lines, env, sentence] of [
     [
       ['CHASQUI_NODE_LOGLEVEL=warn'],
@@ -73,7 +73,7 @@ test('a file from Windows is read, one in UTF-16 is refused with that word', asy
   assert.match((await printed(Buffer.from(text, 'latin1'))).err, /FILE is not UTF-8/);
 });
 
-test('a remark behind a path, or a "#" in a secret, is asked about, and the secret is not shown', async () => {
+test('a comment after a path, or a "#" in a secret, is refused without showing the secret', async () => {
   const remark = await printed(['', 'CHASQUI_NODE_DATA=/srv/disk # the large one']);
   assert.match(remark.err, /FILE, line 2: put the remark on a line of its own, or the value in quotes/);
   const secret = await printed(['CHASQUI_NODE_CLUSTER_SECRET=gehe#im']);
@@ -82,7 +82,7 @@ test('a remark behind a path, or a "#" in a secret, is asked about, and the secr
   assert.is((await printed(['CHASQUI_NODE_CLUSTER_SECRET="gehe#im"'])).exitCode, 0);
 });
 
-test('a node does not begin anew where its settings are read otherwise than before', () =>
+test('a node refuses to create an empty store where earlier versions read its settings differently', () =>
   withTemporaryFolder(async (folder) => {
     const store = async (...path: string[]) => {
       await mkdir(join(folder, ...path), { recursive: true });

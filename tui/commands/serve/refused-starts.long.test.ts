@@ -64,7 +64,7 @@ async function stop({ child, ended }: Spawned): Promise<void> {
 /** A Node option that sets a process's clock two hours ahead. */
 const twoHoursAhead = `--import=data:text/javascript,${encodeURIComponent('const now=Date.now;Date.now=()=>now()+72e5')}`;
 
-test('a node that does not belong there does not begin, and says why in one sentence', () =>
+test('a node that does not fit its cluster refuses to start, and says why in one sentence', () =>
   withPlace(async ({ started, refusal }) => {
     await stop(await started({ data: 'alone', options: ['--partitions=4'] }));
     const first = await started({ data: 'first', cluster: 'a', options: ['--node=n1', '--partitions=4'] });

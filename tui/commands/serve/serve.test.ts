@@ -106,7 +106,7 @@ test('a file that a setting names and nobody can use stops the start, is named, 
     }
   }));
 
-test('what serve and up cannot make sense of is a usage error that says what they can', () =>
+test('invalid options of serve and up are usage errors that name valid values', () =>
   withTemporaryFolder(async (data) => {
     for (const [wrong, sentence] of [
       [['--bogus'], /^chasqui: Unknown option '--bogus'; see chasqui (serve|up) --help\. \(usage\)\n$/],

@@ -11,13 +11,13 @@ export const serve = defineCommand({
   name: 'serve',
   summary: 'Run a node in the foreground',
   details:
-    'It stops cleanly on Ctrl-C or SIGTERM; a second one does not wait. Without a terminal, as a service, it reads its certificates again on SIGHUP. Every option has a variable: CHASQUI_NODE_DATA for --data, and so on. A file of such variables is read with --config; an option counts more than a variable, a variable more than the file.',
+    'Ctrl-C or SIGTERM stops the node cleanly, and a second signal stops it at once. Without a terminal, SIGHUP reloads the certificates. Every option has a variable, such as CHASQUI_NODE_DATA for --data. --config reads a file of such variables. Options override variables, and variables override the file.',
   arguments: {},
   options: {
     ...nodeOptions,
     printConfig: flag('Print each setting and where it comes from, and start nothing'),
     localAdmin: flag('Keep a session as admin in the data folder, for chasqui up on this machine'),
-    stopWithParent: flag('Stop when the process that started it is gone; needs an IPC channel to it'),
+    stopWithParent: flag('Stop when the parent process ends; needs an IPC channel'),
   },
   examples: [
     'chasqui serve',

@@ -16,12 +16,12 @@ interface BackedUp {
 
 export const backup = defineCommand({
   name: 'storage backup',
-  summary: 'Write all that a node has confirmed into a file, while it runs',
+  summary: 'Back up a node to a file, also while it runs',
   details: [
-    'A node begins with it anywhere: chasqui serve --store sqlite:FILE. In a cluster run chasqui storage renew on it first.',
-    'Meanwhile the node goes on, and its write-ahead log grows by what it writes. A node that has to start after a crash ends the backup.',
+    'Any node can start on the file: chasqui serve --store sqlite:FILE. In a cluster run chasqui storage renew on it first.',
+    'The write-ahead log of the node grows during the backup. A node that restarts after a crash cancels the backup.',
   ].join('\n'),
-  arguments: { file: one('The file to make') },
+  arguments: { file: one('The backup file to create') },
   options: storeOptions,
   examples: [
     'chasqui storage backup /mnt/backup/chasqui.db',

@@ -8,7 +8,7 @@ import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
-test('a backup is verified and put back, in place of what is there or in an empty folder, and never below a node that runs', () =>
+test('a backup is verified and restored over a store or into an empty folder, but never while the node runs', () =>
   withTemporaryFolder(async (folder) => {
     const [data, file] = [join(folder, 'data'), join(folder, 'backup.db')];
     const storage = (verb: string, ...args: string[]) => runCommandLine(['storage', verb, ...args]);
@@ -69,7 +69,7 @@ asRoot('what root puts back belongs to whom the folder belongs to', () =>
   }),
 );
 
-test('what is no backup, or no place for one, is named, and what was there stays', () =>
+test('an invalid backup or target is named, and the old store stays', () =>
   withTemporaryFolder(async (folder) => {
     const store = join(folder, 'chasqui.db');
     const [empty, foreign] = [join(folder, 'empty'), join(folder, 'foreign')];

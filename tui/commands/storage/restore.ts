@@ -12,12 +12,12 @@ type Restored = RestoredStore & { readonly store: string; readonly file: string 
 
 export const restore = defineCommand({
   name: 'storage restore',
-  summary: 'Put a backup where a stopped node finds its store',
+  summary: 'Replace the store of a stopped node with a backup',
   details: [
-    'What was there stays beside it, under another name; remove it when you need it no more.',
-    'In a cluster run chasqui storage renew next: other nodes may rely on what the backup lacks.',
+    'The old store is kept under another name. Delete it when you no longer need it.',
+    'In a cluster run chasqui storage renew next: other nodes may rely on messages that the backup lacks.',
   ].join('\n'),
-  arguments: { file: one('What chasqui storage backup has made') },
+  arguments: { file: one('A file from chasqui storage backup') },
   options: storeOptions,
   examples: [
     'chasqui storage restore today.db',

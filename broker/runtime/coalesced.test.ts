@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Coalesced } from './coalesced.ts';
-import { settled } from './test/one-replica.ts';
+import { settled } from './test/runner-rig.ts';
 
-/** Runs end when they are told to. */
+/** A task whose runs end when the test says so. */
 class Runs {
   readonly ends: PromiseWithResolvers<number>[] = [];
   readonly work = new Coalesced(() => {
@@ -13,7 +13,7 @@ class Runs {
   });
 }
 
-test('whoever asks during a run shares the next one, for the one under way may have begun too early', async () => {
+test('callers that arrive during a run share the next one', async () => {
   const { ends, work } = new Runs();
   const first = work.run();
   const later = [work.run(), work.run()];
@@ -28,7 +28,7 @@ test('whoever asks during a run shares the next one, for the one under way may h
   assert.is(ends.length, 3);
 });
 
-test('a run that fails fails for those who share it, and the next one begins all the same', async () => {
+test('a failed run rejects for all its callers, and the next run still begins', async () => {
   const { ends, work } = new Runs();
   const first = work.run().catch((error: Error) => error.message);
   const second = work.run();

@@ -7,5 +7,5 @@ export function countOf(value: ReplyValue): number {
   if (value.type === 'refused') {
     throw new BrokerError(value.refused, value.detail === undefined ? {} : { detail: value.detail });
   }
-  throw new BrokerError('internal', { detail: `A reply of the kind ${value.type} where a count was due.` });
+  throw new BrokerError('internal', { detail: `Expected a count, but the reply was ${value.type}.` });
 }

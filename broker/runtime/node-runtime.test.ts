@@ -21,10 +21,10 @@ const message = (queue: string, text: string): OutgoingMessage => ({
   sequence: undefined,
 });
 
-/** Of data partitions: a node that ends over it writes no checkpoint, so the next one has all of their logs to read. */
+/** A store that refuses checkpoints, so that a restart must replay the whole log. */
 class UncheckpointedStorage extends CapriciousStorage {
   replays: Promise<void> | undefined;
-  /** Only partitions below have room. */
+  /** Appends to this partition and higher ones fail with a full disk. */
   roomBelow = Number.POSITIVE_INFINITY;
   definesNothing = false;
 
@@ -47,7 +47,7 @@ class UncheckpointedStorage extends CapriciousStorage {
   }
 }
 
-test('a send that is under way when the node stops is answered by what became of it', () => {
+test('a send in progress when the node stops is still confirmed', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, runtime }) => {
@@ -64,7 +64,7 @@ test('a send that is under way when the node stops is answered by what became of
   );
 });
 
-test("a read that is under way when the node stops is nobody's failure", () => {
+test('a read in progress when the node stops does not fail the node', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, runtime, failures }) => {
@@ -83,7 +83,7 @@ test("a read that is under way when the node stops is nobody's failure", () => {
   );
 });
 
-test('who looks something up while the node stops hears that it stops', () => {
+test('a query in progress when the node stops is refused with shutting_down', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, runtime, failures }) => {
@@ -101,7 +101,7 @@ test('who looks something up while the node stops hears that it stops', () => {
   );
 });
 
-test('what is read while its partition is taken over by another leader is not given as all there is', () => {
+test('a query is refused if another leader takes over during its read', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, runtime }) => {
@@ -123,7 +123,7 @@ test('what is read while its partition is taken over by another leader is not gi
   );
 });
 
-test('what is read for a subscription that is filled while the node stops is not written any more', () => {
+test('a node that stops while it fills a subscription writes nothing more', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, runtime, failures }) => {
@@ -140,7 +140,7 @@ test('what is read for a subscription that is filled while the node stops is not
   );
 });
 
-test("a read that is under way when a start is given up is nobody's failure", async () => {
+test('a read in progress when a start fails causes no second failure', async () => {
   const storage = new UncheckpointedStorage();
   await withRuntime(({ router }) => router.createQueue(owner, 'orders', {}), { storage });
   storage.roomBelow = 3;
@@ -155,7 +155,7 @@ test("a read that is under way when a start is given up is nobody's failure", as
   assert.equal(failures, []);
 });
 
-test('a node whose store fails while it obeys the catalog at its start does not come up', async () => {
+test('a node does not start if its store fails while it applies the catalog', async () => {
   const storage = new UncheckpointedStorage();
   await withRuntime(
     async ({ router }) => {
@@ -173,7 +173,7 @@ test('a node whose store fails while it obeys the catalog at its start does not 
   assert.equal(failures, [refused]);
 });
 
-test('with little room left sends are refused, settlements are not, and with room again sends work', () => {
+test('a nearly full disk refuses sends but not settlements, until there is space again', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, clock }) => {
@@ -202,7 +202,7 @@ test('with little room left sends are refused, settlements are not, and with roo
   );
 });
 
-test('a queue whose partition had no room for its definition works once there is room', () => {
+test('a queue created on a full disk works once there is space', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, clock }) => {
@@ -218,7 +218,7 @@ test('a queue whose partition had no room for its definition works once there is
   );
 });
 
-test('a queue whose partition had no room for its removal is removed once there is room', () => {
+test('a queue deleted on a full disk is removed once there is space', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async ({ router, runtime, clock }) => {
@@ -236,7 +236,31 @@ test('a queue whose partition had no room for its removal is removed once there 
   );
 });
 
-/** Everything that follows without time passing has happened. */
+test('a leader that is elected again confirms the requests of its old epoch, in the catalog too', () => {
+  const storage = new CapriciousStorage();
+  return withRuntime(
+    async ({ router, runtime }) => {
+      await router.createQueue(owner, 'orders', {});
+      const letGo = storage.holdAppends();
+      const sending = router.send(owner, [message('orders', 'a')], {});
+      const creating = runtime.catalog.request({ type: 'append', entry: { userDefined: { name: 'ann' } } });
+      await settled();
+      for (const runner of [runtime.catalog, ...runtime.queueRunners]) {
+        const { version, record } = runner.leading!.view;
+        const versioned = { version: version + 1, record: { ...record, leaderEpoch: record.leaderEpoch + 1 } };
+        runner.tellReplica({ type: 'record', versioned, isCurrent: true });
+      }
+      letGo();
+      assert.ok('id' in (await sending)[0]!);
+      assert.is((await creating).type, 'done');
+      await settled();
+      assert.is((await router.getQueue(owner, 'orders')).counts.ready, 1);
+    },
+    { storage },
+  );
+});
+
+/** Waits until all pending promise callbacks have run. */
 function settled(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EpochHistory } from './epoch-history.ts';
 
-/** Two logs that were one up to some offset: the leader epoch of each entry. */
+/** Two logs with a common prefix, each given as the leader epochs of its entries. */
 const forkedLogs = fc
   .record({
     common: fc.array(fc.nat(2), { maxLength: 12 }),
@@ -20,7 +20,7 @@ const forkedLogs = fc
     };
     const shared = rising(common, 1, 2);
     const last = shared.at(-1) ?? 1;
-    // Whoever goes on alone does it in leader epochs of its own: odd ones here, even ones there.
+    // After the fork, one log has odd epochs and the other even ones.
     return [
       [...shared, ...rising(first, last + 2, 2)],
       [...shared, ...rising(second, last + 1, 2)],
@@ -48,7 +48,7 @@ test('every entry has the leader epoch it was appended in', () => {
   );
 });
 
-test('two logs match as far as comparing them entry by entry says, from either side', () => {
+test('the common prefix of two logs equals the one found entry by entry, from either side', () => {
   fc.assert(
     fc.property(forkedLogs, ([first, second]) => {
       const expected = naiveMatchEnd(first, second);
@@ -58,7 +58,7 @@ test('two logs match as far as comparing them entry by entry says, from either s
   );
 });
 
-test('a history that was cut is the history of the shorter log, and what was taken from it before stays as it was', () => {
+test('a truncated history equals that of the shorter log, and earlier snapshots of it do not change', () => {
   fc.assert(
     fc.property(forkedLogs, fc.nat(20), ([log], cut) => {
       const history = historyOf(log);
@@ -71,7 +71,7 @@ test('a history that was cut is the history of the shorter log, and what was tak
   );
 });
 
-test('a leader epoch that falls is refused', () => {
+test('a lower leader epoch is refused', () => {
   const history = historyOf([1, 3]);
   assert.throws(() => history.append(2, 2), /leader epoch 2 at 2 after 3 at 1/);
 });

@@ -4,7 +4,7 @@ import { hashBytes, hashNumber } from './hash-bytes.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-test('it is FNV-1a, by its published vectors', () => {
+test('the hash matches the published vectors of FNV-1a', () => {
   assert.is(hashBytes(bytes('')), 0x811c9dc5);
   assert.is(hashBytes(bytes('a')), 0xe40c292c);
   assert.is(hashBytes(bytes('foobar')), 0xbf9cf968);

@@ -22,7 +22,7 @@ test('rows become one batch for each leader epoch', () => {
   assert.equal(batches[0]!.entries, [Uint8Array.of(4), Uint8Array.of(5)]);
 });
 
-test('what follows a row that was pruned is not sent in its place', () => {
+test('the batches end at the first pruned row', () => {
   assert.equal(
     toBatches([row(4), row(6), row(7)], 4).map(({ entries }) => entries.length),
     [1],

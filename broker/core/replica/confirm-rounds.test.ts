@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { PeerMessage } from './peer-message.ts';
 import { ackFrom, batch, helloFrom, leadingRig, member, of, ReplicaRig, sent } from './test/replica-rig.ts';
 
-test('before anything is handed out every other member says that it knows no newer leader', () => {
+test('a leader is confirmed when every other member knows no newer leader', () => {
   const rig = leadingRig();
   const asked = rig.tell({ type: 'confirm', id: 9 });
   assert.equal(sent(asked), [['b', 'confirm']]);
@@ -12,7 +12,7 @@ test('before anything is handed out every other member says that it knows no new
   assert.equal(of(confirmed, 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
-test('one other member that says so is not enough where there are two', () => {
+test('the answer of one member out of two is not enough', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));
   rig.hear('c', ackFrom('c', 1));
@@ -29,7 +29,7 @@ test('one other member that says so is not enough where there are two', () => {
   assert.equal(answer('c'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
-test('an answer that was on its way before the question proves nothing for it', () => {
+test('an answer to an earlier round does not confirm a later request', () => {
   const rig = leadingRig();
   rig.tell({ type: 'confirm', id: 1 });
   rig.tell({ type: 'confirm', id: 2 });
@@ -40,7 +40,7 @@ test('an answer that was on its way before the question proves nothing for it', 
   assert.equal(answer(2), [{ type: 'confirmed', id: 2, isLeader: true }]);
 });
 
-test('when a member is mute, the coordinator is asked whether the record is as it was', () => {
+test('when a member does not answer, the coordinator is asked whether the record has changed', () => {
   const rig = leadingRig();
   rig.tell({ type: 'confirm', id: 9 });
   const [check] = of(rig.pass(500), 'checkVersion');
@@ -49,7 +49,7 @@ test('when a member is mute, the coordinator is asked whether the record is as i
   assert.equal(of(answered, 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
-test('an entry that was appended after the question and is committed is an answer', () => {
+test('the commit of an entry appended after the request confirms the leader', () => {
   const rig = leadingRig();
   rig.tell({ type: 'confirm', id: 9 });
   rig.tell({ type: 'append', batch: batch(1) });

@@ -16,14 +16,14 @@ test('a member that has less than it acknowledged gives its store up', () => {
   assert.is(of(follower.hear('a', answer), 'rotateStorage').length, 1);
 });
 
-test('who has less than it acknowledged is told so also when it is a member no more', () => {
+test('a follower that lost acknowledged entries is told so, even after it left the in-sync set', () => {
   const rig = leadingRig();
   rig.read({ inSync: [member('a'), member('c')] });
   assert.equal(sent(rig.hear('b', helloFrom('b'))), [['b', 'lostData']]);
   assert.equal(sent(rig.hear('b', helloFrom('b', { storageId: 'new' })))[0], ['b', 'matched']);
 });
 
-test('who was told to take a snapshot may come back with nothing', () => {
+test('a follower that was told to take a snapshot may come back empty', () => {
   const rig = leadingRig();
   rig.read({ inSync: [member('a'), member('c')] });
   rig.hear('c', helloFrom('c'));
@@ -36,7 +36,7 @@ test('who was told to take a snapshot may come back with nothing', () => {
   assert.equal(sent(rig.hear('b', helloFrom('b'))), [['b', 'tooFarBehind']]);
 });
 
-test('a late hello of a dead process does not silence the one that lives: it is made to say hello again', () => {
+test('after a late hello of a dead process, the live process is made to say hello again', () => {
   const rig = leadingRig();
   const beats = () => sent(rig.pass(400)).filter(([to]) => to === 'b').length;
   const whole = { end: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] };
@@ -48,14 +48,14 @@ test('a late hello of a dead process does not silence the one that lives: it is 
   assert.is(beats(), 1);
 });
 
-test('a follower that knows sooner than its leader who leads is answered as soon as that one knows', () => {
+test('a hello that arrives before the leader knows of its election is answered afterwards', () => {
   const rig = new ReplicaRig('a');
   rig.read({ leader: 'b', leaderIncarnation: 'b-1' });
   assert.equal(rig.hear('c', helloFrom('c', { leaderEpoch: 2 })), [{ type: 'readRecord' }]);
   assert.ok(sent(rig.read({ leaderEpoch: 2 })).some(([to, type]) => to === 'c' && type === 'matched'));
 });
 
-test('where all have everything and know it nothing is said, until there is something new', () => {
+test('an idle leader sends nothing to followers that are caught up, until there is a new entry', () => {
   const rig = leadingRig();
   const { heartbeatMs, restingMs, suspectMs } = replicaSettings;
   assert.equal(sent(rig.pass(heartbeatMs)), [['b', 'append']], 'it has not said that it knows what is committed');
@@ -89,14 +89,14 @@ test('a follower is sent no more than its window, and goes on when it has acknow
   assert.ok(isSent(rig.tell({ type: 'rowsRead', to: 'b', from: 2, batches: [large(2)] })));
 });
 
-test('a follower that says hello is sent little at first, then more while it acknowledges soon, and less when it does not', () => {
+test('the window of a follower starts small, grows with fast acknowledgements and shrinks with slow ones', () => {
   const rig = new ReplicaRig('a', emptyLog, { ...replicaSettings, windowBytes: 100, firstWindowBytes: 10 });
   rig.read();
   rig.hear('b', helloFrom('b'));
   const large = (offset: number): RowBatch => ({ ...batch(offset), entries: [new Uint8Array(10)] });
   let end = 0;
   let inFlight = 0;
-  /** How many entries are on their way at once; all are acknowledged after so long. */
+  /** The most entries in flight when acknowledgements take `ackMs`. */
   const inFlightMax = (ackMs: number): number => {
     while (sent(rig.tell({ type: 'append', batch: large(end) })).length > 0) [end, inFlight] = [end + 1, inFlight + 1];
     rig.disk();
@@ -121,14 +121,14 @@ test('a follower that says hello again and again costs one read at a time', () =
   assert.equal(sent(rig.tell({ type: 'rowsRead', to: 'c', from: 0, batches: [batch(0)] })), [['c', 'append']]);
 });
 
-test('what was pruned under a follower is not asked for again and again', () => {
+test('a pruned entry is not read again and again for a follower', () => {
   const rig = leadingRig();
   const reads = of(rig.hear('c', helloFrom('c')), 'read');
   assert.is(reads.length, 1);
   assert.equal(rig.tell({ type: 'rowsRead', to: 'c', from: 0, batches: [] }), []);
 });
 
-test('a leader whose disk has not dropped yet what its log has dropped sends nothing of that', () => {
+test('a leader sends no entries that are truncated but still on its disk', () => {
   const rig = new ReplicaRig('a', {
     ...emptyLog,
     end: 3,
@@ -148,7 +148,7 @@ test('a leader whose disk has not dropped yet what its log has dropped sends not
   assert.is(appends(rig.tell({ type: 'rowsRead', to: 'b', from: 2, batches: [batch(2, 3)] })).length, 1);
 });
 
-test('a leader knows when what it appends would wait: a member is mute, and may not be let go', () => {
+test('a leader lacks replicas when a member that it needs does not answer', () => {
   const rig = leadingRig();
   const lacks = () => rig.machine.leading!.lacksReplicas;
   rig.pass(replicaSettings.suspectMs);
@@ -159,7 +159,7 @@ test('a leader knows when what it appends would wait: a member is mute, and may 
   assert.not(lacks());
 });
 
-test('with members to spare it lacks none, for the mute one is let go, unless the coordinator cannot be asked', () => {
+test('a leader with a spare member lacks replicas only while the coordinator is unreachable', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));
   rig.hear('c', ackFrom('c', 1));

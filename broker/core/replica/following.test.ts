@@ -5,7 +5,7 @@ import type { PeerMessage } from './peer-message.ts';
 import { replicaSettings } from './replica-settings.ts';
 import { ackFrom, batch, followingRig, helloIn, of, ReplicaRig, sent } from './test/replica-rig.ts';
 
-test('a follower acknowledges what is on its disk, and commits no more than that', () => {
+test('a follower acknowledges and commits only entries that are on its disk', () => {
   const rig = followingRig(2);
   const append = { leaderEpoch: 1, base: 2, previousEpoch: 1, batches: [batch(2)], highWatermark: 3 };
   const effects = rig.hear('a', { type: 'append', append });
@@ -18,7 +18,7 @@ test('a follower acknowledges what is on its disk, and commits no more than that
   assert.equal(of(written, 'send')[0]!.message, ackFrom('b', 3));
 });
 
-test('entries that do not continue what is here are not taken; the follower introduces itself again', () => {
+test('a follower refuses entries that do not continue its log, and says hello again', () => {
   for (const append of [
     { leaderEpoch: 1, base: 3, previousEpoch: 1, batches: [batch(3)], highWatermark: 0 },
     { leaderEpoch: 1, base: 2, previousEpoch: 0, batches: [batch(2)], highWatermark: 0 },
@@ -29,7 +29,7 @@ test('entries that do not continue what is here are not taken; the follower intr
   }
 });
 
-test('a follower drops what the leader does not have, and acknowledges only when the disk has dropped it', () => {
+test('a follower truncates entries that the leader lacks, and acknowledges only after the disk has done so', () => {
   const stored = {
     ...emptyLog,
     end: 5,
@@ -46,7 +46,7 @@ test('a follower drops what the leader does not have, and acknowledges only when
   assert.equal(of(rig.disk(), 'send')[0]!.message, ackFrom('b', 3, 2));
 });
 
-test('committed entries are never dropped to agree with a leader: the copy is set aside', () => {
+test('a follower stops rather than truncate committed entries', () => {
   const stored = {
     ...emptyLog,
     end: 5,
@@ -63,7 +63,7 @@ test('committed entries are never dropped to agree with a leader: the copy is se
   );
 });
 
-test('a follower that lacks something, or does not know that it is committed, soon misses its leader', () => {
+test('a follower with uncommitted entries soon notices that its leader sends nothing', () => {
   const { restingMs, suspectMs } = replicaSettings;
   const append = { leaderEpoch: 1, base: 1, previousEpoch: 1, batches: [batch(1)], highWatermark: 1 };
   const busy = followingRig(1);
@@ -76,7 +76,7 @@ test('a follower that lacks something, or does not know that it is committed, so
   assert.equal(sent(resting.pass(1)), [['a', 'hello']]);
 });
 
-test('a follower does not ask again while what was sent before holds up the answer', () => {
+test('a follower does not repeat its hello while earlier entries delay the answer', () => {
   const rig = followingRig(1);
   const { attempt } = helloIn(rig.pass(replicaSettings.restingMs + replicaSettings.suspectMs + 50));
   const late = (from: number): PeerMessage => {

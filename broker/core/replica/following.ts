@@ -92,7 +92,7 @@ export class Following {
       this.#stage = 'installing';
       this.#context.emit({ type: 'install', from });
     } else if (answer.storageId === self.storageId) {
-      this.#context.emit({ type: 'rotateStorage', reason: 'the leader knows of entries that were acknowledged here' });
+      this.#context.emit({ type: 'rotateStorage', reason: 'this store has lost entries that it acknowledged' });
     }
   }
 
@@ -143,7 +143,7 @@ export class Following {
   #matched(end: number): void {
     const { log } = this.#context;
     if (end < log.committed) {
-      const reason = `this copy and the leader's part at ${end}, but everything below ${log.committed} is committed here`;
+      const reason = `the leader's log differs from offset ${end} on, but this copy is committed up to ${log.committed}`;
       this.#context.emit({ type: 'quarantine', reason });
       return;
     }

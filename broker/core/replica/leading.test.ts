@@ -4,7 +4,7 @@ import type { PeerMessage } from './peer-message.ts';
 import { replicaSettings } from './replica-settings.ts';
 import { ackFrom, batch, helloFrom, leadingRig, member, of, ReplicaRig } from './test/replica-rig.ts';
 
-test('a leader that can commit nothing for long says so, and no longer once it can', () => {
+test('a leader reports stalled commits until it can commit again', () => {
   const rig = leadingRig();
   rig.pass(60_000);
   assert.is(rig.machine.leading!.isStuck, false, 'there is nothing to commit');
@@ -18,7 +18,7 @@ test('a leader that can commit nothing for long says so, and no longer once it c
   assert.is(rig.machine.leading!.isStuck, false);
 });
 
-test('who has caught up joins by a change that names its process, and is waited for before the answer comes', () => {
+test('a follower that has caught up is proposed with its incarnation, and commits wait for it from then on', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));
   rig.hear('c', ackFrom('c', 1));
@@ -34,7 +34,7 @@ test('who has caught up joins by a change that names its process, and is waited 
   assert.equal(of(rig.hear('c', ackFrom('c', 2)), 'commit'), [{ type: 'commit', highWatermark: 2 }]);
 });
 
-test('a change whose answer was lost is asked for again, the same one', () => {
+test('a proposal whose answer was lost is repeated unchanged', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));
   rig.hear('c', ackFrom('c', 1));
@@ -44,7 +44,7 @@ test('a change whose answer was lost is asked for again, the same one', () => {
   assert.equal(of(rig.read({}, 2), 'propose'), [{ type: 'propose', proposal }]);
 });
 
-test('a change that was refused is not asked for again at once, and then by the newest name', () => {
+test('a refused proposal is repeated after a pause, with the newest incarnation', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));
   rig.hear('c', ackFrom('c', 1));
@@ -57,7 +57,7 @@ test('a change that was refused is not asked for again at once, and then by the 
   assert.equal(alive.at(-1), { node: 'c', incarnation: 'c-2' });
 });
 
-test('a mute member is waited for only while it must be', () => {
+test('a member that does not answer stays in the set only while minInSync needs it', () => {
   const rig = leadingRig();
   assert.equal(of(rig.pass(2_000), 'propose'), [], 'two of two are needed');
   rig.hear('c', helloFrom('c'));
@@ -66,7 +66,7 @@ test('a mute member is waited for only while it must be', () => {
   assert.equal(proposal.record.inSync, [member('a'), member('c')]);
 });
 
-test('as soon as enough copies are in sync, never fewer are wanted again', () => {
+test('minInSync rises as soon as enough replicas are in sync', () => {
   const rig = new ReplicaRig('a');
   rig.read({ inSync: [member('a')], minInSync: 1, minInSyncWanted: 2 });
   rig.tell({ type: 'append', batch: batch(0) });

@@ -14,7 +14,7 @@ import {
   ReplicaRig,
 } from './test/replica-rig.ts';
 
-test('who is named in the record stores the leader epoch, then leads', () => {
+test('an elected replica stores the leader epoch, then leads', () => {
   const rig = new ReplicaRig('a');
   const effects = rig.read();
   assert.equal(
@@ -25,7 +25,7 @@ test('who is named in the record stores the leader epoch, then leads', () => {
   assert.is(rig.machine.role, 'leader');
 });
 
-test('a process that was named before it was restarted does not lead', () => {
+test('a process does not lead an epoch from before its restart', () => {
   const rig = new ReplicaRig('a', { ...emptyLog, leaderEpoch: 1 });
   assert.equal(of(rig.read(), 'lead'), []);
   assert.equal(of(rig.read({ leaderIncarnation: 'a-0', leaderEpoch: 2 }), 'lead'), []);
@@ -42,7 +42,7 @@ test('an entry is committed when it is on the disk of every member, the leader a
   assert.equal(of(rig.hear('b', ackFrom('b', 3)), 'commit'), [{ type: 'commit', highWatermark: 3 }]);
 });
 
-test('a leader of an older leader epoch is told so, and nothing of it is taken', () => {
+test('a leader of an older epoch is fenced, and its entries are refused', () => {
   const rig = followingRig(2);
   rig.read({ leader: 'c', leaderIncarnation: 'c-1', leaderEpoch: 2 });
   rig.disk();
@@ -52,7 +52,7 @@ test('a leader of an older leader epoch is told so, and nothing of it is taken',
   assert.equal(of(effects, 'send')[0]!.message, { type: 'fenced', leaderEpoch: 2 });
 });
 
-test('what was acknowledged in another leader epoch does not count', () => {
+test('an acknowledgement from another leader epoch does not count', () => {
   const rig = leadingRig();
   rig.read({ leaderEpoch: 2 });
   rig.tell({ type: 'append', batch: batch(1, 2) });
@@ -69,7 +69,7 @@ test('a restarted replica remembers a leader epoch of which it has no entry', ()
   assert.equal(of(effects, 'send')[0]!.message, { type: 'fenced', leaderEpoch: 5 });
 });
 
-test('a leader that is told of a newer leader epoch looks it up, and steps down if it is true; nobody is left waiting', () => {
+test('a leader verifies a newer epoch in the record, then steps down and refuses waiting confirm requests', () => {
   const rig = leadingRig();
   rig.tell({ type: 'confirm', id: 9 });
   assert.equal(rig.hear('b', { type: 'fenced', leaderEpoch: 2 }), [{ type: 'readRecord' }]);
@@ -96,7 +96,7 @@ test('no node can take a follower to a leader epoch that is not in the record, h
   assert.is(of(rig.hear('a', { type: 'append', append: next }), 'write').length, 1, 'it follows as before');
 });
 
-test('while the coordinator cannot be asked the replicas of the record are believed, and nobody else', () => {
+test('while the coordinator is unreachable, only replicas are believed about a newer epoch', () => {
   const rig = leadingRig();
   rig.tell({ type: 'coordinator', isReachable: false });
   rig.hear('stranger', { type: 'fenced', leaderEpoch: 2 });
@@ -104,7 +104,7 @@ test('while the coordinator cannot be asked the replicas of the record are belie
   assert.is(of(rig.hear('b', { type: 'fenced', leaderEpoch: 2 }), 'stepDown').length, 1);
 });
 
-test('a leader that cannot write gives up, for followers may have what it does not, and asks for another election', () => {
+test('a leader that cannot write entries it has sent steps down and asks for an election', () => {
   const rig = leadingRig();
   rig.tell({ type: 'rowsRead', to: 'b', from: 0, batches: [batch(0)] });
   rig.tell({ type: 'append', batch: batch(1) });
@@ -116,7 +116,7 @@ test('a leader that cannot write gives up, for followers may have what it does n
   assert.equal(of(rig.read(), 'lead'), [], 'not in the same leader epoch');
 });
 
-test('a leader that cannot write, and has sent nothing to anyone, drops what it appended and goes on', () => {
+test('a leader that cannot write entries it has not sent drops them and goes on', () => {
   const rig = new ReplicaRig('a');
   rig.read({ inSync: [member('a')], replicas: ['a'], minInSync: 1, minInSyncWanted: 1 });
   rig.tell({ type: 'append', batch: batch(0) });
@@ -128,7 +128,7 @@ test('a leader that cannot write, and has sent nothing to anyone, drops what it 
   assert.ok(rig.machine.leading?.isServing);
 });
 
-test('a leader that cannot write gives up also where a follower may be reading what it drops', () => {
+test('a leader that cannot write steps down if the entries are being read for a follower', () => {
   const rig = new ReplicaRig('a');
   rig.read({ inSync: [member('a')], minInSync: 1, minInSyncWanted: 1 });
   rig.tell({ type: 'append', batch: batch(0) });
@@ -136,7 +136,7 @@ test('a leader that cannot write gives up also where a follower may be reading w
   assert.is(of(rig.tell({ type: 'notWritten' }), 'stepDown').length, 1);
 });
 
-test('a leader gives up when entries that it had dropped as a follower turn out to be still on its disk', () => {
+test('a leader steps down when a truncation from its time as follower fails', () => {
   const rig = new ReplicaRig('a', {
     ...emptyLog,
     end: 3,
@@ -159,7 +159,7 @@ test('a leader epoch that could not be stored is stored later, and nothing is ac
   assert.equal(of(rig.pass(50), 'write'), [], 'one at a time');
 });
 
-test('a record that is older than one that was read is read again, and then the copy is set aside', () => {
+test('a record that went backwards is read again, and then the replica stops', () => {
   const rig = followingRig(1);
   rig.read({ leaderEpoch: 2 }, 9);
   assert.equal(

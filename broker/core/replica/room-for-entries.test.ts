@@ -6,7 +6,7 @@ const free: Readonly<Record<string, number>> = { b: 20, c: 30 };
 const freeOf = (node: string) => free[node] ?? Number.POSITIVE_INFINITY;
 const record = (nodes: string, minInSync: number) => ({ inSync: [...nodes], minInSync });
 
-test('a partition has the room of its leader and of the members that it cannot do without', () => {
+test('the free space of a partition is the least among its leader and the members that it needs', () => {
   assert.is(roomForEntries(90, 'a', record('a', 1), freeOf), 90);
   assert.is(roomForEntries(90, 'a', record('ab', 2), freeOf), 20);
   assert.is(roomForEntries(10, 'a', record('ab', 2), freeOf), 10);

@@ -50,7 +50,7 @@ test('a store that was not opened more often than the registered one is an older
   assert.match(reasonForNewStorageId(store({ bootSequence: 3 }), registered())!, /older copy/);
 });
 
-test('an older copy is noticed however often it was opened since, by who had opened it', () => {
+test('an older copy is detected by its process names, however often it was opened since', () => {
   const copy = store({ bootSequence: 9, boots: ['third', 'another', 'this'] });
   assert.match(reasonForNewStorageId(copy, registered({ boot: 'fourth' }))!, /fourth.*older copy/);
 });
@@ -60,13 +60,13 @@ test('a store whose process ended before it heard that it had registered keeps i
   assert.is(reasonForNewStorageId(same, registered({ boot: 'fourth' })), undefined);
 });
 
-test('a store that has only begun to keep names goes by how often it was opened, as it was registered', () => {
+test('a store that registered without process names is judged by its boot sequence', () => {
   const begun = store({ bootSequence: 5, boots: ['this'] });
   assert.is(reasonForNewStorageId(begun, registered({ boot: undefined })), undefined);
   assert.match(reasonForNewStorageId(begun, registered({ boot: undefined, bootSequence: 5 }))!, /older copy/);
 });
 
-test('a copy from before there were names is an older one of a store that was registered with a name', () => {
+test('a copy from before process names counts as older than a store that registered with one', () => {
   const copy = store({ bootSequence: 9, boots: ['another', 'this'] });
   assert.match(reasonForNewStorageId(copy, registered({ boot: 'fourth' }))!, /fourth.*older copy/);
 });

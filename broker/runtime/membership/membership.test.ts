@@ -9,7 +9,7 @@ import type { RegistrationOutcome } from '../../cluster/coordinator.ts';
 import { StandaloneCoordinator, type StandaloneOptions } from '../../cluster/standalone/standalone-coordinator.ts';
 import { type RegisteredStore, reasonForNewStorageId, type StoreIdentity } from '../../core/replica/store-identity.ts';
 import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
-import { settled } from '../test/one-replica.ts';
+import { settled } from '../test/runner-rig.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
 import { Membership, type MembershipOptions } from './membership.ts';
 

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { settled } from '../test/one-replica.ts';
+import { settled } from '../test/runner-rig.ts';
 import { TestClock } from '../test/with-runtime.ts';
 import { FollowerReads } from './follower-reads.ts';
 
-test('followers are read for one at a time, who is nearly in sync first, and half of the time is left to others', async () => {
+test('reads for followers run one at a time, urgent ones first, and take half of the time', async () => {
   const clock = new TestClock();
   const reads = new FollowerReads(clock);
   const begun: number[] = [];
@@ -28,7 +28,7 @@ test('followers are read for one at a time, who is nearly in sync first, and hal
   assert.equal(begun, [900, 20, 500]);
 });
 
-test('a read that fails is told to who asked for it, and the next one begins', async () => {
+test('a failed read rejects for its caller, and the next one begins', async () => {
   const reads = new FollowerReads(new TestClock());
   const failed = reads.run(false, () => Promise.reject(new Error('broken'))).catch(({ message }) => message);
   assert.is(await reads.run(false, () => Promise.resolve('read')), 'read');

@@ -1,5 +1,7 @@
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
+import type { PeerNetwork } from '../../cluster/peer-network.ts';
+import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { CatalogPartition } from '../../core/catalog/catalog-partition.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
@@ -10,29 +12,56 @@ import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { Maintenance } from '../store/maintenance.ts';
-import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
-import { PartitionRunner } from './partition-runner.ts';
+import { ReadAhead } from '../store/read-ahead.ts';
+import { RowCache } from '../store/row-cache.ts';
+import { serveSnapshot } from '../store/serve-snapshot.ts';
+import { type SnapshotChunk, takeSnapshot } from '../store/snapshot.ts';
+import { afterOn } from '../time/within-time.ts';
+import { FollowerReads } from './follower-reads.ts';
+import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
 
-/** The runners of this node's partitions. Every node hosts the catalog. */
+interface HostOptions
+  extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install' | 'onLoaded'> {
+  readonly maintenance: Maintenance;
+  readonly network: PeerNetwork | undefined;
+  readonly rowCacheBytes: number | undefined;
+}
+
+const rowCacheBytesDefault = 16 * 1024 * 1024;
+const readAheadBytesMax = 4 * 1024 * 1024;
+
+/** The runners of this node's partitions, with the caches that they share. Every node hosts the catalog. */
 export class HostedPartitions {
   readonly catalog: CatalogRunner;
   /** The data partitions, in ascending order. */
   readonly data: QueueRunner[] = [];
   /** The counters of every leader's machine that this node has had. They are kept so that metrics never go down. */
   readonly totals: QueuePartition['totals'][] = [];
+  /** The number of snapshots being fetched now. */
+  fetching = 0;
+  /** The number of snapshots fetched since the start. */
+  fetched = 0;
   readonly #runners = new Map<number, CatalogRunner | QueueRunner>();
   readonly #tools: RunnerTools;
   readonly #maintenance: Maintenance;
 
-  constructor(tools: RunnerTools, maintenance: Maintenance) {
-    this.#tools = tools;
+  constructor({ maintenance, network, rowCacheBytes = rowCacheBytesDefault, ...tools }: HostOptions) {
+    this.#tools = {
+      ...tools,
+      cache: new RowCache(rowCacheBytes),
+      readAhead: new ReadAhead(tools.storage, readAheadBytesMax),
+      followerReads: new FollowerReads(tools.clock),
+      send: (to, partition, message) => network?.send(to, partition, message),
+      install: (from, partition) => this.#install(network!, from, partition),
+      onLoaded: (partition, checkpointOffset) => maintenance.add(this.runnerOf(partition)!, checkpointOffset),
+    };
     this.#maintenance = maintenance;
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog(new CatalogFold(), stored),
       newMachine: (log: PartitionLog<CatalogFold>) => new CatalogPartition(log),
     };
-    this.catalog = new PartitionRunner(catalogPartition, factory, tools);
+    this.catalog = new PartitionRunner(catalogPartition, factory, this.#tools);
   }
 
   get all(): readonly (CatalogRunner | QueueRunner)[] {
@@ -50,10 +79,9 @@ export class HostedPartitions {
   /** Recovers a partition from the store. Replication begins when its runner gets the partition's record. */
   async host(partition: number, identity: ReplicaIdentity, state: PartitionState | undefined): Promise<void> {
     if (this.#runners.has(partition)) return;
-    const runner = partition === catalogPartition ? this.catalog : this.#dataRunner(partition);
+    const runner = partition === catalogPartition ? this.catalog : this.#newDataRunner(partition);
     this.#runners.set(partition, runner);
     await runner.recover(state, identity);
-    this.#maintenance.add(runner, runner.log.highWatermark);
     if (partition === catalogPartition) return;
     this.data.push(runner as QueueRunner);
     this.data.sort((a, b) => a.partition - b.partition);
@@ -67,7 +95,27 @@ export class HostedPartitions {
     for (const runner of this.all) runner.tick(now);
   }
 
-  #dataRunner(partition: number): QueueRunner {
+  /** Reads the snapshot of a partition for another node. */
+  snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
+    const runner = this.runnerOf(partition);
+    if (!runner?.isRecovered) throw new BrokerError('partition_unavailable');
+    const { storage, followerReads, clock } = this.#tools;
+    return serveSnapshot(partition, runner.log, storage, this.#maintenance, followerReads, afterOn(clock));
+  }
+
+  async #install(network: PeerNetwork, from: string, partition: number): Promise<StoredLog> {
+    this.fetching += 1;
+    try {
+      await this.#maintenance.remove(this.runnerOf(partition)!);
+      const stored = await takeSnapshot(this.#tools.storage, partition, network.snapshot(from, partition));
+      this.fetched += 1;
+      return stored;
+    } finally {
+      this.fetching -= 1;
+    }
+  }
+
+  #newDataRunner(partition: number): QueueRunner {
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog(new GroupFold(), stored),
       newMachine: (log: PartitionLog<GroupFold>) => {

@@ -7,7 +7,7 @@ import { OpenRequests } from './open-requests.ts';
 const said = (count: number): ReplyValue => ({ type: 'done', count });
 const [committed, lost, unknown] = [said(1), said(2), said(3)];
 
-/** What a leader of epoch 3 is told that has appended 10 and 11, when the log goes so far and its later epochs begin there. */
+/** The answer to a request with entries 10 and 11 of epoch 3, given the commit position and the start of each epoch. */
 function decide(highWatermark: number, starts: Record<number, number>, now = 0): ReplyValue | undefined {
   const requests = new OpenRequests();
   let answer: ReplyValue | undefined;
@@ -23,18 +23,18 @@ function decide(highWatermark: number, starts: Record<number, number>, now = 0):
   return answer;
 }
 
-test('who led before is told of what is committed as soon as it is, and not before', () => {
+test('an undecided request succeeds as soon as its entries are committed, and not before', () => {
   assert.is(decide(11, { 3: 0 }), undefined);
   assert.is(decide(12, { 3: 0, 4: 12 }), committed);
 });
 
-test('entries in whose place others are committed are lost', () => {
+test('an undecided request fails when other entries are committed at its offsets', () => {
   assert.is(decide(10, { 3: 0, 4: 10 }), undefined, 'a third member may lead next and have them');
   assert.is(decide(11, { 3: 0, 4: 10 }), lost);
   assert.is(decide(20, { 3: 0, 5: 9 }), lost);
 });
 
-test('of what is committed in part, or is not decided for long, nobody knows', () => {
+test('the outcome is unknown if only some entries are committed, or if the time is up', () => {
   assert.is(decide(11, { 3: 0, 4: 11 }), undefined);
   assert.is(decide(12, { 3: 0, 4: 11 }), unknown);
   assert.is(decide(10, { 3: 0 }, 1_999), undefined);

@@ -98,6 +98,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const { floor = 0, end = 0, currentEpoch = 0, epochs = [] } = state ?? {};
     this.log = await this.#load({ floor, end, highWatermark: 0, leaderEpoch: currentEpoch, starts: epochs });
     this.#replica = new ReplicaMachine(identity, this.log);
+    this.#tools.onLoaded(this.partition, this.log.highWatermark);
   }
 
   /** Passes a request to the leader's machine. `begun` gets its id at once, so that the caller can cancel it. */
@@ -417,7 +418,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     if (this.#isClosed) return;
     this.#store.evictFrom(0);
     this.log = await this.#load(stored);
-    this.#tools.onInstalled(this.partition);
+    this.#tools.onLoaded(this.partition, this.log.highWatermark);
     this.tellReplica({ type: 'installed', log: this.log });
     this.#store.resume(this.log);
     this.#tools.onChange();

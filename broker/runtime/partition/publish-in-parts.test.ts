@@ -7,7 +7,7 @@ const messages = Array.from({ length: 8 }, (_, sequence): PublishMessage => {
   return { message: { stream: 1, payload: new Uint8Array(500_000) }, sequence };
 });
 
-/** Publishes them to a partition that gives these answers, one a part; what it was asked and what came back. */
+/** Publishes to a partition that gives these answers, one per part. Returns the parts and the reply. */
 async function publish(...answers: ((part: readonly PublishMessage[]) => ReplyValue)[]) {
   const asked: number[][] = [];
   const request = async (input: object) => {

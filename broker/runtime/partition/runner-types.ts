@@ -44,8 +44,8 @@ export interface RunnerTools extends StoreTools, ReadTools {
   send(to: string, partition: number, message: PeerMessage): void;
   /** Replaces the stored partition with a snapshot from node `from`. An incomplete snapshot leaves it empty. */
   install(from: string, partition: number): Promise<StoredLog>;
-  /** Called when a runner has switched to the log of a snapshot. */
-  onInstalled(partition: number): void;
+  /** Called when a runner has loaded its log, at recovery or after a snapshot. */
+  onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */
   onChange(): void;
   /** Called when a write has failed because the disk is full. */

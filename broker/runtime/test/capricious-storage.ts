@@ -7,9 +7,9 @@ import {
   type StorageStats,
 } from '../../../storage-adapters/storage-adapter.ts';
 
-/** A memory store that is full, or slow, when it is told to be. */
+/** A memory store that a test can make full or slow. */
 export class CapriciousStorage extends MemoryStorageAdapter {
-  /** Of data partitions only: the catalog goes on. */
+  /** Makes the writes of data partitions fail. The catalog still works. */
   isFull = false;
   isFullForCatalog = false;
   freeBytes: number | undefined;
@@ -26,7 +26,7 @@ export class CapriciousStorage extends MemoryStorageAdapter {
     };
   }
 
-  /** The same for reads: those of messages wait before they look, those of the log after it. */
+  /** Reads wait until the returned function is called: `readOffsets` before it reads, `read` afterwards. */
   holdReads(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#readGate = promise;

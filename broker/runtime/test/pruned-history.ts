@@ -4,7 +4,7 @@ import type { RuntimeRig } from './with-runtime.ts';
 const ann = { user: 'ann', admin: false };
 const forever = new AbortController().signal;
 const nothing: SettleRequest = { ack: [], nack: [], reject: [], extend: [], release: [] };
-/** With it some of the log below the newest messages is gone. */
+/** Settings under which the early log is pruned. */
 export const maintenance = { checkpointEntries: 10, checkpointMs: 0, history: { bytes: 500, ms: 3_600_000 } };
 const queues = ['a', 'b', 'c', 'd'];
 
@@ -40,7 +40,7 @@ async function drain(rig: RuntimeRig, queue: string): Promise<string[]> {
   return texts.sort();
 }
 
-/** Everything that a client can find; takes all messages. */
+/** Returns the counts, dead letters and ready messages of each queue. Leases all ready messages. */
 export const contents = (rig: RuntimeRig) =>
   Promise.all(
     queues.map(async (queue) => {

@@ -27,7 +27,7 @@ export interface CoordinatorFaults {
 }
 
 export interface CoordinatorState {
-  /** How many changes there were. */
+  /** The number of changes so far. */
   readonly sequence: number;
   readonly cluster: ClusterRecord | undefined;
   readonly records: ReadonlyMap<number, VersionedRecord>;
@@ -38,14 +38,14 @@ export interface CoordinatorState {
   readonly controllerEpoch: number;
 }
 
-/** What clients are told of: a partition's record, or one of these. */
+/** The subject of a watch. A number stands for that partition's record. */
 export type Topic = number | 'nodes' | 'controller' | 'placement';
 
 export interface CoordinatorWatch {
   changed(partition: number, before: VersionedRecord | undefined, after: VersionedRecord): void;
 }
 
-/** As many states back a server may be. */
+/** The most changes that a stale server may lack. */
 const statesBehind = 4;
 
 /** ZooKeeper as far as the protocol can see it: one order of changes, sessions, stale reads, lost answers. */
@@ -55,9 +55,9 @@ export class ModelCoordinator {
   faults: CoordinatorFaults;
   readonly #watch: CoordinatorWatch;
   readonly #clients = new Set<ModelCoordinatorClient>();
-  /** The newest last. */
+  /** The recent states, newest last. */
   #history: CoordinatorState[];
-  /** Everything is reachable at once, nothing is stale or lost any more. */
+  /** Turns off all faults. */
   isHealed = false;
 
   constructor(
@@ -86,12 +86,12 @@ export class ModelCoordinator {
     ];
   }
 
-  /** As it is, whoever may see it. */
+  /** The true state, which clients may not have seen yet. */
   get now(): CoordinatorState {
     return this.#history.at(-1)!;
   }
 
-  /** For one process. */
+  /** Creates the client of one process. */
   connect(node: string): ModelCoordinatorClient {
     const client = new ModelCoordinatorClient(node, this);
     this.#clients.add(client);
@@ -102,7 +102,7 @@ export class ModelCoordinator {
     this.#clients.delete(client);
   }
 
-  /** A state that is no older than `from`, and mostly the newest. */
+  /** Reads the state. It may be stale, but never older than sequence `from`. */
   look(from: number, isCurrent: boolean): CoordinatorState {
     const newest = this.#history.length - 1;
     if (isCurrent || this.isHealed || !this.random.chance(this.faults.staleRead)) return this.now;
@@ -131,7 +131,7 @@ export class ModelCoordinator {
     return { type: 'registered', incarnation };
   }
 
-  /** The same process in a new session. Why not, if so. */
+  /** Registers a process in a new session. Returns the reason if that is refused. */
   registerAgain(node: string, store: StoreIdentity, address: string, incarnation: string): string | undefined {
     const registered = this.now.stores.get(node);
     const { storageId, bootSequence } = store;
@@ -149,7 +149,7 @@ export class ModelCoordinator {
     this.#change({ stores: new Map(this.now.stores).set(node, { ...store, isPoisoned: true }) }, []);
   }
 
-  /** The incarnation lives no more. */
+  /** Ends the session of an incarnation. */
   expire(node: string, incarnation: string): void {
     if (this.now.nodes.get(node)?.incarnation !== incarnation) return;
     const nodes = new Map(this.now.nodes);
@@ -159,7 +159,7 @@ export class ModelCoordinator {
     else this.#change({ nodes, seat: undefined }, ['nodes', 'controller']);
   }
 
-  /** `from`: the controller epoch of whoever has it. */
+  /** Tries to make a node the controller. `from` is the epoch of the controller to replace. */
   takeSeat(node: string, incarnation: string, from?: number): void {
     const { seat, nodes, controllerEpoch } = this.now;
     if (seat?.controllerEpoch !== from || nodes.get(node)?.incarnation !== incarnation) return;
@@ -201,7 +201,7 @@ export class ModelCoordinator {
     return 'done';
   }
 
-  /** An operator puts an old copy of everything back; every session is over. */
+  /** Restores a backup of the coordinator's data, which ends every session. */
   restore({ cluster, records, stores, draining }: CoordinatorState): void {
     this.#change({ cluster, records, stores, draining }, []);
     this.#history = [this.now];

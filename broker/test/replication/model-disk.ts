@@ -2,7 +2,7 @@ import { EpochHistory } from '../../core/log/epoch-history.ts';
 import type { StoredLog, Write } from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 
-/** An entry by itself. `crc` tells it from every other one. */
+/** One entry of the log. `crc` is its unique identity. */
 export interface ReplicaRow {
   readonly offset: number;
   readonly leaderEpoch: number;
@@ -35,19 +35,19 @@ export interface DiskState {
   readonly end: number;
 }
 
-/** Below the floor only rows that are still needed are kept; which ones they are is a matter of their content. */
+/** Whether a row survives pruning. It depends only on the row, so all replicas agree. */
 export function isRetained(row: ReplicaRow): boolean {
   return row.crc % 3 === 0;
 }
 
-/** The one log on a node's disk: what is in `state` is durable. */
+/** A disk with one log. Everything in `state` is durable. */
 export class ModelDisk {
   state: DiskState;
-  /** Something that was acknowledged under this storage id is gone; nobody may count on it any more. */
+  /** Whether entries that were acknowledged under this storage id are gone. */
   hasLost = false;
-  /** It lacks entries that it had, and says it is who it was. */
+  /** Whether the disk lost entries without any sign in its identity. */
   isRolledBack = false;
-  /** Some of them were committed: its leader knows that it had them. */
+  /** Whether the rollback lost committed entries, which the leader must detect. */
   mustBeTold = false;
 
   constructor(storageId: string) {
@@ -63,7 +63,7 @@ export class ModelDisk {
     this.state = { ...this.state, boots: this.state.boots.slice(-1) };
   }
 
-  /** What was acknowledged from here counts no more; what is on it may still be used. */
+  /** Changes the storage id and keeps the data. */
   rotate(storageId: string): void {
     this.state = { ...this.state, storageId };
     this.hasLost = false;
@@ -71,7 +71,7 @@ export class ModelDisk {
     this.mustBeTold = false;
   }
 
-  /** Another disk, with nothing on it. */
+  /** Replaces the disk with an empty one. */
   wipe(storageId: string): void {
     this.state = emptyDisk(storageId, 0);
     this.hasLost = true;
@@ -79,7 +79,7 @@ export class ModelDisk {
     this.mustBeTold = false;
   }
 
-  /** As it was. */
+  /** Replaces the disk with an older copy. */
   restore(copy: DiskState): void {
     this.state = copy;
     this.hasLost = true;
@@ -111,7 +111,7 @@ export class ModelDisk {
     this.state = { ...this.state, rows, floor, highWatermark: Math.max(this.state.highWatermark, floor) };
   }
 
-  /** Takes the place of everything but the identity. */
+  /** Replaces the log with a snapshot. The disk keeps its identity. */
   install(log: StoredLog, rows: ReadonlyMap<number, ReplicaRow>): void {
     const { floor, end, highWatermark, starts } = log;
     this.state = { ...this.state, floor, end, highWatermark, starts, rows: new Map(rows) };

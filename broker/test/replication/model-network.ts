@@ -5,7 +5,7 @@ export interface NetworkFaults {
   readonly delayMs: number;
   readonly lost: number;
   readonly doubled: number;
-  /** Messages overtake each other. */
+  /** Whether messages may overtake each other. */
   readonly reorders: boolean;
 }
 
@@ -15,14 +15,14 @@ export interface NetworkEnd<Message> {
   disconnected(node: string): void;
 }
 
-/** Between nodes: delays, loses, doubles, reorders, and is cut in one direction or both. */
+/** A network that delays, loses, duplicates and reorders messages. Each direction of a link can be cut. */
 export class ModelNetwork<Message> {
   readonly #time: VirtualTime;
   readonly #random: Random;
   readonly #faults: NetworkFaults;
   readonly #ends = new Map<string, NetworkEnd<Message>>();
   readonly #cuts = new Set<string>();
-  /** From > to → when the last message of this direction arrives. */
+  /** The arrival time of the last message, for each direction of each link. */
   readonly #lastArrival = new Map<string, number>();
   isHealed = false;
 
@@ -41,7 +41,7 @@ export class ModelNetwork<Message> {
     }
   }
 
-  /** The process is gone: its peers hear of it, sooner or later or never. */
+  /** Removes a dead process. With `isHeard`, its peers see the disconnection after a delay. */
   leave(node: string, isHeard: boolean): void {
     this.#ends.delete(node);
     if (!isHeard) return;
@@ -57,13 +57,13 @@ export class ModelNetwork<Message> {
     for (let time = 0; time < times; time++) {
       this.#time.plan(this.#arrival(from, to) - this.#time.now, () => {
         if (this.#cuts.has(`${from} ${to}`)) return;
-        // What a process sent before it died may still arrive, as long as the receiver lives.
+        // A message from a dead process may still arrive.
         if (sender !== undefined) this.#ends.get(to)?.receive(from, message);
       });
     }
   }
 
-  /** Something else than a message of the stream: overtakes, never doubled. `missed`: it is on its way no more. */
+  /** Delivers a call outside the stream: unordered, never duplicated. Calls `missed` if it is lost. */
   carry(from: string, to: string, arrive: () => void, missed: () => void): void {
     const end = this.#ends.get(to);
     const isLost = !this.isHealed && this.#random.chance(this.#faults.lost);
@@ -74,7 +74,6 @@ export class ModelNetwork<Message> {
     });
   }
 
-  /** Whether there is somebody to talk to. */
   isReachable(from: string, to: string): boolean {
     return this.#ends.has(to) && !this.#cuts.has(`${from} ${to}`) && !this.#cuts.has(`${to} ${from}`);
   }

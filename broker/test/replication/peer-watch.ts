@@ -2,22 +2,22 @@ import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { ReplicaMachine } from '../../core/replica/replica-machine.ts';
 
-/** What nodes say to each other. */
+/** The messages between simulated nodes. */
 export type NodeMessage =
   | PeerMessage
-  /** A sign of life. */
+  /** A heartbeat. */
   | { readonly type: 'ping' }
-  /** To who has the seat of the controller. */
+  /** A report to the controller. */
   | { readonly type: 'report'; readonly report: NodeReport };
 
-/** Silence after which a node says that another is not reached. */
+/** The silence after which a peer is reported as unreachable. */
 const unreachableMs = 1_500;
 
-/** Whom a node hears. */
+/** Tracks which peers a node can reach. */
 export class PeerWatch {
   readonly #others: readonly string[];
   readonly #heardAt = new Map<string, number>();
-  /** Who is to be told. */
+  /** The node that gets the reports. */
   controller: string | undefined;
 
   constructor(others: readonly string[]) {
@@ -28,7 +28,7 @@ export class PeerWatch {
     this.#heardAt.set(node, now);
   }
 
-  /** Of a node with one replica, of this partition. */
+  /** Builds the report for the controller. */
   report(partition: number, { log, leading }: ReplicaMachine, now: number): NodeReport {
     const isSilent = (other: string) => now - (this.#heardAt.get(other) ?? 0) > unreachableMs;
     return {

@@ -1,7 +1,7 @@
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { isRetained, type ModelDisk, type ReplicaRow } from './model-disk.ts';
 
-/** What must never be seen (reliability.md §2.12). */
+/** The violations of docs/replication.md that the simulator detects. */
 export type ReplicaAnomaly =
   | 'two leaders in one epoch'
   | 'incomplete leader'
@@ -30,13 +30,13 @@ export class ReplicaViolation extends Error {
 export interface CheckedNode {
   readonly name: string;
   readonly disk: ModelDisk;
-  /** Its store has lost something, and it will have another storage id before it registers. */
+  /** Whether the store has lost entries and is due for a new storage id. */
   readonly isGivenUp: boolean;
-  /** Row by row: what a process that runs has, on its disk or on the way there. */
+  /** The node's row at an offset, on disk or in a pending write. */
   rowAt(offset: number): ReplicaRow | undefined;
 }
 
-/** The log as it was committed, and what follows from it for every copy. */
+/** Keeps the true committed log, and checks every replica against it. */
 export class ReplicaChecker {
   readonly committed: ReplicaRow[] = [];
   readonly #leaders = new Map<number, string>();
@@ -48,7 +48,7 @@ export class ReplicaChecker {
     this.#nodes = nodes;
   }
 
-  /** `process`: which life of the node. */
+  /** Checks a new leader: it is the only process in its epoch, and has every committed entry. */
   leads(node: string, process: string, leaderEpoch: number): void {
     const name = `${node} ${process}`;
     const other = this.#leaders.get(leaderEpoch);
@@ -66,7 +66,7 @@ export class ReplicaChecker {
     for (let offset = from; offset < until; offset++) {
       const row = this.#nodes.get(node)!.rowAt(offset);
       const known = this.committed[offset];
-      // Below the floor a row may be gone; then it was committed before.
+      // A committed row may have been pruned.
       if (row === undefined && known !== undefined) continue;
       if (known === undefined) this.committed[offset] = row!;
       else if (known.crc !== row!.crc || known.leaderEpoch !== row!.leaderEpoch) {
@@ -89,7 +89,7 @@ export class ReplicaChecker {
     this.checks += 1;
   }
 
-  /** Every member that could be elected has everything that is committed, and one of them is there (I4, I14, I6). */
+  /** Checks a record: enough members, at least one electable, and each electable one has every committed entry. */
   recordIs({ record }: VersionedRecord): void {
     if (record.inSync.length < record.minInSync) {
       throw new ReplicaViolation('too few in sync', `${record.inSync.length} of ${record.minInSync}`);
@@ -118,7 +118,7 @@ export class ReplicaChecker {
   }
 
   #missing(rowAt: (offset: number) => ReplicaRow | undefined): ReplicaRow | undefined {
-    // Below a floor only retained rows are kept, and every floor is committed: so the rule holds for all that is retained.
+    // A committed row may be missing only if it is below a floor and not retained.
     return this.committed.find((row) => {
       const found = rowAt(row.offset);
       if (found === undefined) return isRetained(row) || !this.#isPruned(row.offset);

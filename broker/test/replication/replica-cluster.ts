@@ -1,7 +1,7 @@
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Random } from '../simulation/random.ts';
 import { VirtualTime } from '../simulation/virtual-time.ts';
-import { Misfortunes } from './misfortunes.ts';
+import { FaultInjector } from './faults.ts';
 import { type CoordinatorState, ModelCoordinator } from './model-coordinator.ts';
 import { ModelNetwork } from './model-network.ts';
 import type { NodeMessage } from './peer-watch.ts';
@@ -9,23 +9,23 @@ import { ReplicaChecker, ReplicaViolation } from './replica-checker.ts';
 import { ReplicaNode, type ReplicaWorld } from './replica-node.ts';
 import type { ReplicaProfile } from './replica-profile.ts';
 
-/** The nodes of one partition, and what they share, none of them started; every commit, record and answer is checked. */
+/** The nodes, network and coordinator of one simulated partition. Checks every commit, record and confirmation. */
 export class ReplicaCluster {
   readonly time: VirtualTime;
   readonly nodes = new Map<string, ReplicaNode>();
   readonly checker: ReplicaChecker;
   readonly coordinator: ModelCoordinator;
   readonly network: ModelNetwork<NodeMessage>;
-  readonly misfortunes: Misfortunes;
+  readonly faults: FaultInjector;
   readonly profile: ReplicaProfile;
   readonly #note: (text: string) => void;
-  /** Request → how much was committed when it was made. */
+  /** The commit position at the time of each open confirm request. */
   readonly #confirms = new Map<number, number>();
   #fresh = 0;
   steps = 0;
   elections = 0;
   electedAt = 0;
-  /** A node that has nothing to do with its copy any more is a fault of the rules, unless told otherwise. */
+  /** Called when a replica stops. That is a violation, unless a scenario replaces this handler. */
   quarantined = (node: ReplicaNode, reason: string): void => {
     throw new ReplicaViolation('quarantined', `${node.name}: ${reason}`);
   };
@@ -42,7 +42,7 @@ export class ReplicaCluster {
     this.checker = new ReplicaChecker(this.nodes);
     const world = this.#world(names, random.fork());
     for (const name of names) this.nodes.set(name, new ReplicaNode(name, `${name}#0`, world));
-    this.misfortunes = new Misfortunes(world, this.nodes);
+    this.faults = new FaultInjector(world, this.nodes);
   }
 
   get versioned(): VersionedRecord {
@@ -72,7 +72,7 @@ export class ReplicaCluster {
     this.steps += 1;
   }
 
-  /** Whether the node may hand out what it holds; the request that is answered later. */
+  /** Asks a node to prove that it still leads. Returns the id of the request. */
   confirm(node: ReplicaNode): number {
     this.#fresh += 1;
     this.#confirms.set(this.#fresh, this.checker.committed.length);

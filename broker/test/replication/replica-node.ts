@@ -23,7 +23,7 @@ export interface ReplicaWorld {
   readonly coordinator: ModelCoordinator;
   readonly checker: ReplicaChecker;
   readonly names: readonly string[];
-  /** A number nobody has had. */
+  /** Returns a unique number. */
   fresh(): number;
   nodeOf(name: string): ReplicaNode;
   quarantined(node: ReplicaNode, reason: string): void;
@@ -31,35 +31,35 @@ export interface ReplicaWorld {
   trace(text: () => string): void;
 }
 
-/** One life of the process. */
+/** The state of one process, from its start to its crash. */
 interface Life {
-  /** No other life of any process has it. */
+  /** A name that is unique among all processes. */
   readonly name: string;
   readonly client: ModelCoordinatorClient;
   readonly control: ControllerDriver;
   readonly peers: PeerWatch;
-  /** Since it has registered. */
+  /** The replica. Undefined until the process has registered. */
   machine: ReplicaMachine | undefined;
   isDead: boolean;
   readonly writes: WriteQueue;
-  /** How far it has said that entries are committed. */
+  /** The last commit position that the replica reported. */
   committed: number;
-  /** What happened while the process was stopped. */
+  /** The events that wait while the process is paused. Undefined while it runs. */
   held: (() => void)[] | undefined;
 }
 
 const rowsOfOneRead = 10;
-/** A broker refuses more, too. */
+/** The limit on uncommitted entries. A real broker has one too. */
 const uncommittedMax = 60;
 const partition = 0;
-/** A name that is taken is tried again. */
+/** The pause before registering again when the node's name is taken. */
 const takenMs = 500;
 
-/** A process that is nothing but one replica: the real machine over a model of disk, network and coordinator. */
+/** A node with one replica: the real `ReplicaMachine` over models of disk, network and coordinator. */
 export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   readonly name: string;
   readonly disk: ModelDisk;
-  /** The next write does not fit on the disk. */
+  /** Makes the next write fail with a full disk. */
   isFull = false;
   readonly #world: ReplicaWorld;
   #life: Life | undefined;
@@ -126,7 +126,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     this.#register(life, false);
   }
 
-  /** The process ends at once: what is not on the disk is lost. `isClean`: the coordinator hears of it. */
+  /** Ends the process and loses its pending writes. With `isClean`, its session ends at once. */
   crash(isClean: boolean): void {
     const life = this.#life;
     if (life === undefined) return;
@@ -163,23 +163,23 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     this.reconnect();
   }
 
-  /** To the coordinator: in the old session, or a new one as another incarnation. */
+  /** Reconnects to the coordinator: in the old session, or in a new one as another incarnation. */
   reconnect(): void {
     const life = this.#life;
     if (life !== undefined && life.held === undefined) life.client.mend();
   }
 
-  /** Of the store, before anything that is written now. */
+  /** Takes a backup of the disk, without the pending writes. */
   copyDisk(): void {
     this.#copy = this.disk.state;
   }
 
-  /** The store as it was when it was copied, mostly before this process began. Not while it runs. */
+  /** Restores the backup, which by default is from before the last start. The process must be down. */
   restoreCopy(): void {
     if (this.#copy !== undefined) this.disk.restore(this.#copy);
   }
 
-  /** The same store without what was written since it was copied; its boot sequence does not show it. */
+  /** Restores a backup taken during the same process, so the boot sequence does not show the loss. */
   rollBack(committed: number): void {
     if (this.#copy === undefined) return;
     this.disk.mustBeTold = this.#copy.end < committed;
@@ -187,7 +187,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     this.disk.state = this.#copy;
   }
 
-  /** The process finds that its disk cannot be trusted, and ends. */
+  /** Simulates a disk failure: the process marks its store as failed and restarts. */
   poison(): void {
     const life = this.#life;
     if (life?.machine === undefined) return;
@@ -261,7 +261,6 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     }
   }
 
-  /** As its supervisor would have it. */
   #crashAndRestart(): void {
     this.crash(this.#world.random.chance(0.5));
     this.#world.time.plan(1_000, () => this.#life ?? this.start());
@@ -475,7 +474,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     });
   }
 
-  /** To all: here I am. To the controller: whom this node does not hear, and how its log is. */
+  /** Keeps sending heartbeats to all nodes, and reports to the controller. */
   #report(life: Life): void {
     const { time, profile, network, names } = this.#world;
     if (profile.reportMs === undefined) return;

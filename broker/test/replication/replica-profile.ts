@@ -3,7 +3,7 @@ import type { Random } from '../simulation/random.ts';
 import type { CoordinatorFaults } from './model-coordinator.ts';
 import type { NetworkFaults } from './model-network.ts';
 
-export type Misfortune =
+export type Fault =
   | 'crash'
   | 'pause'
   | 'cut one way'
@@ -20,12 +20,12 @@ export type Misfortune =
   | 'move'
   | 'roll back';
 
-/** What one seed is about: how large the cluster is, and which faults it overdoes and leaves out. */
+/** The parameters of one seed: the size of the cluster, its timing, and the weight of each fault. */
 export interface ReplicaProfile {
   readonly nodes: number;
   readonly copies: number;
   readonly minInSync: number;
-  /** `alone`: the first node had the partition to itself until now; the others come to it. */
+  /** How the partition begins: with all its replicas, or `alone` on the first node. */
   readonly birth: 'whole' | 'alone';
   readonly durationMs: number;
   readonly writeEveryMs: number;
@@ -34,10 +34,10 @@ export interface ReplicaProfile {
   readonly diskMs: number;
   readonly controllerMs: number;
   readonly controller: ControllerSettings;
-  /** How often nodes tell the controller what they see; undefined: never. */
+  /** The time between reports to the controller. Undefined turns them off. */
   readonly reportMs: number | undefined;
-  readonly misfortuneMs: number;
-  readonly misfortunes: Readonly<Record<Misfortune, number>>;
+  readonly faultEveryMs: number;
+  readonly faults: Readonly<Record<Fault, number>>;
   readonly network: NetworkFaults;
   readonly coordinator: CoordinatorFaults;
 }
@@ -51,7 +51,7 @@ const shapes = [
   { nodes: 1, copies: 1, minInSync: 1 },
 ];
 
-const calm: ReplicaProfile['misfortunes'] = {
+const calm: ReplicaProfile['faults'] = {
   crash: 0,
   pause: 0,
   'cut one way': 0,
@@ -69,7 +69,7 @@ const calm: ReplicaProfile['misfortunes'] = {
   'roll back': 0,
 };
 
-/** Nothing happens by itself. */
+/** A profile without faults or load. */
 export const calmProfile: ReplicaProfile = {
   ...shapes[0]!,
   birth: 'whole',
@@ -81,8 +81,8 @@ export const calmProfile: ReplicaProfile = {
   controllerMs: 100,
   controller: controllerSettings,
   reportMs: 300,
-  misfortuneMs: 0,
-  misfortunes: calm,
+  faultEveryMs: 0,
+  faults: calm,
   network: { delayMs: 1, lost: 0, doubled: 0, reorders: false },
   coordinator: { delayMs: 1, staleRead: 0, lostAnswer: 0, sessionTimeoutMs: 6_000 },
 };
@@ -108,8 +108,8 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
       suspicionBackoffMs: random.pick([100, 500]),
     },
     reportMs: random.pick([undefined, 300, 700]),
-    misfortuneMs: random.pick([300, 1_000, 3_000]),
-    misfortunes: {
+    faultEveryMs: random.pick([300, 1_000, 3_000]),
+    faults: {
       crash: swarm(),
       pause: swarm(),
       'cut one way': swarm(),
@@ -141,10 +141,10 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
   };
 }
 
-/** Swarms of their own for rules that the general one needs too many seeds to miss. */
+/** Profiles that aim at single rules, where random profiles would need too many seeds to find a bug. */
 export const replicaProfiles = {
   any: (profile: ReplicaProfile): ReplicaProfile => profile,
-  /** Some nodes see some others, and much is asked. */
+  /** Partial network splits, with many confirm rounds. */
   'torn cluster': (profile: ReplicaProfile): ReplicaProfile => ({
     ...profile,
     nodes: 5,
@@ -152,20 +152,20 @@ export const replicaProfiles = {
     minInSync: 3,
     writeEveryMs: 60,
     confirmEveryMs: 15,
-    misfortuneMs: 400,
+    faultEveryMs: 400,
     diskMs: 1,
-    misfortunes: { ...calm, 'cut one way': 4, isolate: 1, mend: 0.5, 'session lost': 1, pause: 0.5, drain: 0.5 },
+    faults: { ...calm, 'cut one way': 4, isolate: 1, mend: 0.5, 'session lost': 1, pause: 0.5, drain: 0.5 },
     network: { ...profile.network, delayMs: 20 },
   }),
-  /** Processes come and go, and what they sent arrives late. */
+  /** Frequent restarts, with messages that arrive late. */
   restarts: (profile: ReplicaProfile): ReplicaProfile => ({
     ...profile,
     writeEveryMs: 60,
-    misfortuneMs: 300,
-    misfortunes: { ...calm, crash: 4, pause: 2, 'session lost': 1, isolate: 0.5, 'cut one way': 1 },
+    faultEveryMs: 300,
+    faults: { ...calm, crash: 4, pause: 2, 'session lost': 1, isolate: 0.5, 'cut one way': 1 },
     network: { ...profile.network, reorders: true, delayMs: 200 },
   }),
-  /** A node that was alone becomes a cluster, and misfortune strikes meanwhile. */
+  /** A standalone node grows into a cluster during faults. */
   grows: (profile: ReplicaProfile): ReplicaProfile => ({
     ...profile,
     nodes: 4,
@@ -173,23 +173,23 @@ export const replicaProfiles = {
     minInSync: 2,
     birth: 'alone',
   }),
-  /** Replicas wander, and are called back. */
+  /** Frequent moves of replicas. */
   moves: (profile: ReplicaProfile): ReplicaProfile => ({
     ...profile,
     nodes: 5,
     copies: 3,
     minInSync: 2,
-    misfortuneMs: 400,
-    misfortunes: { ...calm, move: 3, crash: 0.5, isolate: 0.5, wipe: 0.3, drain: 0.3 },
+    faultEveryMs: 400,
+    faults: { ...calm, move: 3, crash: 0.5, isolate: 0.5, wipe: 0.3, drain: 0.3 },
   }),
-  /** Sessions live on while nodes do not hear each other: only suspicion helps. */
+  /** Nodes lose each other but keep their sessions, so only suspicion can start an election. */
   deaf: (profile: ReplicaProfile): ReplicaProfile => ({
     ...profile,
-    misfortunes: { ...calm, isolate: 3, 'cut one way': 2, pause: 0.5 },
+    faults: { ...calm, isolate: 3, 'cut one way': 2, pause: 0.5 },
     reportMs: 300,
     coordinator: { ...profile.coordinator, sessionTimeoutMs: 6_000 },
   }),
-  /** A follower's disk loses its newest part, and nothing shows it: the leader must (reliability.md §2.4). */
+  /** A follower's disk silently loses its newest entries. The leader must notice (docs/replication.md, rule 23). */
   'old disk': (profile: ReplicaProfile): ReplicaProfile => ({
     ...profile,
     nodes: 3,
@@ -197,7 +197,7 @@ export const replicaProfiles = {
     minInSync: 2,
     birth: 'whole',
     writeEveryMs: 40,
-    misfortunes: { ...calm, 'roll back': 2, prune: 0.3 },
+    faults: { ...calm, 'roll back': 2, prune: 0.3 },
     controller: { ...profile.controller, preferAfterMs: 900_000 },
     reportMs: undefined,
     network: { ...profile.network, lost: 0 },

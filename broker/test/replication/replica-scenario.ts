@@ -7,10 +7,10 @@ import type { ReplicaNode } from './replica-node.ts';
 import { calmProfile, type ReplicaProfile } from './replica-profile.ts';
 import { type CommandRule, ScenarioFault, type ScenarioWorld } from './scenario.ts';
 
-/** So long a story waits for anything. */
+/** The timeout of each wait in a scenario. */
 const patienceMs = 30_000;
 
-/** Stories about the replicas of one partition: nothing happens by chance, and every rule of the checker holds. */
+/** Runs scenarios on the replicas of one partition, without random faults and with all checks. */
 export class ReplicaScenario implements ScenarioWorld {
   readonly trace: string[] = [];
   #cluster: ReplicaCluster | undefined;
@@ -103,7 +103,7 @@ export class ReplicaScenario implements ScenarioWorld {
     return node;
   }
 
-  /** One after the other, with time between them: so it is the same story each time. */
+  /** Acts on the nodes one by one. Time passes in between, which makes the order of events fixed. */
   #each(names: string | undefined, tell: (node: ReplicaNode) => void): void {
     for (const name of names!.split(' ')) {
       tell(this.#node(name));
@@ -135,7 +135,7 @@ export class ReplicaScenario implements ScenarioWorld {
     return this.#node(name).machine?.role;
   }
 
-  /** How much is committed, and how much is there. */
+  /** A node's commit position and log end, as text. */
   #ends(name: string): string {
     const log = this.#node(name).machine?.log;
     return `${log?.committed} ${log?.writeEnd}`;

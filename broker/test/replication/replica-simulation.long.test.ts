@@ -20,7 +20,7 @@ for (const [name, seeds] of Object.entries(seedsOf) as [ReplicaProfileName, numb
   });
 }
 
-test('the same seed is the same run, another seed is another', () => {
+test('the same seed gives the same run, and another seed a different one', () => {
   const hashOf = (seed: number) => new ReplicaSimulation(seed).run().traceHash;
   assert.is(hashOf(7), hashOf(7));
   assert.is.not(hashOf(7), hashOf(8));

@@ -19,10 +19,10 @@ export interface ReplicaReport {
 }
 
 const rowsMax = 400;
-/** After the last misfortune everything must come to rest within this. */
+/** The time in which the cluster must recover after the last fault. */
 const patienceMs = 60_000;
 
-/** A cluster of one partition, out of one seed: storm, healing, rest. Stops at the first violation. */
+/** Runs one seed: faults under load, then recovery, then the final checks. Stops at the first violation. */
 export class ReplicaSimulation {
   readonly profile: ReplicaProfile;
   readonly #seed: number;
@@ -72,7 +72,7 @@ export class ReplicaSimulation {
       const node = this.#someNode();
       if (node !== undefined) this.#cluster.confirm(node);
     });
-    this.#repeat(profile.misfortuneMs, () => this.#misfortune());
+    this.#repeat(profile.faultEveryMs, () => this.#injectFault());
     this.#cluster.runUntil(profile.durationMs);
     this.#isStorm = false;
     this.#heal();
@@ -80,7 +80,7 @@ export class ReplicaSimulation {
     this.#comeToRest();
   }
 
-  /** A planned change of leaders may come at any time, and takes a moment. */
+  /** Checks that the cluster has recovered. Retries if a planned change of leader is in progress. */
   #comeToRest(): void {
     for (let tries = 1; ; tries++) {
       try {
@@ -102,7 +102,7 @@ export class ReplicaSimulation {
     });
   }
 
-  /** A node that thinks it leads; clients know no better. */
+  /** Picks a node that believes it leads. A client could reach any of them. */
   #someNode(): ReplicaNode | undefined {
     const leaders = [...this.#cluster.nodes.values()].filter(
       ({ machine, isPaused }) => machine?.leading !== undefined && !isPaused,
@@ -110,10 +110,10 @@ export class ReplicaSimulation {
     return leaders.length === 0 ? undefined : this.#random.pick(leaders);
   }
 
-  #misfortune(): void {
-    const kind = this.#random.weighted(this.profile.misfortunes);
+  #injectFault(): void {
+    const kind = this.#random.weighted(this.profile.faults);
     const node = this.#random.pick([...this.#cluster.nodes.values()]);
-    if (!this.#cluster.misfortunes.strike(kind, node)) return;
+    if (!this.#cluster.faults.inject(kind, node)) return;
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
     this.#cluster.note(`${kind} ${node.name}`);
   }
@@ -133,7 +133,7 @@ export class ReplicaSimulation {
     this.#repeatHealing();
   }
 
-  /** A node that gave its store up comes back, as its supervisor would have it. */
+  /** Keeps restarting stopped nodes, as a supervisor would. */
   #repeatHealing(): void {
     this.#cluster.time.plan(1_000, () => {
       for (const node of this.#cluster.nodes.values()) if (!node.isUp) node.start();

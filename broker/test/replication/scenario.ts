@@ -1,4 +1,4 @@
-/** A story in short commands, one a line, and under `trace:` what must be seen. Lines that begin with `#` are for readers. */
+/** A scenario file: one command per line, then the expected events under `trace:`. `#` begins a comment line. */
 export interface Scenario {
   readonly commands: readonly ScenarioCommand[];
   readonly trace: readonly string[];
@@ -9,16 +9,16 @@ export interface ScenarioCommand {
   readonly text: string;
 }
 
-/** A pattern such as `cut NODE -> NODE`: words in capitals stand for what is given to `run`. */
+/** A command of scenarios, such as `cut NODE -> NODE`. Words in capitals are the arguments of `run`. */
 export interface CommandRule {
   readonly pattern: string;
   run(...given: string[]): void | Promise<void>;
 }
 
-/** Something that stories can be told of. */
+/** A simulation that scenarios can drive. */
 export interface ScenarioWorld {
   readonly rules: readonly CommandRule[];
-  /** What was seen so far. */
+  /** The events so far. */
   readonly trace: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export function parseScenario(source: string): Scenario {
   return { commands: told.slice(0, border), trace: told.slice(border + 1).map(({ text }) => text) };
 }
 
-/** Rejects with a `ScenarioFault` that says which line is not as it was told. */
+/** Runs a scenario. Rejects with a `ScenarioFault` that names the failed line or shows the different trace. */
 export async function runScenario({ commands, trace }: Scenario, world: ScenarioWorld): Promise<void> {
   const rules = world.rules.map((rule) => ({ rule, expression: expressionOf(rule.pattern) }));
   for (const { line, text } of commands) {
@@ -50,7 +50,7 @@ export async function runScenario({ commands, trace }: Scenario, world: Scenario
 
 const isMatch = ({ match }: { readonly match: RegExpExecArray | null }): boolean => match !== null;
 
-/** `MANY` takes several words, others in capitals take one. */
+/** Compiles a pattern. `MANY` matches several words, and any other word in capitals matches one. */
 function expressionOf(pattern: string): RegExp {
   const words = pattern.split(' ').map((word) => {
     if (word === 'MANY') return '(.+)';

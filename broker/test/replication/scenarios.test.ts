@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { ReplicaScenario } from './replica-scenario.ts';
 import { parseScenario, runScenario, ScenarioFault } from './scenario.ts';
 
-/** The source folder: what is not compiled stays there. */
+/** The scenarios are read from the source tree, because the build does not copy them. */
 const folder = new URL('../../../../broker/test/replication/scenarios/', import.meta.url);
 const files = readdirSync(folder).filter((name) => name.endsWith('.scenario'));
 
@@ -14,11 +14,11 @@ for (const file of files.sort()) {
   });
 }
 
-/** Why it is not as it was told. */
+/** Runs a scenario and returns its failure. */
 const faultOf = (...lines: string[]): Promise<unknown> =>
   runScenario(parseScenario(lines.join('\n')), new ReplicaScenario()).catch((fault: unknown) => fault);
 
-test('a scenario that is not as it was told says where', async () => {
+test('a failed scenario names the line that failed', async () => {
   const birth = ['cluster of 2, 2 copies, 2 in sync', 'start n1 n2', 'wait until n1 serves'];
   assert.match(String(await faultOf(...birth, 'expect leader n2', 'trace:')), /line 4: expect leader n2: it is n1/);
   assert.match(String(await faultOf(...birth, 'dance', 'trace:')), /line 4: nobody understands 'dance'/);
@@ -26,7 +26,7 @@ test('a scenario that is not as it was told says where', async () => {
   assert.match(String(otherTrace), /the trace is another one:\n.*n1 leads/s);
 });
 
-test('a scenario says where its trace begins', () => {
+test('a scenario must have a trace section', () => {
   assert.throws(
     () => parseScenario('start n1'),
     (error: Error) => error instanceof ScenarioFault && /`trace:`/.test(error.message),

@@ -32,7 +32,7 @@ for (let seed = values.from; seed < values.from + values.seeds; seed++) {
   }).run();
   if (values.trace) console.log(report.trace.join('\n'));
   add(report);
-  // One seed in a hundred runs twice: the same seed is the same run.
+  // One seed in a hundred runs twice, to check that runs are deterministic.
   if (seed % 100 === 0) {
     repeated += 1;
     if (new ReplicaSimulation(seed, { change }).run().traceHash !== report.traceHash) {

@@ -8,16 +8,16 @@ export interface WriteQueueOwner {
   readonly time: VirtualTime;
   readonly random: Random;
   readonly diskMs: number;
-  /** The next write of entries does not fit; asked once a write. */
+  /** Whether the next append fails with a full disk. Resets the fault. */
   takeFullDisk(): boolean;
   highWatermark(): number;
-  /** At once, or when the process runs again. */
+  /** Runs a callback now, or when the paused process resumes. */
   whenItRuns(happen: () => void): void;
   written(): void;
   notWritten(): void;
 }
 
-/** What a process has asked its disk to write, one after the other. A crash loses what is not written. */
+/** The pending writes of a process, performed in order. A crash loses them. */
 export class WriteQueue {
   readonly #owner: WriteQueueOwner;
   readonly #writes: Write[] = [];
@@ -43,7 +43,7 @@ export class WriteQueue {
     this.#next();
   }
 
-  /** As it will be when all is written. */
+  /** The row at an offset, pending writes included. */
   rowAt(offset: number): ReplicaRow | undefined {
     return this.#rows.get(offset) ?? this.#owner.disk.state.rows.get(offset);
   }
@@ -76,7 +76,7 @@ export class WriteQueue {
     this.#next();
   }
 
-  /** Also what is asked for before the process hears of it. */
+  /** Fails all pending writes, including those added before a paused process learns of the failure. */
   #refuse(): void {
     this.#isWriting = true;
     this.#owner.whenItRuns(() => {

@@ -33,7 +33,7 @@ export const batch = (baseOffset: number, leaderEpoch = 1, count = 1): RowBatch 
   crcs: Array.from({ length: count }, (_, index) => baseOffset + index),
 });
 
-/** A machine whose writes are on the disk as soon as `disk` is called. */
+/** A replica whose pending writes complete when the test calls `disk`. */
 export class ReplicaRig {
   readonly machine: ReplicaMachine;
   now = 0;
@@ -103,7 +103,7 @@ export const ackFrom = (node: string, end: number, leaderEpoch = 1): PeerMessage
   end,
 });
 
-/** Leads in epoch 1, with `b` beside it; both have the first entry. */
+/** A leader of epoch 1 with follower `b`. Both have the first entry. */
 export function leadingRig(): ReplicaRig {
   const rig = new ReplicaRig('a');
   rig.read();
@@ -114,7 +114,7 @@ export function leadingRig(): ReplicaRig {
   return rig;
 }
 
-/** Follows `a` in epoch 1 and has its first entries. */
+/** A follower of `a` in epoch 1, with this many committed entries. */
 export function followingRig(entries: number): ReplicaRig {
   const rig = new ReplicaRig('b');
   const attempt = helloIn(rig.read()).attempt;

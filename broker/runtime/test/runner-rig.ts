@@ -22,18 +22,18 @@ export const partition = 1;
 type Asked = CommonInput | { readonly type: string };
 type MessageOf<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }>;
 
-/** Does what it is told to with the next input, and remembers all inputs. */
+/** A leader's machine that records its inputs and returns the effects that the test has set. */
 class ScriptedMachine implements LeaderMachine<Asked> {
   readonly nextDeadline = Number.POSITIVE_INFINITY;
   readonly heard: Asked[] = [];
-  /** For the next input. */
+  /** The effects of the next step. */
   effects: PartitionEffect[] = [];
-  /** For the step-down. */
+  /** The effects of the step-down. */
   last: PartitionEffect[] = [];
-  readonly #copy: PartitionLog<GroupFold>;
+  readonly #log: PartitionLog<GroupFold>;
 
-  constructor(copy: PartitionLog<GroupFold>) {
-    this.#copy = copy;
+  constructor(log: PartitionLog<GroupFold>) {
+    this.#log = log;
   }
 
   becomeLeader(): PartitionEffect[] {
@@ -42,7 +42,7 @@ class ScriptedMachine implements LeaderMachine<Asked> {
 
   step(input: Asked): PartitionEffect[] {
     this.heard.push(input);
-    if (input.type === 'committed') this.#copy.advance((input as { end: number }).end, () => {});
+    if (input.type === 'committed') this.#log.advance((input as { end: number }).end, () => {});
     return this.effects.splice(0);
   }
 
@@ -51,13 +51,13 @@ class ScriptedMachine implements LeaderMachine<Asked> {
   }
 }
 
-/** One replica at node `a` of three, with a scripted machine. The record and what the others say come when they are told to. */
-export class OneReplica {
+/** The runner on node `a` of three, with a scripted machine. The test plays the coordinator and the other nodes. */
+export class RunnerRig {
   readonly storage: CapriciousStorage;
   readonly runner: PartitionRunner<Asked, GroupFold, ScriptedMachine>;
   readonly sent: { readonly to: string; readonly message: PeerMessage }[] = [];
   readonly failures: Error[] = [];
-  /** Answers the installations of snapshots, one after the other. */
+  /** One callback for each requested snapshot, which completes its installation. */
   readonly installing: ((log: StoredLog) => void)[] = [];
   readonly #clock = new TestClock();
   readonly #storageId: string;
@@ -67,22 +67,22 @@ export class OneReplica {
     this.storage = storage;
     this.#storageId = storageId;
     const newLog = (stored: StoredLog) => new PartitionLog(new GroupFold(), stored);
-    const newMachine = (copy: PartitionLog<GroupFold>) => new ScriptedMachine(copy);
+    const newMachine = (log: PartitionLog<GroupFold>) => new ScriptedMachine(log);
     this.runner = new PartitionRunner(partition, { newLog, newMachine }, this.#tools());
   }
 
-  /** Over a store that holds these entries, appended in leader epoch 1. */
-  static async open(entries: readonly IEntry[] = []): Promise<OneReplica> {
+  /** Creates a rig whose store holds these entries of epoch 1. */
+  static async open(entries: readonly IEntry[] = []): Promise<RunnerRig> {
     const storage = new CapriciousStorage();
     const { storageId } = await storage.open();
     if (entries.length > 0) await storage.append([{ partition, ...batchOf(0, 1, entries) }]);
-    const one = new OneReplica(storage, storageId);
+    const rig = new RunnerRig(storage, storageId);
     const identity = { node: 'a', storageId, incarnation: 'a-1' };
-    await one.runner.recover(await storage.readState(partition), identity);
-    return one;
+    await rig.runner.recover(await storage.readState(partition), identity);
+    return rig;
   }
 
-  get copy(): PartitionLog<GroupFold> {
+  get log(): PartitionLog<GroupFold> {
     return this.runner.log;
   }
 
@@ -90,7 +90,7 @@ export class OneReplica {
     return this.runner.machine!;
   }
 
-  /** What the coordinator holds now. */
+  /** Passes a new version of the partition's record to the runner. */
   async record(changes: Partial<PartitionRecord>): Promise<void> {
     this.#version += 1;
     const record = {
@@ -115,19 +115,19 @@ export class OneReplica {
     await settled();
   }
 
-  /** `b` has everything below `end`. */
+  /** Lets `b` acknowledge the entries below `end`. */
   async acked(end: number, leaderEpoch: number): Promise<void> {
     await this.hear('b', { type: 'acked', ...memberB, leaderEpoch, incarnation: 'b-1', end } as MessageOf<'acked'>);
   }
 
-  /** Leads, with `b` beside it, and serves. */
+  /** Makes the runner a serving leader, with `b` as follower. */
   async lead(leaderEpoch: number): Promise<void> {
     await this.record({ leaderEpoch });
     await this.meetB(leaderEpoch);
-    await this.acked(this.copy.logEnd, leaderEpoch);
+    await this.acked(this.log.logEnd, leaderEpoch);
   }
 
-  /** `b` says hello, and has as much of the log as was there before this leader epoch. */
+  /** Lets `b` say hello with all entries of earlier epochs. */
   async meetB(leaderEpoch: number): Promise<void> {
     const starts = this.runner.log.epochs.starts.filter((start) => start.leaderEpoch < leaderEpoch);
     const end = this.runner.leading!.startOffset;
@@ -135,7 +135,7 @@ export class OneReplica {
     await this.hear('b', { type: 'hello', ...identity, leaderEpoch, end, starts });
   }
 
-  /** `b` leads, its log equals this one up to `end`, and the first entry of its leader epoch is committed there. */
+  /** Follows `b`, whose log matches up to `end` and who commits its first entry there. */
   async follow(leaderEpoch: number, end: number): Promise<void> {
     await this.hear('b', { type: 'matched', attempt: this.lastSent('hello').attempt, leaderEpoch, end });
     const batches = [batchOf(end, leaderEpoch, [{ epochStart: {}, timestamp: 1 }])];
@@ -148,14 +148,14 @@ export class OneReplica {
     this.runner.tick(this.#clock.now());
   }
 
-  /** For the machine to append next. */
+  /** A batch that the machine can append next. */
   entryAtEnd(): AppendedEntries {
     const [entry] = encodeEntries([{ timestamp: 1, trimmed: { below: 0 } }]);
-    const { logEnd, leaderEpoch } = this.copy;
+    const { logEnd, leaderEpoch } = this.log;
     return { baseOffset: logEnd, leaderEpoch, entries: [entry!], streams: [0] };
   }
 
-  /** Every question whether there is a newer leader that was asked so far is answered: no. */
+  /** Lets `b` answer the newest confirm round. */
   async confirm(leaderEpoch: number): Promise<void> {
     const { round } = this.lastSent('confirm');
     await this.hear('b', { type: 'confirmed', leaderEpoch, round, storageId: memberB.storageId });
@@ -181,7 +181,7 @@ export class OneReplica {
       install: () => new Promise((resolve) => this.installing.push(resolve)),
       onFull: () => {},
       onChange: () => {},
-      onInstalled: () => {},
+      onLoaded: () => {},
     };
   }
 }
@@ -195,7 +195,7 @@ export function batchOf(baseOffset: number, leaderEpoch: number, entries: readon
   return { baseOffset, leaderEpoch, streams: entries.map(() => 0), entries: encoded, crcs };
 }
 
-/** Everything that follows without time passing has happened. */
+/** Waits until all work that needs no timer is done. */
 export function settled(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(() => setImmediate(resolve));

@@ -1,9 +1,9 @@
 import { beginMove } from '../../core/controller/move-replicas.ts';
 import type { ReplicaNode, ReplicaWorld } from './replica-node.ts';
-import type { Misfortune } from './replica-profile.ts';
+import type { Fault } from './replica-profile.ts';
 
-/** What befalls nodes, disks, network and coordinator; most of it ends by itself after a while. */
-export class Misfortunes {
+/** Injects faults into nodes, disks, network and coordinator. Most faults end by themselves. */
+export class FaultInjector {
   readonly #world: ReplicaWorld;
   readonly #nodes: ReadonlyMap<string, ReplicaNode>;
 
@@ -12,8 +12,8 @@ export class Misfortunes {
     this.#nodes = nodes;
   }
 
-  /** Whether it could happen. */
-  strike(kind: Misfortune, node: ReplicaNode): boolean {
+  /** Injects one fault. Returns false if it is not possible now. */
+  inject(kind: Fault, node: ReplicaNode): boolean {
     const others = [...this.#nodes.keys()].filter((name) => name !== node.name);
     const soonMs = this.#world.random.between(10, 8_000);
     switch (kind) {
@@ -70,7 +70,7 @@ export class Misfortunes {
     }
   }
 
-  /** Fewer than `minInSync` stores of members may be lost: more is more than the protocol promises to bear. */
+  /** Destroys a store, within the protocol's guarantee: fewer than `minInSync` members may lose theirs. */
   #loseStore(kind: 'wipe' | 'poison' | 'old copy', node: ReplicaNode): boolean {
     const { inSync, minInSync } = this.#world.coordinator.now.records.get(0)!.record;
     const isLost = (name: string, storageId: string) => {
@@ -78,7 +78,7 @@ export class Misfortunes {
       return name !== node.name && (disk.state.storageId !== storageId || disk.hasLost);
     };
     const lost = inSync.filter((member) => isLost(member.node, member.storageId)).length;
-    // This one may be about to become a member.
+    // This node counts too, because it may be about to become a member.
     if (lost + 1 > minInSync - 1) return false;
     if (kind === 'poison') {
       node.poison();
@@ -108,7 +108,7 @@ export class Misfortunes {
     return true;
   }
 
-  /** Of a member only, while another leads: else nobody could tell. */
+  /** Rolls back a member's disk while another node leads. Without that leader, the loss could not be detected. */
   #rollBack(node: ReplicaNode): boolean {
     const canBeTold = () => {
       const { leader, inSync } = this.#world.coordinator.now.records.get(0)!.record;

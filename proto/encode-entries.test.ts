@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { encodeEntries } from './encode-entries.ts';
 import { Entry } from './log-messages.ts';
 
-test('entries that are kept keep no memory of others', () => {
+test('a kept entry pins no unrelated memory', () => {
   const kept: Uint8Array[] = [];
   for (let timestamp = 1; timestamp <= 1_000; timestamp++) {
     kept.push(...encodeEntries([{ timestamp, message: { payload: Buffer.from('hello') } }]));

@@ -39,7 +39,7 @@ test('HTTP status and exit code tell the same story', () => {
   }
 });
 
-test('what may be retried is a refusal for now, and nothing else is', () => {
+test('exactly the temporary errors are retryable', () => {
   for (const [code, { status, retryable }] of kinds) assert.is(retryable, [429, 503, 504].includes(status), code);
 });
 

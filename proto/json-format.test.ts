@@ -23,7 +23,7 @@ test('only white space changes: digits, escapes and repeated names stay', () => 
   fc.assert(fc.property(jsonText, (json) => assert.is(compactJson(prettyJson(json)), compactJson(json))));
 });
 
-test('what lies deeper than wanted is told by its size', () => {
+test('values below the wanted depth are shown as their size', () => {
   assert.is(prettyJson(order, 1), '{\n  "id": 1,\n  "lines": […2],\n  "ship": {…1}\n}');
   assert.is(prettyJson('{"a":[],"b":"{…3}"}', 1), '{\n  "a": [],\n  "b": "{…3}"\n}');
   assert.equal(['1', '[]', '{"a":1}', order].map(jsonHeight), [0, 0, 1, 3]);

@@ -14,7 +14,7 @@ test('an expression finds what the regular expression finds', () => {
       fc.array(way, { minLength: 1, maxLength: 3 }).map((ways) => ways.join('|')),
       fc.string({ unit: fc.constantFrom('a', 'B', 'c'), maxLength: 9 }),
       (written, name) => {
-        // Without anything that stands in no name it is a text, and a dot is a dot.
+        // With only name characters it is plain text, and a dot is literal.
         fc.pre(/[*|^$]/.test(written));
         assert.is(nameMatcher(written)!(name), new RegExp(written, 'i').test(name), `${written} in ${name}`);
       },
@@ -35,7 +35,7 @@ test('a text is found whatever the case; ! finds all others', () => {
   );
 });
 
-test('what could take long for some name is refused', () => {
+test('expressions that could be slow are refused', () => {
   for (const written of ['(a+)+$', 'a+', '[ab]', 'a{3}', 'a*', 'a b', 'a?', '(?=a)'])
     assert.is(nameMatcher(written), undefined, written);
 });

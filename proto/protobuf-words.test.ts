@@ -6,7 +6,7 @@ import { Entry } from './log-messages.ts';
 import './protobuf-numbers.ts';
 import './protobuf-words.ts';
 
-test('what was written is read, whatever was read before it', () => {
+test('a string decodes correctly whatever the cache holds', () => {
   const text = fc.oneof(
     fc.constantFrom('', 'ann', 'bob', 'application/json', 'é', 'éab'),
     fc.string({ unit: 'grapheme' }),
@@ -26,7 +26,7 @@ test('what was written is read, whatever was read before it', () => {
   );
 });
 
-test('bytes that are no UTF-8 are refused, also where a known text has characters of these codes', () => {
+test('invalid UTF-8 is refused, even if a cached string has the same character codes', () => {
   const read = (bytes: Uint8Array) => protobuf.Reader.create(Buffer.from([bytes.length, ...bytes])).stringVerify();
   for (let code = 0x80; code < 0x100; code++) {
     const text = `${String.fromCharCode(code)}a`;
@@ -35,7 +35,7 @@ test('bytes that are no UTF-8 are refused, also where a known text has character
   }
 });
 
-test('what is cut off is refused', () => {
+test('a truncated string is refused', () => {
   const whole = protobuf.Writer.create().string('a word').uint64(Number.MAX_SAFE_INTEGER).finish();
   for (let length = 0; length < whole.length; length++) {
     const reader = protobuf.Reader.create(whole.subarray(0, length));

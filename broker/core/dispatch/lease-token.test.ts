@@ -17,7 +17,7 @@ const claims = fc
   })
   .map((claim) => ({ ...claim, from: Math.min(claim.from, claim.offset) }));
 
-test('a lease reads back as what it claims', () => {
+test('a token parses back to its claim', () => {
   fc.assert(
     fc.property(claims, (claim) => {
       assert.equal(parseLease(key, formatLease(key, 7, claim)), { partition: 7, claim });
@@ -25,7 +25,7 @@ test('a lease reads back as what it claims', () => {
   );
 });
 
-test('a lease with one character changed is no lease', () => {
+test('a token with one changed character is invalid', () => {
   fc.assert(
     fc.property(claims, fc.nat(), fc.constantFrom(...'0123456789abcxyz.'), (claim, at, character) => {
       const text = formatLease(key, 7, claim);
@@ -36,7 +36,7 @@ test('a lease with one character changed is no lease', () => {
   );
 });
 
-test('a lease of another cluster is no lease, and neither is any other text', () => {
+test('tokens of other clusters and arbitrary texts are invalid', () => {
   const text = formatLease(key, 7, { group: 1, offset: 2, from: 0, size: 3, attempt: 1, leaderEpoch: 1, nonce: 9 });
   assert.is(parseLease({ ...key, k1: [3, 5] }, text), undefined);
   fc.assert(

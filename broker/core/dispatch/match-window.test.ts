@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MatchWindow } from './match-window.ts';
 
-test('each match is taken with the place where its interval begins', () => {
+test('each match comes with the start of its interval', () => {
   const window = new MatchWindow();
   window.add({ from: 3, offsets: [5, 6, 9] });
   assert.equal(window.take(), { offset: 5, from: 3 });
@@ -11,7 +11,7 @@ test('each match is taken with the place where its interval begins', () => {
   assert.is(window.take(), undefined);
 });
 
-test('what is added joins what is left, whether something was taken before or not', () => {
+test('an added run follows the remaining matches', () => {
   const window = new MatchWindow();
   window.add({ from: 0, offsets: [2, 4] });
   window.add({ from: 5, offsets: [7] });
@@ -29,7 +29,7 @@ test('what is added joins what is left, whether something was taken before or no
   );
 });
 
-test('a match begins where its own piece of the index says, though one that ended is missing before it', () => {
+test('an interval starts where its own run says, even if an ended match is missing before it', () => {
   const window = new MatchWindow();
   window.add({ from: 0, offsets: [19] });
   window.add({ from: 26, offsets: [31] });
@@ -37,7 +37,7 @@ test('a match begins where its own piece of the index says, though one that ende
   assert.equal(window.take(), { offset: 31, from: 26 });
 });
 
-test('its end moves on when nothing was found there, never back', () => {
+test('an empty scan advances the end of the window, which never moves back', () => {
   const window = new MatchWindow();
   window.add({ from: 0, offsets: [4] });
   window.nothingBelow(3);

@@ -9,7 +9,7 @@ test('the tag of fifteen bytes is the one that the paper prints', () => {
   assert.equal(sipHash(key, [0x03020100, 0x07060504, 0x0b0a0908, 0x0f0e0d0c]), [0x49be45e5, 0xa129ca61]);
 });
 
-test('the tag of nothing is the one of the reference vectors', () => {
+test('the tag of an empty message equals the reference vector', () => {
   assert.equal(sipHash(key, [0, 0]), [0xdd0e0e31, 0x726fdb47]);
 });
 
@@ -35,7 +35,7 @@ const bits = (value: bigint) => BigInt.asUintN(64, value);
 const whole = ([low, high]: Pair) => bits((BigInt(high) << 32n) | BigInt(low >>> 0));
 const turn = (value: bigint, by: bigint) => bits((value << by) | (value >> (64n - by)));
 
-/** As the paper writes it. */
+/** SipHash with 64-bit arithmetic, as in the paper. */
 function plainSipHash(k0: Pair, k1: Pair, message: readonly Pair[]): Pair {
   let [a, b] = [whole(k0) ^ 0x736f6d6570736575n, whole(k1) ^ 0x646f72616e646f6dn];
   let [c, d] = [whole(k0) ^ 0x6c7967656e657261n, whole(k1) ^ 0x7465646279746573n];

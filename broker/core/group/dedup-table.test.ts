@@ -8,7 +8,7 @@ test('an id is known in its stream until its window ends', () => {
   assert.equal([table.find(1, 'a', 99), table.find(1, 'a', 100), table.find(2, 'a', 60)], [7, undefined, undefined]);
 });
 
-test('the table forgets the first when it is full, and those whose window is over', () => {
+test('the table evicts the oldest id when full, and ids whose window has ended', () => {
   const table = new DedupTable(2);
   for (const [offset, id] of ['a', 'b', 'c'].entries()) table.record({ stream: 1, id, offset, until: 100 + offset }, 1);
   assert.equal(
@@ -19,7 +19,7 @@ test('the table forgets the first when it is full, and those whose window is ove
   assert.is(table.size, 1);
 });
 
-test('a copy knows the same, in the same order', () => {
+test('a restored table has the same ids in the same order', () => {
   const table = new DedupTable(2);
   for (const [offset, id] of ['a', 'b', 'a'].entries()) table.record({ stream: 1, id, offset, until: 100 }, 1);
   const copy = new DedupTable(2);

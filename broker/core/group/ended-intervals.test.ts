@@ -32,7 +32,7 @@ function runs(outcomes: readonly (number | undefined)[]): { from: number; to: nu
   return found;
 }
 
-test('it knows the outcome of every offset, as few intervals as can be', () => {
+test('the set knows the outcome of every offset, and uses as few intervals as possible', () => {
   fc.assert(
     fc.property(steps, (sequence) => {
       const ended = new EndedIntervals();
@@ -67,7 +67,7 @@ test('offsets up to 2^53 are kept exactly', () => {
   assert.is(ended.outcomeAt(2 ** 53 - 1), undefined);
 });
 
-test('what is not an interval or not an outcome is refused', () => {
+test('invalid intervals and outcomes are refused', () => {
   const ended = new EndedIntervals();
   assert.throws(() => ended.add(4, 4, 2), /no interval/);
   assert.throws(() => ended.add(-1, 4, 2), /no interval/);

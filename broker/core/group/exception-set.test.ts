@@ -59,7 +59,7 @@ function assertSame(set: ExceptionSet, naive: Naive): void {
   assert.is(set.firstOffset(), naive.list[0]?.offset);
 }
 
-test('it does what a sorted array of records does', () => {
+test('the set behaves like a sorted array of records', () => {
   fc.assert(
     fc.property(steps, fc.constantFrom(0, 2 ** 52), (sequence, base) => {
       const set = new ExceptionSet();
@@ -75,7 +75,7 @@ test('it does what a sorted array of records does', () => {
   );
 });
 
-test('many are added and removed at once as one by one', () => {
+test('bulk additions and removals equal single ones', () => {
   const offsets = fc.uniqueArray(fc.nat(60), { maxLength: 40 }).map((some) => some.sort((a, b) => a - b));
   fc.assert(
     fc.property(offsets, offsets, offsets, details, (first, more, removed, value) => {
@@ -135,7 +135,7 @@ test('encoding and decoding gives an equal set, whatever the order of insertion'
   );
 });
 
-test('clearing says how much was in it', () => {
+test('clearing returns the count and size of the removed messages', () => {
   const set = new ExceptionSet();
   for (let offset = 0; offset < 100; offset++) set.add(offset, { attempts: 2, size: 10, at: 0 });
   assert.equal(set.clear(), { count: 100, bytes: 1000 });

@@ -28,7 +28,7 @@ function assertDue(set: ExpirySet, list: readonly Expiry[], { now, max }: { now:
   if (looksAtAll) assert.is(set.nextAt, Math.min(...list.map(({ at }) => at)));
 }
 
-test('it holds what was added and not removed, and knows what is due, as a plain list does', () => {
+test('the set agrees with a plain list about its members and which are due', () => {
   fc.assert(
     fc.property(steps, (sequence) => {
       const set = new ExpirySet();

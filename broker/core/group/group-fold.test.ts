@@ -8,8 +8,8 @@ import { GroupFold } from './group-fold.ts';
 import { unpackOffsets } from './offset-pack.ts';
 
 /*
- * Random logs, written by a naive leader that knows plain arrays only, are folded by the core and by the model; whatever
- * can be asked of the fold must be what the arrays say.
+ * A naive leader writes random logs. The real fold and a model of plain arrays both apply them, and must give the same
+ * answer to every question.
  */
 
 const QUEUES = 3;
@@ -165,7 +165,7 @@ class NaiveLeader {
     this.#append({ [entry]: { group: queue.id, offsets: messages.map(({ offset }) => offset), expiresAt } });
   }
 
-  /** Through the bytes, as the real log goes. */
+  /** Encodes and decodes the entry, as the real log does. */
   #append(body: IEntry): void {
     const entry = Entry.decode(Entry.encode({ timestamp: this.#now, ...body }).finish());
     this.partition.apply(this.log.length, entry);
@@ -262,7 +262,7 @@ interface SavedCheckpoint {
   readonly parts: ReadonlyMap<number, Uint8Array>;
 }
 
-/** What a store would hold: parts of groups as they changed, index blocks. */
+/** A model of the store: checkpoint parts and index blocks. */
 class NaiveStore {
   checkpoint: SavedCheckpoint | undefined;
   readonly #parts = new Map<number, Uint8Array>();
@@ -336,7 +336,7 @@ function restore(saved: SavedCheckpoint, log: readonly IEntry[]): GroupFold {
   return folded;
 }
 
-/** Log, model, fold and store that go along, one operation after the other. */
+/** Applies each operation to a log, the model, the fold and a store. */
 class Run {
   readonly leader = new NaiveLeader();
   readonly folded = new GroupFold();
@@ -363,7 +363,7 @@ class Run {
   }
 }
 
-test('whatever the log says, counts, states, attempts and order are those of plain arrays: every message counts once', () => {
+test('for any log, counts, states, attempts and order match the model', () => {
   fc.assert(
     fc.property(operations, (sequence) => {
       const run = new Run();

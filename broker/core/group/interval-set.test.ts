@@ -18,7 +18,7 @@ function runs(settled: readonly boolean[]): [number, number][] {
   return found;
 }
 
-/** Adds what is free to both; what overlaps must be refused and leave the set as it was. */
+/** Adds intervals to the set and the model. An overlapping interval must be refused and change nothing. */
 function build(base: number, wanted: readonly (readonly [number, number])[]): { set: IntervalSet; settled: boolean[] } {
   const set = new IntervalSet();
   const settled = new Array<boolean>(SPACE + 20).fill(false);
@@ -34,7 +34,7 @@ function build(base: number, wanted: readonly (readonly [number, number])[]): { 
   return { set, settled };
 }
 
-test('it holds exactly the offsets added, as merged intervals', () => {
+test('the set holds exactly the added offsets, as merged intervals', () => {
   fc.assert(
     fc.property(intervals, fc.constantFrom(0, 2 ** 52), (wanted, base) => {
       const { set, settled } = build(base, wanted);
@@ -108,7 +108,7 @@ test('bytes that end early are refused', () => {
   assert.throws(() => IntervalSet.decode(set.encode().subarray(0, 3)), /ends early/);
 });
 
-test('what is not an interval of offsets is refused', () => {
+test('an invalid interval is refused', () => {
   const set = new IntervalSet();
   for (const [from, to] of [
     [5, 5],
@@ -133,7 +133,7 @@ test('acked in order, 31 queues that share a log keep one interval', () => {
   assert.is(set.size, 1);
 });
 
-test('clearing empties it, and it can be filled again', () => {
+test('a cleared set is empty and can be filled again', () => {
   const set = new IntervalSet();
   for (let offset = 0; offset < 100; offset++) set.add(offset * 3, offset * 3 + 1);
   set.clear();

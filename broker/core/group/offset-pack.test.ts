@@ -7,7 +7,7 @@ const ascending = fc
   .uniqueArray(fc.oneof(fc.nat(300), fc.maxSafeNat()), { maxLength: 100 })
   .map((offsets) => offsets.sort((a, b) => a - b));
 
-test('what was packed comes out again', () => {
+test('packed offsets unpack unchanged', () => {
   fc.assert(
     fc.property(ascending, (offsets) => {
       assert.equal(unpackOffsets(packOffsets(offsets)), offsets);
@@ -38,7 +38,7 @@ test('offsets that do not ascend are refused', () => {
   assert.throws(() => packOffsets([2 ** 53]), /does not ascend/);
 });
 
-test('bytes that are cut, or no number, are refused', () => {
+test('truncated or invalid bytes are refused', () => {
   assert.throws(() => unpackOffsets(packOffsets([1000]).subarray(0, 1)), /ends early/);
   assert.throws(() => unpackOffsets(new Uint8Array(9).fill(0xff)), /too long/);
 });

@@ -17,7 +17,7 @@ function foldOf(...entries: readonly IEntry[]): GroupFold {
 
 const sealOf = (fold: GroupFold) => fold.groups.get(queue)?.seal;
 
-/** What a checkpoint brings back. */
+/** The fold as restored from its checkpoint. */
 function restored(fold: GroupFold): GroupFold {
   const other = new GroupFold();
   const parts = fold.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));
@@ -25,7 +25,7 @@ function restored(fold: GroupFold): GroupFold {
   return other;
 }
 
-test('a seal is known with the definition that it names, and since when, also from a checkpoint', () => {
+test('a seal keeps its definition offset and date, also in a checkpoint', () => {
   const fold = foldOf(defined(3), sealed(3));
   assert.equal(sealOf(fold), { definedAt: 3, at: 50 });
   const again = restored(fold);
@@ -52,7 +52,7 @@ test('a seal of a queue that has a newer definition is void', () => {
   assert.is(fold.sealed.size, 0);
 });
 
-test('of two seals the one that names the newer definition stands', () => {
+test('of two seals, the one for the newer definition wins', () => {
   for (const both of [
     [3, 7],
     [7, 3],
@@ -63,7 +63,7 @@ test('of two seals the one that names the newer definition stands', () => {
   }
 });
 
-test('the seal goes with the queue', () => {
+test('removing a queue removes its seal', () => {
   const fold = foldOf(defined(3), sealed(3), { groupRemoved: { id: queue, catalogOffset: 9 } });
   assert.is(fold.sealed.size, 0);
 });

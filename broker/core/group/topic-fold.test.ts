@@ -39,7 +39,7 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
   { maxLength: 60 },
 );
 
-/** By definition: what a filter matches. */
+/** A naive reference implementation of filter matching. */
 function isMatch(filter: readonly string[], address: readonly string[]): boolean {
   const [first, ...rest] = filter;
   if (first === undefined) return address.length === 0;
@@ -64,7 +64,7 @@ interface Reader {
   end: number;
 }
 
-/** A log of two topics and their subscriptions, and what plain arrays say it means. */
+/** A log with two topics and their subscriptions, and a model of it in plain arrays. */
 class NaiveTopics {
   readonly log: IEntry[] = [];
   readonly messages: Published[] = [];
@@ -180,7 +180,7 @@ test('a row stays while its topic or a subscription it reached needs it', () => 
   );
 });
 
-test('what lies between messages that a subscription gives back, or buries, counts for the next look at shared rows', () => {
+test('offsets between returned or dead messages of a subscription count towards the next sweep of shared rows', () => {
   const naive = new NaiveTopics();
   naive.carryOut({ kind: 'subscribe', filter: 0 });
   for (let i = 0; i < 6; i++) naive.carryOut({ kind: 'publish', topic: 0, path: 0, size: 1 });
@@ -189,7 +189,7 @@ test('what lies between messages that a subscription gives back, or buries, coun
   const [first] = naive.messages as [Published];
   const end = naive.log.length;
   Object.assign(fold.garbage, { floor: end, sharedEnded: 0 });
-  // As of one that was not given the first two, and cannot tell yet.
+  // Like a subscription whose fill skipped the first two messages.
   const returned = { offset: first.offset + 2, attempts: 1, size: 1 };
   fold.apply(end, { returned: { group: id, intervals: [first.offset, first.offset + 3], messages: [returned] } });
   assert.is(fold.garbage.sharedEnded, 3);
@@ -225,7 +225,7 @@ test('a checkpoint and the entries after it give the same hash and the same matc
   );
 });
 
-test('what a topic keeps ends by age and by bytes, and what was published last ends too', () => {
+test('a topic is trimmed by age and by bytes, including its newest message', () => {
   const fold = new GroupFold();
   fold.apply(0, { topicDefined: { id: 1, name: 't', options: { retentionMs: 6_400, retentionBytes: 640 } } });
   for (let offset = 1; offset <= 100; offset++) {
@@ -245,7 +245,7 @@ test('what a topic keeps ends by age and by bytes, and what was published last e
   assert.is(topic.trimBelow(1e12), undefined);
 });
 
-test('nothing that is within a retention that was shortened is trimmed', () => {
+test('a shortened retention trims no message that is still within it', () => {
   const fold = new GroupFold();
   const week = 7 * 24 * 3_600_000;
   fold.apply(0, { topicDefined: { id: 1, name: 't', options: { retentionMs: week, retentionBytes: 1e9 } } });

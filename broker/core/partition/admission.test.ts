@@ -31,7 +31,7 @@ const ways: readonly (readonly [string, Producer | undefined, string])[] = [
 ];
 
 for (const [name, by, dedupId] of ways) {
-  test(`with ${name}, what the leader before has appended and kept is found by the next one`, () => {
+  test(`with ${name}, a new leader recognises messages that the previous leader stored`, () => {
     const leader = new OneQueueLeader({ dedupWindowMs: 60_000 });
     leader.slowDown();
     publish(leader, by, [0, 1], dedupId);
@@ -43,7 +43,7 @@ for (const [name, by, dedupId] of ways) {
     assert.is(leader.group.accepted, 2);
   });
 
-  test(`with ${name}, what was lost with its leader is taken as new, behind what was kept of it`, () => {
+  test(`with ${name}, messages lost in a failover are accepted as new, after the stored ones`, () => {
     const leader = new OneQueueLeader({ dedupWindowMs: 60_000 });
     leader.slowDown();
     publish(leader, by, [0, 1, 2], dedupId);
@@ -54,7 +54,7 @@ for (const [name, by, dedupId] of ways) {
   });
 }
 
-test('a partition whose followers do not keep up takes no more than it can hold, and goes on when they have', () => {
+test('a partition refuses sends while its followers lag too far, and resumes when they catch up', () => {
   const leader = new OneQueueLeader();
   const payload = new Uint8Array(1024 * 1024);
   const messages = [{ message: { stream: leader.group.id, payload }, sequence: 0 }];
@@ -68,7 +68,7 @@ test('a partition whose followers do not keep up takes no more than it can hold,
   assert.type(offsets(leader)[0], 'number');
 });
 
-test('the next leader knows a gap, and a producer that nobody has seen, for what they are', () => {
+test('a new leader detects sequence gaps and unknown producers', () => {
   const leader = new OneQueueLeader();
   publish(leader, producer, [0, 1]);
   leader.failOver();
@@ -86,7 +86,7 @@ test('a key that was used for something else is refused by the next leader, too'
   assert.equal(offsets(leader), ['idempotency_key_reused']);
 });
 
-test('a producer whose first request was lost begins anew, and one that goes on without it is refused', () => {
+test('a producer whose first request was lost must restart at sequence 0', () => {
   const leader = new OneQueueLeader();
   leader.slowDown();
   publish(leader, producer, [0, 1]);
@@ -97,7 +97,7 @@ test('a producer whose first request was lost begins anew, and one that goes on 
   assert.equal(duplicates(leader), [false, false]);
 });
 
-test('a producer that retries until it is answered has each message in the log once, in order, where it was told', () => {
+test('a retrying producer has each message in the log once, in order, at the offset of its receipt', () => {
   const way = fc.constantFrom(producer, oneShot);
   const fates = fc.array(
     fc.record({ count: fc.integer({ min: 1, max: 4 }), kept: fc.array(fc.nat(5), { maxLength: 3 }) }),

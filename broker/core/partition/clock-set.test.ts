@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
-/** More than any span here, and less than the time that the leader begins with. */
+/** The clock jump: longer than any timer here, and shorter than the leader's start date. */
 const farMs = 900_000;
 
 for (const [where, byMs] of [
@@ -21,7 +21,7 @@ for (const [where, byMs] of [
     assert.is(leader.group.returned.count, 1);
   });
 
-  test(`a lease that is being settled goes on as before when that is not stored and the clock was set ${where}`, () => {
+  test(`a lease keeps its length if its settlement is not stored and the clock was set ${where}`, () => {
     const leader = new OneQueueLeader({ leaseMs: 30_000 });
     const grants = leader.lease(1);
     leader.slowDown();
@@ -83,7 +83,7 @@ test('a message with a date of its own comes at that date by the corrected clock
   assert.equal(offsetsOf(leader.receive(1)).length, 1);
 });
 
-test('messages go on to expire after the clock was set back', () => {
+test('messages still expire after the clock was set back', () => {
   const leader = new OneQueueLeader();
   leader.send({ ttlMs: 1_000 });
   leader.pass(5_000);

@@ -29,7 +29,7 @@ test('an id is remembered for the window of its queue, also by the next leader, 
   assert.is(leader.group.accepted, 2);
 });
 
-test('without a window ids are not looked at', () => {
+test('dedup ids are ignored when the window is 0', () => {
   const leader = new OneQueueLeader({ dedupWindowMs: 0 });
   leader.send({ dedupId: 'a' }, { dedupId: 'a' });
   leader.send({ dedupId: 'a' });

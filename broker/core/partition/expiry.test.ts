@@ -2,12 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
-/** A sweep comes after so long at most. */
+/** The longest time until the next sweep. */
 const sweepMs = 10_000;
 
 const countsOf = ({ group }: OneQueueLeader) => ({ live: group.live, expired: group.expired, dead: group.dead.count });
 
-test('a message is not handed out when its time is over, and one that has none of its own stays', () => {
+test('an expired message is not delivered, and a message without a time to live stays', () => {
   const leader = new OneQueueLeader();
   leader.send({ ttlMs: 500 }, {}, { ttlMs: 501 });
   leader.now += 500;
@@ -15,7 +15,7 @@ test('a message is not handed out when its time is over, and one that has none o
   assert.equal(countsOf(leader), { live: 2, expired: 1, dead: 0 });
 });
 
-test('what nobody wants expires all the same, wherever it stands in the queue', () => {
+test('messages expire without a consumer, anywhere in the queue', () => {
   const leader = new OneQueueLeader();
   leader.send({}, { ttlMs: 2_000 }, { ttlMs: 60_000 }, { ttlMs: 3_000 });
   leader.pass(1_999);
@@ -27,14 +27,14 @@ test('what nobody wants expires all the same, wherever it stands in the queue', 
   assert.equal(countsOf(leader), { live: 1, expired: 3, dead: 0 });
 });
 
-test('the time to live of a queue holds for messages without one, and is the limit of the others', () => {
+test('the time to live of a queue applies to messages without one, and caps the others', () => {
   const leader = new OneQueueLeader({ ttlMs: 5_000 });
   leader.send({}, { ttlMs: 60_000 }, { ttlMs: 1_000 });
   leader.pass(1_000 + sweepMs);
   assert.equal(countsOf(leader), { live: 0, expired: 3, dead: 0 });
 });
 
-test('a queue of many expires from its head, and is looked at when the next is due', () => {
+test('a long queue expires from its head, and is checked again when the next message is due', () => {
   const leader = new OneQueueLeader({ ttlMs: 5_000 });
   leader.send(...Array.from({ length: 250 }, () => ({})));
   leader.pass(4_000);
@@ -47,7 +47,7 @@ test('a queue of many expires from its head, and is looked at when the next is d
   assert.ok(ends.length <= 4, `${ends.length} entries for 251 messages`);
 });
 
-test('a shorter time to live holds for what waits already', () => {
+test('a shortened time to live applies to waiting messages', () => {
   const leader = new OneQueueLeader();
   leader.send({}, {});
   leader.define({ ttlMs: 1_000 });
@@ -55,7 +55,7 @@ test('a shorter time to live holds for what waits already', () => {
   assert.equal(countsOf(leader), { live: 0, expired: 2, dead: 0 });
 });
 
-test('who was given a message in time may settle it after its deadline; given back it is over', () => {
+test('a leased message can be settled after its deadline, but expires if it is returned', () => {
   const leader = new OneQueueLeader({ leaseMs: 100_000 });
   leader.send({ ttlMs: 500 }, { ttlMs: 500 });
   const [kept, back] = leader.receive(2);
@@ -67,7 +67,7 @@ test('who was given a message in time may settle it after its deadline; given ba
   assert.equal(countsOf(leader), { live: 0, expired: 1, dead: 0 });
 });
 
-test('what is scheduled expires before it is due when it was put off beyond its deadline', () => {
+test('a message that is delayed beyond its deadline expires before it is due', () => {
   const leader = new OneQueueLeader();
   leader.send({ ttlMs: 2_000 });
   leader.settle(leader.receive(1), { kind: 'nack', delayMs: 60_000, error: '' });
@@ -94,7 +94,7 @@ test('a message that would expire before it is due is refused, whoever sets the 
   assert.equal(strict.send({ dueAt: strict.now + 1_000 }), refused);
 });
 
-test('a queue may make dead letters of what expires; redriven, they live anew', () => {
+test('expired messages can become dead letters, and a redrive gives them a new deadline', () => {
   const leader = new OneQueueLeader({ ttlMs: 2_000, deadOnExpiry: true });
   leader.send({}, { ttlMs: 1_000 });
   leader.pass(2_000 + sweepMs);
@@ -115,7 +115,7 @@ test('a queue may make dead letters of what expires; redriven, they live anew', 
   assert.equal(countsOf(leader), { live: 0, expired: 0, dead: 2 });
 });
 
-test('a new leader ends what expired, and what expires later', () => {
+test('a new leader expires overdue messages, and later ones on time', () => {
   const leader = new OneQueueLeader();
   leader.send({}, { ttlMs: 2_000 }, { ttlMs: 30_000 });
   leader.now += 5_000;

@@ -31,7 +31,7 @@ function withTopic(messages: number): TestLeader {
   return leader;
 }
 
-test('many subscriptions that are filled at once, in slices smaller than their number, all come to an end', () => {
+test('many parallel fills all finish, even if a slice has fewer rows than there are fills', () => {
   const leader = withTopic(20);
   const ids = [11, 12, 13, 14, 15];
   for (const id of ids) leader.request(applyOne({ type: 'define', definition: { ...subscription, id } }));
@@ -48,7 +48,7 @@ test('many subscriptions that are filled at once, in slices smaller than their n
   );
 });
 
-test('a slice that found no room is tried again later, and what it held is given once', () => {
+test('a slice that the store refused is retried later, and its messages are added once', () => {
   const leader = withTopic(3);
   leader.request(applyOne({ type: 'define', definition: subscription }));
   leader.store();
@@ -64,7 +64,7 @@ test('a slice that found no room is tried again later, and what it held is given
   assert.equal([groupOf(leader)?.accepted, groupOf(leader)?.fillFrom], [3, undefined]);
 });
 
-test('what was published while a slice was read is in it, and what follows reaches the subscription by itself', () => {
+test('a fill includes messages published during its read, and later ones arrive directly', () => {
   const leader = withTopic(2);
   leader.request(applyOne({ type: 'define', definition: subscription }));
   leader.store();
@@ -75,7 +75,7 @@ test('what was published while a slice was read is in it, and what follows reach
   assert.is(groupOf(leader)?.accepted, 4);
 });
 
-test('what a topic is being trimmed of is not given: its row may go at any time', () => {
+test('a fill skips messages that an uncommitted trim removes', () => {
   const leader = withTopic(2);
   leader.request(applyOne({ type: 'define', definition: subscription }));
   leader.now += 2_000;
@@ -112,7 +112,7 @@ function purge(leader: TestLeader): { count?: number } {
 }
 const kept = (leader: TestLeader) => leader.fold.topics.get(topic.id)?.kept;
 
-test('a purge of a topic takes what is on its way to the disk, too, and leaves what comes after it', () => {
+test('a topic purge includes uncommitted messages, and keeps later ones', () => {
   const leader = withTopic(2);
   publish(leader);
   const first = purge(leader);
@@ -122,7 +122,7 @@ test('a purge of a topic takes what is on its way to the disk, too, and leaves w
   assert.equal([first.count, kept(leader)], [3, 1]);
 });
 
-test('a purge of a topic waits for one before it, and says what it took itself', () => {
+test('a topic purge waits for the previous one, and reports its own count', () => {
   const leader = withTopic(2);
   const first = purge(leader);
   publish(leader);
@@ -133,7 +133,7 @@ test('a purge of a topic waits for one before it, and says what it took itself',
   assert.equal([first.count, second.count, third.count, kept(leader)], [2, 1, 0, 0]);
 });
 
-test('a purge of a topic that found no room is refused, and the next one works', () => {
+test('a topic purge fails on a full disk, and the next one works', () => {
   const leader = withTopic(2);
   const first = purge(leader);
   leader.refuse();
@@ -143,7 +143,7 @@ test('a purge of a topic that found no room is refused, and the next one works',
   assert.equal([second.count, kept(leader)], [2, 0]);
 });
 
-test('a subscription that is being filled gets what it was promised before its topic is purged, the next one nothing', () => {
+test('a topic purge waits for a running fill, and a later subscription gets nothing', () => {
   const leader = withTopic(4);
   leader.request(applyOne({ type: 'define', definition: subscription }));
   leader.store();

@@ -16,7 +16,7 @@ function saidBy(value: ReplyValue | undefined): string[] {
   return value.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome));
 }
 
-/** A leader that has leased so many, and handed over to the next one, after `between`. */
+/** Leases messages, begins a hand-over, runs `between` and starts the next leader. */
 function handedOver(leased: number, between: (leader: OneQueueLeader, grants: readonly Grant[]) => void = () => {}) {
   const leader = new OneQueueLeader();
   const grants = leader.lease(leased);
@@ -26,7 +26,7 @@ function handedOver(leased: number, between: (leader: OneQueueLeader, grants: re
   return { leader, grants };
 }
 
-test('after a planned change of the leader nothing is redelivered before its deadline, and what runs out then is an attempt', () => {
+test('after a hand-over, leases last until their deadline and then count an attempt', () => {
   const { leader, grants } = handedOver(2);
   leader.send({});
   assert.equal(saidBy(leader.settle(leader.receive(9), ack)), ['acked'], 'what nobody holds');
@@ -41,7 +41,7 @@ test('after a planned change of the leader nothing is redelivered before its dea
   );
 });
 
-test('tokens stay good: the next leader settles and extends what it has adopted', () => {
+test('the next leader settles and extends adopted leases', () => {
   const wanted: readonly (readonly [SettleAction, string, number])[] = [
     [ack, 'acked', 0],
     [nack, 'returned', 1],
@@ -58,7 +58,7 @@ test('tokens stay good: the next leader settles and extends what it has adopted'
   }
 });
 
-test('the leader that goes grants and extends no more, and settles until the end', () => {
+test('during a hand-over the leader still settles leases, but does not grant or extend them', () => {
   const { leader, grants } = handedOver(2, (before, given) => {
     before.send({});
     assert.equal(before.receive(9), []);
@@ -73,7 +73,7 @@ test('the leader that goes grants and extends no more, and settles until the end
   assert.equal(saidBy(leader.settle(grants, ack)), ['stale_lease', 'stale_lease']);
 });
 
-test('a hand-over that is called off leaves a leader that grants, and nothing to a later one', () => {
+test('after a cancelled hand-over the leader grants again, and a later leader adopts nothing', () => {
   const leader = new OneQueueLeader();
   const grants = leader.lease(1);
   leader.send({});
@@ -100,7 +100,7 @@ test('a leader that nobody replaces grants again', () => {
   assert.is(leader.receive(9).length, 2);
 });
 
-test('who waits at a leader that had nothing to write down, and stays, is served then', () => {
+test('waiting consumers are served when a hand-over without leases times out', () => {
   const leader = new OneQueueLeader();
   assert.equal(leader.ask({ type: 'handOver' }), { type: 'done', count: 0 });
   leader.send({});
@@ -111,7 +111,7 @@ test('who waits at a leader that had nothing to write down, and stays, is served
   assert.is(leader.answer?.type, 'received');
 });
 
-test('a hand-over that was not stored is called off', () => {
+test('a hand-over that was not stored is cancelled', () => {
   const leader = new OneQueueLeader();
   leader.lease(1);
   leader.slowDown();
@@ -122,7 +122,7 @@ test('a hand-over that was not stored is called off', () => {
   assert.is(leader.receive(1).length, 1);
 });
 
-test('what is purged after the hand-over is held by nobody', () => {
+test('leases of messages purged after the hand-over are not adopted', () => {
   const { leader, grants } = handedOver(2, (before) => {
     before.ask({ type: 'purge', group: 1, scope: 'all', by: 'u' });
   });
@@ -132,7 +132,7 @@ test('what is purged after the hand-over is held by nobody', () => {
   assert.equal(leader.receive(9), []);
 });
 
-test('what is redriven after the hand-over is held by nobody, and all else by whoever has it', () => {
+test('leases of messages redriven after the hand-over are not adopted, and the others are', () => {
   const { leader, grants } = handedOver(2, (before, given) => {
     before.reject(given.slice(0, 1));
     before.redrive();
@@ -175,7 +175,7 @@ const deeds: readonly Deed[] = [
   (leader) => leader.pass(400),
 ];
 
-test('a fold restored from its parts knows what is left and inherited, and the same of every message', () => {
+test('a checkpoint preserves handed-over and adopted leases', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(deeds.length - 1), { maxLength: 40 }), (chosen) => {
       const leader = new OneQueueLeader();

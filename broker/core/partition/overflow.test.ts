@@ -8,7 +8,7 @@ const ack = { kind: 'ack' } as const;
 const release = { kind: 'release' } as const;
 const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 
-/** What became of each message that was sent: its offset, or why it was refused. */
+/** The offset or the refusal code of each sent message. */
 function outcomesOf(value: ReturnType<OneQueueLeader['send']> | undefined): (number | string)[] {
   const outcomes = value?.type === 'published' ? value.outcomes : [];
   return outcomes.map((outcome) => ('offset' in outcome ? outcome.offset : outcome.refused));
@@ -19,7 +19,7 @@ const dropped = ({ group }: OneQueueLeader) => group.dropped[0];
 const drops = ({ log }: OneQueueLeader) =>
   log.filter(({ settled }) => settled?.outcome === Outcome.DROPPED_OVERFLOW).map(({ settled }) => settled!);
 
-test('a queue that is full refuses what comes, message by message, and takes it again when there is room', () => {
+test('a full queue refuses each further message until it has space again', () => {
   const leader = new OneQueueLeader({ maxLength: 3 });
   const outcomes = outcomesOf(leader.send(...some(5)));
   assert.equal(outcomes.slice(3), ['queue_full', 'queue_full']);
@@ -29,7 +29,7 @@ test('a queue that is full refuses what comes, message by message, and takes it 
   assert.equal(outcomesOf(leader.send({})), ['queue_full']);
 });
 
-test('what is leased, scheduled or given back takes room, and dead letters do not', () => {
+test('leased, scheduled and returned messages count towards the limit, and dead letters do not', () => {
   const leader = new OneQueueLeader({ maxLength: 3 });
   leader.send({}, {}, { dueAt: leader.now + 5_000 });
   const [first, second] = leader.receive(2);
@@ -39,14 +39,14 @@ test('what is leased, scheduled or given back takes room, and dead letters do no
   assert.is(typeof outcomesOf(leader.send({}))[0], 'number');
 });
 
-test('bytes are counted exactly, and a message larger than all of them is too large whatever waits', () => {
+test('bytes are counted exactly, and a message above maxBytes is always too large', () => {
   const leader = new OneQueueLeader({ maxBytes: 25 });
   const outcomes = outcomesOf(leader.send({}, { size: 16 }, { size: 15 }, { size: 26 }));
   assert.equal([outcomes[1], outcomes[3]], ['queue_full', 'payload_too_large']);
   assert.is(leader.group.liveBytes, 25);
 });
 
-test('what is appended and not stored yet takes room, and gives it back when it was not stored', () => {
+test('uncommitted messages count towards the limit until they are rolled back', () => {
   const leader = new OneQueueLeader({ maxLength: 3 });
   leader.slowDown();
   leader.send(...some(2));
@@ -62,7 +62,7 @@ test('what is appended and not stored yet takes room, and gives it back when it 
   assert.is(live(leader), 3);
 });
 
-test('the oldest go when more comes, in one entry a batch, and no commit leaves too much behind', () => {
+test('the oldest messages are dropped with one entry per batch, and no commit exceeds the limit', () => {
   const leader = new OneQueueLeader({ maxLength: 3, dropOldest: true });
   const [first] = outcomesOf(leader.send(...some(2)));
   leader.slowDown();
@@ -75,7 +75,7 @@ test('the oldest go when more comes, in one entry a batch, and no commit leaves 
   assert.equal(offsetsOf(leader.receive(9)), newest);
 });
 
-test('what is leased never goes; beside it the newest stays', () => {
+test('leased messages and the newest message are never dropped', () => {
   const leader = new OneQueueLeader({ maxLength: 3, dropOldest: true });
   const leased = leader.lease(3);
   const [, newest] = outcomesOf(leader.send({}, {}));
@@ -84,7 +84,7 @@ test('what is leased never goes; beside it the newest stays', () => {
   assert.equal(leader.settle(leased, ack), { type: 'settled', outcomes: some(3).map(() => ({ outcome: 'acked' })) });
 });
 
-test('a lease that is given up while there is too much makes its message the oldest', () => {
+test('a message that is released while the queue is over its limit is dropped first', () => {
   for (const action of [release, nack]) {
     const leader = new OneQueueLeader({ maxLength: 3, dropOldest: true });
     const leased = leader.lease(3);
@@ -95,7 +95,7 @@ test('a lease that is given up while there is too much makes its message the old
   }
 });
 
-test('the oldest is the one with the smallest offset, given back or not; scheduled ones go last', () => {
+test('messages are dropped in offset order, returned or not, and scheduled ones last', () => {
   const leader = new OneQueueLeader({ maxLength: 4, dropOldest: true });
   const [scheduled, second, third] = outcomesOf(leader.send({ dueAt: leader.now + 60_000 }, {}, {}, {})).map(Number);
   leader.settle(leader.receive(2).slice(1), nack);
@@ -111,7 +111,7 @@ test('the oldest is the one with the smallest offset, given back or not; schedul
   assert.is(live(leader), 1);
 });
 
-test('a scheduled message that was the newest goes when another one comes', () => {
+test('a scheduled message can be dropped once it is no longer the newest', () => {
   const leader = new OneQueueLeader({ maxLength: 1, dropOldest: true });
   leader.send({});
   leader.receive(1);
@@ -129,7 +129,7 @@ test('scheduled messages of one batch are no way around the limit', () => {
   assert.is(leader.receive(9).length, 2);
 });
 
-test('a smaller limit holds at once where the oldest go, and for what comes where it is refused', () => {
+test('a lowered limit drops messages at once with drop-oldest, and refuses new ones with reject', () => {
   const leader = new OneQueueLeader();
   leader.send(...some(3_000));
   leader.define({ maxLength: 2 });
@@ -140,7 +140,7 @@ test('a smaller limit holds at once where the oldest go, and for what comes wher
   assert.is(outcomesOf(leader.send(...some(30))).filter((one) => typeof one === 'number').length, 30);
 });
 
-test('in bytes as many go as needed, and the counts stay exact over a restart', () => {
+test('maxBytes drops as many messages as needed, and the counts survive a restart', () => {
   const leader = new OneQueueLeader({ maxBytes: 100, dropOldest: true });
   leader.send(...some(10));
   leader.send({ size: 95 });
@@ -150,7 +150,7 @@ test('in bytes as many go as needed, and the counts stay exact over a restart', 
   assert.equal([live(leader), leader.group.liveBytes, dropped(leader)], [2, 10, 11]);
 });
 
-test('what was to go stays when the entry that says so is not stored', () => {
+test('messages stay if the entry that drops them is not stored', () => {
   const leader = new OneQueueLeader({ maxLength: 2, dropOldest: true });
   const sent = outcomesOf(leader.send({}, {}));
   leader.slowDown();
@@ -161,7 +161,7 @@ test('what was to go stays when the entry that says so is not stored', () => {
   assert.equal(offsetsOf(leader.receive(2)), sent);
 });
 
-test('dead letters go back to a queue only as far as it has room', () => {
+test('a redrive needs space in the queue', () => {
   const leader = new OneQueueLeader({ maxLength: 2, dropOldest: true });
   leader.reject(leader.lease(2));
   leader.send({});

@@ -13,9 +13,9 @@ import type { Producer, SettleAction, SettleOutcome } from './partition-input.ts
 import { applyOne, TestLeader } from './test/test-leader.ts';
 
 /*
- * A partition leader between impatient clients and a slow store: what is appended becomes durable later, or never; reads
- * come back in their own time; the process ends and begins again at any step. Every committed entry is applied to plain
- * arrays too, which refuse what a correct leader cannot have written, and every answer is held against them.
+ * Runs a partition leader with impatient clients and a slow store. Writes finish late or fail, reads return in any order,
+ * and the process may restart at any step. A model of plain arrays applies every committed entry and refuses entries that a
+ * correct leader cannot write. Every reply is checked against the model.
  */
 
 const QUEUES = 5;
@@ -86,9 +86,9 @@ type PublishStep = Extract<Step, { kind: 'publish' }>;
 
 interface Held {
   readonly claim: LeaseClaim;
-  /** Until when its holder may believe in it. */
+  /** The deadline that the consumer was told. */
   until: number;
-  /** The holder has done with it. */
+  /** The consumer has settled or released the lease. */
   isOver: boolean;
 }
 
@@ -113,7 +113,7 @@ class Rig {
   /** Every lease ever granted. */
   readonly #claims: Held[] = [];
   readonly #acked = new Set<number>();
-  /** They were to be dropped; where that was not stored they come up again, after others. */
+  /** Overflow entries. If one is not stored, its messages may be delivered out of order. */
   readonly #spared: ISettled[] = [];
   readonly #confirmed = new Map<string, number>();
   readonly #sent: (Item & { readonly producer: Producer; readonly stream: number })[] = [];
@@ -155,7 +155,7 @@ class Rig {
     }
   }
 
-  /** Lets everything come to rest, then takes all there is. Nothing may stay behind. */
+  /** Finishes all I/O, then receives and acks every message. None may remain. */
   drain(): void {
     this.#settleDown();
     for (let round = 0; round < 60; round++) {
@@ -194,7 +194,7 @@ class Rig {
     }
   }
 
-  /** When all is stored and read it holds; only what is leased, and the newest, may go beyond. */
+  /** With no I/O pending, only leased messages and the newest one may exceed the limit. */
   #checkLimit({ id, live, liveBytes, definition }: DeliveryGroup): void {
     const { maxLength, maxBytes, dropOldest } = definition;
     if (!dropOldest || this.#leader.writes.length > 0 || this.#leader.reads.length > 0) return;
@@ -218,7 +218,7 @@ class Rig {
     this.#send(stream, items, producer, isDelayed, ttlMs);
   }
 
-  /** A producer that heard no answer, or did and asks again all the same. */
+  /** Repeats an earlier send, whether or not it was answered. */
   #repeat(pick: number): void {
     const sent = this.#sent[pick % Math.max(1, this.#sent.length)];
     if (sent) this.#send(sent.stream, [sent], sent.producer, false);
@@ -241,7 +241,7 @@ class Rig {
 
   #published({ text, dedupId }: Item, offset: number): void {
     const stored = this.model.messageAt(offset)?.message;
-    // The receipt of the first with this id.
+    // The receipt belongs to the first message with this dedup id.
     if (dedupId !== '' && stored?.payload !== text && stored?.dedupId === dedupId) return;
     assert.is(stored?.payload, text, `${text} was confirmed at ${offset}`);
     assert.is(this.#confirmed.get(text) ?? offset, offset, `${text} was confirmed twice`);
@@ -376,7 +376,7 @@ class Rig {
     });
   }
 
-  /** Changes of the catalog are handed over one after the other, and again until they are done. */
+  /** Sends catalog changes one at a time, and retries each until it is done. */
   #change(input: () => DefinitionChange, done: () => void = () => undefined): void {
     this.#changes.push({ input, done });
     if (this.#changes.length === 1) this.#handOver();
@@ -428,7 +428,7 @@ class Rig {
     return { id: `producer-${index}`, oneShot: false, fingerprint: 0 };
   }
 
-  /** What goes is held by nobody, and the oldest that is not. */
+  /** Checks that the dropped messages are the oldest ones without a lease. */
   #dropping(settled: ISettled): void {
     this.#spared.push(settled);
     const { group, intervals, exceptions } = settled;
@@ -462,7 +462,7 @@ function isLive({ state }: NaiveMessage): boolean {
   return state === 'waiting' || state === 'scheduled';
 }
 
-test('no message is lost, doubled, leased twice, handed out of order or after its end, whatever fails and whenever it restarts', () => {
+test('no message is lost, duplicated, leased twice, or delivered out of order or after its end, despite failures and restarts', () => {
   fc.assert(
     fc.property(steps, (sequence) => {
       const rig = new Rig();

@@ -10,7 +10,7 @@ const release = { kind: 'release' } as const;
 const extend = { kind: 'extend', leaseMs: 5_000 } as const;
 const waiting = { max: 1, waitMs: 60_000, leaseMs: undefined, consumer: 'c', user: 'u' };
 
-/** The codes of what was refused, and what else came. */
+/** Reduces replies to their refusal codes or outcomes. */
 function saidBy(value: ReplyValue | undefined): unknown[] {
   if (value === undefined) return ['nothing'];
   if (value.type === 'refused') return [value.refused];
@@ -18,7 +18,7 @@ function saidBy(value: ReplyValue | undefined): unknown[] {
   return value.outcomes.map((one) => ('refused' in one ? one.refused : 'outcome' in one ? one.outcome : 'accepted'));
 }
 
-test('at a step-down the answers are ready for what may still commit, whether it does or not, or in part', () => {
+test('after a step-down, replies reflect whether the entries were committed, lost or partly kept', () => {
   const lost = 'partition_unavailable';
   const said = [
     [0, [lost, lost], [lost]],
@@ -40,7 +40,7 @@ test('at a step-down the answers are ready for what may still commit, whether it
   }
 });
 
-test('what was decided before the step-down stays so beside what is lost with it', () => {
+test('outcomes decided before a step-down stay valid when other entries are lost', () => {
   const leader = new OneQueueLeader({ maxLength: 3 });
   const [first, second, third] = leader.lease(3);
   leader.slowDown();
@@ -57,7 +57,7 @@ test('what was decided before the step-down stays so beside what is lost with it
   assert.equal(saidBy(leader.answer), ['partition_unavailable', 'extended', 'released', 'stale_lease']);
 });
 
-test('what was being read when its queue was paused is handed out after the pause', () => {
+test('messages that were being read when the queue was paused are delivered after the pause', () => {
   const leader = new OneQueueLeader();
   leader.send({});
   leader.slowReads();
@@ -69,7 +69,7 @@ test('what was being read when its queue was paused is handed out after the paus
   assert.is(leader.leased.length, 1);
 });
 
-test('who waits with nothing appended may ask another leader', () => {
+test('at a step-down, a request that appended nothing is told to try another leader', () => {
   const leader = new OneQueueLeader();
   leader.lease(1);
   leader.ask({ type: 'receive', group: leader.group.id, ...waiting });
@@ -88,7 +88,7 @@ test('an operation that waits for its turn behind another one has changed nothin
   assert.is(leader.group.live, 2);
 });
 
-test('who comes before the definition of a group waits for that, and not for one that was removed', () => {
+test('a consumer waits for a group that is not defined yet, but not for a removed one', () => {
   const leader = new OneQueueLeader();
   const early = { type: 'receive', group: 7, ...waiting } as const;
   const asked = leader.answers.length;
@@ -105,7 +105,7 @@ test('who comes before the definition of a group waits for that, and not for one
   assert.equal(saidBy(leader.ask({ ...early, group: 6 })), ['queue_not_found']);
 });
 
-test('nothing of a request is taken that names what is not obeyed yet, or what was removed: no number is used up', () => {
+test('a publish that names an unknown or removed queue is refused whole, and uses no sequence number', () => {
   const leader = new OneQueueLeader();
   const producer = { id: 'p', oneShot: false, fingerprint: 0 };
   const send = (...streams: number[]) => {
@@ -142,7 +142,7 @@ const deeds: readonly Deed[] = [
   (leader) => leader.store(),
 ];
 
-test('every request is answered once, whatever a step-down finds under way, and none is called refused that is in the log', () => {
+test('a step-down answers every request once, and refuses none that is in the log', () => {
   const limited = { maxLength: 6, dropOldest: true };
   const options = fc.constantFrom({}, limited);
   fc.assert(

@@ -3,14 +3,14 @@ import * as assert from 'uvu/assert';
 import type { ReplyValue } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
-/** `definedAt`: the first definition of the queue stands at 1, and so on. */
+/** Seals the queue. Its definitions have the catalog offsets 1, 2 and so on. */
 const seal = (definedAt = 1, group = 1) => ({ type: 'seal', group, definedAt }) as const;
 
 const saidBy = (value: ReplyValue | undefined) => (value?.type === 'refused' ? value.refused : value?.type);
 const isTaken = (value: ReplyValue | undefined) => value?.type === 'published';
 const sealsIn = (leader: OneQueueLeader) => leader.log.flatMap(({ groupSealed }) => groupSealed ?? []);
 
-test('a queue that is sealed takes no messages, from the seal on and before that is stored', () => {
+test('a sealed queue refuses messages, even before the seal is stored', () => {
   const leader = new OneQueueLeader();
   leader.slowDown();
   leader.ask(seal());
@@ -22,7 +22,7 @@ test('a queue that is sealed takes no messages, from the seal on and before that
   assert.is(leader.group.accepted, 0);
 });
 
-test('a seal that was not stored is none', () => {
+test('a seal that was not stored has no effect', () => {
   const leader = new OneQueueLeader();
   leader.slowDown();
   leader.ask(seal());
@@ -56,7 +56,7 @@ test('a queue that holds anything is not sealed: ready, leased, dead, or on its 
   assert.is(saidBy(leader.ask(seal())), 'done');
 });
 
-test('whoever deletes it at the same time is answered with the same seal', () => {
+test('concurrent deletions share one seal', () => {
   const leader = new OneQueueLeader();
   leader.slowDown();
   leader.ask(seal());
@@ -67,7 +67,7 @@ test('whoever deletes it at the same time is answered with the same seal', () =>
   assert.is(sealsIn(leader).length, 1);
 });
 
-test('a newer definition ends the seal; whoever does not know it seals nothing', () => {
+test('a newer definition ends the seal, and a seal for the older one is refused', () => {
   const leader = new OneQueueLeader();
   leader.ask(seal());
   leader.define({});

@@ -17,7 +17,7 @@ const group = 2;
 
 /** A test leader with a topic, and a subscription to half of its messages. The log is read two rows at a time. */
 class SeekingLeader extends TestLeader {
-  /** Offsets of those that match, and when they were published. */
+  /** The offsets and dates of the messages that match the filter. */
   published: { readonly offset: number; readonly at: number }[] = [];
 
   /** `earlier`: messages that are published before the subscription is made. */
@@ -93,7 +93,7 @@ function withMessages(count: number, options: Partial<GroupOptions> = {}): Seeki
   return leader;
 }
 
-test('a subscription that is moved to the end passes over all that waits, leased or not', () => {
+test('a seek to the end skips all messages, including leased ones', () => {
   const leader = withMessages(4);
   const leased = leader.receive(1);
   const id = leader.seek(latest);
@@ -104,7 +104,7 @@ test('a subscription that is moved to the end passes over all that waits, leased
   assert.equal(offsetsOf(leader.receive(9)), [leader.published.at(-1)!.offset]);
 });
 
-test('moved forwards it passes over what stands before, in the order of the log or not', () => {
+test('a forward seek skips earlier messages, including returned and scheduled ones', () => {
   const leader = withMessages(6, { maxAttempts: 5 });
   const [, first, second, , , last] = leader.published.map(({ offset }) => offset);
   leader.settle(leader.receive(2), { kind: 'nack', delayMs: 0, error: '' });
@@ -115,12 +115,12 @@ test('moved forwards it passes over what stands before, in the order of the log 
   assert.equal(offsetsOf(leader.receive(9)).length, 2);
 });
 
-test('moved back it delivers again what had ended, in order and before what follows, as one more message each', () => {
+test('a backward seek redelivers ended messages first, in order, and counts them as new', () => {
   const leader = withMessages(5);
   leader.settle(leader.receive(3), ack);
   const [before, ...own] = leader.published.map(({ offset }) => offset);
   const id = leader.seek(0);
-  // The first was published before the subscription was made: now it is one of its own.
+  // The first message predates the subscription. The seek adds it.
   assert.equal(leader.answers[id], { type: 'sought', dropped: 0, again: 4, seeking: false });
   assert.equal(counts(leader), { accepted: 9, live: 6, acked: 3, sought: 0, dead: 0 });
   const grants = leader.receive(4);
@@ -130,7 +130,7 @@ test('moved back it delivers again what had ended, in order and before what foll
   assert.equal(offsetsOf(leader.receive(9)), own.slice(3));
 });
 
-test('a place may be a time; dead letters stay where they are', () => {
+test('a seek can go to a time, and leaves dead letters alone', () => {
   const leader = withMessages(2);
   leader.settle(leader.receive(1), { kind: 'reject', reason: 'r' });
   leader.settle(leader.receive(1), ack);
@@ -164,7 +164,7 @@ test('a second seek is refused while one runs, and a restart goes on with the fi
   assert.is(leader.receive(9).length, 7);
 });
 
-test('dead letters are not redriven while it is moved: how far it has come would say whether they are passed over', () => {
+test('a redrive is refused during a seek', () => {
   const leader = withMessages(6);
   leader.settle(leader.receive(1), { kind: 'reject', reason: 'r' });
   const redrive = () => leader.request({ type: 'redrive', group, offsets: undefined, by: 'u' });
@@ -184,7 +184,7 @@ test('dead letters are not redriven while it is moved: how far it has come would
   assert.is(leader.receive(9).length, 4);
 });
 
-test('a lease of before ends with it for good, also when the node ended meanwhile', () => {
+test('a seek ends all earlier leases, also across a restart', () => {
   for (const place of [0, latest]) {
     const leader = withMessages(2);
     const leased = leader.receive(2);
@@ -196,7 +196,7 @@ test('a lease of before ends with it for good, also when the node ended meanwhil
   }
 });
 
-test('what came back from before the first message keeps its deadline when that one ends', () => {
+test('a message from before the subscription keeps its deadline when the first regular message ends', () => {
   const leader = new SeekingLeader({}, { ttlMs: 5_000 });
   leader.publish();
   leader.publish();
@@ -207,7 +207,7 @@ test('what came back from before the first message keeps its deadline when that 
   assert.is(leader.group.deadlineOf(before!.offset, before!.at), before!.at + 5_000);
 });
 
-test('what was read for a seek that a purge ended is not taken for the next one', () => {
+test('rows read for a purged seek are not used for the next seek', () => {
   const leader = withMessages(6);
   leader.settle(leader.receive(6), ack);
   leader.slowDown();
@@ -221,7 +221,7 @@ test('what was read for a seek that a purge ended is not taken for the next one'
   assert.is(leader.receive(9).length, 7);
 });
 
-test('what a subscription was not given when it was filled is not passed over', () => {
+test('a seek does not count messages that the fill had left out', () => {
   const leader = new SeekingLeader();
   const [other, filled] = [3, 4];
   leader.request(applyOne({ type: 'defineTopic', definition: { ...topic, id: other, name: 'u', catalogOffset: 3 } }));
@@ -237,7 +237,7 @@ test('what a subscription was not given when it was filled is not passed over', 
   assert.equal(leader.answer, { type: 'sought', dropped: 3, again: 0, seeking: false });
 });
 
-test('what is published while messages of before the start come back hides none of them', () => {
+test('a publish during a seek hides no message from before the subscription', () => {
   const leader = new SeekingLeader({}, { earlier: 4 });
   leader.slowDown();
   leader.seek(0);
@@ -254,7 +254,7 @@ test('what is published while messages of before the start come back hides none 
   assert.equal(counts(leader), { accepted: 5, live: 0, acked: 0, sought: 0, dead: 0 });
 });
 
-test('what came back before, further on in the log, leaves it room', () => {
+test('returned messages later in the log do not block a seek', () => {
   const { returnedMax } = limits;
   Object.assign(limits, { returnedMax: 4 });
   try {
@@ -287,7 +287,7 @@ test('a purge ends a seek', () => {
   assert.is(leader.group.live, 0);
 });
 
-test('whoever waits for a seek that a purge ended hears so, though another begins before its log is read', () => {
+test('a purged seek is answered, even if another seek begins during its read', () => {
   const leader = withMessages(6);
   leader.slowDown();
   const first = leader.seek(0);
@@ -300,7 +300,7 @@ test('whoever waits for a seek that a purge ended hears so, though another begin
   assert.equal([leader.answers[first], leader.answers[second]], [ended, ended]);
 });
 
-test('whoever waits for a seek of which a slice was not stored hears when a purge ends it', () => {
+test('a seek whose slice was not stored is answered when a purge ends it', () => {
   const leader = withMessages(6);
   leader.slowDown();
   const waits = leader.seek(0);
@@ -353,12 +353,12 @@ function actOnNode(leader: SeekingLeader, one: Step): void {
   else leader.forgetUnstored().restart();
 }
 
-/** accepted = live + dead + acked + expired + dropped, of one that nobody has left behind. */
+/** Checks that accepted = live + dead + acked + expired + dropped. */
 function checkLaw({ group: one }: SeekingLeader): void {
   assert.is(one.accepted, one.live + one.dead.count + one.acked + one.expired + one.droppedTotal);
 }
 
-test('whatever happens meanwhile, in the end what stands before the place is over and the rest waits, each message once', () => {
+test('after any history, a seek ends all earlier messages and delivers each later one once', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: 'max' }), fc.nat(11), (steps, place) => {
       const leader = withMessages(3);

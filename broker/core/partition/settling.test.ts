@@ -17,7 +17,7 @@ test('a full set of dead letters loses its oldest, which are counted as overflow
   assert.is(leader.group.stateOf(first[0]!.lease.offset), 'dropped');
 });
 
-test('more dead letters at once than the set holds push out all that were there, and none of their own', () => {
+test('a batch of dead letters above the limit evicts all older ones, and none of its own', () => {
   const leader = new OneQueueLeader({ deadMax: 3 });
   leader.reject(leader.lease(2));
   const many = leader.lease(4);
@@ -41,7 +41,7 @@ function saidBy(value: ReplyValue | undefined): string[] {
   return value.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome));
 }
 
-test('the next leader honours a token, whatever its holder wants', () => {
+test('the next leader accepts an earlier token for every action', () => {
   const wanted = { ack: 'acked', nack: 'returned', later: 'returned', reject: 'dead' } as const;
   for (const [name, outcome] of Object.entries({ ...wanted, extend: 'extended', release: 'released' })) {
     const leader = new OneQueueLeader();
@@ -54,7 +54,7 @@ test('the next leader honours a token, whatever its holder wants', () => {
   }
 });
 
-test('what was extended at the next leader is held until then, and by nobody else', () => {
+test('a lease extended at the next leader stays exclusive until its new deadline', () => {
   const leader = new OneQueueLeader();
   const grants = leader.lease(1);
   leader.failOver();
@@ -83,7 +83,7 @@ test('a temporary failure counts no attempt, and the pause grows each time in a 
   }
 });
 
-test('another end in between lets the pauses begin anew', () => {
+test('another outcome in between resets the pause', () => {
   const leader = new OneQueueLeader({ maxAttempts: 9 });
   leader.settle(leader.lease(1), postpone);
   leader.settle(leader.receive(1), actions.nack);
@@ -133,7 +133,7 @@ test('a token is stale when the same leader has handed its message out again', (
   }
 });
 
-test('what the next leader has handed out again is its own', () => {
+test('an old token is stale once the next leader has delivered its message again', () => {
   const leader = new OneQueueLeader();
   const first = leader.lease(1);
   leader.failOver();
@@ -154,7 +154,7 @@ test('of two tokens of earlier leaders for one attempt the first that settles co
   assert.is(leader.group.acked, 1);
 });
 
-test('a settling that was lost with its leader can be done again at the next one', () => {
+test('a settlement lost in a failover can be repeated at the next leader', () => {
   const leader = new OneQueueLeader();
   const grants = leader.lease(2);
   leader.slowDown();
@@ -187,7 +187,7 @@ test('a token is stale at the next leader after a purge, a deletion, or a redriv
   }
 });
 
-test('a message that was redriven and comes back once more is not settled by a token of before, also from a checkpoint', () => {
+test('a token from before a redrive stays stale, also after a checkpoint', () => {
   const leader = new OneQueueLeader();
   leader.lease(1);
   leader.settle(leader.leased.slice(-1), actions.nack);
@@ -202,7 +202,7 @@ test('a message that was redriven and comes back once more is not settled by a t
   assert.ok(group.redrivenAt > 0);
 });
 
-test("a token of a group that was made anew is another group's", () => {
+test('a token does not fit a recreated group', () => {
   const leader = new OneQueueLeader();
   const grants = leader.lease(1);
   leader.failOver();

@@ -7,7 +7,7 @@ import { applyOne } from './test/test-leader.ts';
 const sliceMax = 3;
 const count = 10;
 
-/** Work on all messages of a queue at one instant, and the counts when it is done. */
+/** Operations that affect all messages of a queue at once, with the expected counts. */
 interface Work {
   readonly what: string;
   readonly options?: object;

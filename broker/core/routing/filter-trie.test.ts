@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { type Levels, parseAddress, parseFilter } from './filter.ts';
 import { FilterTrie } from './filter-trie.ts';
 
-/** By definition, level by level: what the trie is checked against. */
+/** A naive reference implementation of filter matching. */
 function isMatch(filter: Levels, address: Levels): boolean {
   const [first, ...rest] = filter;
   if (first === undefined) return address.length === 0;
@@ -63,7 +63,7 @@ test('a value under two filters that both match is given once for each', () => {
   assert.is(trie.size, 2);
 });
 
-test('what is not there is removed without harm', () => {
+test('removing an absent filter changes nothing', () => {
   const trie = new FilterTrie<number>();
   trie.add(['a'], 1);
   trie.remove(['a', 'b'], 1);
@@ -79,13 +79,13 @@ test('any number of values may be under one filter', () => {
   assert.is(trie.matches(['a']).length, 300_000);
 });
 
-test('a filter made of wildcards does not cost more for every way through it', () => {
+test('a filter full of wildcards does not take exponential time', () => {
   const trie = new FilterTrie<number>();
   const hostile = ['#', 'a', '#', 'a', '#', 'a', '#', 'a', '#', 'a', '#', 'a', '#', 'b'];
   trie.add(hostile, 1);
   trie.add(parseFilter(Array(16).fill('#').join('/'))!, 2);
   const address = parseAddress(Array(16).fill('a').join('/'))!;
-  // One way at a time there would be 2 ** 16 of them, ten thousand times over.
+  // Backtracking would try 2 ** 16 paths in each of the ten thousand lookups.
   for (let i = 0; i < 10_000; i++) assert.equal(trie.matches(address), [2]);
 });
 

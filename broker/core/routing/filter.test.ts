@@ -40,7 +40,7 @@ test('a wildcard is a whole level of a filter', () => {
   for (const text of ['a*', 'a/#b', '**', '##', '+a', '', 'a//#']) assert.is(parseFilter(text), undefined, text);
 });
 
-test('there are at most 16 levels, and a length', () => {
+test('addresses are limited to 16 levels and a maximum length', () => {
   const deep = (levels: number) => Array(levels).fill('a').join('/');
   assert.is(parseAddress(deep(16))?.length, 16);
   assert.is(parseAddress(deep(17)), undefined);

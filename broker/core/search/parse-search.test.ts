@@ -27,12 +27,12 @@ test('words are found anywhere in a message, whatever the case, and all of them 
     assert.not.ok(finds(search), search);
 });
 
-test('! before a term is for messages without it', () => {
+test('! negates a term', () => {
   assert.ok(finds('!lima cusco !key:order-43'));
   for (const search of ['!cusco', '!key:order-*', '!"two  words"', '!after:2h']) assert.not.ok(finds(search), search);
 });
 
-test('a key, a header and an address are named, in full or by how they begin', () => {
+test('keys, headers and addresses match in full or by prefix', () => {
   for (const search of [
     'key:order-42',
     'key:order-*',
@@ -49,7 +49,7 @@ test('a key, a header and an address are named, in full or by how they begin', (
   assert.not.ok(finds('address:#', sent), 'what was sent to a queue has no address');
 });
 
-test('after and before take a time, a day, or so long ago', () => {
+test('after and before take a time, a day or a duration', () => {
   for (const search of [
     'after:2h before:30m',
     'after:2030-01-31',
@@ -60,13 +60,13 @@ test('after and before take a time, a day, or so long ago', () => {
   for (const search of ['after:30m', 'before:2h', 'before:2030-01-31T11:00:00Z']) assert.not.ok(finds(search), search);
 });
 
-test('quotation marks take away what signs mean, and \\ takes it from them', () => {
+test('quotation marks make special characters literal, and a backslash escapes them', () => {
   assert.ok(finds('"a:b"'));
   assert.ok(finds('"\\"city\\":\\"Cusco\\""'));
   assert.ok(finds('ci"ty', { ...order, cause: 'ci"ty' }));
 });
 
-test('what cannot be read is refused with the character where it goes wrong', () => {
+test('an invalid search is refused with the position of the error', () => {
   const refused: Readonly<Record<string, number>> = {
     'colour:red': 1,
     'cusco  colour:red': 8,

@@ -70,7 +70,7 @@ export interface DispatchHost {
   /** Ends messages whose time to live is over. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): void;
   /** Reports that a head check has finished. The first remaining message expires at `deadline`. */
-  looked(dispatcher: GroupDispatcher, deadline: number): void;
+  headChecked(dispatcher: GroupDispatcher, deadline: number): void;
 }
 
 interface Taken {
@@ -80,13 +80,13 @@ interface Taken {
 }
 
 /** A running check whether a group's oldest messages have expired: first the returned ones, then those in log order. */
-interface Look {
+interface HeadCheck {
   at: 'returned' | 'order';
   deadline: number;
 }
 
 /** The number of messages that one step of a head check reads. */
-const lookMax = 100;
+const headCheckRows = 100;
 
 const scanLimit = 1_000;
 
@@ -94,7 +94,7 @@ const scanLimit = 1_000;
  * Delivers one group's messages to its waiting consumers. Consumers are served in order of arrival, and share the
  * available messages evenly. A dispatcher exists only while its group has consumers or leases.
  *
- * Every match below `#position` has ended, is leased, is in an exception set or is in `#handedBack`. Messages are read
+ * Every match below `#position` has ended, is leased, is in an exception set or is in `#released`. Messages are read
  * only on demand, which bounds the memory use.
  */
 export class GroupDispatcher {
@@ -112,14 +112,14 @@ export class GroupDispatcher {
   readonly #fold: GroupFold;
   #position: number;
   #returnedFrom = 0;
-  #handedBack: Candidate[] = [];
+  #released: Candidate[] = [];
   #window = new MatchWindow();
   /** The end of the stored matches when the scan was requested. The scan may miss blocks stored since. */
   #scanEnd = 0;
   #reading: readonly Candidate[] | 'scan' | undefined;
   /** The running scan was requested before a reset, so its result must be ignored. */
-  #scanIsVoid = false;
-  #look: Look | undefined;
+  #isScanObsolete = false;
+  #headCheck: HeadCheck | undefined;
 
   constructor(group: DeliveryGroup, fold: GroupFold) {
     this.group = group;
@@ -128,17 +128,17 @@ export class GroupDispatcher {
   }
 
   get isIdle(): boolean {
-    return this.isUnused && this.#handedBack.length === 0;
+    return this.isUnused && this.#released.length === 0;
   }
 
   /** Whether dropping this dispatcher would lose only its read position. */
   get isUnused(): boolean {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
-    return isEmpty && this.#reading === undefined && this.#look === undefined;
+    return isEmpty && this.#reading === undefined && this.#headCheck === undefined;
   }
 
-  get isLooking(): boolean {
-    return this.#look !== undefined;
+  get isCheckingHead(): boolean {
+    return this.#headCheck !== undefined;
   }
 
   get isReading(): boolean {
@@ -156,13 +156,13 @@ export class GroupDispatcher {
     const isWanted = this.waiters.size > 0 && this.ready > 0 && mayGrant;
     const wanted = isWanted ? this.#wanted() : 0;
     if (wanted > 0) this.#pick(wanted, host);
-    const isLooking = this.#look !== undefined && this.group.seek === undefined;
-    if (this.#reading === undefined && isLooking) this.#lookOn(this.#look!, host);
+    const isCheckingHead = this.#headCheck !== undefined && this.group.seek === undefined;
+    if (this.#reading === undefined && isCheckingHead) this.#continueHeadCheck(this.#headCheck!, host);
   }
 
   /** Expires overdue messages at the head of the group, even if no consumer waits. */
-  look(host: DispatchHost): void {
-    this.#look ??= { at: 'returned', deadline: Number.POSITIVE_INFINITY };
+  checkHead(host: DispatchHost): void {
+    this.#headCheck ??= { at: 'returned', deadline: Number.POSITIVE_INFINITY };
     this.pump(host);
   }
 
@@ -174,8 +174,8 @@ export class GroupDispatcher {
       return;
     }
     const isInOrder = picked.length === 0;
-    const wantedInOrder = Math.min(wanted, picked.length + this.#roomInOrder());
-    this.#pickHandedBack(picked, wantedInOrder);
+    const wantedInOrder = Math.min(wanted, picked.length + this.#capacityInOrder());
+    this.#pickReleased(picked, wantedInOrder);
     const mixed = picked.length > 0;
     const rest = this.#pickInOrder(picked, wantedInOrder);
     if (mixed) picked.sort((a, b) => a.offset - b.offset);
@@ -189,13 +189,13 @@ export class GroupDispatcher {
     host.rows(this.group.id, offsets, inOrder);
   }
 
-  #lookOn(look: Look, host: DispatchHost): void {
+  #continueHeadCheck(check: HeadCheck, host: DispatchHost): void {
     const picked: Candidate[] = [];
-    if (look.at === 'returned') this.#pickReturned(picked, lookMax);
-    if (picked.length === 0) look.at = 'order';
-    if (look.at === 'order') {
-      this.#pickHandedBack(picked, lookMax);
-      const rest = this.#pickInOrder(picked, lookMax);
+    if (check.at === 'returned') this.#pickReturned(picked, headCheckRows);
+    if (picked.length === 0) check.at = 'order';
+    if (check.at === 'order') {
+      this.#pickReleased(picked, headCheckRows);
+      const rest = this.#pickInOrder(picked, headCheckRows);
       picked.sort((a, b) => a.offset - b.offset);
       if (picked.length === 0 && rest === 'stored') {
         this.#scan(host);
@@ -203,27 +203,27 @@ export class GroupDispatcher {
       }
     }
     if (picked.length > 0) this.#read(picked, false, host);
-    else this.#endLook(look, host);
+    else this.#endHeadCheck(check, host);
   }
 
   /** Stops at the first message that has not expired, because later messages expire later. */
-  #lookedAt(look: Look, fresh: readonly Taken[], host: DispatchHost): void {
+  #noteHeadDeadline(check: HeadCheck, fresh: readonly Taken[], host: DispatchHost): void {
     const [first] = fresh;
     if (first === undefined) return;
-    look.deadline = Math.min(look.deadline, this.group.deadlineOf(first.candidate.offset, first.publishedAt));
-    if (look.at === 'order') this.#endLook(look, host);
-    else look.at = 'order';
+    check.deadline = Math.min(check.deadline, this.group.deadlineOf(first.candidate.offset, first.publishedAt));
+    if (check.at === 'order') this.#endHeadCheck(check, host);
+    else check.at = 'order';
   }
 
-  #endLook(look: Look, host: DispatchHost): void {
-    this.#look = undefined;
-    host.looked(this, look.deadline);
+  #endHeadCheck(check: HeadCheck, host: DispatchHost): void {
+    this.#headCheck = undefined;
+    host.headChecked(this, check.deadline);
   }
 
   scanned(run: MatchRun | undefined, host: DispatchHost): void {
     assert(this.#reading === 'scan', 'a scan that was not asked for');
     this.#reading = undefined;
-    if (this.#scanIsVoid) this.#scanIsVoid = false;
+    if (this.#isScanObsolete) this.#isScanObsolete = false;
     else if (run !== undefined) this.#window.add(run);
     else if (this.#window.left > 0) this.#window.nothingBelow(this.#scanEnd);
     else this.#position = Math.max(this.#position, this.#scanEnd);
@@ -239,7 +239,7 @@ export class GroupDispatcher {
     const fresh = this.held ? taken : this.#endOverdue(taken, host, now);
     const given = this.#share(fresh, host, now);
     for (const { candidate } of fresh.slice(given)) this.#putBack(candidate);
-    if (this.#look !== undefined) this.#lookedAt(this.#look, fresh, host);
+    if (this.#headCheck !== undefined) this.#noteHeadDeadline(this.#headCheck, fresh, host);
     this.pump(host);
   }
 
@@ -250,18 +250,18 @@ export class GroupDispatcher {
   }
 
   /** Makes a message available again after the entry that ended it was dropped. */
-  goesOn(message: EndingMessage): void {
+  undoEnding(message: EndingMessage): void {
     this.ending.delete(message.offset);
     this.#putBack(message);
   }
 
   /** Forgets all read positions, which a seek has made invalid. */
-  beginAnew(): void {
+  reset(): void {
     this.#position = this.group.cursor;
     this.#returnedFrom = 0;
-    this.#handedBack = [];
+    this.#released = [];
     this.#window = new MatchWindow();
-    this.#scanIsVoid = this.#reading === 'scan';
+    this.#isScanObsolete = this.#reading === 'scan';
   }
 
   /** Notes that a message entered the returned set. */
@@ -276,7 +276,7 @@ export class GroupDispatcher {
   }
 
   /** How many messages may be leased from log order. Each may end up in the returned set, whose size is limited. */
-  #roomInOrder(): number {
+  #capacityInOrder(): number {
     return Math.max(0, limits.returnedMax - this.group.returned.count - this.leases.size);
   }
 
@@ -284,21 +284,21 @@ export class GroupDispatcher {
     const { returned } = this.group;
     for (let i = returned.indexFrom(this.#returnedFrom); i < returned.count && picked.length < wanted; i++) {
       const offset = returned.offsetAt(i);
-      if (!this.#isMoved(offset)) return;
+      if (!this.#isSought(offset)) return;
       this.#returnedFrom = offset + 1;
       if (!this.isTaken(offset)) picked.push({ offset, from: offset });
     }
   }
 
-  #pickHandedBack(picked: Candidate[], wanted: number): void {
+  #pickReleased(picked: Candidate[], wanted: number): void {
     let looked = 0;
-    for (const candidate of this.#handedBack) {
+    for (const candidate of this.#released) {
       if (picked.length >= wanted) break;
       looked += 1;
       const { offset } = candidate;
       if (!this.isTaken(offset) && this.group.isWaitingInOrder(offset)) picked.push(candidate);
     }
-    this.#handedBack.splice(0, looked);
+    this.#released.splice(0, looked);
   }
 
   #pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
@@ -385,13 +385,13 @@ export class GroupDispatcher {
   }
 
   /** Whether a running seek has already processed the offset. Only such messages are delivered during a seek. */
-  #isMoved(offset: number): boolean {
+  #isSought(offset: number): boolean {
     const { seek, returned } = this.group;
     return seek === undefined || (offset < seek.next && returned.has(offset));
   }
 
   #isFree(offset: number): boolean {
-    if (this.isTaken(offset) || !this.#isMoved(offset)) return false;
+    if (this.isTaken(offset) || !this.#isSought(offset)) return false;
     return this.group.isWaitingInOrder(offset) || this.group.returned.has(offset);
   }
 
@@ -405,8 +405,8 @@ export class GroupDispatcher {
       return;
     }
     if (offset >= this.#position || !this.group.isWaitingInOrder(offset) || this.#isBeingRead(offset)) return;
-    const before = this.#handedBack.findLastIndex((other) => other.offset <= offset);
-    if (this.#handedBack[before]?.offset !== offset) this.#handedBack.splice(before + 1, 0, { offset, from });
+    const before = this.#released.findLastIndex((other) => other.offset <= offset);
+    if (this.#released[before]?.offset !== offset) this.#released.splice(before + 1, 0, { offset, from });
   }
 
   #isBeingRead(offset: number): boolean {

@@ -44,7 +44,7 @@ export interface EndObserver {
    * The messages in [from, to) moved to an exception set. Other rows in that range can now be deleted. Before, rows
    * that a fill or seek had skipped looked like waiting messages.
    */
-  leftBehind(from: number, to: number): void;
+  movedToExceptions(from: number, to: number): void;
   /** Counts the dead letters whose reason is in the entry at `entryOffset`. The entry is kept while there are any. */
   deadLetters(entryOffset: number, change: number): void;
 }
@@ -99,9 +99,9 @@ export class DeliveryGroup {
   /** The offset of the last redrive. A redrive resets the attempts, so an older lease token would look valid without this. */
   redrivenAt = 0;
   /** Leases that the current leader wrote down for its successor. Some may have ended since. */
-  left: readonly ILeaseState[] = [];
+  handedOver: readonly ILeaseState[] = [];
   /** Leases that the previous leader wrote down for the current one. */
-  inherited: readonly ILeaseState[] = [];
+  adopted: readonly ILeaseState[] = [];
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;
   readonly #observer: EndObserver;
@@ -248,7 +248,7 @@ export class DeliveryGroup {
     }
     const count = entry.count ?? 0;
     this.#count(outcome, count);
-    if (outcome === Outcome.DEAD) this.#bury(entry, entryOffset);
+    if (outcome === Outcome.DEAD) this.#addDeadLetters(entry, entryOffset);
     this.#removeLive(count - deadCount, (entry.bytes ?? 0) - deadBytes);
   }
 
@@ -256,7 +256,7 @@ export class DeliveryGroup {
     const intervals = entry.intervals ?? [];
     for (let i = 0; i < intervals.length; i += 2) {
       this.#settleInterval(intervals[i]!, intervals[i + 1]!);
-      this.#observer.leftBehind(intervals[i]!, intervals[i + 1]!);
+      this.#observer.movedToExceptions(intervals[i]!, intervals[i + 1]!);
     }
     for (const message of entry.messages ?? []) {
       const offset = message.offset ?? 0;
@@ -277,7 +277,7 @@ export class DeliveryGroup {
     this.redrivenAt = entryOffset;
     // The attempts restart at 0, so an old handed-over lease would look valid again.
     const redriven = new Set(offsets);
-    this.left = this.left.filter(({ offset }) => !redriven.has(offset ?? 0));
+    this.handedOver = this.handedOver.filter(({ offset }) => !redriven.has(offset ?? 0));
     for (const offset of offsets) {
       this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt);
     }
@@ -287,7 +287,7 @@ export class DeliveryGroup {
   purgeWaiting(): void {
     this.#dropWaiting(Outcome.DROPPED_PURGED);
     this.seek = undefined;
-    this.left = [];
+    this.handedOver = [];
   }
 
   #dropWaiting(outcome: number): void {
@@ -304,7 +304,7 @@ export class DeliveryGroup {
   beginSeek({ from, time }: ISeekBegun, entryOffset: number): void {
     const begin = from ?? 0;
     this.movedAt = entryOffset;
-    this.left = [];
+    this.handedOver = [];
     if (begin >= entryOffset) {
       this.#dropWaiting(Outcome.DROPPED_SEEK);
       return;
@@ -320,13 +320,13 @@ export class DeliveryGroup {
     const { intervals, exceptions, count, bytes } = entry;
     const outcome = Outcome.DROPPED_SEEK;
     if (count) this.settle({ intervals, exceptions, count, bytes, outcome } as ISettled, entryOffset);
-    for (const message of entry.again ?? []) this.#comeBack(message);
+    for (const message of entry.again ?? []) this.#redeliver(message);
     const found = entry.from ? { from: entry.from - 1, time: 0 } : {};
     this.seek = entry.done ? undefined : { ...this.seek, ...found, next: entry.until ?? 0 };
   }
 
   /** Accepts a message that a seek delivers again. It counts as a new message. */
-  #comeBack(message: IFilledMessage): void {
+  #redeliver(message: IFilledMessage): void {
     const [offset, size, dueAt] = [message.offset ?? 0, message.size ?? 0, message.dueAt ?? 0];
     this.accepted += 1;
     this.#sets.forgetEnd(offset);
@@ -347,15 +347,15 @@ export class DeliveryGroup {
     this.#sets.add(dueAt > 0 ? 'scheduled' : 'returned', offset, { attempts: 0, size, at: dueAt });
   }
 
-  leave({ leases, isFirst }: ILeases): void {
-    this.left = [...(isFirst ? [] : this.left), ...(leases ?? [])];
+  handOver({ leases, isFirst }: ILeases): void {
+    this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
   }
 
   /** Passes the handed-over leases to a new leader. Returns whether there are any. */
   takeOverLeases(): boolean {
-    this.inherited = this.left;
-    this.left = [];
-    return this.inherited.length > 0;
+    this.adopted = this.handedOver;
+    this.handedOver = [];
+    return this.adopted.length > 0;
   }
 
   purgeDead(): void {
@@ -408,7 +408,7 @@ export class DeliveryGroup {
     this.#settleInterval(start, to);
     // The first match's interval may cover messages that a seek brought back from before `start`. They stay live.
     this.#sets.forgetDeadlines(Math.max(start, this.start), to);
-    if (outcome === Outcome.DEAD) this.#observer.leftBehind(start, to);
+    if (outcome === Outcome.DEAD) this.#observer.movedToExceptions(start, to);
     else this.#recordEnd(start, to, outcome);
   }
 
@@ -432,7 +432,7 @@ export class DeliveryGroup {
     return { wasDead, size };
   }
 
-  #bury(entry: ISettled, entryOffset: number): void {
+  #addDeadLetters(entry: ISettled, entryOffset: number): void {
     for (const letter of entry.dead ?? []) {
       const { offset, attempts, size } = letter;
       this.#sets.add('dead', offset ?? 0, { attempts: attempts ?? 0, size: size ?? 0, at: entryOffset });

@@ -38,7 +38,7 @@ export class Garbage implements EndObserver {
   readonly shared: EndObserver = {
     intervalEnded: (_group, from, to) => this.sharedRangeEnded(from, to),
     messageEnded: (offset) => this.sharedRangeEnded(offset, offset + 1),
-    leftBehind: (from, to) => this.sharedRangeEnded(from, to),
+    movedToExceptions: (from, to) => this.sharedRangeEnded(from, to),
     deadLetters: (entryOffset, change) => this.deadLetters(entryOffset, change),
   };
 
@@ -55,7 +55,7 @@ export class Garbage implements EndObserver {
   }
 
   /** Does nothing, because a queue never skips any of its rows. */
-  leftBehind(): void {}
+  movedToExceptions(): void {}
 
   deadLetters(entryOffset: number, change: number): void {
     const count = (this.#reasons.get(entryOffset) ?? 0) + change;

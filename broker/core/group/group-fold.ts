@@ -84,7 +84,7 @@ export class GroupFold implements Fold {
     else if (topicDefined) this.#defineTopic(topicDefined);
     else if (topicRemoved) this.#removeTopic(topicRemoved);
     else if (topicTrimmed) this.#trimTopic(topicTrimmed.topic ?? 0, topicTrimmed.below ?? 0);
-    else if (entry.leases) this.#leave(entry.leases);
+    else if (entry.leases) this.#handOver(entry.leases);
     else if (entry.epochStart) this.#takeOverLeases();
     else assert(false, `entry ${offset} is of a kind this program does not know`);
   }
@@ -215,7 +215,7 @@ export class GroupFold implements Fold {
   #add(group: DeliveryGroup): void {
     this.groups.set(group.id, group);
     this.#classify(group);
-    if (group.left.length + group.inherited.length > 0) this.leasing.add(group);
+    if (group.handedOver.length + group.adopted.length > 0) this.leasing.add(group);
     if (group.isSubscription) this.#subscriptions.add(group.definition.filter.split('/'), group);
   }
 
@@ -269,9 +269,9 @@ export class GroupFold implements Fold {
     return group;
   }
 
-  #leave(leases: ILeases): void {
+  #handOver(leases: ILeases): void {
     const group = this.#group(leases.group);
-    group.leave(leases);
+    group.handOver(leases);
     this.leasing.add(group);
   }
 

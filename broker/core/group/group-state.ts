@@ -23,8 +23,8 @@ export function encodeGroupState(group: DeliveryGroup, storedUntil: number): Uin
     seekTime: group.seek?.time ?? 0,
     seekNext: group.seek === undefined ? 0 : group.seek.next + 1,
     seekUntil: group.movedAt,
-    left: [...group.left],
-    inherited: [...group.inherited],
+    handedOver: [...group.handedOver],
+    adopted: [...group.adopted],
     sealDefinedAt: group.seal?.definedAt ?? null,
     sealedAt: group.seal?.at ?? null,
   }).finish();
@@ -41,8 +41,8 @@ export function decodeGroupState(
   group.fillFrom = state.fillFrom === 0 ? undefined : state.fillFrom - 1;
   group.seek = seekOf(state);
   group.movedAt = state.seekUntil;
-  group.left = state.left;
-  group.inherited = state.inherited;
+  group.handedOver = state.handedOver;
+  group.adopted = state.adopted;
   if (state.sealDefinedAt > 0) group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
   return { group, storedUntil: state.storedUntil };
 }

@@ -1,28 +1,32 @@
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 
-/** Between two sweeps, at least. */
+/** The minimum time between two sweeps. */
 const sweepMs = 1_000;
-/** Pause in ms before messages are tried again that an uncommitted entry holds. */
+/** The pause before retrying messages that an uncommitted entry blocks. */
 const heldMs = 64;
 
 /**
- * Ends messages whose deadline has come, whether or not a consumer asks for them. Messages with a deadline of their own are
- * found in the fold, and end slice by slice. The others expire in order, so a look at the head of the queue finds them.
+ * Expires messages, whether or not a consumer asks for them. Messages with their own deadline are listed in the fold,
+ * and end in slices. The others expire in order, so checking the head of the group finds them. A lease may outlive the
+ * deadline, and its message expires if it returns.
+ *
+ * Dates in a log can go back after a clock jump or a leader change. A message behind one with a later date then expires
+ * late, but never early.
  */
 export class Expiry {
   readonly #leader: LeaderState;
   #sweptAt = Number.NEGATIVE_INFINITY;
   /** Groups that may have more messages whose own deadline has come. */
   readonly #behind = new Set<DeliveryGroup>();
-  /** When the next slice of them is due, ms. */
+  /** The date at which the next slice of `#behind` is due, in ms. */
   #nextSlice = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  /** When there is something to do, ms. */
+  /** The date at which `sweep` next has work, in ms. */
   get next(): number {
     return Math.min(this.#nextSlice, this.#nextSweep);
   }
@@ -36,34 +40,34 @@ export class Expiry {
     this.#nextSlice += byMs;
   }
 
-  /** A new leader reads from the fold what may expire. */
+  /** Schedules checks for all groups with live messages, for a new leader. */
   restore(): void {
     for (const group of this.#leader.fold.groups.values()) {
       if (group.live > 0) this.changed(group);
     }
   }
 
-  /** What has expired may be another thing now. */
+  /** Schedules a new check after the group's messages or options changed. */
   changed(group: DeliveryGroup): void {
-    this.#leader.lookAt(group, this.#leader.now);
+    this.#leader.checkHeadAt(group, this.#leader.now);
     this.#leader.sweepBy(group.expiries.nextAt);
   }
 
-  /** A message was accepted. */
+  /** Schedules the checks for a new message. */
   accepted(group: DeliveryGroup, publishedAt: number, expiresAt: number): void {
     const { ttlMs } = group.definition;
-    if (ttlMs > 0) this.#leader.lookAt(group, publishedAt + ttlMs);
+    if (ttlMs > 0) this.#leader.checkHeadAt(group, publishedAt + ttlMs);
     if (expiresAt > 0) this.#leader.sweepBy(expiresAt);
   }
 
   sweep(): void {
-    const { now, slices } = this.#leader;
+    const { now } = this.#leader;
     if (now >= this.#nextSweep) this.#findExpired();
     else if (now < this.#nextSlice) return;
-    const roomBefore = slices.room;
+    const budgetBefore = this.#leader.sliceBudget;
     this.#endSlice();
     if (this.#behind.size === 0) this.#nextSlice = Number.POSITIVE_INFINITY;
-    else this.#nextSlice = slices.room < roomBefore ? now : now + heldMs;
+    else this.#nextSlice = this.#leader.sliceBudget < budgetBefore ? now : now + heldMs;
   }
 
   #findExpired(): void {
@@ -76,40 +80,40 @@ export class Expiry {
   }
 
   #sweepGroup(group: DeliveryGroup): void {
-    const { now, looks } = this.#leader;
+    const { now, headChecks } = this.#leader;
     if (group.expiries.nextAt <= now) this.#behind.add(group);
     this.#leader.sweepBy(group.expiries.nextAt);
-    const lookAt = looks.get(group.id);
-    if (lookAt === undefined) return;
-    if (group.live === 0) looks.delete(group.id);
-    else if (lookAt > now) this.#leader.sweepBy(lookAt);
-    else this.#look(group);
+    const checkHeadAt = headChecks.get(group.id);
+    if (checkHeadAt === undefined) return;
+    if (group.live === 0) headChecks.delete(group.id);
+    else if (checkHeadAt > now) this.#leader.sweepBy(checkHeadAt);
+    else this.#checkHead(group);
   }
 
-  /** What came back during a look may have been passed by it: then there is another one. */
-  #look(group: DeliveryGroup): void {
+  /** Starts a head check. A running check may have missed returned messages, so another one follows it. */
+  #checkHead(group: DeliveryGroup): void {
     const dispatcher = this.#leader.dispatcherOf(group);
-    if (dispatcher.isLooking || group.seek !== undefined) this.#leader.sweepBy(this.#leader.now);
+    if (dispatcher.isCheckingHead || group.seek !== undefined) this.#leader.sweepBy(this.#leader.now);
     else {
-      this.#leader.looks.delete(group.id);
-      dispatcher.look(this.#leader);
+      this.#leader.headChecks.delete(group.id);
+      dispatcher.checkHead(this.#leader);
     }
   }
 
-  /** Each group has its share; the one that was served last is at the end. */
+  /** Expires one slice, shared among the groups. The least recently served group goes first. */
   #endSlice(): void {
-    const { fold, removing, slices } = this.#leader;
+    const { fold, removing } = this.#leader;
     const behind = [...this.#behind];
     for (const [index, group] of behind.entries()) {
-      const share = Math.ceil(slices.room / (behind.length - index));
+      const share = Math.ceil(this.#leader.sliceBudget / (behind.length - index));
       if (share <= 0) return;
       this.#behind.delete(group);
-      const isThere = fold.groups.get(group.id) === group && !removing.has(group.id);
-      if (isThere && this.#endDue(group, share)) this.#behind.add(group);
+      const isPresent = fold.groups.get(group.id) === group && !removing.has(group.id);
+      if (isPresent && this.#endDue(group, share)) this.#behind.add(group);
     }
   }
 
-  /** Whether there may be more. */
+  /** Expires up to `max` messages, and returns whether more may be due. */
   #endDue(group: DeliveryGroup, max: number): boolean {
     const dispatcher = this.#leader.dispatcherOf(group);
     if (dispatcher.held) return true;
@@ -118,7 +122,7 @@ export class Expiry {
       const messages = due.map(({ offset, from, size }) => {
         return { offset, from, size, isReturned: !group.isWaitingInOrder(offset) };
       });
-      this.#leader.slices.take(due.length, this.#leader.expire(dispatcher, messages));
+      this.#leader.spendBudget(due.length, this.#leader.expire(dispatcher, messages));
     }
     this.#leader.dropIfIdle(dispatcher);
     return due.length === max;

@@ -1,41 +1,36 @@
 import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log-messages.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
-import { keptFrom } from './kept-from.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
-/** After the store refused a slice. */
+/** The pause before retrying after the store refused a slice. */
 const retryMs = 1_000;
 
 /**
- * Fills a subscription that begins earlier than its definition: the log is read from its start in slices, and one entry a
- * slice says which messages are its own. While it is filled nothing that is published reaches it; the last entry covers
- * the log up to itself, so that what follows it does, and nothing is missed or counted twice.
+ * Fills a subscription that starts in the past. It reads the log in slices, and appends one entry per slice that lists
+ * the matching messages. Replay and followers therefore never search the log. New messages do not reach the
+ * subscription during the fill. The last entry covers the log up to itself, so no message is missed or counted twice.
  */
 export class Filling {
   readonly #leader: LeaderState;
   /** Groups for which a slice is being read or waits to be committed. */
   readonly #busy = new Set<number>();
-  /** When those whose slice was not stored are tried again, ms. */
+  /** The date at which refused slices are retried, in ms. */
   next = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  tick(): void {
-    if (this.#leader.now >= this.next) this.restore();
-  }
-
-  /** A new leader goes on where the log says. */
+  /** Resumes all unfinished fills. */
   restore(): void {
     this.next = Number.POSITIVE_INFINITY;
-    for (const group of this.#leader.fold.filling) this.goOn(group.id);
+    for (const group of this.#leader.fold.filling) this.resume(group.id);
   }
 
-  /** The group was defined, or a slice of it is committed. */
-  goOn(id: number): void {
+  /** Reads the next slice, if the group is being filled and has no slice under way. */
+  resume(id: number): void {
     const group = this.#leader.liveGroup(id);
     if (group?.fillFrom === undefined || this.#busy.has(id)) return;
     this.#busy.add(id);
@@ -50,11 +45,11 @@ export class Filling {
     }
     const { highWatermark, logEnd } = this.#leader.log;
     const suffix = this.#leader.log.suffix();
-    const kept = keptFrom(this.#leader);
+    const kept = this.#leader.retentionStarts();
     const messages = rows.flatMap(({ offset, bytes }) => this.#matching(group, offset, Entry.decode(bytes), kept));
     const done = next >= highWatermark;
     if (!done && messages.length === 0) {
-      // No entry: of many that are filled at once each would make the log longer than it was, and none came to its end.
+      // An empty slice gets no entry. Otherwise many parallel fills could grow the log faster than they read it.
       this.#leader.readLog(id, next, highWatermark);
       return;
     }
@@ -62,12 +57,12 @@ export class Filling {
       for (const { offset, entry } of suffix) messages.push(...this.#matching(group, offset, entry, kept));
     }
     const until = done ? logEnd : next;
-    const offset = this.#leader.append({ timestamp: this.#leader.now, filled: { group: id, messages, until, done } });
+    const offset = this.#leader.append({ filled: { group: id, messages, until, done } });
     this.#leader.pending.add(
       offset,
       () => {
         this.#busy.delete(id);
-        this.goOn(id);
+        this.resume(id);
       },
       () => {
         this.#busy.delete(id);

@@ -11,31 +11,19 @@ type Exceptions = DeliveryGroup['returned'];
 type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>;
 
 /**
- * Operations on a whole group. Such an operation *holds* its group until it is committed: nothing is
- * handed out, and other operations wait their turn, so that what an entry states is true when it is folded.
- * An operation on many messages is done in slices, each after the commit of the one before.
+ * Purge, redrive, seek and the deletion of one message. Each *holds* its group until it is committed: deliveries and
+ * other operations wait, so the entry is still true when it is folded. Large operations run in slices, one per commit.
  */
 export class GroupOperations {
   readonly #leader: LeaderState;
   readonly #seeking: Seeking;
-  readonly #deferred: Operation[] = [];
 
   constructor(leader: LeaderState, seeking: Seeking) {
     this.#leader = leader;
     this.#seeking = seeking;
   }
 
-  /** The log moved: those that wait try again. */
-  retryDeferred(): void {
-    for (const operation of this.#deferred.splice(0)) this.operate(operation);
-  }
-
-  /** Those that wait for their turn have appended nothing. */
-  stepDown(): void {
-    for (const { id } of this.#deferred.splice(0)) this.#leader.refuse(id, 'partition_unavailable');
-  }
-
-  /** `dropped`: messages that earlier slices of the operation have dropped. */
+  /** Runs an operation, or defers it while the group is held. `dropped` counts the messages that earlier slices dropped. */
   operate(input: Operation, dropped = 0): void {
     const group = this.#leader.liveGroup(input.group);
     if (group === undefined) {
@@ -44,7 +32,7 @@ export class GroupOperations {
     }
     const dispatcher = this.#leader.dispatcherOf(group);
     if (dispatcher.held) {
-      this.#deferred.push(input);
+      this.#leader.deferred.operations.push(input);
       return;
     }
     if (input.type === 'purge') this.#purge(input, dispatcher, dropped);
@@ -55,8 +43,8 @@ export class GroupOperations {
   }
 
   /**
-   * Drops a slice of `sets` and goes on with the operation after the commit. False when few are left, which the entry of the
-   * operation ends with all others. Messages in the order of the log cost nothing there, however many they are.
+   * Drops one slice of `sets`, and continues the operation after the commit. Returns false if the operation's own entry
+   * can end the few that are left. Messages in log order need no slices, because that entry ends them at no cost.
    */
   #dropSlice(
     input: InputOf<'purge' | 'seek'>,
@@ -65,7 +53,7 @@ export class GroupOperations {
     dropped: number,
     sets: readonly Exceptions[],
   ): boolean {
-    const sliceMax = this.#leader.slices.max;
+    const sliceMax = this.#leader.sliceMax;
     const set = sets.find(({ count }) => count > sliceMax);
     if (set === undefined) return false;
     const ended: EndingMessage[] = [];
@@ -75,21 +63,17 @@ export class GroupOperations {
     }
     if (ended.length < sliceMax) return false;
     const { id, group, by } = input;
-    const last = this.#leader.endFree(dispatcher, ended, settledEntry(group, outcome, ended, by, this.#leader.now));
+    const last = this.#leader.endUnleased(dispatcher, ended, settledEntry(group, outcome, ended, by));
     this.#leader.hold(dispatcher, last);
-    this.#leader.pending.add(
-      last,
-      () => this.operate(input, dropped + ended.length),
-      (code) => this.#leader.refuse(id, code),
-    );
+    this.#leader.afterCommit(id, last, () => this.operate(input, dropped + ended.length));
     return true;
   }
 
   #seek(input: InputOf<'seek'>, dispatcher: GroupDispatcher, dropped: number): void {
     const { returned, scheduled } = dispatcher.group;
-    const passesOverAll = input.from >= this.#leader.log.logEnd && this.#seeking.mayBegin(dispatcher);
+    const skipsAll = input.from >= this.#leader.log.logEnd && this.#seeking.mayBegin(dispatcher);
     const isSlice =
-      passesOverAll && this.#dropSlice(input, dispatcher, Outcome.DROPPED_SEEK, dropped, [returned, scheduled]);
+      skipsAll && this.#dropSlice(input, dispatcher, Outcome.DROPPED_SEEK, dropped, [returned, scheduled]);
     if (!isSlice) this.#seeking.begin(input, dispatcher, dropped);
   }
 
@@ -100,7 +84,7 @@ export class GroupOperations {
     if (this.#dropSlice(input, dispatcher, Outcome.DROPPED_PURGED, dropped, sets)) return;
     const scopes = { waiting: PurgeScope.PURGE_WAITING, dead: PurgeScope.PURGE_DEAD, all: PurgeScope.PURGE_ALL };
     const before = dispatcher.group.dropped[1]! - dropped;
-    const offset = this.#leader.append({ timestamp: this.#leader.now, purged: { group, scope: scopes[scope], by } });
+    const offset = this.#leader.append({ purged: { group, scope: scopes[scope], by } });
     if (scope !== 'dead') {
       this.#leader.endLeasesWith(dispatcher.leases.values(), 'purge', offset);
       dispatcher.purgedBelow = offset;
@@ -111,62 +95,44 @@ export class GroupOperations {
 
   #redrive(input: InputOf<'redrive'>, dispatcher: GroupDispatcher): void {
     const { id, offsets } = input;
-    const { dead } = dispatcher.group;
-    if (offsets?.some((offset) => !dead.has(offset))) {
-      this.#leader.refuse(id, 'not_dead');
-      return;
-    }
+    const { dead, definition, expiries, returned, seek } = dispatcher.group;
     const chosen = offsets === undefined ? dead.offsets() : Float64Array.from(new Set(offsets)).sort();
-    if (chosen.length === 0) {
-      this.#leader.reply(id, { type: 'done', count: 0 });
-      return;
-    }
-    // Whether a slice that is still to come passes over them would depend on how far the seek has come.
-    if (dispatcher.group.seek !== undefined) {
-      this.#leader.refuse(id, 'seek_in_progress');
-      return;
-    }
-    if (dispatcher.group.returned.count + chosen.length > limits.returnedMax) {
-      this.#leader.refuse(id, 'limit_reached', 'The queue holds too many returned messages (returnedMax).');
-      return;
-    }
-    const { ttlMs } = dispatcher.group.definition;
-    if (ttlMs > 0 && dispatcher.group.expiries.count + chosen.length > limits.expiriesMax) {
-      this.#leader.refuse(id, 'limit_reached', 'The queue holds too many messages with a deadline (expiriesMax).');
-      return;
-    }
-    if (this.#lacksRoom(dispatcher, offsets)) {
-      this.#refuseFull(id);
-      return;
-    }
-    this.#redriveSlice(input, dispatcher, chosen, 0);
+    const tooMany = (what: string) => this.#leader.refuse(id, 'limit_reached', `The queue holds too many ${what}.`);
+    const hasDeadlineSpace = definition.ttlMs === 0 || expiries.count + chosen.length <= limits.expiriesMax;
+    if (offsets?.some((offset) => !dead.has(offset))) this.#leader.refuse(id, 'not_dead');
+    else if (chosen.length === 0) this.#leader.done(id, 0);
+    // Whether a running seek skips the redriven messages would depend on its progress.
+    else if (seek !== undefined) this.#leader.refuse(id, 'seek_in_progress');
+    else if (returned.count + chosen.length > limits.returnedMax) tooMany('returned messages (returnedMax)');
+    else if (!hasDeadlineSpace) tooMany('messages with a deadline (expiriesMax)');
+    else if (this.#exceedsLimit(dispatcher, offsets)) this.#refuseFull(id);
+    else this.#redriveSlice(input, dispatcher, chosen, 0);
   }
 
-  /** The chosen dead letters from `start` on; those before are ready again. */
+  /** Redrives one slice of `chosen`, beginning at the index `start`. */
   #redriveSlice(input: InputOf<'redrive'>, dispatcher: GroupDispatcher, chosen: Float64Array, start: number): void {
     const { id, group, by } = input;
-    const sliceMax = this.#leader.slices.max;
+    const sliceMax = this.#leader.sliceMax;
     const offsets = [...chosen.subarray(start, start + sliceMax)];
     const { ttlMs } = dispatcher.group.definition;
     const expiresAt = ttlMs > 0 ? this.#leader.now + ttlMs : 0;
-    const last = this.#leader.append({ timestamp: this.#leader.now, redriven: { group, offsets, by, expiresAt } });
+    const last = this.#leader.append({ redriven: { group, offsets, by, expiresAt } });
     this.#leader.hold(dispatcher, last);
     const end = start + offsets.length;
-    if (end === chosen.length) {
-      this.#leader.answerWhenCommitted(id, last, () => end);
-      return;
-    }
-    const goOn = () => {
+    this.#leader.afterCommit(id, last, () => {
       const next = [...chosen.subarray(end, end + sliceMax)];
-      if (this.#leader.liveGroup(group) === undefined) this.#leader.refuse(id, 'queue_not_found');
-      else if (this.#lacksRoom(dispatcher, next)) this.#refuseFull(id, `${end} of ${chosen.length} were redriven.`);
+      if (next.length === 0) this.#leader.done(id, end);
+      else if (this.#leader.liveGroup(group) === undefined) this.#leader.refuse(id, 'queue_not_found');
+      else if (this.#exceedsLimit(dispatcher, next)) this.#refuseFull(id, `${end} of ${chosen.length} were redriven.`);
       else this.#redriveSlice(input, dispatcher, chosen, end);
-    };
-    this.#leader.pending.add(last, goOn, (code) => this.#leader.refuse(id, code));
+    });
   }
 
-  /** Ids of the dead letters; undefined means all. */
-  #lacksRoom({ group: { id, dead } }: GroupDispatcher, offsets: readonly number[] | undefined): boolean {
+  /**
+   * Whether redriving these dead letters (all if undefined) exceeds the group's limit. This also applies to drop-oldest
+   * groups, which would drop the redriven messages first.
+   */
+  #exceedsLimit({ group: { id, dead } }: GroupDispatcher, offsets: readonly number[] | undefined): boolean {
     const limited = this.#leader.limited.get(id);
     if (limited === undefined) return false;
     const { count, bytes } =
@@ -175,24 +141,19 @@ export class GroupOperations {
   }
 
   #refuseFull(id: number, more = ''): void {
-    this.#leader.refuse(id, 'limit_reached', `The queue has no room for them (maxLength, maxBytes). ${more}`.trim());
+    this.#leader.refuse(id, 'limit_reached', `The dead letters would exceed maxLength or maxBytes. ${more}`.trim());
   }
 
   #deleteMessage(input: InputOf<'deleteMessage'>, dispatcher: GroupDispatcher): void {
     const { id, group, offset, from, size, by } = input;
     const lease = dispatcher.leases.get(offset);
-    if (lease?.settling !== undefined || dispatcher.ending.has(offset)) {
-      this.#leader.refuse(id, 'message_not_found');
-      return;
-    }
-    const state = dispatcher.group.stateOf(offset);
-    if (state !== 'waiting' && state !== 'scheduled' && state !== 'dead') {
+    if (lease?.settling !== undefined || dispatcher.ending.has(offset) || !dispatcher.group.isRetained(offset)) {
       this.#leader.refuse(id, 'message_not_found');
       return;
     }
     const isReturned = !dispatcher.group.isWaitingInOrder(offset);
     const ended = { offset, from, size, isReturned };
-    const entry = settledEntry(group, Outcome.DROPPED_DELETED, [ended], by, this.#leader.now);
+    const entry = settledEntry(group, Outcome.DROPPED_DELETED, [ended], by);
     const last = this.#leader.append(entry);
     if (lease !== undefined) this.#leader.endLeasesWith([lease], 'delete', last);
     this.#leader.hold(dispatcher, last);

@@ -143,9 +143,9 @@ test('leases of messages redriven after the hand-over are not adopted, and the o
 
 test('the leader after the next one has nothing to adopt, and the state says so', () => {
   const { leader } = handedOver(2);
-  assert.is(leader.group.inherited.length, 2);
+  assert.is(leader.group.adopted.length, 2);
   leader.failOver();
-  assert.equal([leader.group.inherited.length, leader.group.left.length, leader.fold.leasing.size], [0, 0, 0]);
+  assert.equal([leader.group.adopted.length, leader.group.handedOver.length, leader.fold.leasing.size], [0, 0, 0]);
   assert.is(leader.receive(9).length, 2);
 });
 
@@ -154,7 +154,7 @@ test('many leases are written in slices', () => {
   const grants = [400, 400, 400].flatMap((count) => leader.lease(count));
   assert.equal(leader.ask({ type: 'handOver' }), { type: 'done', count: 1_200 });
   leader.failOver();
-  assert.is(leader.group.inherited.length, 1_200);
+  assert.is(leader.group.adopted.length, 1_200);
   assert.equal(leader.receive(9), []);
   assert.is(leader.log.filter(({ leases }) => leases != null).length, 2);
   leader.settle(grants, ack);
@@ -186,8 +186,8 @@ test('a checkpoint preserves handed-over and adopted leases', () => {
       const restored = new GroupFold();
       restored.restore(fold.header(), parts);
       assert.is(restored.hash(), fold.hash());
-      const { left, inherited } = leader.group;
-      assert.is(restored.leasing.size, left.length + inherited.length > 0 ? 1 : 0);
+      const { handedOver, adopted } = leader.group;
+      assert.is(restored.leasing.size, handedOver.length + adopted.length > 0 ? 1 : 0);
       const { accepted, live, acked, droppedTotal, dead } = leader.group;
       assert.is(accepted, live + acked + droppedTotal + dead.count);
     }),

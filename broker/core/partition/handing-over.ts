@@ -5,27 +5,27 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
-/** Leases of one entry. */
+/** The maximum number of leases per entry. */
 const sliceMax = 1_000;
-/** A leader that still leads so long after it wrote down its leases stays, ms. */
+/** A hand-over is cancelled if no other node takes over within this time. */
 const handOverMs = 10_000;
 
 /**
- * A planned change of the leader redelivers nothing: the one that goes writes down its leases and grants no more, the one that
- * comes adopts them. Their tokens stay good, and until their deadlines nobody else gets their messages.
+ * Keeps leases alive across a planned leader change, so that nothing is redelivered. The old leader writes its leases
+ * to the log and grants no more. The new leader adopts them with their tokens and deadlines.
  */
-export class HandingOver {
+export class HandOver {
   readonly #leader: LeaderState;
-  /** Groups with leases that are written down. */
+  /** Groups whose leases were written to the log. */
   readonly #left = new Set<number>();
-  /** When a hand-over that nobody calls off is over, ms. */
+  /** The date at which the running hand-over times out, in ms. */
   next = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  /** Answered when the leases are committed, with their number. If they are not stored this leader stays. */
+  /** Writes the leases to the log, and answers with their number after the commit. A failed write cancels the hand-over. */
   begin({ id }: InputOf<'handOver'>): void {
     const { dispatchers, pending } = this.#leader;
     this.#leader.isHandingOver = true;
@@ -41,28 +41,21 @@ export class HandingOver {
       this.#left.add(group.id);
     }
     if (last < 0) {
-      this.#leader.reply(id, { type: 'done', count });
+      this.#leader.done(id, count);
       return;
     }
     pending.add(
       last,
-      () => this.#leader.reply(id, { type: 'done', count }),
+      () => this.#leader.done(id, count),
       (code) => {
-        this.callOff();
+        this.cancel();
         this.#leader.refuse(id, code);
       },
     );
   }
 
-  /** Whether this leader stays. */
-  tick(): boolean {
-    const isOver = this.#leader.now >= this.next;
-    if (isOver) this.callOff();
-    return isOver;
-  }
-
-  /** This leader stays, and what becomes of its leases from here on is not in what it has written. */
-  callOff(): void {
+  /** Resumes granting. Voids the leases in the log, because they would become outdated. */
+  cancel(): void {
     this.#leader.isHandingOver = false;
     this.next = Number.POSITIVE_INFINITY;
     for (const group of this.#left) if (this.#leader.liveGroup(group)) this.#append(group, []);
@@ -70,10 +63,10 @@ export class HandingOver {
     for (const dispatcher of this.#leader.dispatchers.values()) this.#leader.wake.add(dispatcher);
   }
 
-  /** A new leader holds what the one before has left to it and what has not ended since. */
+  /** Adopts the previous leader's leases, unless they have ended since. */
   adopt(): void {
     for (const group of this.#leader.fold.leasing) {
-      for (const state of group.inherited) {
+      for (const state of group.adopted) {
         const lease = leaseOf(state, group);
         if (group.attemptsOfLive(lease.offset) !== lease.attempt - 1 || group.scheduled.has(lease.offset)) continue;
         this.#leader.dispatcherOf(group).leases.set(lease.offset, lease);
@@ -87,7 +80,7 @@ export class HandingOver {
     let start = 0;
     do {
       const leases = left.slice(start, start + sliceMax).map(stateOf);
-      last = this.#leader.append({ timestamp: this.#leader.now, leases: { group, leases, isFirst: start === 0 } });
+      last = this.#leader.append({ leases: { group, leases, isFirst: start === 0 } });
       start += sliceMax;
     } while (start < left.length);
     return last;

@@ -4,17 +4,17 @@ import type { LeaseClaim } from '../dispatch/lease-token.ts';
 type End = 'lost' | 'postponed';
 type Message = Pick<LeaseClaim, 'group' | 'offset'>;
 
-/** More messages than this are not remembered: the oldest end is forgotten first. */
+/** The maximum number of remembered messages. The oldest is forgotten first. */
 const rememberedMax = 10_000;
 
 /**
- * How the last deliveries of messages ended, where no consumer said that the message failed. It is in the memory of this
- * leader only: the next one begins to count anew.
+ * Counts how often in a row a message's lease ran out or its consumer postponed it. The counts are in the leader's
+ * memory only, so a new leader starts at 0.
  */
 export class LastEnds {
   readonly #ends = new Map<string, { readonly end: End; readonly times: number }>();
 
-  /** Returns how many deliveries in a row have ended like this now. */
+  /** Records how a delivery ended, and returns how often in a row it ended that way. */
   add(message: Message, end: End): number {
     const times = this.#times(message, end) + 1;
     this.forget(message);
@@ -23,12 +23,12 @@ export class LastEnds {
     return times;
   }
 
-  /** The message ended, or failed, in another way. */
+  /** Resets the count, because a delivery ended in another way. */
   forget(message: Message): void {
     if (this.#ends.size > 0) this.#ends.delete(keyOf(message));
   }
 
-  /** How many of the last deliveries in a row were lost. */
+  /** The number of consecutive times that the message's lease ran out. */
   lost(message: Message): number {
     return this.#ends.size === 0 ? 0 : this.#times(message, 'lost');
   }

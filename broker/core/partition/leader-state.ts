@@ -14,22 +14,21 @@ import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { LastEnds } from './last-ends.ts';
 import { LimitedGroups } from './limited-groups.ts';
-import type { PartitionEffect, Reader, ReplyValue } from './partition-input.ts';
+import type { InputOf, PartitionEffect, Reader, ReplyValue } from './partition-input.ts';
 import { PendingOperations } from './pending-operations.ts';
 import { expiredEntry, settledEntry } from './settle-entries.ts';
-import { Slices } from './slices.ts';
 
-/** Smaller in tests. */
+/** Limits that tests can lower. */
 export interface PartitionSizes {
-  /** Dead letters of a group. */
+  /** The maximum number of dead letters per group. */
   readonly deadMax: number;
-  /** Messages that one slice moves: few enough for a step of about a millisecond. */
+  /** The number of messages in one slice of work. It keeps a step at about a millisecond. */
   readonly sliceMax: number;
 }
 
 /**
- * What the parts of a partition's leader share: the log, who waits for its entries to be committed, the dispatchers with
- * their leases and receivers, and the effects of the step that runs.
+ * The state that all parts of a partition's leader share: the log, open requests, dispatchers and the current step's
+ * effects.
  */
 export class LeaderState implements DispatchHost {
   readonly log: PartitionLog<GroupFold>;
@@ -37,27 +36,39 @@ export class LeaderState implements DispatchHost {
   readonly leaderEpoch: number;
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
-  readonly slices: Slices;
+  /** Requests that wait for a read or a commit. They have appended nothing, and are tried again when the log moves. */
+  readonly deferred = {
+    definitions: [] as InputOf<'obey'>[],
+    operations: [] as InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>[],
+    publishes: [] as InputOf<'publish'>[],
+    topicPurges: [] as InputOf<'purgeTopic'>[],
+  };
+  readonly sliceMax: number;
+  /**
+   * How many more messages background work (waking, expiring, ending leases) may move before its entries commit. The rest
+   * waits for the commit, so requests are served in between.
+   */
+  sliceBudget: number;
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
   readonly leaseDeadlines = new Deadlines<Lease>(256);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
-  /** Groups whose removal was appended and is not committed. */
+  /** Groups and topics whose removal is appended but not committed. */
   readonly removing = new Set<number>();
   /** Queues whose seal was appended and is not committed. */
   readonly sealing = new Map<number, { readonly definedAt: number; readonly offset: number }>();
-  /** Subscriptions for whose seek the log is being read, or a slice is not committed. */
+  /** Subscriptions whose seek is reading the log or waiting for a slice to commit. */
   readonly seeking = new Set<number>();
-  /** The leases are left to another leader: no more are granted. */
+  /** A planned leader change is under way, so no leases are granted. */
   isHandingOver = false;
-  /** Dispatchers to be pumped at the end of the step. */
+  /** Dispatchers that may have new work. They are pumped after the log has moved. */
   readonly wake = new Set<GroupDispatcher>();
-  /** Group → when its head should be looked at: whether it has expired. */
-  readonly looks = new Map<number, number>();
-  /** When a message, or the head of a group, may have expired, ms. */
+  /** For each group, the date at which its oldest message must be checked for expiry. */
+  readonly headChecks = new Map<number, number>();
+  /** The earliest date at which any message may expire, in ms. */
   sweepAt = Number.POSITIVE_INFINITY;
   readonly #deadMax: number;
-  /** The time of the step; never goes back. */
+  /** The date of the current step, in ms. It goes back only when the clock is set. */
   now = 0;
   #effects: PartitionEffect[] = [];
   #nonce = 0;
@@ -67,7 +78,8 @@ export class LeaderState implements DispatchHost {
     this.leaderEpoch = log.leaderEpoch;
     this.limited = new LimitedGroups(log);
     this.#deadMax = deadMax;
-    this.slices = new Slices(this.pending, sliceMax);
+    this.sliceMax = sliceMax;
+    this.sliceBudget = sliceMax;
   }
 
   get fold(): GroupFold {
@@ -101,20 +113,15 @@ export class LeaderState implements DispatchHost {
     this.reply(waiter.id, { type: 'received', grants });
   }
 
-  /** The offset of the entry that ends them. */
+  /** Appends the entry that expires the messages, and returns its offset. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): number {
     const { group } = dispatcher;
-    if (group.definition.deadOnExpiry) this.makeRoomForDead(group, messages.length, '');
-    return this.endFree(dispatcher, messages, expiredEntry(group, messages, this.now));
+    if (group.definition.deadOnExpiry) this.evictDeadLetters(group, messages.length, '');
+    return this.endUnleased(dispatcher, messages, expiredEntry(group, messages));
   }
 
-  /** Nobody holds these, and they end. */
-  drop(dispatcher: GroupDispatcher, messages: readonly EndingMessage[], outcome: number): void {
-    this.endFree(dispatcher, messages, settledEntry(dispatcher.group.id, outcome, messages, '', this.now));
-  }
-
-  /** Appends what ends these; if it is not stored they go on. */
-  endFree(dispatcher: GroupDispatcher, messages: readonly EndingMessage[], entry: IEntry): number {
+  /** Appends an entry that ends unleased messages. If the entry is dropped, they become available again. */
+  endUnleased(dispatcher: GroupDispatcher, messages: readonly EndingMessage[], entry: IEntry): number {
     for (const { offset } of messages) dispatcher.ending.add(offset);
     const offset = this.append(entry);
     this.pending.add(
@@ -124,24 +131,24 @@ export class LeaderState implements DispatchHost {
         this.wake.add(dispatcher);
       },
       () => {
-        for (const message of messages) dispatcher.goesOn(message);
+        for (const message of messages) dispatcher.undoEnding(message);
         this.wake.add(dispatcher);
-        this.lookAt(dispatcher.group, this.now);
+        this.checkHeadAt(dispatcher.group, this.now);
       },
     );
     return offset;
   }
 
-  looked(dispatcher: GroupDispatcher, deadline: number): void {
+  headChecked(dispatcher: GroupDispatcher, deadline: number): void {
     const { group } = dispatcher;
-    if (Number.isFinite(deadline)) this.lookAt(group, deadline);
+    if (Number.isFinite(deadline)) this.checkHeadAt(group, deadline);
     if (dispatcher.isUnused && !dispatcher.held) this.#drop(dispatcher);
   }
 
-  /** By then the head of a group whose messages have a time to live may have expired. */
-  lookAt({ id, definition }: DeliveryGroup, at: number): void {
+  /** Schedules an expiry check of the group's oldest messages, if the group has a time to live. */
+  checkHeadAt({ id, definition }: DeliveryGroup, at: number): void {
     if (definition.ttlMs === 0) return;
-    this.looks.set(id, Math.min(at, this.looks.get(id) ?? at));
+    this.headChecks.set(id, Math.min(at, this.headChecks.get(id) ?? at));
     this.sweepBy(at);
   }
 
@@ -149,27 +156,22 @@ export class LeaderState implements DispatchHost {
     this.sweepAt = Math.min(this.sweepAt, at);
   }
 
-  /** A full set of dead letters loses its oldest, and says so in the log. */
-  makeRoomForDead(group: DeliveryGroup, count: number, by: string): void {
+  /** Drops the oldest dead letters, with a log entry, if `count` more would exceed the limit. */
+  evictDeadLetters(group: DeliveryGroup, count: number, by: string): void {
     const excess = Math.min(group.dead.count, group.dead.count + count - this.#deadMax);
     const dispatcher = this.dispatcherOf(group);
     if (excess <= 0 || dispatcher.held) return;
-    const oldest = Array.from({ length: excess }, (_, index) => group.dead.at(index));
-    this.append({
-      timestamp: this.now,
-      settled: {
-        group: group.id,
-        outcome: Outcome.DROPPED_OVERFLOW,
-        exceptions: oldest.map(({ offset }) => offset),
-        count: excess,
-        bytes: oldest.reduce((sum, { size }) => sum + size, 0),
-        by,
-      },
-    });
-    this.hold(dispatcher, this.log.logEnd - 1);
+    const oldest = Array.from({ length: excess }, (_, index) => ({
+      ...group.dead.at(index),
+      from: 0,
+      isReturned: true,
+    }));
+    this.hold(dispatcher, this.append(settledEntry(group.id, Outcome.DROPPED_OVERFLOW, oldest, by)));
   }
 
+  /** Stamps the entry with the time, appends it and returns its offset. */
   append(entry: IEntry, stream = 0): number {
+    entry.timestamp = this.now;
     const offset = this.log.append(entry, stream);
     if (!this.limited.isEmpty) this.limited.appended(offset, entry);
     return offset;
@@ -179,7 +181,7 @@ export class LeaderState implements DispatchHost {
     return this.removing.has(id) ? undefined : this.fold.groups.get(id);
   }
 
-  /** It is being deleted because it is empty: it takes no messages. */
+  /** Whether the queue has a seal, committed or not, and so accepts no messages. */
   isSealed(id: number): boolean {
     return this.sealing.has(id) || this.fold.groups.get(id)?.seal !== undefined;
   }
@@ -203,11 +205,12 @@ export class LeaderState implements DispatchHost {
   }
 
   answerWhenCommitted(id: number, offset: number, count: () => number): void {
-    this.pending.add(
-      offset,
-      () => this.reply(id, { type: 'done', count: count() }),
-      (code) => this.refuse(id, code),
-    );
+    this.afterCommit(id, offset, () => this.done(id, count()));
+  }
+
+  /** Continues a request once the entry at `offset` is committed. Refuses it if the entry is dropped. */
+  afterCommit(id: number, offset: number, next: () => void): void {
+    this.pending.add(offset, next, (code) => this.refuse(id, code));
   }
 
   refuse(id: number, refused: ErrorCode, detail?: string): void {
@@ -218,39 +221,64 @@ export class LeaderState implements DispatchHost {
     this.#effects.push({ type: 'reply', id, value });
   }
 
-  tellAccepted(offset: number, entry: IEntry, groups: readonly number[]): void {
-    this.#effects.push({ type: 'accepted', offset, entry, groups });
+  /** Answers a request whose result is a count. */
+  done(id: number, count: number): void {
+    this.reply(id, { type: 'done', count });
   }
 
-  tellWatchEnded(group: number): void {
-    this.#effects.push({ type: 'watchEnded', group });
+  emit(effect: PartitionEffect): void {
+    this.#effects.push(effect);
   }
 
+  /** Takes `count` messages from `sliceBudget` until the entry at `offset` is committed or dropped. */
+  spendBudget(count: number, offset: number): void {
+    this.sliceBudget -= count;
+    this.pending.add(offset, () => {
+      this.sliceBudget += count;
+    });
+  }
+
+  /** The first retained offset of each topic, counting uncommitted trims. Earlier rows may be deleted at any time. */
+  retentionStarts(): ReadonlyMap<number, number> {
+    const starts = new Map<number, number>();
+    for (const { id, trimmed } of this.fold.topics.values()) if (!this.removing.has(id)) starts.set(id, trimmed);
+    for (const { entry } of this.log.suffix()) {
+      const { topic, below } = entry.topicTrimmed ?? {};
+      if (topic && starts.has(topic)) starts.set(topic, below ?? 0);
+    }
+    return starts;
+  }
+
+  /** Blocks deliveries and other operations on the group until the entry at `offset` is committed or dropped. */
   hold(dispatcher: GroupDispatcher, offset: number): void {
     dispatcher.held = true;
-    const letGo = () => {
+    this.pending.add(offset, () => {
       dispatcher.held = false;
       dispatcher.deleting = undefined;
       this.wake.add(dispatcher);
-    };
-    this.pending.add(offset, letGo, letGo);
+    });
   }
 
-  /** The entry at `entryOffset` ends these leases too, whatever their holders do; if it is not stored they go on. */
+  /** Ends the leases with the entry at `entryOffset`, whatever their holders do. If the entry is dropped, they stay valid. */
   endLeasesWith(leases: Iterable<Lease>, action: string, entryOffset: number): void {
     const ended = [...leases].filter((lease) => lease.settling === undefined);
     for (const lease of ended) {
       this.leaseDeadlines.remove(lease, lease.deadline);
       lease.settling = { action, entryOffset };
     }
+    this.removeLeasesOnCommit(ended, entryOffset);
+  }
+
+  /** Forgets the leases when the entry commits. If the entry is dropped, they stay valid. */
+  removeLeasesOnCommit(leases: readonly Lease[], entryOffset: number): void {
     this.pending.add(
       entryOffset,
-      () => this.leasesEnded(ended),
-      () => this.leasesGoOn(ended),
+      () => this.#removeLeases(leases),
+      () => this.#resumeLeases(leases),
     );
   }
 
-  /** Leases and waits last as long as they were to last. */
+  /** Shifts the deadlines of leases and waiting consumers, so that they keep their length. */
   clockSet(byMs: number): void {
     const running = this.leaseDeadlines.takeAll();
     for (const { leases } of this.dispatchers.values()) for (const lease of leases.values()) lease.deadline += byMs;
@@ -261,7 +289,7 @@ export class LeaderState implements DispatchHost {
     }
   }
 
-  leasesEnded(leases: readonly Lease[]): void {
+  #removeLeases(leases: readonly Lease[]): void {
     for (const lease of leases) {
       const dispatcher = this.dispatchers.get(lease.group);
       if (dispatcher?.leases.get(lease.offset) !== lease) continue;
@@ -270,7 +298,7 @@ export class LeaderState implements DispatchHost {
     }
   }
 
-  leasesGoOn(leases: readonly Lease[]): void {
+  #resumeLeases(leases: readonly Lease[]): void {
     for (const lease of leases) {
       lease.settling = undefined;
       this.leaseDeadlines.add(lease, lease.deadline);

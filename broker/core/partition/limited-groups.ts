@@ -1,20 +1,123 @@
-import type { IEntry, IMessage } from '../../../proto/log-messages.ts';
-import { PurgeScope } from '../../../proto/log-messages.ts';
+import { type IEntry, type IMessage, type ISettled, PurgeScope } from '../../../proto/log-messages.ts';
 import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { LimitedGroup } from './limited-group.ts';
+import { type Amount, OldestFirst } from './oldest-first.ts';
 
-/** The groups of a partition that have a limit, kept up to date with all that is appended. Without one nothing is done. */
+const nothing: Amount = { count: 0, bytes: 0 };
+
+/**
+ * The size of a group that has `maxLength` or `maxBytes`. It includes uncommitted entries, so the limit is exact within
+ * a batch and between batches. Only the leader has this state, and can rebuild it from the log.
+ */
+export class LimitedGroup {
+  readonly group: DeliveryGroup;
+  readonly oldest: OldestFirst;
+  #count: number;
+  #bytes: number;
+  /** The subscription is being filled, so new messages do not reach it. */
+  isFilling: boolean;
+
+  constructor(group: DeliveryGroup, log: { readonly highWatermark: number }) {
+    this.group = group;
+    this.oldest = new OldestFirst(group, log);
+    this.#count = group.live;
+    this.#bytes = group.liveBytes;
+    this.isFilling = group.fillFrom !== undefined;
+  }
+
+  /** Subscriptions always drop their oldest message, because one subscription must not block a publisher. */
+  get dropsOldest(): boolean {
+    return this.group.isSubscription || this.group.definition.dropOldest;
+  }
+
+  get isOver(): boolean {
+    return this.overBy(nothing) !== undefined;
+  }
+
+  /** The excess over the limits if `more` were added, or undefined if it fits. */
+  overBy(more: Amount): Amount | undefined {
+    const { maxLength, maxBytes } = this.group.definition;
+    const count = maxLength === 0 ? 0 : Math.max(0, this.#count + more.count - maxLength);
+    const bytes = maxBytes === 0 ? 0 : Math.max(0, this.#bytes + more.bytes - maxBytes);
+    return count > 0 || bytes > 0 ? { count, bytes } : undefined;
+  }
+
+  accepted(offset: number, size: number, isScheduled: boolean): void {
+    this.#count += 1;
+    this.#bytes += size;
+    if (this.dropsOldest) this.oldest.accepted(offset, size, isScheduled);
+  }
+
+  filled(entryOffset: number, { messages, done }: NonNullable<IEntry['filled']>): void {
+    this.#count += messages?.length ?? 0;
+    for (const { size } of messages ?? []) this.#bytes += size ?? 0;
+    if (this.dropsOldest) this.oldest.filled(entryOffset, messages?.at(-1)?.offset);
+    if (done) this.isFilling = false;
+  }
+
+  /** Counts a slice of a seek. This object is rebuilt when the slice commits. */
+  sought({ count, bytes, again }: NonNullable<IEntry['sought']>): void {
+    this.#count += (again?.length ?? 0) - (count ?? 0);
+    this.#bytes -= bytes ?? 0;
+    for (const { size } of again ?? []) this.#bytes += size ?? 0;
+  }
+
+  /** Subtracts ended messages, except dead letters, which were never counted. */
+  settled({ exceptions, count, bytes }: ISettled): void {
+    this.#count -= count ?? 0;
+    this.#bytes -= bytes ?? 0;
+    if (this.group.dead.count === 0) return;
+    for (const offset of exceptions ?? []) {
+      const letter = this.group.dead.get(offset);
+      if (letter === undefined) continue;
+      this.#count += 1;
+      this.#bytes += letter.size;
+    }
+  }
+
+  redriven(offsets: readonly number[]): void {
+    this.#count += offsets.length;
+    this.#bytes += this.sizeOfDead(offsets);
+  }
+
+  sizeOfDead(offsets: readonly number[]): number {
+    return offsets.reduce((sum, offset) => sum + (this.group.dead.get(offset)?.size ?? 0), 0);
+  }
+
+  purged(offset: number): void {
+    this.#count = 0;
+    this.#bytes = 0;
+    this.oldest.purged(offset);
+  }
+
+  /** Takes the oldest known and free messages until the group is within its limits. */
+  takeExcess(max: number, isFree: (offset: number) => boolean): EndingMessage[] {
+    const over = this.overBy(nothing);
+    if (over === undefined) return [];
+    const taken: EndingMessage[] = [];
+    let { count, bytes } = over;
+    while ((count > 0 || bytes > 0) && taken.length < max) {
+      const next = this.oldest.take(isFree);
+      if (next === undefined) break;
+      taken.push(next);
+      count -= 1;
+      bytes -= next.size;
+    }
+    return taken;
+  }
+}
+
+/** Keeps all limited groups of a partition up to date with each appended entry. */
 export class LimitedGroups {
-  /** All that is asked of most partitions. */
+  /** No group has a limit. Most partitions pay only for this check. */
   isEmpty = true;
-  /** Where something may have to go: looked at when the step ends. */
+  /** Groups that may have to drop messages at the end of the step. */
   readonly due = new Set<LimitedGroup>();
   readonly #log: PartitionLog<GroupFold>;
   readonly #groups = new Map<number, LimitedGroup>();
-  /** Something was appended to them that is not committed. */
+  /** Groups with uncommitted entries. */
   readonly #touched = new Set<LimitedGroup>();
   #subscriptions = 0;
 
@@ -26,7 +129,7 @@ export class LimitedGroups {
     return this.#groups.get(id);
   }
 
-  /** Begins anew at the fold, and what of the suffix is left. */
+  /** Rebuilds all state from the fold and the uncommitted entries. */
   restore(): void {
     this.#groups.clear();
     this.isEmpty = true;
@@ -38,7 +141,7 @@ export class LimitedGroups {
     for (const { offset, entry } of this.#log.suffix()) this.appended(offset, entry);
   }
 
-  /** It may have other limits now, or none. */
+  /** Rebuilds the state of a group whose limits may have changed. */
   defined(group: DeliveryGroup): void {
     this.removed(group.id);
     const limited = this.#add(group);
@@ -65,34 +168,34 @@ export class LimitedGroups {
   committed(): void {
     for (const limited of this.#touched) {
       limited.oldest.committed();
-      this.#noteIsOver(limited);
+      this.#markIfOver(limited);
       if (limited.oldest.end <= this.#log.highWatermark) this.#touched.delete(limited);
     }
   }
 
-  /** A lease was given up without an entry. */
+  /** Notes that a lease was released, which writes no entry. */
   putBack(lease: EndingMessage & { readonly group: number }): void {
     const limited = this.#groups.get(lease.group);
     if (!limited?.dropsOldest) return;
     const { offset, from, size, isReturned } = lease;
     limited.oldest.putBack({ offset, from, size, isReturned });
-    this.#noteIsOver(limited);
+    this.#markIfOver(limited);
   }
 
-  /** What left the order of the log may be free again. */
-  cameBack(id: number): void {
+  /** Notes that a returned or scheduled message of the group may be free again. */
+  noteReturn(id: number): void {
     const limited = this.#groups.get(id);
     if (limited === undefined) return;
-    limited.oldest.cameBack();
-    this.#noteIsOver(limited);
+    limited.oldest.noteReturn();
+    this.#markIfOver(limited);
   }
 
-  /** Those that get what is published so. */
+  /** The limited groups that would receive this message. */
   reachedBy({ stream, address }: IMessage): readonly LimitedGroup[] {
     if (!address) return this.#named(stream);
     if (this.#subscriptions === 0) return [];
     const reached = this.#log.fold.subscriptionsOf(address);
-    return reached.flatMap(({ id }) => this.#named(id)).filter(({ isFed }) => isFed);
+    return reached.flatMap(({ id }) => this.#named(id)).filter(({ isFilling }) => !isFilling);
   }
 
   #concerned({ message, settled, redriven, purged, filled, sought, seekBegun }: IEntry): readonly LimitedGroup[] {
@@ -116,7 +219,7 @@ export class LimitedGroups {
       if ((seekBegun.from ?? 0) >= offset) limited.purged(offset);
     } else if (purged?.scope !== PurgeScope.PURGE_DEAD) limited.purged(offset);
     this.#touched.add(limited);
-    this.#noteIsOver(limited);
+    this.#markIfOver(limited);
   }
 
   #add(group: DeliveryGroup): LimitedGroup | undefined {
@@ -126,11 +229,11 @@ export class LimitedGroups {
     this.#groups.set(group.id, limited);
     this.isEmpty = false;
     if (group.isSubscription) this.#subscriptions += 1;
-    this.#noteIsOver(limited);
+    this.#markIfOver(limited);
     return limited;
   }
 
-  #noteIsOver(limited: LimitedGroup): void {
+  #markIfOver(limited: LimitedGroup): void {
     if (limited.dropsOldest && limited.isOver) this.due.add(limited);
   }
 }

@@ -1,31 +1,38 @@
 import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-import type { Amount } from './limited-group.ts';
 
-/** Messages in order that are remembered while all of them are. */
+/** A number of messages and their total size. */
+export interface Amount {
+  readonly count: number;
+  readonly bytes: number;
+}
+
+/** The maximum number of messages kept in memory while the whole group is known. */
 const knownMax = 2_000;
 
 /**
- * Which message of a group is the oldest, with all that an entry that ends it must say. What was appended and is not
- * committed is known; of the rest as much as was read, from the oldest on. So a small group needs no read, and a large one
- * little memory. Ready ones go first, then scheduled ones; never one that is not free, nor the newest.
+ * Finds the oldest messages of a group, to drop them at its limit. It knows all uncommitted messages, and the committed
+ * ones that were read. So a small group needs no reads, and a large one little memory.
+ *
+ * Ready messages go first. Scheduled ones follow, or they would be a way around the limit. Leased messages stay. The
+ * newest message stays too, so a consumer that holds the whole limit still gets news.
  */
 export class OldestFirst {
   readonly #group: DeliveryGroup;
-  /** In order, without a gap, ascending; some may not be free any more. */
+  /** The oldest messages in log order, without gaps. Some may no longer be free. */
   #known: EndingMessage[] = [];
-  /** Where the matches begin that are not known; undefined when all are. */
+  /** The offset at which the unread matches begin, or undefined if all are known. */
   #unreadFrom: number | undefined;
-  /** Appended after a gap, not committed. */
+  /** Uncommitted messages that follow the unread matches. */
   #suffix: EndingMessage[] = [];
   #scheduledSuffix: EndingMessage[] = [];
   readonly #log: { readonly highWatermark: number };
   #nextMatchFrom: number;
-  /** What is below ends with an entry that is not committed; 0 = nothing. */
+  /** An uncommitted purge ends all messages below this offset. 0 if there is none. */
   #purgedBelow = 0;
-  /** Behind an entry that is not committed and names earlier messages: they can be read afterwards. */
+  /** The offset after the last fill entry. Its messages can be read only once it is committed. */
   #filledEnd = 0;
-  // None before these is free.
+  // No returned or scheduled message below these offsets is free.
   #returnedFrom = 0;
   #scheduledFrom = 0;
 
@@ -36,7 +43,7 @@ export class OldestFirst {
     this.#unreadFrom = group.live > 0 ? group.cursor : undefined;
   }
 
-  /** Behind all that was heard of. */
+  /** The offset after the last entry that this object has seen. */
   get end(): number {
     return Math.max(this.#nextMatchFrom, this.#purgedBelow, this.#filledEnd);
   }
@@ -53,12 +60,12 @@ export class OldestFirst {
     else this.#suffix.push(message);
   }
 
-  /** What must be known can be read now. */
+  /** Whether the unread matches are committed, so that they can be read. */
   get isReadable(): boolean {
     return this.#filledEnd <= this.#log.highWatermark;
   }
 
-  /** The entry at `entryOffset` names messages of before, the last of them at `last`. */
+  /** Notes a fill entry. `last` is the offset of its last message. */
   filled(entryOffset: number, last: number | null | undefined): void {
     this.#filledEnd = entryOffset + 1;
     this.#unreadFrom ??= this.#nextMatchFrom;
@@ -72,7 +79,7 @@ export class OldestFirst {
     if (this.#unreadFrom === undefined && this.#known.length > knownMax) this.#forgetNewer();
   }
 
-  /** The entry at `offset` ends all that is there. */
+  /** Notes that the entry at `offset` ends all messages. */
   purged(offset: number): void {
     this.#purgedBelow = offset + 1;
     this.#known = [];
@@ -81,49 +88,49 @@ export class OldestFirst {
     this.#unreadFrom = undefined;
   }
 
-  /** The lease of this one was given up. */
+  /** Notes that the message's lease was released. */
   putBack(message: EndingMessage): void {
     const { offset } = message;
-    if (message.isReturned) this.cameBack();
+    if (message.isReturned) this.noteReturn();
     else if (this.#unreadFrom === undefined || offset < this.#unreadFrom) {
       const before = this.#known.findLastIndex((other) => other.offset <= offset);
       if (this.#known[before]?.offset !== offset) this.#known.splice(before + 1, 0, message);
     }
   }
 
-  /** Something that left the order of the log is free again. */
-  cameBack(): void {
+  /** Notes that a returned or scheduled message is free again. */
+  noteReturn(): void {
     this.#returnedFrom = 0;
     this.#scheduledFrom = 0;
   }
 
-  /** Matches in order that follow what is known, up to `until`. */
+  /** Adds messages that were read. The read covered the log up to `until`. */
   found(messages: readonly EndingMessage[], until: number): void {
     this.#known.push(...messages);
     this.#unreadFrom = until;
   }
 
-  /** Nothing committed follows what is known. */
+  /** Notes that all committed messages have been read. */
   foundAll(): void {
     this.#known.push(...this.#suffix);
     this.#suffix = [];
     this.#unreadFrom = undefined;
   }
 
-  /** So many of those in order are known and free, or all of them are known. */
+  /** Whether this amount can be dropped without a read, or nothing is left to read. */
   knows({ count, bytes }: Amount, isFree: (offset: number) => boolean): boolean {
     if (this.#unreadFrom === undefined) return true;
     let [countLeft, bytesLeft] = [count, bytes];
     for (const { offset, size } of this.#known) {
       if (countLeft <= 0 && bytesLeft <= 0) return true;
-      if (!this.#mayGo(offset, isFree)) continue;
+      if (!this.#mayDrop(offset, isFree)) continue;
       countLeft -= 1;
       bytesLeft -= size;
     }
     return countLeft <= 0 && bytesLeft <= 0;
   }
 
-  /** Undefined when none is free, or some must be read first. */
+  /** Takes the next message to drop. Undefined if none is free, or a read is needed first. */
   take(isFree: (offset: number) => boolean): EndingMessage | undefined {
     const inOrder = this.#firstInOrder(isFree);
     const returned = this.#firstReturned(isFree);
@@ -136,9 +143,10 @@ export class OldestFirst {
   }
 
   #firstInOrder(isFree: (offset: number) => boolean): EndingMessage | undefined {
-    const first = this.#known.findIndex(({ offset }) => this.#mayGo(offset, isFree));
+    const first = this.#known.findIndex(({ offset }) => this.#mayDrop(offset, isFree));
     const [newest] = this.#known.slice(-1);
-    // What is not free comes back by itself, except for the newest, which is free later.
+    // Messages that are not free can be forgotten, because their return is reported. The newest stays: it becomes free
+    // later.
     const gone = first >= 0 ? first : this.#known.length - (newest && this.#isNewest(newest.offset) ? 1 : 0);
     this.#known.splice(0, gone);
     return first >= 0 ? this.#known[0] : undefined;
@@ -157,7 +165,7 @@ export class OldestFirst {
     const { scheduled } = this.#group;
     for (let i = scheduled.indexFrom(this.#scheduledFrom); i < scheduled.count; i++) {
       const { offset, size } = scheduled.at(i);
-      if (this.#isNewest(offset)) break; // It is free as soon as another one comes.
+      if (this.#isNewest(offset)) break; // It becomes free when the next message arrives.
       this.#scheduledFrom = offset + 1;
       if (this.#mayEnd(offset, isFree)) return { offset, from: offset, size, isReturned: true };
     }
@@ -165,15 +173,15 @@ export class OldestFirst {
     return next < 0 ? undefined : this.#scheduledSuffix.splice(0, next + 1).at(-1);
   }
 
-  #mayGo(offset: number, isFree: (offset: number) => boolean): boolean {
-    return this.#isThere(offset) && this.#mayEnd(offset, isFree);
+  #mayDrop(offset: number, isFree: (offset: number) => boolean): boolean {
+    return this.#isPresent(offset) && this.#mayEnd(offset, isFree);
   }
 
   #mayEnd(offset: number, isFree: (offset: number) => boolean): boolean {
     return offset >= this.#purgedBelow && isFree(offset) && !this.#isNewest(offset);
   }
 
-  #isThere(offset: number): boolean {
+  #isPresent(offset: number): boolean {
     return offset >= this.#log.highWatermark || this.#group.isWaitingInOrder(offset);
   }
 
@@ -186,9 +194,9 @@ export class OldestFirst {
     return messages.filter(({ offset }) => offset >= this.#log.highWatermark);
   }
 
-  /** They can be read again. */
+  /** Bounds the memory by forgetting the newer known messages. They can be read again. */
   #forgetNewer(): void {
-    const known = this.#known.filter(({ offset }) => this.#isThere(offset));
+    const known = this.#known.filter(({ offset }) => this.#isPresent(offset));
     const newer = known.splice(knownMax / 2);
     this.#known = known;
     const first = newer[0];

@@ -1,27 +1,30 @@
 import { Entry, Outcome } from '../../../proto/log-messages.ts';
-import type { EndingMessage, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { Candidate } from '../dispatch/match-window.ts';
 import { messageSize } from '../group/group-fold.ts';
 import type { MatchRun } from '../group/recent-matches.ts';
 import type { LeaderState } from './leader-state.ts';
-import type { Amount, LimitedGroup } from './limited-group.ts';
+import type { LimitedGroup } from './limited-groups.ts';
+import type { Amount } from './oldest-first.ts';
 import type { InputOf, PublishMessage, Refused } from './partition-input.ts';
+import { settledEntry } from './settle-entries.ts';
 
-/** Messages of one read. */
+/** The maximum number of messages per read. */
 const readMax = 500;
-/** Messages that one step drops. */
+/** The maximum number of messages that one step drops. */
 const sliceMax = 10_000;
 
 interface Reading {
   readonly limited: LimitedGroup;
-  /** What follows this is read. */
+  /** The value of `unreadFrom` when the read began. */
   readonly after: number | undefined;
   readonly what: { readonly scanEnd: number } | readonly Candidate[];
 }
 
 /**
- * Keeps groups that drop the oldest within their limits: with what is published an entry is appended that says which
- * messages go, so that both are stored at once. Where the oldest must be read first, a publish waits for that.
+ * Keeps drop-oldest groups within their limits. The entry that drops messages is appended in the same step as the
+ * publish, so both are stored together. If the oldest messages must be read first, the publish waits instead of
+ * exceeding the limit.
  */
 export class Overflow {
   readonly #leader: LeaderState;
@@ -31,9 +34,8 @@ export class Overflow {
     this.#leader = leader;
   }
 
-  /** What would have to go for these is known; otherwise it is being read. */
+  /** Whether the messages that this batch would push out are known. If not, starts reading them. */
   isReadyFor(messages: readonly PublishMessage[]): boolean {
-    if (this.#leader.limited.isEmpty) return true;
     let isReady = true;
     for (const [limited, more] of this.#amounts(messages)) {
       const over = limited.overBy(more);
@@ -44,7 +46,7 @@ export class Overflow {
     return isReady;
   }
 
-  /** Drops messages beyond the limits at the end of a step. A limit lowered by much is reached in slices, one a commit. */
+  /** Drops messages beyond the limits at the end of a step. A large excess goes in slices, one per commit. */
   enforce(): void {
     const { due } = this.#leader.limited;
     let room = sliceMax;
@@ -61,7 +63,7 @@ export class Overflow {
     const { limited, what } = reading;
     if (run === undefined) limited.oldest.found([], Math.max(limited.oldest.unreadFrom ?? 0, what.scanEnd));
     else if (this.#readRows(limited, run)) return;
-    this.#goOn(limited);
+    this.#leader.limited.due.add(limited);
   }
 
   rowsRead({ group, rows }: InputOf<'rowsRead'>): void {
@@ -79,19 +81,15 @@ export class Overflow {
         until = from;
         break;
       }
-      // One that has no row has ended, one that is leased comes back by itself.
+      // A message without a row has ended. A leased one is reported when it returns.
       const isWaiting = limited.group.isWaitingInOrder(offset) && isFree(offset);
       if (size !== undefined && isWaiting) found.push({ offset, from, size, isReturned: false });
     }
     limited.oldest.found(found, until);
-    this.#goOn(limited);
-  }
-
-  #goOn(limited: LimitedGroup): void {
     this.#leader.limited.due.add(limited);
   }
 
-  /** What the messages of a batch would add where the oldest go. */
+  /** The amount that the batch would add to each drop-oldest group. */
   #amounts(messages: readonly PublishMessage[]): Map<LimitedGroup, Amount> {
     const amounts = new Map<LimitedGroup, Amount>();
     for (const { message } of messages) {
@@ -104,19 +102,24 @@ export class Overflow {
     return amounts;
   }
 
-  /** How many. */
+  /** Returns the number of dropped messages. */
   #dropOldest(limited: LimitedGroup, max: number): number {
     if (!limited.dropsOldest || !limited.isOver) return 0;
     const dispatcher = this.#leader.dispatcherOf(limited.group);
-    const messages = limited.takeExcess(max, isFreeIn(dispatcher));
-    // The entry is noted where it is appended: what is left to do comes up again.
-    if (messages.length > 0) this.#leader.drop(dispatcher, messages, Outcome.DROPPED_OVERFLOW);
-    else if (limited.oldest.unreadFrom !== undefined) this.#read(limited);
+    const messages = limited.takeExcess(max, this.#isFreeIn(limited));
+    // Appending marks the group as due again if it is still over its limit.
+    if (messages.length > 0) {
+      this.#leader.endUnleased(
+        dispatcher,
+        messages,
+        settledEntry(limited.group.id, Outcome.DROPPED_OVERFLOW, messages, ''),
+      );
+    } else if (limited.oldest.unreadFrom !== undefined) this.#read(limited);
     this.#leader.dropIfIdle(dispatcher);
     return messages.length;
   }
 
-  /** False when there is nothing to read: then all are known. */
+  /** Starts reading the oldest unread messages. Returns false if all are known already. */
   #read(limited: LimitedGroup): boolean {
     const { group, oldest } = limited;
     if (!oldest.isReadable) return true;
@@ -126,7 +129,7 @@ export class Overflow {
       const run = this.#leader.fold.matches.after(group.id, from, readMax);
       if (run === undefined) {
         oldest.foundAll();
-        this.#goOn(limited);
+        this.#leader.limited.due.add(limited);
         return false;
       }
       if (run === 'stored') {
@@ -138,11 +141,11 @@ export class Overflow {
     return true;
   }
 
-  /** False when none of them waits. */
+  /** Requests the rows of the run's waiting messages. Returns false if none is waiting. */
   #readRows(limited: LimitedGroup, { from, offsets }: MatchRun): boolean {
     const { group, oldest } = limited;
     const candidates = offsets.map((offset, i) => ({ offset, from: i === 0 ? from : offsets[i - 1]! + 1 }));
-    // Leased ones, too: they may be given up while they are read.
+    // This includes leased messages, which may be released during the read.
     const waiting = candidates.filter(({ offset }) => group.isWaitingInOrder(offset));
     if (waiting.length === 0) {
       oldest.found([], offsets.at(-1)! + 1);
@@ -154,28 +157,24 @@ export class Overflow {
     return true;
   }
 
-  /** Undefined when the group was purged or has begun anew since. */
+  /** Takes the group's finished read. Undefined if a purge or a rebuild has made it obsolete. */
   #endReading(id: number): Reading | undefined {
     const reading = this.#readings.get(id);
     this.#readings.delete(id);
     const current = this.#leader.limited.get(id);
     if (reading !== undefined && reading.limited === current && reading.after === current.oldest.unreadFrom)
       return reading;
-    if (current) this.#goOn(current);
+    if (current) this.#leader.limited.due.add(current);
     return undefined;
   }
 
   #isFreeIn({ group }: LimitedGroup): (offset: number) => boolean {
     const dispatcher = this.#leader.dispatchers.get(group.id);
-    return dispatcher === undefined ? () => true : isFreeIn(dispatcher);
+    return (offset) => !dispatcher?.isTaken(offset) && offset !== dispatcher?.deleting;
   }
 }
 
-function isFreeIn(dispatcher: GroupDispatcher): (offset: number) => boolean {
-  return (offset) => !dispatcher.isTaken(offset) && offset !== dispatcher.deleting;
-}
-
-/** Why a message is refused by the limits of its queue, if it is. */
+/** The refusal for a message that exceeds its queue's limits, if it does. */
 export function limitRefusal(limited: LimitedGroup, size: number): Refused | undefined {
   const { maxLength, maxBytes } = limited.group.definition;
   if (maxBytes > 0 && size > maxBytes) {

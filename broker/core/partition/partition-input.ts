@@ -8,30 +8,33 @@ import type { AppendedEntries } from '../log/partition-log.ts';
 
 export interface Producer {
   readonly id: string;
-  /** An Idempotency-Key, scoped to its user; `sequence` is the place in the batch. */
+  /**
+   * The producer is an Idempotency-Key, scoped to its user. `sequence` then numbers the batch's messages in this
+   * partition.
+   */
   readonly oneShot: boolean;
-  /** crc32 of the request, to tell a retry from a reused key; 0 for producers. */
+  /** The request's crc32, which tells a retry from a reused Idempotency-Key. 0 for ordinary producers. */
   readonly fingerprint: number;
 }
 
-/** `stream` names the queue or the topic; the `address` of a message of a topic is never empty. `sequence` only with a producer. */
+/** A message to publish. `message.address` is set exactly for topics. `sequence` is used only with a producer. */
 export interface PublishMessage {
   readonly message: IMessage;
   readonly sequence: number;
-  /** It expires so long after it was appended. */
+  /** The time to live, counted from the append. */
   readonly ttlMs?: number | undefined;
 }
 
 export type SettleAction =
   | { readonly kind: 'ack' }
-  /** `temporary`: it is not the message that failed, so no attempt counts, and the pause grows each time. */
+  /** A `temporary` nack blames the consumer, not the message. It counts no attempt, and the pause grows each time. */
   | { readonly kind: 'nack'; readonly delayMs: number; readonly error: string; readonly temporary?: true }
   | { readonly kind: 'reject'; readonly reason: string }
   | { readonly kind: 'extend'; readonly leaseMs: number }
   | { readonly kind: 'release' };
 
 export interface SettleItem {
-  /** Undefined: the token is not one of this cluster. */
+  /** Undefined if this cluster did not issue the token. */
   readonly claim: LeaseClaim | undefined;
   readonly action: SettleAction;
 }
@@ -49,111 +52,65 @@ export type SettleOutcome =
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   | Refused;
 
-/** For whom something is read: what hands messages out, or what drops the oldest. */
+/** The component that requested a read, and gets its result. */
 export type Reader = 'dispatcher' | 'overflow' | 'seek';
 
-/** What a queue partition can be told. `id` is given by the caller and comes back in a `reply`. */
-export type PartitionInput =
-  | {
-      readonly type: 'publish';
-      readonly id: number;
-      readonly messages: readonly PublishMessage[];
-      readonly producer: Producer | undefined;
-    }
-  | {
-      readonly type: 'receive';
-      readonly id: number;
-      readonly group: number;
-      readonly max: number;
-      readonly waitMs: number;
-      readonly leaseMs: number | undefined;
-      readonly consumer: string;
-      readonly user: string;
-      /** Id of the token for a program that receives. Nodes of an older version leave it out. */
-      readonly token?: string | undefined;
-    }
-  /** The leases of this holder end, and no attempt is counted: the holder may not settle them any more. */
-  | ({ readonly type: 'endLeases' } & LeaseHolder)
-  | { readonly type: 'cancelReceive'; readonly id: number; readonly group: number }
-  | {
-      readonly type: 'settle';
-      readonly id: number;
-      readonly group: number;
-      readonly items: readonly SettleItem[];
-      readonly by: string;
-    }
-  /** The next changes of the catalog, in its order; one call at a time. */
-  | ({ readonly type: 'obey'; readonly id: number } & DefinitionChanges)
-  /** Waits while a subscription is given what topics keep. */
-  | { readonly type: 'purgeTopic'; readonly id: number; readonly topic: number; readonly by: string }
-  /** Refused unless the queue is empty; from then on it takes no messages, until it is removed or defined after `definedAt`. */
-  | { readonly type: 'seal'; readonly id: number; readonly group: number; readonly definedAt: number }
-  /** Another one is to lead: from here on nothing is granted or extended, and the leases are written down for it. */
-  | { readonly type: 'handOver'; readonly id: number }
-  | { readonly type: 'callOffHandOver' }
-  | {
-      readonly type: 'purge';
-      readonly id: number;
-      readonly group: number;
-      readonly scope: 'waiting' | 'dead' | 'all';
-      readonly by: string;
-    }
-  | {
-      readonly type: 'redrive';
-      readonly id: number;
-      readonly group: number;
-      readonly offsets: readonly number[] | undefined;
-      readonly by: string;
-    }
-  /** What stands at `from` or later, and was published at `time` or later, is delivered; what waits before that is not. */
-  | {
-      readonly type: 'seek';
-      readonly id: number;
-      readonly group: number;
-      readonly from: number;
-      readonly time: number;
-      readonly by: string;
-    }
-  /** `from`: the group's match before `offset` plus one, read from the index by the caller. */
-  | {
-      readonly type: 'deleteMessage';
-      readonly id: number;
-      readonly group: number;
-      readonly offset: number;
-      readonly from: number;
-      readonly size: number;
-      readonly by: string;
-    }
-  /** `reader` as in the effect that is answered. */
-  | {
-      readonly type: 'scanned';
-      readonly group: number;
-      readonly run: MatchRun | undefined;
-      readonly reader: Reader;
-    }
-  | {
-      readonly type: 'rowsRead';
-      readonly group: number;
-      readonly rows: readonly ReadRow[];
-      readonly reader: Reader;
-    }
-  /** Rows of the log below `next`, all of them since the last ones; for filling a subscription. */
-  | { readonly type: 'logRead'; readonly group: number; readonly rows: readonly ReadRow[]; readonly next: number }
-  /** Everything below `end` is committed. */
-  | { readonly type: 'committed'; readonly end: number }
-  /** Entries ≥ `from` were rolled back: nothing of them is stored, here or elsewhere. */
-  | { readonly type: 'notStored'; readonly from: number; readonly code: ErrorCode }
-  /** Whether what is appended now can be committed soon. */
-  | { readonly type: 'replicas'; readonly areEnough: boolean }
-  | { readonly type: 'trim'; readonly below: number }
-  /** Somebody outside follows the messages of this group, or all that have an address; or does so no longer. */
-  | { readonly type: 'watch'; readonly what: number | 'addresses'; readonly on: boolean }
-  /** What the store can still take, bytes. */
-  | { readonly type: 'room'; readonly freeBytes: number }
-  | ClockSet
-  | { readonly type: 'tick' };
+/** Turns `{ a: Fields }` into the union of `{ type: 'a' } & Fields & Common`. */
+type Variants<ByType, Common = unknown> = {
+  [T in keyof ByType]: Readonly<{ type: T } & ByType[T] & Common>;
+}[keyof ByType];
 
-/** The date that comes with each step was set ahead or back: the dates of the log stay, and spans go on as they were. */
+/** Inputs that get a reply. The caller adds an `id`, which the reply repeats. */
+interface Requests {
+  publish: { messages: readonly PublishMessage[]; producer: Producer | undefined };
+  receive: LeaseHolder & { max: number; waitMs: number; leaseMs: number | undefined; consumer: string };
+  /** Ends the waiting `receive` that has the same id. */
+  cancelReceive: { group: number };
+  settle: { group: number; items: readonly SettleItem[]; by: string };
+  /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
+  obey: DefinitionChanges;
+  /** Drops a topic's messages. Waits while a fill or seek reads the log. */
+  purgeTopic: { topic: number; by: string };
+  /** Makes an empty queue refuse messages until it is removed, or defined again after `definedAt`. */
+  seal: { group: number; definedAt: number };
+  /** Starts a planned leader change: stops granting and extending leases, and writes them to the log. */
+  handOver: unknown;
+  purge: { group: number; scope: 'waiting' | 'dead' | 'all'; by: string };
+  redrive: { group: number; offsets: readonly number[] | undefined; by: string };
+  /** Moves a subscription to the first message that is at or after both the offset `from` and the date `time`. */
+  seek: { group: number; from: number; time: number; by: string };
+  /** `from` is the group's previous match plus one. The caller reads it from the index. */
+  deleteMessage: { group: number; offset: number; from: number; size: number; by: string };
+}
+
+/** Inputs that get no reply. */
+interface Notices {
+  /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
+  endLeases: LeaseHolder;
+  callOffHandOver: unknown;
+  /** The result of a `scan` effect. */
+  scanned: { group: number; run: MatchRun | undefined; reader: Reader };
+  /** The result of a `rows` effect. */
+  rowsRead: { group: number; rows: readonly ReadRow[]; reader: Reader };
+  /** The result of a `readLog` effect: all stored rows from the requested offset up to `next`. */
+  logRead: { group: number; rows: readonly ReadRow[]; next: number };
+  /** All entries below `end` are committed. */
+  committed: { end: number };
+  /** Entries from `from` on were rolled back. No replica has stored them. */
+  notStored: { from: number; code: ErrorCode };
+  /** Whether enough replicas are in sync to commit new entries soon. */
+  replicas: { areEnough: boolean };
+  trim: { below: number };
+  /** Starts or stops `accepted` effects for one group, or for all topic messages. */
+  watch: { what: number | 'addresses'; on: boolean };
+  /** Reports the free disk space. */
+  room: { freeBytes: number };
+  tick: unknown;
+}
+
+export type PartitionInput = Variants<Requests, { id: number }> | Variants<Notices> | ClockSet;
+
+/** The clock jumped by `byMs`. Dates in the log stay as they are, and running timers keep their length. */
 export interface ClockSet {
   readonly type: 'clockSet';
   readonly byMs: number;
@@ -161,11 +118,11 @@ export interface ClockSet {
 
 export type InputOf<T extends PartitionInput['type']> = Extract<PartitionInput, { type: T }>;
 
-/** By a seek: passed over, and delivered again. */
+/** The result of a seek: how many messages it skipped, and how many it delivers again. */
 export interface Moved {
   readonly dropped: number;
   readonly again: number;
-  /** It goes on when there is room. */
+  /** The seek is not finished. It continues as consumers settle messages. */
   readonly seeking: boolean;
 }
 
@@ -177,49 +134,33 @@ export type ReplyValue =
   | ({ readonly type: 'sought' } & Moved)
   | { readonly type: 'refused'; readonly refused: ErrorCode; readonly detail?: string };
 
-/** What the runtime must do, in this order. */
-export type PartitionEffect =
-  | { readonly type: 'append'; readonly batch: AppendedEntries }
-  | {
-      readonly type: 'scan';
-      readonly group: number;
-      readonly from: number;
-      readonly limit: number;
-      readonly reader: Reader;
-    }
-  /** `inOrder`: of the log; what follows them will be wanted next. */
-  | {
-      readonly type: 'rows';
-      readonly group: number;
-      readonly offsets: readonly number[];
-      readonly inOrder: boolean;
-      readonly reader: Reader;
-    }
-  /** A slice of the log in [from, until), answered with `logRead`. */
-  | { readonly type: 'readLog'; readonly group: number; readonly from: number; readonly until: number }
-  | { readonly type: 'reply'; readonly id: number; readonly value: ReplyValue }
+/** Work for the runtime. It must perform the effects of a step in order. */
+export type PartitionEffect = Variants<{
+  append: { batch: AppendedEntries };
+  /** Reads up to `limit` matches of the group from its stored index blocks. */
+  scan: { group: number; from: number; limit: number; reader: Reader };
+  /** Reads rows of the log. With `inOrder`, the following rows will be needed next and can be read ahead. */
+  rows: { group: number; offsets: readonly number[]; inOrder: boolean; reader: Reader };
+  /** Reads the first rows of the log in [from, until). */
+  readLog: { group: number; from: number; until: number };
+  reply: { id: number; value: ReplyValue };
   /**
-   * Asked of a leader that leads no more. It has appended [first, last] in this leader epoch; which of the answers is true will
-   * show when so much is committed, and until then it is `unknown`.
+   * A request that was open when the leader stepped down. It appended the entries [first, last] in `leaderEpoch`. The right
+   * reply becomes known once the log is committed that far. Until then, only `unknown` is true.
    */
-  | {
-      readonly type: 'undecided';
-      readonly id: number;
-      readonly leaderEpoch: number;
-      readonly first: number;
-      readonly last: number;
-      readonly committed: ReplyValue;
-      readonly lost: ReplyValue;
-      readonly unknown: ReplyValue;
-    }
-  /** A message that is watched; `groups`: those of the watched ones that it reached. */
-  | {
-      readonly type: 'accepted';
-      readonly offset: number;
-      readonly entry: IEntry;
-      readonly groups: readonly number[];
-    }
-  /** The group is no more. */
-  | { readonly type: 'watchEnded'; readonly group: number };
+  undecided: {
+    id: number;
+    leaderEpoch: number;
+    first: number;
+    last: number;
+    committed: ReplyValue;
+    lost: ReplyValue;
+    unknown: ReplyValue;
+  };
+  /** A watched message was committed. `groups` are the watched groups that it reached. */
+  accepted: { offset: number; entry: IEntry; groups: readonly number[] };
+  /** A watched group was removed. */
+  watchEnded: { group: number };
+}>;
 
 export type EffectOf<T extends PartitionEffect['type']> = Extract<PartitionEffect, { type: T }>;

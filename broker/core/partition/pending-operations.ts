@@ -8,17 +8,17 @@ interface Pending {
   readonly answer: PlainAnswer | undefined;
 }
 
-/** Follows from what becomes of entries, and from nothing else: it can be given by one who leads no more. */
+/** A reply that depends only on whether its entries commit. A node can still give it after it has stepped down. */
 export interface PlainAnswer {
   readonly id: number;
-  /** Offsets of the entries that it waits for. */
+  /** The offsets of the first and the last entry that the reply waits for. */
   readonly first: number;
   readonly last: number;
   readonly committed: () => ReplyValue;
   readonly refused: (code: ErrorCode) => ReplyValue;
 }
 
-/** What waits for entries to be committed, in the order of the log. */
+/** Callbacks that wait for entries to be committed, in log order. */
 export class PendingOperations {
   readonly #reply: (id: number, value: ReplyValue) => void;
   readonly #pending: Pending[] = [];
@@ -28,8 +28,11 @@ export class PendingOperations {
     this.#reply = reply;
   }
 
-  /** Something that is also waiting for an older entry waits with the newest: answers keep their order. */
-  add(offset: number, committed: () => void, aborted: (code: ErrorCode) => void, answer?: PlainAnswer): void {
+  /**
+   * Registers callbacks for the entry at `offset`. They never run before earlier registrations, so replies keep their
+   * order.
+   */
+  add(offset: number, committed: () => void, aborted: Pending['aborted'] = committed, answer?: PlainAnswer): void {
     const last = this.#head < this.#pending.length ? this.#pending.at(-1)!.offset : -1;
     this.#pending.push({ offset: Math.max(offset, last), committed, aborted, answer });
   }
@@ -59,7 +62,7 @@ export class PendingOperations {
     for (const pending of this.#pending.splice(first)) pending.aborted(code);
   }
 
-  /** Another one leads: what was appended may still commit. Plain answers can wait until that is known. */
+  /** Ends all waits, although their entries may still commit. Plain answers become `undecided`, the rest `outcome_unknown`. */
   stepDown(leaderEpoch: number): EffectOf<'undecided'>[] {
     const undecided: EffectOf<'undecided'>[] = [];
     for (const { answer, aborted } of this.#pending.splice(0).slice(this.#head)) {

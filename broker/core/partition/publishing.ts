@@ -1,38 +1,50 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage } from '../../../proto/log-messages.ts';
+import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
-import { Admission, expiryRefusal, lacksRoom, scheduleRefusal, topicRefusal } from './admission.ts';
+import { ProducerTable, type SequenceVerdict } from '../group/producer-table.ts';
+import { topicRefusal } from './admission.ts';
 import type { LeaderState } from './leader-state.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
-import type { InputOf, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
+import type { InputOf, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
 
-const overfull: Refused = { refused: 'too_many_requests', detail: 'Too many bytes wait to be on enough disks.' };
+const tooManyUncommitted: Refused = {
+  refused: 'too_many_requests',
+  detail: 'Too many bytes are waiting for replication.',
+};
 
-/** After the store refused entries, publishes are refused for so long before the next one tries again. */
+/** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
 
-/** Appends what is admitted and answers when it is committed: one outcome a message. */
+/** Handles publish requests: detects duplicates, checks limits, appends, and answers for each message after the commit. */
 export class Publishing {
   readonly #leader: LeaderState;
-  readonly #admission: Admission;
   readonly #overflow: Overflow;
-  /** For what must be read to know what goes for them. */
-  readonly #waiting: InputOf<'publish'>[] = [];
-  #lacksRoom = false;
-  #lacksReplicas = false;
+  /** Copies of the fold's tables plus the uncommitted entries, so that a retry also finds an uncommitted first try. */
+  readonly #producers = new ProducerTable(limits.producersMax);
+  readonly #oneShots = new ProducerTable(limits.oneShotKeysMax);
+  /** Dedup ids of uncommitted messages. The fold has the committed ones. */
+  readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
+  isDiskFull = false;
+  lacksReplicas = false;
   #storageRefusal: { readonly code: ErrorCode; until: number } | undefined;
 
   constructor(leader: LeaderState, overflow: Overflow) {
     this.#leader = leader;
     this.#overflow = overflow;
-    this.#admission = new Admission(leader.fold);
   }
 
-  /** After the suffix changed otherwise than by publishing. */
+  /** Rebuilds the duplicate tables from the fold and the uncommitted entries. Needed at the start and after a rollback. */
   restore(): void {
-    this.#admission.restore(this.#leader.log.suffix());
+    const { fold, log } = this.#leader;
+    this.#producers.restore(fold.producers.encode());
+    this.#oneShots.restore(fold.oneShots.encode());
+    this.#dedup.restore([]);
+    for (const { offset, entry } of log.suffix()) {
+      if (entry.message) this.#remember(entry.message, offset, entry.timestamp ?? 0);
+    }
   }
 
   storageRefused(code: ErrorCode): void {
@@ -48,36 +60,19 @@ export class Publishing {
     this.#storageRefusal = undefined;
   }
 
-  room(freeBytes: number): void {
-    this.#lacksRoom = lacksRoom(freeBytes);
-  }
-
-  replicas(areEnough: boolean): void {
-    this.#lacksReplicas = !areEnough;
-  }
-
   publish(input: InputOf<'publish'>): void {
-    const stray = this.#strayIn(input.messages);
-    if (stray !== undefined) this.#leader.refuse(input.id, stray.refused, stray.detail);
-    else if (this.#overflow.isReadyFor(input.messages)) this.#admit(input);
-    else this.#waiting.push(input);
-  }
-
-  retryWaiting(): void {
-    for (const input of this.#waiting.splice(0)) this.publish(input);
-  }
-
-  /** Those that wait for a read have appended nothing. */
-  stepDown(): void {
-    for (const { id } of this.#waiting.splice(0)) this.#leader.refuse(id, 'partition_unavailable');
+    const unknown = this.#unknownTargetIn(input.messages);
+    if (unknown !== undefined) this.#leader.refuse(input.id, unknown.refused, unknown.detail);
+    else if (this.#leader.limited.isEmpty || this.#overflow.isReadyFor(input.messages)) this.#admit(input);
+    else this.#leader.deferred.publishes.push(input);
   }
 
   /**
-   * Why nothing of a request is taken: the sender's catalog has a queue or topic that is not here. Either it goes too far,
-   * for what is not obeyed yet, or not far enough, for what was removed: then the name may be another's by now. All of it, so
-   * that no number is used up and the same may be sent again. What its sender knows not to exist has no stream.
+   * Refuses a request that names a queue or topic which this partition lacks. The sender's catalog is then ahead, or it
+   * is behind and the name may have been reused. The whole request is refused, so that it uses no sequence number and
+   * can be repeated. Stream 0 marks a target that the sender already knows to be missing.
    */
-  #strayIn(messages: readonly PublishMessage[]): Refused | undefined {
+  #unknownTargetIn(messages: readonly PublishMessage[]): Refused | undefined {
     let known = 0;
     for (const { message } of messages) {
       const id = message.stream ?? 0;
@@ -99,29 +94,18 @@ export class Publishing {
   }
 
   #admit({ id, messages, producer }: InputOf<'publish'>): void {
-    const outcomes = this.#admission.admit(
-      { now: this.#leader.now, committed: this.#leader.log.highWatermark },
-      messages,
-      producer,
-      (item) => {
-        const { message, sequence } = item;
-        const ttlMs = this.#ttlOf(item);
-        const dueAt = (message.dueAt ?? 0) > this.#leader.now ? message.dueAt! : 0;
-        const expiresAt = ttlMs ? this.#leader.now + ttlMs : null;
-        const origin = producer && {
-          producer: producer.id,
-          sequence,
-          oneShot: producer.oneShot,
-          fingerprint: producer.fingerprint,
-        };
-        return this.#leader.append(
-          { timestamp: this.#leader.now, message: { ...message, ...origin, dueAt, expiresAt } },
-          message.stream ?? 0,
-        );
-      },
-      (item) => this.#refusalOf(item),
-    );
     const { log } = this.#leader;
+    this.#dedup.forget(({ offset }) => offset < log.highWatermark);
+    const judge = producer && this.#sequenceJudge(producer);
+    const outcomes = messages.map((item): PublishOutcome => {
+      const verdict = judge?.(item.sequence) ?? { kind: 'new' };
+      if ('kind' in verdict && verdict.kind === 'duplicate') return { offset: verdict.offset, duplicate: true };
+      // The dedup id is checked before a stale sequence is refused: the first try may have been answered as a duplicate.
+      const original = this.#findDuplicate(item.message, this.#leader.now);
+      if (original !== undefined) return { offset: original, duplicate: true };
+      if ('refused' in verdict) return verdict;
+      return this.#refusalOf(item) ?? { offset: this.#append(item, producer), duplicate: false };
+    });
     let first = log.logEnd;
     let last = -1;
     for (const outcome of outcomes) {
@@ -129,8 +113,8 @@ export class Publishing {
       first = Math.min(first, outcome.offset);
       last = Math.max(last, outcome.offset);
     }
-    const published = (those: readonly PublishOutcome[]) =>
-      ({ type: 'published', outcomes: those, copies: log.copies }) as const;
+    const published = (results: readonly PublishOutcome[]) =>
+      ({ type: 'published', outcomes: results, copies: log.copies }) as const;
     if (last < 0) {
       this.#leader.reply(id, published(outcomes));
       return;
@@ -143,7 +127,70 @@ export class Publishing {
     });
   }
 
-  /** A message's own, or its topic's, whichever is less; 0 when there is none. A queue's is looked at when it is its turn. */
+  #append(item: PublishMessage, producer: Producer | undefined): number {
+    const { now } = this.#leader;
+    const { message, sequence } = item;
+    const ttlMs = this.#ttlOf(item);
+    const dueAt = (message.dueAt ?? 0) > now ? message.dueAt! : 0;
+    const origin = producer && {
+      producer: producer.id,
+      sequence,
+      oneShot: producer.oneShot,
+      fingerprint: producer.fingerprint,
+    };
+    const stored = { ...message, ...origin, dueAt, expiresAt: ttlMs ? now + ttlMs : null };
+    const offset = this.#leader.append({ timestamp: now, message: stored }, message.stream ?? 0);
+    this.#remember(stored, offset, now);
+    return offset;
+  }
+
+  /** The offset of an earlier message with the same dedup id, if its window is still open. */
+  #findDuplicate({ stream, dedupId }: IMessage, now: number): number | undefined {
+    if (!dedupId) return undefined;
+    return this.#dedup.find(stream ?? 0, dedupId, now) ?? this.#leader.fold.dedup.find(stream ?? 0, dedupId, now);
+  }
+
+  /** Records the sequence number and the dedup id of an appended message. */
+  #remember(message: IMessage, offset: number, at: number): void {
+    const { stream, dedupId, producer } = message;
+    if (producer) this.#table(message).record(producer, message.sequence ?? 0, offset, message.fingerprint ?? 0);
+    if (!dedupId) return;
+    const until = at + this.#leader.fold.dedupWindowOf(stream ?? 0);
+    this.#dedup.record({ stream: stream ?? 0, id: dedupId, offset, until }, at);
+  }
+
+  #table({ oneShot }: Pick<IMessage, 'oneShot'>): ProducerTable {
+    return oneShot ? this.#oneShots : this.#producers;
+  }
+
+  /**
+   * Returns a checker for the sequence numbers of one request. They must be consecutive, but the first may skip ahead:
+   * a producer has one request in flight per partition, so lower numbers are decided. A refused message uses up its
+   * number.
+   */
+  #sequenceJudge(producer: Producer): (sequence: number) => SequenceVerdict | Refused {
+    const table = this.#table(producer);
+    const known = table.fingerprint(producer.id);
+    if (producer.oneShot && known !== undefined && known !== producer.fingerprint) {
+      return () => ({ refused: 'idempotency_key_reused' });
+    }
+    let previous: number | undefined;
+    let isUnknown = false;
+    return (sequence) => {
+      if (previous !== undefined && sequence !== previous + 1) return { refused: 'sequence_gap' };
+      const verdict = table.judge(producer.id, sequence);
+      if (previous === undefined) isUnknown = verdict.kind === 'unknown' && !producer.oneShot;
+      previous = sequence;
+      if (isUnknown) return { refused: 'unknown_producer' };
+      if (verdict.kind === 'stale') return { refused: 'sequence_stale' };
+      return verdict.kind === 'unknown' ? { kind: 'new' } : verdict;
+    };
+  }
+
+  /**
+   * The shorter of the message's and its topic's time to live, or 0. The topic's is stored with each message because
+   * one subscription may read several topics. A queue's time to live is checked at delivery instead.
+   */
   #ttlOf({ message, ttlMs = 0 }: PublishMessage): number {
     const topicMs = message.address ? (this.#leader.fold.topics.get(message.stream ?? 0)?.definition.ttlMs ?? 0) : 0;
     return ttlMs === 0 || topicMs === 0 ? ttlMs + topicMs : Math.min(ttlMs, topicMs);
@@ -152,9 +199,10 @@ export class Publishing {
   #refusalOf(item: PublishMessage): Refused | undefined {
     const { message } = item;
     const ttlMs = this.#ttlOf(item);
-    if (this.#lacksReplicas) return { refused: 'not_enough_replicas' };
-    if (this.#leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return overfull;
-    if (this.#lacksRoom) return { refused: 'storage_full' };
+    if ((message.payload?.length ?? 0) > limits.payloadBytesMax) return { refused: 'payload_too_large' };
+    if (this.lacksReplicas) return { refused: 'not_enough_replicas' };
+    if (this.#leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return tooManyUncommitted;
+    if (this.isDiskFull) return { refused: 'storage_full' };
     const storage = this.#storageRefusal;
     if (storage !== undefined && this.#leader.now < storage.until) return { refused: storage.code };
     return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
@@ -189,6 +237,13 @@ export class Publishing {
   }
 }
 
+/** Refuses a message with a delay or a time to live if the group already tracks the maximum number of them. */
 function groupRefusal(group: DeliveryGroup, dueAt: number, ttlMs: number): Refused | undefined {
-  return scheduleRefusal(group, dueAt) ?? expiryRefusal(group, ttlMs);
+  const isScheduleFull = dueAt !== 0 && group.scheduled.count >= limits.scheduledMax;
+  if (!isScheduleFull && (ttlMs === 0 || group.expiries.count < limits.expiriesMax)) return undefined;
+  const name = group.isSubscription ? `The subscription ${group.definition.name}` : 'The queue';
+  const held = isScheduleFull
+    ? `${limits.scheduledMax} scheduled messages (scheduledMax)`
+    : `${limits.expiriesMax} messages with a time to live of their own (expiriesMax)`;
+  return { refused: 'limit_reached', detail: `${name} holds ${held}.` };
 }

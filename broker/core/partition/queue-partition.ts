@@ -12,20 +12,20 @@ import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { lacksRoom } from './admission.ts';
+import { applyDefinitions, sealQueue } from './definitions.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
 import { GroupOperations } from './group-operations.ts';
-import { HandingOver } from './handing-over.ts';
+import { HandOver } from './handing-over.ts';
 import { LeaderState, type PartitionSizes } from './leader-state.ts';
-import { Obeying } from './obeying.ts';
 import { Overflow } from './overflow.ts';
 import type { InputOf, PartitionEffect, PartitionInput } from './partition-input.ts';
 import { Publishing } from './publishing.ts';
 import { Receiving } from './receiving.ts';
 import { Schedule } from './schedule.ts';
-import { Sealing } from './sealing.ts';
 import { Seeking } from './seeking.ts';
-import { Settling } from './settling.ts';
+import { endLeases, expireLeases, settle } from './settling.ts';
 import { TopicOperations } from './topic-operations.ts';
 import { Watching } from './watching.ts';
 
@@ -34,27 +34,25 @@ export interface GroupRates {
   readonly out: RateMeter;
 }
 
-/** Messages that ended otherwise than acked. A purge and a deletion name none, and are not counted. */
+/** Counts of messages that ended without an ack. Purges and deleted groups name no messages, and are not counted. */
 export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
 
 /**
- * The leader of one data partition as a step machine: what it is told, and the time, in; what must be done, out.
- * Decisions are made against the fold and what was appended but is not committed.
+ * The leader of one data partition, as a state machine: each step takes an input and the date, and returns effects. It
+ * decides from the fold plus its own uncommitted entries. It exists only while its replica leads, so it never sees
+ * entries of an earlier leader that may still be truncated.
  */
 export class QueuePartition {
-  /** Of all groups together. */
+  /** Rates and failures summed over all groups. */
   readonly totals = { in: new RateMeter(), out: new RateMeter(), failures: { dead: 0, expired: 0, dropped: 0 } };
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
   readonly #publishing: Publishing;
   readonly #receiving: Receiving;
-  readonly #settling: Settling;
-  readonly #obeying: Obeying;
-  readonly #handingOver: HandingOver;
+  readonly #handOver: HandOver;
   readonly #operations: GroupOperations;
   readonly #topics: TopicOperations;
   readonly #filling: Filling;
-  readonly #sealing: Sealing;
   readonly #seeking: Seeking;
   readonly #schedule: Schedule;
   readonly #expiry: Expiry;
@@ -67,12 +65,9 @@ export class QueuePartition {
     this.#overflow = new Overflow(this.#leader);
     this.#publishing = new Publishing(this.#leader, this.#overflow);
     this.#receiving = new Receiving(this.#leader);
-    this.#settling = new Settling(this.#leader);
     this.#seeking = new Seeking(this.#leader);
-    this.#handingOver = new HandingOver(this.#leader);
-    this.#obeying = new Obeying(this.#leader);
+    this.#handOver = new HandOver(this.#leader);
     this.#operations = new GroupOperations(this.#leader, this.#seeking);
-    this.#sealing = new Sealing(this.#leader);
     this.#topics = new TopicOperations(this.#leader);
     this.#filling = new Filling(this.#leader);
     this.#schedule = new Schedule(this.#leader);
@@ -84,14 +79,14 @@ export class QueuePartition {
     return this.#leader.log;
   }
 
-  /** Messages that somebody holds. */
+  /** The number of leased messages. */
   get leased(): number {
     let count = 0;
     for (const { leases } of this.#leader.dispatchers.values()) count += leases.size;
     return count;
   }
 
-  /** Holders of leases, once for each group. */
+  /** The distinct lease holders of each group. */
   get holders(): readonly LeaseHolder[] {
     const holders = new Map<string, LeaseHolder>();
     for (const { leases } of this.#leader.dispatchers.values()) {
@@ -102,12 +97,12 @@ export class QueuePartition {
     return [...holders.values()];
   }
 
-  /** When `tick` should come next, ms. */
+  /** The date at which the next `tick` is needed, in ms. */
   get nextDeadline(): number {
-    const { leaseDeadlines, waiterDeadlines, slices } = this.#leader;
-    // Without room for a slice its commit comes first.
+    const { leaseDeadlines, waiterDeadlines } = this.#leader;
+    // With no budget left, the next commit continues the background work.
     const nextSlice =
-      slices.room > 0
+      this.#leader.sliceBudget > 0
         ? Math.min(leaseDeadlines.next, this.#schedule.next, this.#expiry.next)
         : Number.POSITIVE_INFINITY;
     return Math.min(
@@ -116,14 +111,14 @@ export class QueuePartition {
       this.#topics.next,
       this.#filling.next,
       this.#seeking.next,
-      this.#handingOver.next,
+      this.#handOver.next,
     );
   }
 
-  /** From now on it serves: the entry that begins the leader epoch is committed. */
+  /** Starts serving. Call this once the first entry of the leader epoch is committed. */
   becomeLeader(now: number): PartitionEffect[] {
     this.#leader.now = now;
-    this.#handingOver.adopt();
+    this.#handOver.adopt();
     this.#schedule.restore();
     this.#expiry.restore();
     this.#publishing.restore();
@@ -142,18 +137,16 @@ export class QueuePartition {
   }
 
   /**
-   * Another one leads from now on, and this machine is not used any more: whoever waits is answered. What was appended may
-   * still commit (`undecided`, or `outcome_unknown`); for the others nothing was done (`partition_unavailable`).
+   * Answers all open requests. The machine must not be used afterwards. Requests that appended entries may still
+   * commit, and get `undecided` or `outcome_unknown`. The others get `partition_unavailable`.
    */
   stepDown(): PartitionEffect[] {
     const undecided = this.#leader.pending.stepDown(this.#leader.leaderEpoch);
-    this.#publishing.stepDown();
+    const deferred = Object.values(this.#leader.deferred).flatMap((inputs): { id: number }[] => inputs.splice(0));
+    for (const { id } of deferred) this.#leader.refuse(id, 'partition_unavailable');
     this.#receiving.stepDown();
-    this.#obeying.stepDown();
-    this.#operations.stepDown();
-    this.#topics.stepDown();
     this.#seeking.stepDown();
-    // Reads that nobody waits for are not asked for.
+    // Reads are dropped, because nobody would take their results.
     return [...undecided, ...this.#leader.takeEffects().filter(({ type }) => type === 'reply')];
   }
 
@@ -166,78 +159,49 @@ export class QueuePartition {
     return { inPerSecond: rates?.in.rate(now) ?? 0, outPerSecond: rates?.out.rate(now) ?? 0 };
   }
 
+  readonly #handlers: { readonly [T in PartitionInput['type']]: (input: InputOf<T>) => void } = {
+    publish: (input) => this.#publishing.publish(input),
+    receive: (input) => this.#receiving.receive(input),
+    cancelReceive: (input) => this.#receiving.cancel(input),
+    settle: (input) => settle(this.#leader, input),
+    endLeases: (input) => endLeases(this.#leader, input),
+    handOver: (input) => this.#handOver.begin(input),
+    callOffHandOver: () => this.#cancelHandOver(),
+    obey: (input) => applyDefinitions(this.#leader, input),
+    seal: (input) => sealQueue(this.#leader, input),
+    purgeTopic: (input) => this.#topics.purge(input),
+    purge: (input) => this.#operations.operate(input),
+    redrive: (input) => this.#operations.operate(input),
+    deleteMessage: (input) => this.#operations.operate(input),
+    seek: (input) => this.#operations.operate(input),
+    scanned: (input) => this.#read(input),
+    rowsRead: (input) => this.#read(input),
+    logRead: (input) => (this.#leader.seeking.has(input.group) ? this.#seeking : this.#filling).logRead(input),
+    committed: ({ end }) => this.#advance(end),
+    notStored: ({ from, code }) => this.#notStored(from, code),
+    trim: ({ below }) => this.#leader.append({ trimmed: { below } }),
+    watch: (input) => this.#watching.watch(input),
+    tick: () => this.#tick(),
+    clockSet: ({ byMs }) => this.#clockSet(byMs),
+    room: ({ freeBytes }) => {
+      this.#publishing.isDiskFull = lacksRoom(freeBytes);
+    },
+    replicas: ({ areEnough }) => {
+      this.#publishing.lacksReplicas = !areEnough;
+    },
+  };
+
   #handle(input: PartitionInput): void {
-    switch (input.type) {
-      case 'publish':
-        this.#publishing.publish(input);
-        return;
-      case 'receive':
-        this.#receiving.receive(input);
-        return;
-      case 'cancelReceive':
-        this.#receiving.cancel(input);
-        return;
-      case 'settle':
-        this.#settling.settle(input);
-        return;
-      case 'endLeases':
-        this.#settling.endLeases(input);
-        return;
-      case 'handOver':
-        this.#handingOver.begin(input);
-        return;
-      case 'callOffHandOver':
-        this.#handingOver.callOff();
-        this.#continue();
-        return;
-      case 'obey':
-        this.#obeying.obey(input);
-        return;
-      case 'seal':
-        this.#sealing.seal(input);
-        return;
-      case 'purgeTopic':
-        this.#topics.purge(input);
-        return;
-      case 'purge':
-      case 'redrive':
-      case 'deleteMessage':
-      case 'seek':
-        this.#operations.operate(input);
-        return;
-      case 'scanned':
-      case 'rowsRead':
-        this.#read(input);
-        return;
-      case 'logRead':
-        if (this.#seeking.isReading(input.group)) this.#seeking.logRead(input);
-        else this.#filling.logRead(input);
-        return;
-      case 'committed':
-        this.#advance(input.end);
-        return;
-      case 'notStored':
-        this.#notStored(input.from, input.code);
-        return;
-      case 'trim':
-        this.#leader.append({ timestamp: this.#leader.now, trimmed: { below: input.below } });
-        return;
-      case 'watch':
-        this.#watching.watch(input);
-        return;
-      case 'tick':
-        this.#tick();
-        return;
-      default:
-        this.#notice(input);
-    }
+    this.#handlers[input.type](input as never);
   }
 
-  /** Takes a change of the partition's surroundings. */
-  #notice(input: InputOf<'room' | 'replicas' | 'clockSet'>): void {
-    if (input.type === 'room') this.#publishing.room(input.freeBytes);
-    else if (input.type === 'replicas') this.#publishing.replicas(input.areEnough);
-    else this.#clockSet(input.byMs);
+  #retry(kind: keyof LeaderState['deferred']): void {
+    for (const input of this.#leader.deferred[kind].splice(0)) this.#handle(input);
+  }
+
+  #cancelHandOver(): void {
+    this.#handOver.cancel();
+    this.#continue();
   }
 
   #read(input: InputOf<'scanned' | 'rowsRead'>): void {
@@ -249,7 +213,7 @@ export class QueuePartition {
     if (input.reader === 'overflow') {
       if (isScan) this.#overflow.scanned(input);
       else this.#overflow.rowsRead(input);
-      this.#publishing.retryWaiting();
+      this.#retry('publishes');
       return;
     }
     const dispatcher = this.dispatcher(input.group);
@@ -263,7 +227,7 @@ export class QueuePartition {
     if (!this.#leader.limited.isEmpty) this.#leader.limited.committed();
     this.#leader.pending.commit(this.#leader.log.highWatermark);
     this.#continue();
-    this.#moveSlice();
+    this.#runBackgroundSlice();
   }
 
   #committed(offset: number, entry: IEntry): void {
@@ -321,7 +285,7 @@ export class QueuePartition {
     for (const offset of offsets ?? []) dispatcher?.returned(offset);
     const ready = this.#leader.fold.groups.get(group ?? 0);
     if (ready) this.#expiry.changed(ready);
-    this.#leader.limited.cameBack(group ?? 0);
+    this.#leader.limited.noteReturn(group ?? 0);
     this.#wakeGroup(group ?? 0);
   }
 
@@ -337,7 +301,7 @@ export class QueuePartition {
       this.#leader.limited.defined(group);
       this.#receiving.groupDefined(group);
     }
-    this.#filling.goOn(id);
+    this.#filling.resume(id);
     this.#wakeGroup(id);
   }
 
@@ -353,7 +317,7 @@ export class QueuePartition {
   #groupRemoved(group: number): void {
     this.#rates.delete(group);
     this.#watching.groupRemoved(group);
-    this.#leader.looks.delete(group);
+    this.#leader.headChecks.delete(group);
     this.#leader.limited.removed(group);
     const dispatcher = this.#leader.dispatchers.get(group);
     if (dispatcher === undefined) return;
@@ -372,13 +336,13 @@ export class QueuePartition {
     this.#continue();
   }
 
-  /** After the log moved: operations that waited for their turn, then whoever waits for messages. */
+  /** Retries deferred requests after the log has moved, then serves waiting consumers. */
   #continue(): void {
-    this.#obeying.retryWaiting();
-    this.#operations.retryDeferred();
-    this.#publishing.retryWaiting();
+    this.#retry('definitions');
+    this.#retry('operations');
+    this.#retry('publishes');
     this.#seeking.retryWaiting();
-    this.#topics.retryPurges();
+    this.#retry('topicPurges');
     for (const dispatcher of this.#leader.wake) {
       dispatcher.pump(this.#leader);
       this.#leader.dropIfIdle(dispatcher);
@@ -386,30 +350,33 @@ export class QueuePartition {
     this.#leader.wake.clear();
   }
 
-  /** Does the work that is due by time: one slice, and the next after its commit. */
-  #moveSlice(): void {
-    this.#settling.expireLeases();
+  /** Runs one slice of the background work that is due. The next slice follows its commit. */
+  #runBackgroundSlice(): void {
+    expireLeases(this.#leader);
     this.#expiry.sweep();
     this.#schedule.wake();
   }
 
   #tick(): void {
-    this.#moveSlice();
+    this.#runBackgroundSlice();
     this.#receiving.endWaits();
     this.#topics.trim();
-    this.#filling.tick();
-    this.#seeking.tick();
-    if (this.#handingOver.tick()) this.#continue();
+    for (const part of [this.#filling, this.#seeking]) if (this.#leader.now >= part.next) part.restore();
+    if (this.#leader.now >= this.#handOver.next) this.#cancelHandOver();
   }
 
-  /** Whatever is measured from one moment to another is moved along with the date. */
+  /**
+   * Shifts leases, waits and pauses with the clock, so that they keep their length. A partition knows only the date,
+   * because the log and most decisions need dates. With a second clock, every line would have to choose between the
+   * two.
+   */
   #clockSet(byMs: number): void {
     this.#leader.clockSet(byMs);
     this.#schedule.clockSet(byMs);
     this.#expiry.clockSet(byMs);
     this.#topics.clockSet(byMs);
     this.#publishing.clockSet(byMs);
-    for (const part of [this.#filling, this.#seeking, this.#handingOver]) part.next += byMs;
+    for (const part of [this.#filling, this.#seeking, this.#handOver]) part.next += byMs;
   }
 
   #ratesOf(group: number): GroupRates {

@@ -4,10 +4,10 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
-/** Receivers come, wait, and go; their group's dispatcher serves them. */
+/** Registers, cancels and times out receive requests. The group's dispatcher serves them. */
 export class Receiving {
   readonly #leader: LeaderState;
-  /** For groups that the catalog may have already and this partition does not know yet. */
+  /** Consumers that wait for a group whose definition has not reached this partition yet. */
   readonly #early = new Map<number, Waiter>();
 
   constructor(leader: LeaderState) {
@@ -22,13 +22,13 @@ export class Receiving {
     }
     const dispatcher = this.#leader.dispatcherOf(group);
     if (dispatcher.waiters.size >= limits.waitersPerGroupMax) {
-      this.#leader.refuse(input.id, 'limit_reached', `The queue has ${limits.waitersPerGroupMax} waiting receivers.`);
+      this.#leader.refuse(input.id, 'limit_reached', `The queue has ${limits.waitersPerGroupMax} waiting consumers.`);
       return;
     }
     const waiter = this.#waiterOf(input);
     dispatcher.waiters.set(waiter.id, waiter);
     dispatcher.pump(this.#leader);
-    // One that does not want to wait is answered at once, unless a read for it is on its way.
+    // A request without a wait is answered at once, unless a read is running for it.
     if (input.waitMs === 0 && !dispatcher.isReading) this.#endWait(waiter, dispatcher);
   }
 
@@ -40,7 +40,7 @@ export class Receiving {
     if (dispatcher && waiter) this.#endWait(waiter, dispatcher);
   }
 
-  /** The partition knows it now. */
+  /** Passes the consumers that came before the group's definition to its dispatcher. */
   groupDefined(group: DeliveryGroup): void {
     for (const waiter of this.#early.values()) {
       if (waiter.group !== group.id) continue;
@@ -58,7 +58,7 @@ export class Receiving {
     }
   }
 
-  /** Who asks every partition of a group that is being created waits in those that do not know it yet, too. */
+  /** Lets a consumer wait for a new group. It asks all of the group's partitions, and some may lack the definition. */
   #receiveEarly(input: InputOf<'receive'>): void {
     const isToCome = !this.#leader.fold.hasRemoved(input.group);
     if (isToCome && input.waitMs > 0 && this.#early.size < limits.waitersPerGroupMax) {
@@ -86,13 +86,13 @@ export class Receiving {
     this.#leader.dropIfIdle(dispatcher);
   }
 
-  /** Those whose time is over get an empty answer. */
+  /** Sends an empty answer to consumers whose wait is over. */
   endWaits(): void {
     for (const waiter of this.#leader.waiterDeadlines.takeDue(this.#leader.now)) {
       if (this.#early.has(waiter.id)) this.#endEarly(waiter);
       const dispatcher = this.#leader.dispatchers.get(waiter.group);
       if (dispatcher === undefined || !dispatcher.waiters.has(waiter.id)) continue;
-      // A read for it is on its way: what it brings decides.
+      // A running read may still bring messages, so the wait is extended.
       if (dispatcher.isReading) this.#leader.waiterDeadlines.add(waiter, this.#leader.now + 64);
       else this.#endWait(waiter, dispatcher);
     }

@@ -3,30 +3,30 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Exception } from '../group/exception-set.ts';
 import type { LeaderState } from './leader-state.ts';
 
-/** Pause in ms before messages are tried again that an uncommitted entry holds or ends. */
+/** The pause before retrying messages that an uncommitted entry blocks. */
 const heldMs = 64;
-/** After the store refused an entry, ms. */
+/** The pause before retrying after the store refused an entry. */
 const retryMs = 1_000;
-/** Messages that were put off, woken or purged meanwhile: looking at one costs little. */
-const looksMax = 10_000;
-/** A step of the clock that changes no pause between two attempts: to move them all takes time. */
+/** The maximum number of heap items examined per slice. Obsolete items are cheap to skip, so this is high. */
+const heapItemsMax = 10_000;
+/** Clock jumps up to this size are ignored, because shifting all pauses is expensive. */
 const stepMs = 2_000;
 
 /** The scheduled messages of one group. */
 class GroupSchedule {
   heap = new DueHeap();
-  /** Ready, says an entry that is appended and not committed. */
+  /** Offsets that an uncommitted entry makes ready. */
   readonly woken = new Set<number>();
-  /** Pauses that were running when the clock was set: `at` as the log says, and when they end. */
+  /** Retry pauses that a clock jump shifted. `at` is the date in the log, and `dueAt` is the shifted date. */
   #moved: ReadonlyMap<number, { readonly at: number; readonly dueAt: number }> = new Map();
 
-  /** `at`: as the log says. */
+  /** The effective due date of a message whose date in the log is `at`. */
   dueAtOf(offset: number, at: number): number {
     const moved = this.#moved.get(offset);
     return moved?.at === at ? moved.dueAt : at;
   }
 
-  /** A pause between two attempts lasts as long as before. A message that waits for its first one is due at its date. */
+  /** Shifts retry pauses so that they keep their length. Messages that wait for their first delivery keep their date. */
   clockSet(scheduled: Iterable<Exception>, byMs: number): void {
     const moved = new Map<number, { readonly at: number; readonly dueAt: number }>();
     this.heap = new DueHeap();
@@ -42,7 +42,7 @@ class GroupSchedule {
 /** Makes scheduled messages ready when they are due: slice by slice, with a share for each group. */
 export class Schedule {
   readonly #leader: LeaderState;
-  /** The group that was served last is at the end. */
+  /** The schedules by group, least recently served first. */
   readonly #groups = new Map<number, GroupSchedule>();
   /** When the next message is due, ms. */
   next = Number.POSITIVE_INFINITY;
@@ -61,7 +61,7 @@ export class Schedule {
     this.next = Math.min(this.next, dueAt);
   }
 
-  /** A new leader reads from the fold what is scheduled. */
+  /** Loads the scheduled messages from the fold, for a new leader. */
   restore(): void {
     for (const group of this.#leader.fold.groups.values()) {
       for (const { offset, at } of group.scheduled) this.add(at, group.id, offset);
@@ -77,14 +77,14 @@ export class Schedule {
     }
   }
 
-  /** Appends what makes messages ready whose time has come. */
+  /** Appends the entries that make due messages ready. */
   wake(): void {
-    const { now, slices } = this.#leader;
-    if (this.next > now || slices.room <= 0) return;
-    const roomBefore = slices.room;
+    const { now } = this.#leader;
+    if (this.next > now || this.#leader.sliceBudget <= 0) return;
+    const budgetBefore = this.#leader.sliceBudget;
     const due = [...this.#groups].filter(([, { heap }]) => heap.next <= now);
     for (const [index, [id, schedule]] of due.entries()) {
-      const share = Math.ceil(slices.room / (due.length - index));
+      const share = Math.ceil(this.#leader.sliceBudget / (due.length - index));
       if (share <= 0) break;
       this.#groups.delete(id);
       const group = this.#leader.fold.groups.get(id);
@@ -94,16 +94,16 @@ export class Schedule {
     }
     let next = Number.POSITIVE_INFINITY;
     for (const { heap } of this.#groups.values()) next = Math.min(next, heap.next);
-    this.next = slices.room < roomBefore ? next : Math.max(next, now + heldMs);
+    this.next = this.#leader.sliceBudget < budgetBefore ? next : Math.max(next, now + heldMs);
   }
 
   #wakeGroup(group: DeliveryGroup, schedule: GroupSchedule, max: number): void {
-    const { now, slices, dispatchers, pending } = this.#leader;
+    const { dispatchers, pending } = this.#leader;
     const dispatcher = dispatchers.get(group.id);
     const offsets = dispatcher?.held ? [] : this.#takeDue(group, schedule, dispatcher?.ending, max);
     if (offsets.length === 0) return;
-    const entry = this.#leader.append({ timestamp: now, due: { group: group.id, offsets } });
-    slices.take(offsets.length, entry);
+    const entry = this.#leader.append({ due: { group: group.id, offsets } });
+    this.#leader.spendBudget(offsets.length, entry);
     const { woken } = schedule;
     const forget = () => {
       for (const offset of offsets) woken.delete(offset);
@@ -124,11 +124,11 @@ export class Schedule {
     const { heap, woken } = schedule;
     const offsets: number[] = [];
     const later: number[] = [];
-    for (let looks = 0; looks < looksMax && offsets.length < max; looks++) {
+    for (let looks = 0; looks < heapItemsMax && offsets.length < max; looks++) {
       const offset = heap.take(now);
       if (offset === undefined) break;
       const at = scheduled.get(offset)?.at;
-      // Put off, or woken already: it stands in the heap again when it was delivered again by a seek.
+      // Skips messages that are gone, rescheduled or already woken. A seek can put a message into the heap twice.
       if (at === undefined || schedule.dueAtOf(offset, at) > now || woken.has(offset)) continue;
       if (ending?.has(offset)) {
         later.push(offset);

@@ -3,62 +3,64 @@ import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../..
 import type { EndingMessage, GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup, Seek } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
-import { keptFrom } from './kept-from.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { intervalsOf } from './settle-entries.ts';
+import { settledOf } from './settle-entries.ts';
 
-/** After the store refused a slice. */
+/** The pause before retrying after the store refused a slice. */
 const retryMs = 1_000;
 
 interface Slice {
   readonly over: EndingMessage[];
   readonly again: IFilledMessage[];
   readonly kept: ReadonlyMap<number, number>;
-  /** Where what is delivered begins. */
+  /** In a seek by time, the offset of the first message to deliver, once it is found. */
   begin: number | undefined;
-  /** Behind the last one that waits in order. */
+  /** The offset after the slice's last message that waits in log order. */
   waitingEnd: number;
 }
 
 /**
- * Moves a subscription: the log is read in slices, and one entry a slice says which of its messages are passed over and which
- * are delivered again. Leases end when it begins; until it is done only what was already moved is handed out.
+ * Moves a subscription to another position. One entry begins the seek. Then the log is read in slices, and one entry
+ * per slice lists the messages to skip and to deliver again. The fold tracks the progress, so any leader can continue.
+ *
+ * A message that is delivered again counts as newly accepted. So the counts stay exact, and dead letters and other
+ * messages stay as they are. All leases end when the seek begins, because nobody may settle a message that a slice
+ * names. Until the seek is done, only messages that it has processed are delivered. A purge ends a seek, which may
+ * otherwise wait for consumers for ever.
  */
 export class Seeking {
   readonly #leader: LeaderState;
-  /** Who waits for the end, and what was done since. */
+  /** The open seek request of each group, with its counts so far. */
   readonly #asked = new Map<number, { readonly id: number; dropped: number; again: number }>();
-  /** For which state of a seek the log is being read: after a purge it may be that of another one. */
+  /** The seek for which each running read was started. After a purge, the group may have another seek. */
   readonly #readFor = new Map<number, Seek>();
-  /** When those whose slice was not stored are tried again, ms. */
+  /** The date at which refused slices are retried, in ms. */
   next = Number.POSITIVE_INFINITY;
-  /** A slice for which it is looked up which of its rows are messages of the group; the stored ones end at `scanEnd`. */
-  readonly #unsure = new Map<number, { slice: InputOf<'logRead'>; matches: ReadonlySet<number>; scanEnd: number }>();
-  /** They wait for room, or for another operation. */
+  /** Slices that wait for an index scan to tell which rows belong to the group. The stored index ends at `scanEnd`. */
+  readonly #awaitingScan = new Map<
+    number,
+    { slice: InputOf<'logRead'>; matches: ReadonlySet<number>; scanEnd: number }
+  >();
+  /** Groups whose seek waits for consumers or for another operation. */
   readonly #waiting = new Set<number>();
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  tick(): void {
-    if (this.#leader.now >= this.next) this.restore();
-  }
-
-  /** A new leader goes on where the log says. Who waits for one that has ended since a slice was not stored hears so. */
+  /** Resumes all unfinished seeks, and answers requests whose seek has ended meanwhile. */
   restore(): void {
     this.next = Number.POSITIVE_INFINITY;
-    for (const group of this.#leader.fold.seeking) this.goOn(group.id);
-    for (const id of [...this.#asked.keys()]) this.goOn(id);
+    for (const group of this.#leader.fold.seeking) this.resume(group.id);
+    for (const id of [...this.#asked.keys()]) this.resume(id);
   }
 
-  /** The log moved. */
   retryWaiting(): void {
-    for (const id of [...this.#waiting]) this.goOn(id);
+    for (const id of [...this.#waiting]) this.resume(id);
   }
 
-  /** They have begun, and the next leader goes on with them. */
+  /** Answers open requests as still seeking. The next leader continues the seeks. */
   stepDown(): void {
     for (const group of [...this.#asked.keys()]) this.#answer(group, true);
   }
@@ -67,37 +69,32 @@ export class Seeking {
     return group.fillFrom === undefined && group.seek === undefined;
   }
 
-  /** `dropped`: messages that were passed over already. */
+  /**
+   * Begins a seek. `dropped` counts messages that were skipped already. A second seek is refused: replacing the first
+   * would give its caller wrong counts.
+   */
   begin({ id, group: groupId, from, time, by }: InputOf<'seek'>, dispatcher: GroupDispatcher, dropped: number): void {
     const { group } = dispatcher;
     if (!this.mayBegin(dispatcher)) {
       this.#leader.refuse(id, 'seek_in_progress');
       return;
     }
-    // A purge may have ended the one before while its log was read: from now on nobody would know who waits for that.
+    // A purge may have ended the previous seek during a read. Its request is answered now, before it is overwritten.
     this.#answer(groupId, false);
     const at = this.#leader.log.logEnd;
     const seekBegun = { group: groupId, from: Math.min(from, at), time, by };
-    const offset = this.#leader.append({ timestamp: this.#leader.now, seekBegun });
+    const offset = this.#leader.append({ seekBegun });
     this.#leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);
     dispatcher.purgedBelow = offset;
     this.#leader.hold(dispatcher, offset);
     const droppedBefore = group.dropped[3]! - dropped;
-    this.#leader.pending.add(
-      offset,
-      () => {
-        this.#asked.set(groupId, { id, dropped: group.dropped[3]! - droppedBefore, again: 0 });
-        this.#moved(group);
-      },
-      (code) => this.#leader.refuse(id, code),
-    );
+    this.#leader.afterCommit(id, offset, () => {
+      this.#asked.set(groupId, { id, dropped: group.dropped[3]! - droppedBefore, again: 0 });
+      this.#moved(group);
+    });
   }
 
-  isReading(id: number): boolean {
-    return this.#leader.seeking.has(id);
-  }
-
-  goOn(id: number): void {
+  resume(id: number): void {
     this.#waiting.delete(id);
     const group = this.#leader.liveGroup(id);
     if (this.#leader.seeking.has(id)) return;
@@ -115,14 +112,14 @@ export class Seeking {
     this.#leader.readLog(id, group.seek.next, group.seek.until);
   }
 
-  /** `matches`: of the group, all of the slice below `knownEnd`. */
+  /** Processes a slice that was read. `matches` holds the group's matches in it below `knownEnd`. */
   logRead(slice: InputOf<'logRead'>, matches: ReadonlySet<number> = new Set(), knownEnd = 0): void {
     const { group: id, next } = slice;
     this.#leader.seeking.delete(id);
     const group = this.#leader.liveGroup(id);
     const isHeld = group !== undefined && this.#leader.dispatcherOf(group).held;
     if (group?.seek === undefined || group.seek !== this.#readFor.get(id) || isHeld) {
-      this.goOn(id);
+      this.resume(id);
       return;
     }
     const rows = this.#withoutHoles(group, slice.rows, matches, knownEnd);
@@ -131,23 +128,23 @@ export class Seeking {
       return;
     }
     this.#leader.seeking.add(id);
-    this.#unsure.set(id, { slice, matches, scanEnd: this.#leader.fold.matches.storedUntil(id) });
+    this.#awaitingScan.set(id, { slice, matches, scanEnd: this.#leader.fold.matches.storedUntil(id) });
     this.#leader.scan(id, Math.max(slice.rows[0]!.offset, knownEnd), slice.rows.length, 'seek');
   }
 
   scanned({ group: id, run }: InputOf<'scanned'>): void {
-    const unsure = this.#unsure.get(id);
-    this.#unsure.delete(id);
-    if (unsure === undefined) return;
-    const { slice, matches, scanEnd } = unsure;
-    // A scan ends with a block of the index: what follows may be in the next.
+    const awaitingScan = this.#awaitingScan.get(id);
+    this.#awaitingScan.delete(id);
+    if (awaitingScan === undefined) return;
+    const { slice, matches, scanEnd } = awaitingScan;
+    // A scan stops at the end of an index block, so more matches may follow.
     const last = run?.offsets.at(-1);
     this.logRead(slice, new Set([...matches, ...(run?.offsets ?? [])]), last === undefined ? scanEnd : last + 1);
   }
 
   /**
-   * A subscription that was filled was not given what its topics did not keep then. Where its index says so such a row is
-   * none of its own, though it lies in the interval of a message that waits. Undefined when that must be looked up first.
+   * Removes rows that a fill skipped because their topic no longer kept them. They lie inside the interval of a waiting
+   * message, so only the index tells them apart. Returns undefined if the stored index must be scanned first.
    */
   #withoutHoles(
     group: DeliveryGroup,
@@ -174,19 +171,9 @@ export class Seeking {
   #append(group: DeliveryGroup, { over, again, begin }: Slice, until: number, done: boolean): void {
     const { id } = group;
     const dispatcher = this.#leader.dispatcherOf(group);
-    const sought = {
-      group: id,
-      intervals: intervalsOf(over),
-      exceptions: over.flatMap(({ isReturned, offset }) => (isReturned ? [offset] : [])),
-      count: over.length,
-      bytes: over.reduce((sum, { size }) => sum + size, 0),
-      again,
-      until,
-      done,
-      from: begin === undefined ? 0 : begin + 1,
-    };
+    const sought = { ...settledOf(id, over, ''), again, until, done, from: begin === undefined ? 0 : begin + 1 };
     this.#leader.seeking.add(id);
-    const offset = this.#leader.endFree(dispatcher, over, { timestamp: this.#leader.now, sought });
+    const offset = this.#leader.endUnleased(dispatcher, over, { sought });
     this.#leader.hold(dispatcher, offset);
     this.#leader.pending.add(
       offset,
@@ -204,15 +191,15 @@ export class Seeking {
     );
   }
 
-  /** An entry of it is committed. */
+  /** Continues after an entry of the seek was committed. */
   #moved(group: DeliveryGroup): void {
     if (this.#leader.fold.groups.get(group.id) === group) {
       const dispatcher = this.#leader.dispatcherOf(group);
-      dispatcher.beginAnew();
+      dispatcher.reset();
       this.#leader.limited.defined(group);
       this.#leader.wake.add(dispatcher);
     }
-    this.goOn(group.id);
+    this.resume(group.id);
   }
 
   #answer(id: number, seeking: boolean): void {
@@ -224,7 +211,7 @@ export class Seeking {
 
   #sliceOf(group: DeliveryGroup, seek: Seek, rows: readonly ReadRow[]): Slice {
     const { fold } = this.#leader;
-    const kept = keptFrom(this.#leader);
+    const kept = this.#leader.retentionStarts();
     const slice: Slice = { over: [], again: [], kept, begin: undefined, waitingEnd: 0 };
     for (const { offset, bytes } of rows) {
       const entry = Entry.decode(bytes);
@@ -243,12 +230,12 @@ export class Seeking {
     const isInOrder = group.isWaitingInOrder(offset);
     const from = Math.max(group.cursor, group.settled.endBefore(offset), slice.waitingEnd);
     if (isInOrder) slice.waitingEnd = offset + 1;
-    // What an entry ends already stays out of it.
+    // Leaves out messages that another entry already ends.
     if (!isBefore || this.#leader.dispatcherOf(group).isTaken(offset)) return;
     slice.over.push({ offset, from, size: messageSize(message), isReturned: !isInOrder });
   }
 
-  /** What its topic does not keep is gone, and what has expired stays so. */
+  /** Lists a message for another delivery, unless it has expired or its topic no longer keeps it. */
   #add({ again, kept }: Slice, group: DeliveryGroup, offset: number, { timestamp, message }: IEntry): void {
     if (offset < (kept.get(message?.stream ?? 0) ?? Number.POSITIVE_INFINITY)) return;
     const { now } = this.#leader;
@@ -261,7 +248,10 @@ export class Seeking {
   }
 }
 
-/** Of those that wait to be handed out; what is not moved yet is not handed out, and makes no room. */
+/**
+ * Whether the seek must wait for consumers, because each redelivered message takes memory until it is settled. Only
+ * messages that the seek has processed count, since consumers cannot receive the others.
+ */
 export function hasMovedMuch({ returned }: DeliveryGroup, { next }: Seek): boolean {
   return returned.indexFrom(next) >= limits.returnedMax / 2;
 }

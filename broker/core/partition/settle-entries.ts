@@ -2,21 +2,21 @@ import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import type { EndingMessage, Lease } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 
-/** A lease that ends badly: back to the group, or to its dead letters. */
+/** A failed delivery. The message returns to its group or becomes a dead letter. */
 export interface FailedLease {
   readonly lease: Lease;
-  /** When it is ready again, ms; 0 = at once. */
+  /** The date at which the message is ready again, in ms. 0 means at once. */
   readonly dueAt: number;
   readonly reason: 'nacked' | 'lease_expired' | 'rejected';
   readonly error: string;
-  /** It does not count as an attempt. */
+  /** The delivery does not count as an attempt. */
   readonly isFree?: boolean;
 }
 
 const byOffset = (a: EndingMessage, b: EndingMessage): number => a.offset - b.offset;
 
-/** Pairs [from, to) of those that are in the order of the log, merged where they touch. `messages` ascending. */
-export function intervalsOf(messages: readonly EndingMessage[]): number[] {
+/** The merged intervals of the messages that are in log order, as flat pairs [from, to). `messages` must ascend. */
+function intervalsOf(messages: readonly EndingMessage[]): number[] {
   const intervals: number[] = [];
   for (const { isReturned, from, offset } of messages) {
     if (isReturned) continue;
@@ -26,7 +26,8 @@ export function intervalsOf(messages: readonly EndingMessage[]): number[] {
   return intervals;
 }
 
-function settledOf(group: number, messages: readonly EndingMessage[], by: string) {
+/** The fields with which an entry names the messages that it ends. `messages` must ascend. */
+export function settledOf(group: number, messages: readonly EndingMessage[], by: string) {
   return {
     group,
     intervals: intervalsOf(messages),
@@ -37,18 +38,12 @@ function settledOf(group: number, messages: readonly EndingMessage[], by: string
   };
 }
 
-export function settledEntry(
-  group: number,
-  outcome: number,
-  messages: readonly EndingMessage[],
-  by: string,
-  timestamp: number,
-): IEntry {
+export function settledEntry(group: number, outcome: number, messages: readonly EndingMessage[], by: string): IEntry {
   const sorted = messages.toSorted(byOffset);
-  return { timestamp, settled: { ...settledOf(group, sorted, by), outcome } };
+  return { settled: { ...settledOf(group, sorted, by), outcome } };
 }
 
-export function deadEntry(group: number, failed: readonly FailedLease[], by: string, timestamp: number): IEntry {
+export function deadEntry(group: number, failed: readonly FailedLease[], by: string): IEntry {
   const sorted = failed.toSorted((a, b) => byOffset(a.lease, b.lease));
   const leases = sorted.map((item) => item.lease);
   const dead = sorted.map(({ lease, reason, error }) => ({
@@ -58,22 +53,22 @@ export function deadEntry(group: number, failed: readonly FailedLease[], by: str
     reason: reason === 'rejected' ? 'rejected' : 'attempts_exhausted',
     error,
   }));
-  return { timestamp, settled: { ...settledOf(group, leases, by), outcome: Outcome.DEAD, dead } };
+  return { settled: { ...settledOf(group, leases, by), outcome: Outcome.DEAD, dead } };
 }
 
-/** They end as expired, or as dead letters where the group wants it so. */
-export function expiredEntry(group: DeliveryGroup, messages: readonly EndingMessage[], timestamp: number): IEntry {
+/** The entry that expires the messages. They become dead letters if the group's options say so. */
+export function expiredEntry(group: DeliveryGroup, messages: readonly EndingMessage[]): IEntry {
   const sorted = messages.toSorted(byOffset);
   const settled = settledOf(group.id, sorted, '');
-  if (!group.definition.deadOnExpiry) return { timestamp, settled: { ...settled, outcome: Outcome.EXPIRED } };
+  if (!group.definition.deadOnExpiry) return { settled: { ...settled, outcome: Outcome.EXPIRED } };
   const dead = sorted.map(({ offset, size }) => {
     const attempts = group.attemptsOfLive(offset) ?? 0;
     return { offset, attempts, size, reason: 'expired', error: '' };
   });
-  return { timestamp, settled: { ...settled, outcome: Outcome.DEAD, dead } };
+  return { settled: { ...settled, outcome: Outcome.DEAD, dead } };
 }
 
-export function returnedEntry(group: number, failed: readonly FailedLease[], by: string, timestamp: number): IEntry {
+export function returnedEntry(group: number, failed: readonly FailedLease[], by: string): IEntry {
   const sorted = failed.toSorted((a, b) => byOffset(a.lease, b.lease));
   const messages = sorted.map(({ lease, dueAt, reason, error, isFree }) => ({
     offset: lease.offset,
@@ -83,5 +78,5 @@ export function returnedEntry(group: number, failed: readonly FailedLease[], by:
     reason,
     error,
   }));
-  return { timestamp, returned: { group, intervals: intervalsOf(sorted.map((item) => item.lease)), messages, by } };
+  return { returned: { group, intervals: intervalsOf(sorted.map((item) => item.lease)), messages, by } };
 }

@@ -2,21 +2,20 @@ import type { TopicStream } from '../group/topic-stream.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
-const retentionMs = 1_000;
+const trimIntervalMs = 1_000;
 
-/** The end of what topics keep. */
+/** Enforces the retention of topics, and purges them. Both append a `TopicTrimmed` entry. */
 export class TopicOperations {
   readonly #leader: LeaderState;
   #trimAt = 0;
   /** Topics with a trim that is appended and not committed. */
   readonly #trimming = new Set<number>();
-  readonly #waitingPurges: InputOf<'purgeTopic'>[] = [];
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  /** When the retention should be looked at next, ms. */
+  /** The date of the next retention check, in ms. */
   get next(): number {
     return this.#leader.fold.topics.size === 0 ? Number.POSITIVE_INFINITY : this.#trimAt;
   }
@@ -25,30 +24,21 @@ export class TopicOperations {
     this.#trimAt += byMs;
   }
 
-  /** Drops all that the topic keeps at this moment, appended or committed. */
+  /** Drops all of the topic's messages, including uncommitted ones. */
   purge(input: InputOf<'purgeTopic'>): void {
     const { fold, removing } = this.#leader;
     const topic = fold.topics.get(input.topic);
     if (topic === undefined || removing.has(topic.id)) this.#leader.refuse(input.id, 'topic_not_found');
-    else if (this.#isBeingGivenOut || this.#trimming.has(topic.id)) this.#waitingPurges.push(input);
+    else if (this.#isLogBeingRead || this.#trimming.has(topic.id)) this.#leader.deferred.topicPurges.push(input);
     else this.#purge(topic, input);
   }
 
-  /** The log moved. */
-  retryPurges(): void {
-    for (const input of this.#waitingPurges.splice(0)) this.purge(input);
-  }
-
-  stepDown(): void {
-    for (const { id } of this.#waitingPurges.splice(0)) this.#leader.refuse(id, 'partition_unavailable');
-  }
-
-  /** Appends where the retention of each topic begins now. */
+  /** Trims each topic that exceeds its retention. */
   trim(): void {
     if (this.#leader.now < this.#trimAt) return;
-    this.#trimAt = this.#leader.now + retentionMs;
-    this.retryPurges();
-    if (this.#isBeingGivenOut) return;
+    this.#trimAt = this.#leader.now + trimIntervalMs;
+    for (const input of this.#leader.deferred.topicPurges.splice(0)) this.purge(input);
+    if (this.#isLogBeingRead) return;
     for (const topic of this.#leader.fold.topics.values()) {
       const below = topic.trimBelow(this.#leader.now);
       if (below === undefined || this.#trimming.has(topic.id) || this.#leader.removing.has(topic.id)) continue;
@@ -56,8 +46,8 @@ export class TopicOperations {
     }
   }
 
-  /** What a filling subscription has read and not been given yet must keep its rows. */
-  get #isBeingGivenOut(): boolean {
+  /** Trims wait while a fill or seek runs, because the messages that it has read must keep their rows. */
+  get #isLogBeingRead(): boolean {
     return this.#leader.fold.filling.size + this.#leader.seeking.size > 0;
   }
 
@@ -65,20 +55,16 @@ export class TopicOperations {
     const coming = this.#leader.log.suffix().filter(({ entry }) => entry.message?.stream === topic.id);
     const last = coming.at(-1)?.offset;
     const below = last === undefined ? topic.nextMatchFrom : last + 1;
-    if (below <= topic.trimmed) {
-      this.#leader.reply(id, { type: 'done', count: 0 });
-      return;
-    }
     const count = topic.kept + coming.length;
-    this.#leader.answerWhenCommitted(id, this.#append(topic.id, below, by), () => count);
+    if (below <= topic.trimmed) this.#leader.done(id, 0);
+    else this.#leader.answerWhenCommitted(id, this.#append(topic.id, below, by), () => count);
   }
 
-  /** One at a time for each topic: what comes later must not begin earlier. */
+  /** Appends a trim. A topic has one uncommitted trim at most, because a later trim must not name a lower offset. */
   #append(topic: number, below: number, by: string): number {
-    const offset = this.#leader.append({ timestamp: this.#leader.now, topicTrimmed: { topic, below, by } });
+    const offset = this.#leader.append({ topicTrimmed: { topic, below, by } });
     this.#trimming.add(topic);
-    const done = () => this.#trimming.delete(topic);
-    this.#leader.pending.add(offset, done, done);
+    this.#leader.pending.add(offset, () => this.#trimming.delete(topic));
     return offset;
   }
 }

@@ -81,7 +81,7 @@ function termsOf(text: string): Term[] {
 
 function whatIsMissing(next: string | undefined): string {
   return next === '"'
-    ? 'a quotation mark is not closed, or nothing stands in it, or something follows it without a space.'
+    ? 'a quotation mark is not closed, the quoted text is empty, or no space follows it.'
     : 'something to look for is missing.';
 }
 
@@ -116,15 +116,12 @@ function valueTest({ isQuoted, value }: Term): (text: string) => boolean {
 
 function addressed({ at, value }: Term): Search {
   const fits = addressTest(value);
-  if (fits === undefined) throw wrong(at, `${value} is no filter of addresses, such as orders/*/created.`);
+  if (fits === undefined) throw wrong(at, `${value} is not an address filter such as orders/*/created.`);
   return ({ message: { address } }) => Boolean(address) && fits(address!);
 }
 
 function timeIn({ at, value }: Term, now: number): number {
   const time = timeOf(value, now);
   if (time !== undefined) return time;
-  throw wrong(
-    at,
-    `${value} is no time like 2030-01-31T12:00:00Z or 2030-01-31, and no duration like 2h for so long ago.`,
-  );
+  throw wrong(at, `${value} is not a time. Write 2030-01-31T12:00:00Z, 2030-01-31, or 2h for two hours ago.`);
 }

@@ -1,0 +1,90 @@
+// Copies definitions from the catalog into a partition's log, and seals queues before they are deleted as empty.
+import type { DefinitionChange } from '../catalog/definition-changes.ts';
+import { encodeDefinition } from '../group/group-definition.ts';
+import { encodeTopicDefinition } from '../group/topic-stream.ts';
+import type { LeaderState } from './leader-state.ts';
+import type { InputOf } from './partition-input.ts';
+
+/**
+ * Appends the changes as consecutive entries, and answers after the commit with the number of entries. Only the last entry
+ * states `catalogApplied`, so a leader that takes over in the middle repeats the whole slice.
+ */
+export function applyDefinitions(leader: LeaderState, input: InputOf<'obey'>): void {
+  // A removal waits until an uncommitted operation on its group has finished.
+  if (input.changes.some((change) => change.type === 'remove' && leader.dispatchers.get(change.group)?.held)) {
+    leader.deferred.definitions.push(input);
+    return;
+  }
+  const changes = input.changes.filter((change) => changesSomething(leader, change));
+  const offsets = changes.map((change, index) =>
+    appendChange(leader, change, index === changes.length - 1 ? input.upTo : 0),
+  );
+  if (changes.length === 0) leader.done(input.id, 0);
+  else leader.answerWhenCommitted(input.id, offsets.at(-1)!, () => changes.length);
+}
+
+function changesSomething(leader: LeaderState, change: DefinitionChange): boolean {
+  const { fold, removing } = leader;
+  if (change.type === 'removeTopic') return fold.topics.has(change.topic) && !removing.has(change.topic);
+  if (change.type === 'remove') return leader.liveGroup(change.group) !== undefined;
+  const { id, catalogOffset } = change.definition;
+  const known = (change.type === 'define' ? fold.groups : fold.topics).get(id);
+  // The change may come from a catalog copy that is older than this log. It must not bring back a removed id.
+  return known === undefined ? !fold.hasRemoved(id) : known.definition.catalogOffset < catalogOffset;
+}
+
+function appendChange(leader: LeaderState, change: DefinitionChange, catalogApplied: number): number {
+  if (change.type === 'define') {
+    return leader.append({ groupDefined: { ...encodeDefinition(change.definition), catalogApplied } });
+  }
+  if (change.type === 'defineTopic') {
+    return leader.append({ topicDefined: { ...encodeTopicDefinition(change.definition), catalogApplied } });
+  }
+  const id = change.type === 'remove' ? change.group : change.topic;
+  const removed = { id, catalogOffset: change.catalogOffset, by: change.by, catalogApplied };
+  const offset = leader.append(change.type === 'remove' ? { groupRemoved: removed } : { topicRemoved: removed });
+  if (change.type === 'remove') {
+    const dispatcher = leader.dispatcherOf(leader.fold.groups.get(id)!);
+    leader.endLeasesWith(dispatcher.leases.values(), 'remove', offset);
+    leader.hold(dispatcher, offset);
+  }
+  leader.removing.add(id);
+  leader.pending.add(offset, () => leader.removing.delete(id));
+  return offset;
+}
+
+/**
+ * Seals an empty queue, so that it accepts no messages until its removal. The seal is an entry because the next leader must
+ * know of it. Seal and removal both name the definition that the caller saw. A newer definition cancels both, and the order
+ * of the catalog decides which came first. Sealing a sealed queue succeeds.
+ */
+export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
+  const { fold } = leader;
+  const queue = leader.liveGroup(group);
+  const appended = leader.sealing.get(group);
+  const tryLater = (detail: string) => leader.refuse(id, 'partition_unavailable', detail);
+  const answerAt = (offset: number) => leader.answerWhenCommitted(id, offset, () => 0);
+  if (queue === undefined && (fold.groups.has(group) || fold.hasRemoved(group))) leader.refuse(id, 'queue_not_found');
+  else if (queue === undefined) tryLater('The queue is being created.');
+  else if (queue.definition.catalogOffset > definedAt) tryLater('The queue was altered meanwhile.');
+  else if ((queue.seal?.definedAt ?? -1) >= definedAt) leader.done(id, 0);
+  else if (appended !== undefined && appended.definedAt >= definedAt) answerAt(appended.offset);
+  else if (holdsMessages(leader, group)) leader.refuse(id, 'queue_not_empty');
+  else answerAt(appendSeal(leader, group, definedAt));
+}
+
+/** Uncommitted messages count too, because their senders may still get a receipt. */
+function holdsMessages({ fold, log }: LeaderState, id: number): boolean {
+  const { live, dead } = fold.groups.get(id)!;
+  return live + dead.count > 0 || log.suffix().some(({ entry }) => entry.message?.stream === id);
+}
+
+function appendSeal(leader: LeaderState, group: number, definedAt: number): number {
+  const { sealing, pending } = leader;
+  const offset = leader.append({ groupSealed: { group, definedAt } });
+  sealing.set(group, { definedAt, offset });
+  pending.add(offset, () => {
+    if (sealing.get(group)?.offset === offset) sealing.delete(group);
+  });
+  return offset;
+}

@@ -11,11 +11,13 @@ const exitsOfStatus: Readonly<Record<number, readonly number[]>> = {
   403: [5],
   404: [4],
   405: [2],
+  408: [8],
   409: [6],
   410: [4],
   413: [2],
   415: [2],
   429: [9],
+  431: [2],
   500: [1],
   503: [7, 9],
   504: [8],
@@ -40,7 +42,7 @@ test('HTTP status and exit code tell the same story', () => {
 });
 
 test('exactly the temporary errors are retryable', () => {
-  for (const [code, { status, retryable }] of kinds) assert.is(retryable, [429, 503, 504].includes(status), code);
+  for (const [code, { status, retryable }] of kinds) assert.is(retryable, [408, 429, 503, 504].includes(status), code);
 });
 
 test('isErrorCode knows the catalogue and nothing that objects inherit', () => {

@@ -22,7 +22,7 @@ export const ls = defineCommand({
     sort: choice('by', sorts, 'Order by; default name'),
     order: choice('way', ['asc', 'desc'], 'Smallest or largest first'),
     oldest,
-    count: integer('At most so many'),
+    count: integer('Show at most this many'),
   },
   examples: [
     'chasqui queue ls',

@@ -8,7 +8,7 @@ import { details } from '../print/view.ts';
 
 type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'>;
 
-/** JSON on one line, text as it is, other bytes by their size. */
+/** A payload for display: JSON on one line, text unchanged, and other bytes as their size. */
 export function payloadText(message: Payload): string {
   const bytes = payloadBytes(message);
   if (message.payloadBase64 === undefined) return onOneLine(bytes.toString('utf8'));
@@ -17,7 +17,7 @@ export function payloadText(message: Payload): string {
 
 type Shown = Delivery | BrowsedMessage | MessageStatus;
 
-/** What every message has, for a person. */
+/** The labelled fields that every view of a message shows. */
 export const messageDetails = (message: Shown): (readonly [string, string | undefined])[] => [
   ['published', `${message.publishedAt} by ${message.publishedBy}`],
   ['address', message.address],
@@ -30,14 +30,14 @@ export const messageDetails = (message: Shown): (readonly [string, string | unde
   ['payload', payloadText(message)],
 ];
 
-/** One line a message, for who watches them come by. */
+/** A message as one line of `tail`. */
 export function feedLine(message: FeedMessageJson): string {
   const { publishedAt, id, address, key } = message;
   const fields = [publishedAt, id, address, key === undefined ? undefined : `key=${key}`, payloadText(message)];
   return safeText(fields.filter((field) => field !== undefined).join('  '));
 }
 
-/** `isLeased`: it is settled by its lease later. */
+/** A received message for a terminal. With `isLeased`, includes the lease that is needed to settle it. */
 export function deliveryText(delivery: Delivery, isLeased: boolean): string {
   const { id, attempt, leaseUntil, lease } = delivery;
   return `${details([

@@ -2,8 +2,8 @@ import { flag } from '../option.ts';
 import { durationText } from '../print/units.ts';
 import type { TableView } from '../print/view.ts';
 
-/** Of lists of queues and subscriptions. */
-export const oldest = flag('Also how old the oldest message of each is, for which the node may have to read it');
+/** The `--oldest` flag of `queue ls` and `sub ls`. */
+export const oldest = flag('Add the age of the oldest message; the node may have to read it from disk');
 
 export function withOldest<Row extends { readonly oldestAt?: string }>(
   table: TableView<Row>,

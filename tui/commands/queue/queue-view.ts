@@ -17,7 +17,7 @@ export const queueTable = table<Queue>('There are no queues.', [
   ...optionColumns(groupOptions),
 ]);
 
-/** Everything that is known of one queue. */
+/** The output of `queue info`. */
 export function queueDetails(queue: Queue): string {
   const { counts, options, rates } = queue;
   return details([

@@ -8,7 +8,7 @@ export const send = defineCommand({
   name: 'queue send',
   summary: 'Send a message, or many',
   details:
-    'A payload that is JSON is sent as JSON, other text as text, anything else as bytes; nothing in it is changed. 42 is JSON, and so is the hash 6063e25: for ids and hashes use --raw. A send that is repeated after a lost answer is not doubled.',
+    'The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is JSON, and so is the hash 6063e25: for ids and hashes use --raw. A retry after a lost answer creates no duplicate.',
   arguments: { queue: queueArgument, payload: optional('The payload; - reads it from stdin') },
   options: sendOptions,
   examples: [

@@ -10,11 +10,11 @@ import { startOption } from './start.ts';
 
 export const create = defineCommand({
   name: 'sub create',
-  summary: 'Subscribe to what is published under addresses that match',
+  summary: 'Subscribe to the messages whose address matches a filter',
   details: [
-    'In a filter * or + alone between slashes stands for one level, # for any number of them; quote it, or the shell takes it for its own.',
+    'In a filter * or + alone between slashes stands for one level, # for any number of them. Quote the filter, or the shell expands it.',
     'A filter that begins with a wildcard leaves out private topics, for admins too. A subscription to a private topic is private.',
-    'Filter and start never change. Where there is a subscription with the same ones it is kept, and takes the options that are given.',
+    'Filter and start never change. If the subscription exists with the same filter and start, its options are updated.',
   ].join('\n'),
   arguments: { name: one('Name of the subscription'), filter: one('Addresses to match') },
   options: {
@@ -32,10 +32,10 @@ export const create = defineCommand({
   async run({ args: { name, filter }, options, context }) {
     const { subscriptions } = await context.client();
     try {
-      const wish = { filter, ...defined({ start: options.start }), ...readFlags(groupOptions, options) };
-      const made = await subscriptions.put(name, wish, context.call);
+      const request = { filter, ...defined({ start: options.start }), ...readFlags(groupOptions, options) };
+      const made = await subscriptions.put(name, request, context.call);
       if (!/[/*+#]/.test(filter))
-        context.note(`This leaves out what has a path; '${filter}/#' matches all of ${filter}.`);
+        context.note(`This leaves out messages with a path; '${filter}/#' matches all of ${filter}.`);
       if (/^[*+#]/.test(filter)) context.note('Private topics are left out: subscribe to each of them by its name.');
       if (options.private === false && made.options.private)
         context.note(`${name} is private, because it reads a private topic.`);
@@ -48,6 +48,6 @@ export const create = defineCommand({
 });
 
 function subscribedText({ name, filter, filling }: Subscription): string {
-  const more = filling ? ' What topics keep is being added to it.' : '';
+  const more = filling ? ' Earlier messages are being added.' : '';
   return `Subscription ${name} gets ${filter}.${more}`;
 }

@@ -15,7 +15,7 @@ export const ls = defineCommand({
     ...namesOptions,
     owner: text('user', 'Only subscriptions of this user; me for your own'),
     oldest,
-    count: integer('At most so many'),
+    count: integer('Show at most this many'),
   },
   examples: ['chasqui sub ls', "chasqui sub ls --owner me --json | jq -r '.filter'"],
   client: true,

@@ -13,14 +13,15 @@ export const seek = defineCommand({
   name: 'sub seek',
   summary: 'Move a subscription, forwards or back',
   details: [
-    'What waits before that place is dropped, also what is leased. What had ended after it is delivered again, as far as topics keep it; dead letters stay.',
-    'With offsets nothing is moved in partitions that are not named.',
+    'Messages before the position are dropped, including leased ones. Settled messages after it are delivered again if their topic still has them. Dead letters stay.',
+    'With offsets, only the named partitions move.',
   ].join('\n'),
   arguments: { name: subscriptionKind.argument },
   options: {
     to: {
       ...startOption,
-      describe: 'Where: latest, earliest for all that topics keep, a time, 2h for two hours ago, or partition:offset,…',
+      describe:
+        'Where: latest, earliest for all retained messages, a time, 2h for two hours ago, or partition:offset,…',
     },
     yes: confirmFlag,
   },
@@ -32,12 +33,12 @@ export const seek = defineCommand({
   client: true,
   view: () => text(soughtText),
   async run({ args: { name }, options: { to, yes }, context }): Promise<Sought> {
-    if (to === undefined) throw usageError('Say where to with --to: latest, earliest, a time or offsets.');
+    if (to === undefined) throw usageError('Give the position with --to: latest, earliest, a time or offsets.');
     const { subscriptions } = await context.client();
     await confirm(context, yes, async () => {
       const { counts } = await subscriptions.info(name, context.call);
       const waiting = countText(counts.ready + counts.leased + counts.scheduled, 'message');
-      return `Move subscription ${name}, in which ${waiting} wait?`;
+      return `Move subscription ${name}, with ${waiting} waiting?`;
     });
     return { name, ...(await subscriptions.seek(name, to, context.call)) };
   },
@@ -45,5 +46,5 @@ export const seek = defineCommand({
 
 function soughtText({ name, dropped, again, seeking }: Sought): string {
   const moved = `Subscription ${name}: ${countText(dropped, 'message')} passed over, ${again} delivered again.`;
-  return seeking ? `${moved} It goes on by itself when there is room.` : moved;
+  return seeking ? `${moved} The seek continues as consumers settle messages.` : moved;
 }

@@ -22,7 +22,7 @@ export function parseStart(typed: string): SubscriptionStart {
 
 export const startOption: Option<SubscriptionStart | undefined> = {
   describe:
-    'Where it begins: latest (default), earliest for all that topics keep, a time, 2h for two hours ago, or partition:offset,…',
+    'Where it begins: latest (default), earliest for all retained messages, a time, 2h for two hours ago, or partition:offset,…',
   placeholder: 'where',
   absent: undefined,
   parse: parseStart,

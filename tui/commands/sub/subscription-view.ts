@@ -18,15 +18,15 @@ export const subscriptionTable = table<Subscription>('There are no subscriptions
   ...optionColumns(groupOptions),
 ]);
 
-/** Everything that is known of one subscription. */
+/** The output of `sub info`. */
 export function subscriptionDetails(subscription: Subscription): string {
   const { rates } = subscription;
   return details([
     ['name', subscription.name],
     ['filter', subscription.filter],
     ['start', startText(subscription.start)],
-    ['filling', subscription.filling ? 'yes, what topics keep is still being added' : undefined],
-    ['seeking', subscription.seeking ? 'yes, it is still being moved' : undefined],
+    ['filling', subscription.filling ? 'yes, earlier messages are still being added' : undefined],
+    ['seeking', subscription.seeking ? 'yes, a seek is still running' : undefined],
     ['owner', subscription.owner],
     ['created', subscription.createdAt],
     ['partitions', subscription.partitions.join(' ')],

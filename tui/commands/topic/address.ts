@@ -9,7 +9,7 @@ export function parseAddress(typed: string): { readonly topic: string; readonly 
   const slash = typed.indexOf('/');
   const topic = slash < 0 ? typed : typed.slice(0, slash);
   if (!topicName.test(topic) || slash === typed.length - 1) {
-    const detail = `${JSON.stringify(typed)} is none.`;
+    const detail = `${JSON.stringify(typed)} is not a valid address.`;
     throw new CommandError('invalid_address', `${errorCatalogue.invalid_address.sentence} ${detail}`);
   }
   return slash < 0 ? { topic } : { topic, path: typed.slice(slash + 1) };

@@ -5,7 +5,7 @@ import { topicDetails } from './topic-view.ts';
 
 export const info = defineCommand({
   name: 'topic info',
-  summary: 'Show a topic: options, partitions, what it keeps',
+  summary: 'Show a topic: options, partitions, size',
   arguments: { topic: topicArgument },
   options: {},
   examples: ['chasqui topic info orders', "chasqui topic info orders --json | jq '.accepted'"],

@@ -8,12 +8,12 @@ import { topicTable } from './topic-view.ts';
 
 export const ls = defineCommand({
   name: 'topic ls',
-  summary: 'List topics with what they keep and their rates',
+  summary: 'List topics with their size and rates',
   arguments: {},
   options: {
     ...namesOptions,
     owner: text('user', 'Only topics of this user; me for your own'),
-    count: integer('At most so many'),
+    count: integer('Show at most this many'),
   },
   examples: ['chasqui topic ls', "chasqui topic ls --json | jq -r '.name'"],
   client: true,

@@ -8,7 +8,7 @@ export const publish = defineCommand({
   name: 'topic publish',
   summary: 'Publish a message to a topic, or many',
   details:
-    'The address is the topic and, after slashes, the path that filters match. A payload that is JSON is sent as JSON, other text as text, anything else as bytes; nothing in it is changed. 42 is JSON, and so is the hash 6063e25: for ids and hashes use --raw. What is repeated after a lost answer is not doubled.',
+    'The address is the topic and, after slashes, the path that filters match. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is JSON, and so is the hash 6063e25: for ids and hashes use --raw. A retry after a lost answer creates no duplicate.',
   arguments: {
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: optional('The payload; - reads it from stdin'),

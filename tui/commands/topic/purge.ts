@@ -9,7 +9,7 @@ export const purge = defineCommand({
   name: 'topic purge',
   summary: 'Drop the messages that a topic keeps',
   details:
-    'They cannot be read any more. Subscriptions keep what they were given; while one is being given what topics keep, this waits.',
+    'They cannot be read any more. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
   arguments: { topic: topicArgument },
   options: { yes: confirmFlag },
   examples: ['chasqui topic purge orders', 'chasqui topic purge orders --yes'],

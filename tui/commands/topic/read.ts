@@ -15,7 +15,7 @@ import { topicArgument } from './topic-argument.ts';
 const countDefault = 100;
 
 const from: Option<string | undefined> = {
-  describe: 'Begin at an offset, a time, or so long ago (2h); default the first message that is kept',
+  describe: 'Begin at an offset, a time, or 2h for two hours ago; default the first message that is kept',
   placeholder: 'where',
   absent: undefined,
   parse: (typed) => {
@@ -29,7 +29,7 @@ const from: Option<string | undefined> = {
     }
     const time = instantOf(typed, Date.now());
     if (time !== undefined) return time;
-    throw usageError(`"${typed}" is no offset, no time like 2030-01-31T12:00:00Z and no duration like 2h.`);
+    throw usageError(`"${typed}" is not an offset, a time like 2030-01-31T12:00:00Z or a duration like 2h.`);
   },
 };
 
@@ -42,8 +42,8 @@ export const read = defineCommand({
     from,
     filter: text('filter', 'Only addresses that match it; quote it'),
     search: searchOption,
-    newest: flag(`The messages that came last, the last one first; at most ${limits.browsePayloadsMax}`),
-    count: integer(`At most so many; default ${countDefault}`),
+    newest: flag(`The latest messages, newest first; at most ${limits.browsePayloadsMax}`),
+    count: integer(`Show at most this many; default ${countDefault}`),
   },
   examples: [
     'chasqui topic read orders',
@@ -63,7 +63,7 @@ export const read = defineCommand({
   async *run({ args: { topic }, options, context }) {
     const { count = countDefault, newest, ...place } = options;
     if (newest && (place.from ?? place.search) !== undefined)
-      throw usageError('Give --newest alone: it goes with neither --from nor --search.');
+      throw usageError('--newest cannot be combined with --from or --search.');
     const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
     using progress = new SearchProgress(context, async () => (await topics.info(topic, context.call)).kept);

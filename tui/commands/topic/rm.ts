@@ -8,10 +8,10 @@ import { topicArgument } from './topic-argument.ts';
 
 export const rm = defineCommand({
   name: 'topic rm',
-  summary: 'Delete a topic and what it keeps',
-  details: 'Refused while a subscription is about this topic alone: cancel it first, or let it be.',
+  summary: 'Delete a topic and its messages',
+  details: 'Refused while a subscription names this topic in its filter. Delete the subscription first.',
   arguments: { topic: topicArgument },
-  options: { yes: confirmFlag, ifExists: flag('Succeed when there is none') },
+  options: { yes: confirmFlag, ifExists: flag('Succeed if the topic does not exist') },
   examples: ['chasqui topic rm orders', 'chasqui topic rm orders --yes --if-exists'],
   client: true,
   view: () =>

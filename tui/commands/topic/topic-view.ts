@@ -14,7 +14,7 @@ export const topicTable = table<Topic>('There are no topics.', [
   ...optionColumns(topicOptions),
 ]);
 
-/** Everything that is known of one topic. */
+/** The output of `topic info`. */
 export function topicDetails(topic: Topic): string {
   return details([
     ['name', topic.name],

@@ -9,10 +9,9 @@ import { parseZooKeeperUrl } from './cluster/zookeeper/parse-zookeeper-url.ts';
 import { ZooKeeperCoordinator } from './cluster/zookeeper/zookeeper-coordinator.ts';
 import { CertificateRenewal } from './config/certificate-renewal.ts';
 import type { ClusterSettings } from './config/cluster-settings.ts';
-import { loadPlugins } from './config/load-plugins.ts';
 import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
-import type { Plugin } from './plugin.ts';
+import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import { GrpcPeerNetwork, type GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { NodeParts } from './router/node-parts.ts';
 import { NodeRouter } from './router/node-router.ts';
@@ -27,66 +26,67 @@ import { StoreGuard } from './runtime/store/store-guard.ts';
 import { keepTime } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
 import { afterOn, withinTime } from './runtime/time/within-time.ts';
-import { type GivenFiles, readFiles, readPeerTls } from './start/given-files.ts';
 import { localAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
-import { listenerOf, openListeners } from './start/open-listeners.ts';
+import { findListener, type ListenerOpener, openListeners } from './start/open-listeners.ts';
+import { readFiles, readPeerTls, type SettingFiles } from './start/setting-files.ts';
 
 export interface NodeSettings {
   readonly node: string;
-  /** Folder of the node's own files; made when it is not there. */
+  /** The folder for the node's own files. It is created if it is missing. */
   readonly data: string;
   readonly store: string;
-  /** Also a database server that may lose what it has confirmed. */
+  /** Accepts a database server whose settings may lose confirmed writes. */
   readonly acceptWeakDurability?: boolean;
-  /** The code that a refused start has named: begin with the store all the same, this once. */
+  /** Starts once with a failed or empty store. The value is the code that the refused start printed. */
   readonly acceptStorage?: string | undefined;
-  /** Files of further kinds of stores and listeners: `plugin.ts`. */
+  /** Paths of plugin files. See docs/plugins.md. */
   readonly plugins?: readonly string[];
   readonly listen: readonly string[];
-  /** Data partitions. Undefined: as many as the cluster has, and a new one the default; another number than it has is refused. */
+  /** Number of data partitions for a new cluster. An existing cluster refuses a number other than its own. */
   readonly partitions: number | undefined;
-  /** Hand the owner of the machine a session as admin, by a file in the data folder. */
+  /** Writes an admin's token into the data folder, so that local commands need no password. */
   readonly localAdmin: boolean;
   readonly registration: 'open' | 'closed';
-  /** Addresses and ranges of reverse proxies that tell in `X-Forwarded-For` who calls. */
+  /** Addresses and ranges of the reverse proxies whose `X-Forwarded-For` header is trusted. */
   readonly trustedProxies?: readonly string[];
-  /** Calls a second of one user; undefined: any number. */
+  /** Calls per second that one user may make. Default: no limit. */
   readonly rateLimit?: number | undefined;
   /** How many of the busiest queues and subscriptions have metrics of their own; 0: no queue has any. Default 300. */
   readonly queueMetrics?: number | undefined;
-  /** Holds the password that `admin` gets when there is no admin yet. */
+  /** A file with the password for the user `admin`, used only if no admin exists yet. */
   readonly adminPasswordFile?: string | undefined;
   readonly logLevel: string;
   readonly insecure: boolean;
-  /** Files of the certificate that `https:` addresses have, of its key, and of the authority that clients on this machine are to trust. */
+  /** Certificate and key for `https:` addresses, and the CA certificate that local clients should trust. */
   readonly tls?: (TlsFiles & { readonly ca: string | undefined }) | undefined;
-  /** Undefined: it is alone. */
+  /** Undefined for a standalone node. */
   readonly cluster?: ClusterSettings | undefined;
-  /** Checkpoints and history; measuring and testing need them smaller. */
+  /** Checkpoint intervals and the length of the kept history. Tests and benchmarks make them smaller. */
   readonly maintenance?: MaintenanceSettings | undefined;
 }
 
 export interface RunningNode {
-  /** Where it really listens. */
+  /** The URLs that the node listens on, with the actual ports. */
   readonly addresses: readonly string[];
-  /** What its listeners ask, for who runs it in the same process. */
+  /** Direct access to the broker, for code in the same process. */
   readonly router: Router;
-  /** Ends waiting calls with empty answers, keeps everything that was promised, lets go of the store. Idempotent. */
+  /** Stops the node: ends long-polls, finishes pending writes and closes the store. Idempotent. */
   close(): Promise<void>;
-  /** Reads certificates again, at once; the log says what became of it. They are also read when their files change. */
+  /** Reloads the certificates now and logs the result. They are also reloaded when their files change. */
   renewCertificates(): void;
-  /** Resolves when the node cannot go on; it answers nothing any more and wants to be closed. */
+  /** Resolves after a fatal error. The node then answers nothing and must be closed. */
   readonly failed: Promise<Error>;
 }
 
 const closeDeadlineMs = 5_000;
-/** Between two words of a node that waits for others. */
+/** The interval between log lines while a starting node waits. */
 const waitingMs = 5_000;
-const rememberMs = 3_000;
+const recordFailureTimeoutMs = 3_000;
+
 /**
- * Wires a node and resolves when it serves; a node of a new cluster, when there are as many as were expected. Rejects with
- * `SettingError`, `StorageError`, `StoreRefusal`, `ListenError`, `PeerNetworkError`, `ZooKeeperUrlError`, an error of the file
- * system, or what `signal` is aborted with. `storage`: where `settings.store` says, unless a test has a worse one.
+ * Starts a node and resolves when it serves. A new cluster first waits for the expected number of nodes. Rejects with
+ * an error whose message is meant for the operator, or with the reason of `signal`. Tests pass a faulty `storage` to
+ * replace the store of the settings.
  */
 export async function startNode(
   settings: NodeSettings,
@@ -96,15 +96,16 @@ export async function startNode(
   const clock = new NodeClock();
   const log = pino({ level: settings.logLevel, base: { node: settings.node } }, pino.destination(2));
   const plugins = await loadPlugins(settings.plugins ?? []);
-  for (const address of settings.listen) listenerOf(address, plugins);
+  const listeners = settings.listen.map((address) => findListener(address, plugins));
   const files = readFiles(settings);
   await prepareDataFolder(settings.data);
-  const usedStorage = storage ?? openStore(settings, plugins, log);
+  const onOutage = (reason: string) => log.info({ reason }, 'waiting for the database');
+  const usedStorage = storage ?? openStorage(settings.store, { ...settings, onOutage });
   const guard = await guardStore(settings, usedStorage, log);
   const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
   const onFailure = (error: Error) => {
     log.fatal({ err: error }, 'the node cannot go on');
-    rememberFailure(guard, clock, error).then(() => fail(error));
+    recordFailure(guard, clock, error).then(() => fail(error));
   };
   const addresses: string[] = [];
   const version = await programVersion();
@@ -124,29 +125,32 @@ export async function startNode(
     events,
     name: settings.node,
     about: () => ({ address: addresses[0] ?? '', version, startedAt }),
-    ...(await surroundings(settings, { log, clock, onFailure, about, certificates })),
+    ...(await openCoordination(settings, { log, clock, onFailure, about, certificates })),
     storage: usedStorage,
     clock,
     maintenance: settings.maintenance ?? maintenanceDefaults,
-    birth: () => ({ id: randomUUID(), partitions: partitionsAtBirth(settings), leaseSecret: randomBytes(16) }),
+    birth: () => ({ id: randomUUID(), partitions: initialPartitions(settings), leaseSecret: randomBytes(16) }),
     onFailure,
   });
-  const stopClock = keepTime(clock, runtime.membership, events);
-  const opened = { runtime, metrics, certificates, stopClock };
-  const open = { settings, clock, files, plugins, guard, log, failed, version, addresses, ...opened };
+  const watchers = [keepTime(clock, runtime.membership, events), reportPluginCrashes(settings.plugins ?? [], log)];
+  const stopWatching = () => {
+    for (const stop of watchers) stop();
+  };
+  const opened = { runtime, metrics, certificates, stopWatching };
+  const open = { settings, clock, files, listeners, guard, log, failed, version, addresses, ...opened };
   try {
-    await orAborted(signal, started(open, failed));
+    await orAborted(signal, startRuntime(open));
     return await orAborted(signal, serve(open));
   } catch (error) {
     certificates.close();
-    await rememberFailure(guard, clock, error);
+    await recordFailure(guard, clock, error);
     await runtime.close();
-    stopClock();
+    stopWatching();
     throw error;
   }
 }
 
-/** Undefined where the store keeps nothing. Rejects with `StoreRefusal`. */
+/** Refuses a failed, emptied or foreign store with `StoreRefusal`. A store in memory needs no guard. */
 async function guardStore(
   { data, store, cluster, acceptStorage }: NodeSettings,
   { supports }: StorageAdapter,
@@ -158,10 +162,10 @@ async function guardStore(
   return guard;
 }
 
-/** Resolves soon also where the disk answers no more. */
-function rememberFailure(guard: StoreGuard | undefined, clock: NodeClock, error: unknown): Promise<unknown> {
+/** Records a store failure for the next start. It has a timeout, because the disk may hang. */
+function recordFailure(guard: StoreGuard | undefined, clock: NodeClock, error: unknown): Promise<unknown> {
   if (guard === undefined) return Promise.resolve();
-  return withinTime<void>(afterOn(clock), rememberMs, (answer) => guard.failed(error).then(answer));
+  return withinTime<void>(afterOn(clock), recordFailureTimeoutMs, (answer) => guard.failed(error).then(answer));
 }
 
 interface Tools {
@@ -172,10 +176,10 @@ interface Tools {
   readonly certificates: CertificateRenewal;
 }
 
-const partitionsAtBirth = ({ partitions }: NodeSettings) => partitions ?? limits.partitionsDefault;
+const initialPartitions = ({ partitions }: NodeSettings) => partitions ?? limits.partitionsDefault;
 
-/** Whether the node is alone, or whom it shares what with. */
-async function surroundings(
+/** Creates the coordinator and, in a cluster, the peer network. */
+async function openCoordination(
   settings: NodeSettings,
   { log, clock, onFailure, about, certificates }: Tools,
 ): Promise<Pick<RuntimeOptions, 'coordinator' | 'cluster'>> {
@@ -190,49 +194,49 @@ async function surroundings(
     after: afterOn(clock),
   });
   if (tls !== undefined) {
-    certificates.add({ cert: tls.cert, others: [tls.key, tls.ca], take: () => network.renewTls(readPeerTls(tls)) });
+    certificates.add({ cert: tls.cert, others: [tls.key, tls.ca], reload: () => network.renewTls(readPeerTls(tls)) });
   }
   log.info({ address: network.address }, 'other nodes reach this one');
   return {
     coordinator: () => new ZooKeeperCoordinator({ ...place, node, secret, onFailure }),
     cluster: {
       ...{ network, address: network.address, expectNodes },
-      birth: () => ({ id: randomUUID(), partitions: partitionsAtBirth(settings), copies, minInSync }),
+      birth: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),
     },
   };
 }
 
-/** Says now and then what is waited for. */
-async function started({ settings, clock, guard, runtime, log }: OpenNode, failed: Promise<Error>): Promise<void> {
-  const stopSaying = clock.every(waitingMs, () => log.info(waitingFor(settings, runtime)));
+/** Starts the runtime, and logs every few seconds what it is waiting for. */
+async function startRuntime({ settings, clock, guard, runtime, log, failed }: OpenNode): Promise<void> {
+  const stopLogging = clock.every(waitingMs, () => log.info(waitingFor(settings, runtime)));
   try {
     await Promise.race([runtime.start(), failed.then((error) => Promise.reject(error))]);
     refuseOtherPartitions(settings.partitions, runtime.cluster.partitions);
     await guard?.served(runtime.cluster.id);
   } finally {
-    stopSaying();
+    stopLogging();
   }
 }
 
-/** What lives where follows from their number: it never changes. */
+/** The number of partitions never changes, because it decides where each queue is stored. */
 function refuseOtherPartitions(wanted: number | undefined, actual: number): void {
   if (wanted === undefined || wanted === actual) return;
   throw new StorageError(
     'invalid',
-    `There are ${actual} partitions, not ${wanted}: their number is fixed at birth, so leave --partitions out.`,
+    `There are ${actual} partitions, not ${wanted}: their number is fixed at the first start, so leave --partitions out.`,
   );
 }
 
-function waitingFor({ cluster }: NodeSettings, { membership }: NodeRuntime): string {
-  if (cluster === undefined) return 'starting';
+function waitingFor({ cluster, store }: NodeSettings, { membership }: NodeRuntime): string {
+  if (cluster === undefined) return `starting: reading the ${store.split(':')[0]} store`;
   if (membership.clusterIdentity !== undefined) return 'waiting for the catalog';
   const { size } = membership.nodes;
-  // With enough of them the cluster is there, and only not read yet.
+  // With enough nodes the cluster exists already, and this node has not read it yet.
   if (size === 0 || size >= cluster.expectNodes) return `waiting for ${cluster.coordinator}`;
-  return `waiting for nodes: ${size} of the ${cluster.expectNodes} live that a new cluster is to begin with`;
+  return `waiting for nodes: ${size} of the ${cluster.expectNodes} that a new cluster needs are running`;
 }
 
-/** Rejects with the reason of `signal`; what was begun goes on, and nobody waits for it. */
+/** Stops waiting for `work` when `signal` aborts. The work itself continues. */
 function orAborted<T>(signal: AbortSignal | undefined, work: Promise<T>): Promise<T> {
   if (signal === undefined) return work;
   const aborted = new Promise<never>((_, reject) => {
@@ -245,11 +249,11 @@ function orAborted<T>(signal: AbortSignal | undefined, work: Promise<T>): Promis
 interface OpenNode {
   readonly settings: NodeSettings;
   readonly clock: NodeClock;
-  /** The date of the node does not follow the machine's clock any more. */
-  readonly stopClock: () => void;
-  readonly files: GivenFiles;
-  readonly plugins: readonly Plugin[];
-  /** Undefined: the store keeps nothing. */
+  /** Stops the watchers of the machine's clock and of plugin crashes. */
+  readonly stopWatching: () => void;
+  readonly files: SettingFiles;
+  readonly listeners: readonly ListenerOpener[];
+  /** Undefined for a store in memory. */
   readonly guard: StoreGuard | undefined;
   readonly runtime: NodeRuntime;
   readonly metrics: NodeMetrics;
@@ -262,14 +266,14 @@ interface OpenNode {
 }
 
 async function serve(node: OpenNode): Promise<RunningNode> {
-  const { settings, clock, plugins, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
+  const { settings, clock, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
   const auth = await openAuth({ ...settings, adminPassword: node.files.adminPassword }, { runtime, clock, log });
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
   const router = new NodeRouter(new NodeParts(runtime), storageKind);
-  const { insecure, listen, tls, trustedProxies } = settings;
+  const { insecure, tls, trustedProxies } = settings;
   const time = { now: () => clock.now(), steady: () => clock.steady() };
   const context = { router, auth, log, ...time, version, metrics, insecure, tls, trustedProxies };
-  const open = await openListeners(listen, { context, plugins, certificates });
+  const open = await openListeners(node.listeners, context, certificates);
   addresses.push(...open.map(({ address }) => address));
   const files = new NodeFiles(settings.data);
   const { id: cluster } = runtime.cluster;
@@ -283,15 +287,15 @@ async function serve(node: OpenNode): Promise<RunningNode> {
     stopHousekeeping();
     certificates.close();
     metrics.close();
-    // Its pid says that it is of no node that runs.
+    // A leftover file is harmless: readers see that its process is gone.
     await files.remove().catch((error) => log.warn({ err: error }, 'node.json was left behind'));
     await Promise.all(open.map((listener) => listener.close(closeDeadlineMs)));
     await runtime.close().catch(async (error) => {
-      await rememberFailure(guard, clock, error);
+      await recordFailure(guard, clock, error);
       throw error;
     });
-    node.stopClock();
-    // It may have failed while it stopped.
+    node.stopWatching();
+    // The store may have failed during the stop. Waits until that is recorded.
     if (runtime.hasFailed) await failed;
     log.info('stopped');
   };
@@ -307,14 +311,7 @@ async function serve(node: OpenNode): Promise<RunningNode> {
   };
 }
 
-function openStore(settings: NodeSettings, plugins: readonly Plugin[], log: Logger): StorageAdapter {
-  const { store } = settings;
-  const onOutage = (reason: string) => log.info({ reason }, 'waiting for the database');
-  const plugin = plugins.find(({ socket, scheme }) => socket === 'store' && store.startsWith(`${scheme}:`));
-  return plugin?.socket === 'store' ? plugin.create(store) : openStorage(store, { ...settings, onOutage });
-}
-
-/** Of the package this file belongs to, as source or compiled. */
+/** Reads the version from package.json, whether this file runs as source or compiled. */
 async function programVersion(): Promise<string> {
   const up = import.meta.url.endsWith('.ts') ? '..' : '../..';
   const text = await readFile(new URL(`${up}/package.json`, import.meta.url), 'utf8');

@@ -1,28 +1,46 @@
-// What plugins are made with: `chasqui/plugin`.
-import { withBoot } from '../storage-adapters/known-boots.ts';
-import { MemoryStorageAdapter } from '../storage-adapters/memory-storage-adapter.ts';
-import { type StorageAdapter, StorageError, type StorageIdentity } from '../storage-adapters/storage-adapter.ts';
-import { BrokerError } from './core/broker-error.ts';
+// The module `chasqui/plugin`. docs/plugins.md is its guide.
+// biome-ignore-all lint/performance: this file is an entry point of the package, so it re-exports.
+import type { StorageAdapter } from '../storage-adapters/storage-adapter.ts';
+import type { Credentials } from './auth/create-auth.ts';
 import type { ListenerContext, OpenListener } from './listeners/listener.ts';
+import type { Session } from './plugins/session.ts';
 
-/**
- * What a file named with `--plugin` exports as its default: one more kind of store, or one more protocol for clients. The scheme
- * of `--store` or `--listen` picks it.
- */
-export type Plugin =
+export { withBoot } from '../storage-adapters/known-boots.ts';
+export { MemoryStorageAdapter } from '../storage-adapters/memory-storage-adapter.ts';
+export * as partitionRules from '../storage-adapters/partition-rules.ts';
+export { retainedChecksum } from '../storage-adapters/retained-checksum.ts';
+export * as checksums from '../storage-adapters/row-checksum.ts';
+export type * from '../storage-adapters/storage-adapter.ts';
+export { StorageError } from '../storage-adapters/storage-adapter.ts';
+export { BrokerError } from './core/broker-error.ts';
+export type { Destination, Message, ReceiveOptions, Settlement, Source } from './plugins/session.ts';
+export type { Delivery, Receipt } from './router/router.ts';
+export type { Credentials, ListenerContext, OpenListener, Session };
+
+/** The newest version of the plugin contract that this node supports. It also supports all earlier versions. */
+export const contractVersion = 2;
+
+/** The services that a node gives to a listener plugin. */
+export interface PluginContext extends ListenerContext {
+  /** Logs a client in. Rejects with `BrokerError`. Since contract version 2. */
+  logIn(credentials: Credentials): Promise<Session>;
+}
+
+/** The default export of a `--plugin` file: a new kind of store, or a new protocol for clients. */
+export type Plugin = {
+  /** The contract version that the plugin needs. Default 1. */
+  readonly contract?: number;
+  /** The URL scheme, without the colon, that selects the plugin in `--store` or `--listen`. */
+  readonly scheme: string;
+} & (
   | {
       readonly socket: 'store';
-      /** Without the colon. */
-      readonly scheme: string;
-      /** Not opened yet. `url`: as it was given. */
+      /** Returns an unopened adapter. `url` is the value of `--store`. */
       create(url: string): StorageAdapter;
     }
   | {
       readonly socket: 'listener';
-      readonly scheme: string;
-      /** Resolves when connections are taken. */
-      create(url: URL, context: ListenerContext): Promise<OpenListener>;
-    };
-
-export type { ListenerContext, OpenListener, StorageAdapter, StorageIdentity };
-export { BrokerError, MemoryStorageAdapter, StorageError, withBoot };
+      /** Resolves when the listener accepts connections. */
+      create(url: URL, context: PluginContext): Promise<OpenListener>;
+    }
+);

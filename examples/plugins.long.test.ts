@@ -1,29 +1,56 @@
-import { writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../broker/main.ts';
 import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
+import { registerUser } from '../broker/test/rig/test-users.ts';
+import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { testNodeSettings } from '../broker/test/rig/with-node.ts';
+import { connect } from '../tui/client/client.ts';
 import { LogStore } from './custom-store/custom-store.ts';
 import { testPlugins } from './test/plugin-scenarios.ts';
 
-testPlugins('examples', { fileOf: (name) => join(import.meta.dirname, name, `${name}.js`), LogStore });
+testPlugins('examples', { fileOf: (name) => join('examples', name, `${name}.ts`), LogStore });
 
-test('a plugin that is none, or speaks what is spoken already, stops the start with a sentence', () =>
+const [udpListener, storeTest] = readFileSync('docs/plugins.md', 'utf8').match(/(?<=```js\n).*?(?=```)/gs)!;
+
+test('the ten-line listener of the guide sends datagrams to a queue', () =>
   withTemporaryFolder(async (folder) => {
-    const none = join(folder, 'none.mjs');
-    writeFileSync(none, 'export default { socket: "shelf" };');
-    for (const [file, sentence] of [
-      [none, /exports no \{ socket/],
-      [join(folder, 'missing.mjs'), /cannot be loaded/],
-    ] as const) {
-      const start = startNode(testNodeSettings(join(folder, 'data'), { plugins: [file] }));
-      await start.then(
-        () => assert.unreachable(),
-        (error: Error) => assert.match(error.message, sentence),
-      );
+    const first = await startNode(testNodeSettings(folder));
+    const token = await registerUser(first.addresses[0]!).finally(first.close);
+    process.env.UDP_TOKEN = token;
+    const plugin = join(folder, 'udp.mjs');
+    writeFileSync(plugin, udpListener);
+    const listen = ['http://127.0.0.1:0', 'udp://127.0.0.1:0'];
+    const node = await startNode(testNodeSettings(folder, { plugins: [plugin], listen }));
+    try {
+      await using client = await connect({ nodes: node.addresses[0]!, token });
+      await client.queues.create({ name: 'logs' });
+      await using socket = createSocket('udp4');
+      socket.send('hello', Number(new URL(node.addresses[1]!).port), '127.0.0.1');
+      await waitUntil('the message arrives', async () => (await client.queues.info('logs')).counts.ready === 1);
+    } finally {
+      await node.close();
     }
+  }));
+
+test('the store test of the guide runs with the packed package and no other dependency', () =>
+  withTemporaryFolder(async (folder) => {
+    const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd: folder, encoding: 'utf8' });
+    // Packs a copy without scripts, because they would rebuild dist/ while other tests use it.
+    const manifest = { ...JSON.parse(readFileSync('package.json', 'utf8')), scripts: {} };
+    cpSync('dist', join(folder, 'copy/dist'), { recursive: true, filter: (path) => !/\.(map|ts)$/.test(path) });
+    writeFileSync(join(folder, 'copy/package.json'), JSON.stringify(manifest));
+    const archive = run('npm', 'pack', './copy', '--silent', '--offline', '--cache', 'cache').trim();
+    mkdirSync(join(folder, 'node_modules/chasqui'), { recursive: true });
+    run('tar', '-xzf', archive, '-C', 'node_modules/chasqui', '--strip-components=1');
+    cpSync('examples/custom-store', folder, { recursive: true });
+    writeFileSync(join(folder, 'store.test.mjs'), storeTest!);
+    const report = run(process.execPath, '--test', '--test-reporter=tap', 'store.test.mjs');
+    assert.ok(Number(/^# pass (\d+)/m.exec(report)?.[1]) > 90, report);
   }));
 
 test.run();

@@ -32,7 +32,7 @@ test('the scheme picks the adapter', async () => {
 test('another scheme is refused, naming those there are and never a password', () => {
   const message = refusal('oracle://chasqui:secret@db/store');
   const known = 'memory:, sqlite:, postgres:, postgresql:, mysql:, mariadb:';
-  assert.is(message, `there is no store of the kind "oracle:"; a store begins with one of ${known}`);
+  assert.is(message, `there is no store of the kind "oracle:"; a store begins with one of ${known} or needs --plugin`);
   for (const url of ['', 'store.db', 'constructor:', '__proto__:', 'SQLITE:x'])
     assert.match(refusal(url), 'no store of');
 });

@@ -20,7 +20,7 @@ export interface StorageOptions {
 
 type Create = (rest: string, options: StorageOptions) => StorageAdapter;
 
-const schemes: Readonly<Record<string, Create>> = {
+const schemes: Record<string, Create> = {
   'memory:': openMemory,
   'sqlite:': openSqlite,
   'postgres:': inServer('postgres:', 5432, PostgresServer),
@@ -39,10 +39,20 @@ export function openStorage(url: string, options: StorageOptions = {}): StorageA
   if (create === undefined) {
     const known = Object.keys(schemes).join(', ');
     // Name only the scheme: the URL may contain a password.
-    throw new StorageError('invalid', `there is no store of the kind "${scheme}"; a store begins with one of ${known}`);
+    throw new StorageError(
+      'invalid',
+      `there is no store of the kind "${scheme}"; a store begins with one of ${known} or needs --plugin`,
+    );
   }
   return create(url.slice(scheme.length), options);
 }
+
+/** Adds a plugin's kind of store for the whole process. `scheme` has no colon. */
+export function addStoreKind(scheme: string, create: (url: string) => StorageAdapter): void {
+  schemes[`${scheme}:`] = (rest) => create(`${scheme}:${rest}`);
+}
+
+export const isKnownStore = (url: string): boolean => Object.keys(schemes).some((scheme) => url.startsWith(scheme));
 
 function openMemory(rest: string): StorageAdapter {
   if (rest !== '') throw new StorageError('invalid', `"memory:" takes nothing after it, not "${rest}"`);

@@ -1,15 +1,15 @@
 import { createSigner, createVerifier } from 'fast-jwt';
 import { BrokerError } from '../core/broker-error.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import { newestSigningKey, notBorn, privateKeyPem, publicKeyPem, signingAlgorithm } from './signing-keys.ts';
+import { newestSigningKey, noSigningKey, privateKeyPem, publicKeyPem, signingAlgorithm } from './signing-keys.ts';
 
-/** What an access token says. Rights are not in it: they are looked up at each check, so a change bites at once. */
+/** The content of an access token. It holds no rights: they are looked up at each check, so changes apply at once. */
 export interface AccessClaims {
   readonly user: string;
   readonly sessionId: string;
-  /** ms, a whole second. */
+  /** Milliseconds since 1970, rounded down to a whole second. */
   readonly expiresAt: number;
-  /** Only in tokens of a session that the catalog could not record: ties the token to the password it was given for. */
+  /** Ties the token to the user's password. Set only when the catalog could not record the session. */
   readonly passwordMark?: string | undefined;
 }
 
@@ -22,12 +22,12 @@ interface Payload {
 }
 
 const issuer = 'chasqui';
-/** Ours have about 400 characters. */
+/** Longer tokens are refused unread. A real token has about 400 characters. */
 const tokenLengthMax = 2048;
-/** Checking a signature takes 90 µs, finding it here 9. */
+/** Size of the cache of verified tokens. A signature check takes 90 µs, a cache hit 9 µs. */
 const cachedTokens = 4096;
 
-/** Signs access tokens with the cluster's newest key and checks them against the one they name. */
+/** Signs access tokens with the cluster's newest key. Verifies each token with the key that its header names. */
 export class AccessTokens {
   readonly #env: AuthEnvironment;
   readonly #signers = new Map<string, (payload: object) => string>();
@@ -42,7 +42,7 @@ export class AccessTokens {
     return this.#signer()({ sub: user, sid: sessionId, exp: Math.floor(expiresAt / 1000), ...mark });
   }
 
-  /** Signature, issuer, audience, time. Throws `token_expired` for a token that was good once, otherwise `invalid_token`. */
+  /** Checks signature, issuer, audience and time. @throws BrokerError `token_expired`, `invalid_token` */
   verify(token: string): AccessClaims {
     if (token.length > tokenLengthMax) throw new BrokerError('invalid_token');
     const { sub, sid, exp, nbf, pwm } = this.#checkSignature(token);
@@ -56,7 +56,7 @@ export class AccessTokens {
     return { user: sub, sessionId: sid, expiresAt, passwordMark: typeof pwm === 'string' ? pwm : undefined };
   }
 
-  /** Refused for what this node may not know yet: the key that signed it, its session or its user. */
+  /** Whether a refused token could be valid once this node has caught up: its key, session or user may be new. */
   mayBeNew(token: string): boolean {
     try {
       const isKnownKey = this.#env.catalog.fold.signingKeys().some(({ id }) => id === keyIdOf(token));
@@ -86,7 +86,7 @@ export class AccessTokens {
       kid: key.id,
       iss: issuer,
       aud: this.#audience(),
-      noTimestamp: true, // it would be the system's time, not the clock's
+      noTimestamp: true, // The library would use the system clock, not the node's.
     });
     this.#signers.set(key.id, signer);
     return signer;
@@ -104,7 +104,7 @@ export class AccessTokens {
       allowedAud: this.#audience(),
       requiredClaims: ['iss', 'aud', 'sub', 'sid', 'exp'],
       cache: cachedTokens,
-      // Time is checked here, against the clock that was passed in; the cache holds signatures, not decisions.
+      // `verify` checks the times against the node's clock. The cache then holds only signature results.
       ignoreExpiration: true,
       ignoreNotBefore: true,
     });
@@ -112,10 +112,10 @@ export class AccessTokens {
     return verifier;
   }
 
-  /** The cluster's id: a token of one cluster is worth nothing in another. */
+  /** The cluster id, so that no other cluster accepts the token. */
   #audience(): string {
     const { cluster } = this.#env.catalog.fold;
-    if (cluster === undefined) throw notBorn();
+    if (cluster === undefined) throw noSigningKey();
     return cluster.id;
   }
 }

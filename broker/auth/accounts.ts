@@ -2,137 +2,150 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
-import type { UserChange } from './auth.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
+import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { InOrder } from './in-order.ts';
-import { networkOf } from './network-of.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
-import type { Allowance, Throttle } from './throttle.ts';
+import { type Allowance, networkOf, Throttle } from './throttle.ts';
 
 /**
- * Wrong passwords in a row for one user from one network that cost no waiting, and how fast that grows back. Elsewhere the
- * user gets in all the same: else anyone could keep anyone out. Right log-ins are no attack, however many.
+ * The limit on wrong passwords, for each pair of user and network. A limit per user would let anyone lock a user out.
+ * Successful log-ins do not count.
  */
 export const passwordAttempts: Allowance = {
   atOnce: 10,
   recoveryMs: 6_000,
   detail: 'Too many wrong passwords for this user from your address; try again later.',
 };
+/** The limit on log lines about failed log-ins from one network. Without it a stranger could fill the disk. */
+const failureLines: Allowance = { atOnce: 20, recoveryMs: 6_000, detail: '' };
 const localAdmin = 'admin';
 /** `me` stands for the caller in queries; `admin` is made by the node itself. */
 const reservedNames: ReadonlySet<string> = new Set(['me', localAdmin]);
 const namePattern = new RegExp(limits.usernamePattern);
 
-interface AccountsParts {
+interface AccountDependencies {
   readonly env: AuthEnvironment;
   readonly hasher: PasswordHasher;
-  readonly throttle: Throttle;
-  /** By user name: what is checked against the fold and then appended must not be overtaken. */
+  readonly steadyClock: { now(): number };
+  /** Serializes changes per user, so that nothing comes between a check of the catalog and the append. */
   readonly perUser: InOrder;
+}
+
+/** Changes to a user. Fields that are left out stay as they are. */
+export interface UserChange {
+  readonly admin?: boolean | undefined;
+  readonly disabled?: boolean | undefined;
+  readonly password?: string | undefined;
 }
 
 interface Credentials {
   readonly name: string;
   readonly password: string;
-  /** The address of who tries. */
+  /** The client's address. */
   readonly from: string;
 }
-
-interface PasswordChange {
-  readonly from: string;
-  readonly currentPassword: string;
-  readonly newPassword: string;
-  readonly endOtherSessions: EndSessions;
-}
-
-type EndSessions = () => readonly Promise<unknown>[];
 
 /** Users and their passwords. */
 export class Accounts {
-  readonly #parts: AccountsParts;
+  readonly #deps: AccountDependencies;
+  readonly #attempts: Throttle;
+  readonly #failureLines: Throttle;
+  #unloggedFailures = 0;
 
-  constructor(parts: AccountsParts) {
-    this.#parts = parts;
+  constructor(deps: AccountDependencies) {
+    this.#deps = deps;
+    this.#attempts = new Throttle(deps.steadyClock, passwordAttempts);
+    this.#failureLines = new Throttle(deps.steadyClock, failureLines);
   }
 
   async register(name: string, password: string): Promise<UserRecord> {
-    const { fold } = this.#parts.env.catalog;
+    const { fold } = this.#deps.env.catalog;
     assertName(name);
     assertStrong(password);
     assertFree(fold, name);
-    const passwordHash = await this.#parts.hasher.hash(password);
+    const passwordHash = await this.#deps.hasher.hash(password);
     return this.#create({ name, passwordHash, admin: false });
   }
 
   /**
-   * The user, if the password fits. Otherwise `invalid_credentials`, after the same work, whether the user does not exist,
-   * is disabled or has another password; `too_many_requests` after too many of those.
+   * Returns the user if the password is right. An unknown user, a disabled user and a wrong password all take the same
+   * time and throw `invalid_credentials`. Too many failures throw `too_many_requests`.
    */
   async checkPassword({ name, password, from }: Credentials): Promise<UserRecord> {
-    const { env, hasher, throttle } = this.#parts;
-    // Longer than any password: the same answer for every name, without a hash over whatever was sent.
+    const { env, hasher } = this.#deps;
+    // Refuses oversized input without hashing it. The answer is the same for every name.
     if (Buffer.byteLength(password) > limits.passwordBytesMax) throw new BrokerError('invalid_credentials');
     const network = networkOf(from);
     const attempts = `${network} ${env.catalog.fold.users.find(name)?.name ?? name.toLowerCase()}`;
-    const check = () => throttle.check(attempts);
+    const check = () => this.#attempts.check(attempts);
     check();
-    // Always, so that an unknown name takes as long as a known one. Where the catalog is away, what is known here counts.
+    // Always catches up, so that an unknown name takes as long as a known one. If that fails, the local copy decides.
     await env.catalog.catchUp().catch(() => undefined);
     const user = env.catalog.fold.users.find(name);
-    const fits = await hasher.matches(password, user?.passwordHash, { from: network, check });
-    if (!fits || user === undefined || user.disabled) {
-      throttle.count(attempts);
+    const matches = await hasher.matches(password, user?.passwordHash, { from: network, check });
+    if (!matches || user === undefined || user.disabled) {
+      this.#attempts.count(attempts);
       throw new BrokerError('invalid_credentials');
     }
-    throttle.forget(attempts);
+    this.#attempts.forget(attempts);
     return user;
   }
 
-  /** `endOtherSessions` comes first: if the change fails half-way, too many are logged out, never too few. */
-  async changePassword(name: string, change: PasswordChange): Promise<void> {
-    const { env, hasher, perUser } = this.#parts;
-    assertStrong(change.newPassword);
-    const user = await this.checkPassword({ name, password: change.currentPassword, from: change.from });
-    const passwordHash = await hasher.hash(change.newPassword);
-    await perUser.run(name, async () => {
-      assertUnchanged(env.catalog.fold, user);
-      const { id, admin, disabled, createdAt } = user;
-      const changed = { userDefined: { id, name, passwordHash, admin, disabled, createdAt } };
-      await Promise.all([...change.endOtherSessions(), env.catalog.append(changed)]);
+  /** Checks the password of a log-in, and logs a failure. */
+  async logIn(credentials: Credentials): Promise<UserRecord> {
+    return this.checkPassword(credentials).catch((error) => {
+      if (error instanceof BrokerError && error.code === 'invalid_credentials') this.#logFailure(credentials);
+      throw error;
     });
   }
 
-  /** The user of this name, as the catalog has it now. @throws BrokerError `user_not_found` */
+  /** Logs the name only if such a user exists, because people sometimes type their password as the name. */
+  #logFailure({ name, from }: Credentials): void {
+    const { catalog, log } = this.#deps.env;
+    const network = networkOf(from);
+    if (this.#failureLines.waitMs(network) > 0) {
+      this.#unloggedFailures += 1;
+      return;
+    }
+    const notLogged = this.#unloggedFailures || undefined;
+    log.warn({ audit: 'logIn', on: catalog.fold.users.find(name)?.name, from, status: 401, notLogged }, 'audit');
+    this.#unloggedFailures = 0;
+    this.#failureLines.count(network);
+  }
+
+  /** Finds a user in the up-to-date catalog. @throws BrokerError `user_not_found` */
   async find(name: string): Promise<UserRecord> {
-    const { catalog } = this.#parts.env;
+    const { catalog } = this.#deps.env;
     await catalog.catchUp();
     const user = catalog.fold.users.find(name);
     if (user === undefined) throw new BrokerError('user_not_found');
     return user;
   }
 
-  /** `endSessions` is called first when the user is disabled or gets a password. @throws BrokerError `weak_password` */
+  /**
+   * Changes a user. `before` runs in the user's turn, to end sessions or to throw. Its entries come first, so a change
+   * that fails halfway logs out too many sessions, never too few.
+   */
   async alter(
     { name }: UserRecord,
     { password, ...rights }: UserChange,
-    endSessions: EndSessions = () => [],
+    before?: () => Promise<void> | undefined,
   ): Promise<UserRecord> {
-    const { env, hasher, perUser } = this.#parts;
+    const { env, hasher, perUser } = this.#deps;
     if (password !== undefined) assertStrong(password);
     const passwordHash = password === undefined ? undefined : await hasher.hash(password);
     return perUser.run(name, async () => {
       const { id, ...user } = env.catalog.fold.user(name)!;
       const { admin = user.admin, disabled = user.disabled } = rights;
       const changed = { id, name, passwordHash: passwordHash ?? user.passwordHash, admin, disabled };
-      const ended = disabled || passwordHash !== undefined ? endSessions() : [];
-      await Promise.all([...ended, env.catalog.append({ userDefined: { ...changed, createdAt: user.createdAt } })]);
+      await Promise.all([before?.(), env.catalog.append({ userDefined: { ...changed, createdAt: user.createdAt } })]);
       return env.catalog.fold.user(name)!;
     });
   }
 
-  /** The name of an admin; makes `admin`, with this password or one that nobody ever sees, when there is none. */
+  /** Returns the name of an admin. If there is none, creates `admin` with this password or a random one. */
   async ensureAdmin(password?: string): Promise<string> {
-    const { env, hasher } = this.#parts;
+    const { env, hasher } = this.#deps;
     if (password !== undefined) assertStrong(password);
     const { users } = env.catalog.fold;
     const admin = [...users.values()].find((user) => user.admin && !user.disabled);
@@ -140,30 +153,30 @@ export class Accounts {
     // Admins may have disabled each other at the same moment.
     const local = users.get(localAdmin);
     if (local) return (await this.alter(local, { admin: true, disabled: false, password })).name;
-    const passwordHash = await hasher.hash(password ?? Buffer.from(env.random(32)).toString('base64url'));
+    const passwordHash = await hasher.hash(password ?? randomText(env, 32));
     return (await this.#create({ name: localAdmin, passwordHash, admin: true })).name;
   }
 
   async #create(user: { name: string; passwordHash: string; admin: boolean }): Promise<UserRecord> {
-    const { env, perUser } = this.#parts;
+    const { env, perUser } = this.#deps;
     const { fold } = env.catalog;
     return perUser.run(user.name, async () => {
       assertFree(fold, user.name);
       if (fold.users.size >= limits.usersMax) {
         throw new BrokerError('limit_reached', {
-          detail: `There are ${limits.usersMax} users, as many as there may be.`,
+          detail: `There are ${limits.usersMax} users, which is the limit.`,
         });
       }
       const id = await env.catalog.append({ userDefined: { ...user, createdAt: env.clock.now() } });
       const created = fold.user(user.name);
-      // Another node's entry came first: its user stands.
+      // Another node created a user of this name first.
       if (created?.id !== id) throw new BrokerError('user_exists');
       return created;
     });
   }
 }
 
-/** Throws `invalid_credentials` when the user is gone, disabled or has another password than the one that was checked. */
+/** Throws `invalid_credentials` if the user was disabled or got a new password after `checked` was read. */
 export function assertUnchanged(fold: CatalogFold, checked: UserRecord): void {
   const user = fold.user(checked.name);
   const unchanged = user?.id === checked.id && !user.disabled && user.passwordHash === checked.passwordHash;
@@ -183,6 +196,6 @@ function assertName(name: string): void {
     throw new BrokerError('user_exists', { detail: `The user name "${name}" is reserved.` });
 }
 
-function assertStrong(password: string): void {
+export function assertStrong(password: string): void {
   if (!fitsPasswordLimits(password)) throw new BrokerError('weak_password');
 }

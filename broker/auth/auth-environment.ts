@@ -1,10 +1,23 @@
-import type { CatalogWriter } from './catalog-writer.ts';
+import type { IEntry } from '../../proto/log-messages.ts';
+import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 
-/** What all parts of auth stand on; passed in so that tests own time, chance and storage. */
+/** Read and write access to the catalog. */
+export interface CatalogWriter {
+  readonly fold: CatalogFold;
+  /**
+   * Appends one entry and sets its `timestamp`. Resolves with the committed offset once `fold` contains the entry.
+   * After `outcome_unknown` the entry may still commit. Overlapping calls append in call order.
+   */
+  append(entry: IEntry): Promise<number>;
+  /** Resolves when `fold` contains everything committed so far. Rejects with `catalog_unavailable`. */
+  catchUp(): Promise<void>;
+}
+
+/** The dependencies of auth. Tests replace the catalog, the clock and the random bytes. */
 export interface AuthEnvironment {
   readonly catalog: CatalogWriter;
   readonly clock: { now(): number };
-  /** `size` bytes nobody can guess. */
+  /** Returns `size` cryptographically secure random bytes. */
   readonly random: (size: number) => Uint8Array;
   readonly log: AuthLog;
 }
@@ -13,3 +26,6 @@ export interface AuthEnvironment {
 export interface AuthLog {
   warn(details: object, message: string): void;
 }
+
+export const randomText = ({ random }: AuthEnvironment, bytes: number): string =>
+  Buffer.from(random(bytes)).toString('base64url');

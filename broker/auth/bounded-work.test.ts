@@ -25,7 +25,7 @@ const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
 
 test('as many run as may at once, the next wait in order, the rest is refused at once', async () => {
   const { begun, piece, end } = handWork();
-  const work = new BoundedWork({ atOnce: 2, waitingMax: 2, waitingOfOneMax: 2 });
+  const work = new BoundedWork({ atOnce: 2, waitingMax: 2, waitingPerCallerMax: 2 });
   const results = [1, 2, 3, 4].map((id) => work.run('one', piece(id)));
   const refused = await refusal(() => work.run('one', piece(5)));
   assert.is(refused.code, 'too_many_requests');
@@ -42,7 +42,7 @@ test('as many run as may at once, the next wait in order, the rest is refused at
 
 test('work that fails gives its place on, and a later piece finds it free', async () => {
   const { begun, piece, end, fail } = handWork();
-  const work = new BoundedWork({ atOnce: 1, waitingMax: 1, waitingOfOneMax: 1 });
+  const work = new BoundedWork({ atOnce: 1, waitingMax: 1, waitingPerCallerMax: 1 });
   const first = work.run('one', piece(1));
   const second = work.run('one', piece(2));
   fail(1);
@@ -62,7 +62,7 @@ test('work that fails gives its place on, and a later piece finds it free', asyn
 
 test('a newcomer does not overtake one that waits', async () => {
   const { begun, piece, end } = handWork();
-  const work = new BoundedWork({ atOnce: 1, waitingMax: 5, waitingOfOneMax: 5 });
+  const work = new BoundedWork({ atOnce: 1, waitingMax: 5, waitingPerCallerMax: 5 });
   const running = [work.run('one', piece(1)), work.run('one', piece(2))];
   end(1);
   await running[0];
@@ -78,7 +78,7 @@ test('a newcomer does not overtake one that waits', async () => {
 
 test('who asks for much leaves room for others', async () => {
   const { begun, piece, end } = handWork();
-  const work = new BoundedWork({ atOnce: 1, waitingMax: 3, waitingOfOneMax: 2 });
+  const work = new BoundedWork({ atOnce: 1, waitingMax: 3, waitingPerCallerMax: 2 });
   const running = [1, 2, 3].map((id) => work.run('greedy', piece(id)));
   assert.is((await refusal(() => work.run('greedy', piece(4)))).code, 'too_many_requests');
   running.push(work.run('other', piece(5)));

@@ -3,8 +3,8 @@ import { BrokerError } from '../core/broker-error.ts';
 interface Bounds {
   readonly atOnce: number;
   readonly waitingMax: number;
-  /** Of one who asks for it: whoever asks for much leaves room for others. */
-  readonly waitingOfOneMax: number;
+  /** The most jobs that one caller may have waiting, so that no caller fills the queue. */
+  readonly waitingPerCallerMax: number;
 }
 
 interface Waiting {
@@ -12,7 +12,7 @@ interface Waiting {
   readonly begin: () => void;
 }
 
-/** Runs at most `atOnce` pieces of work at a time; the next `waitingMax` wait in order, more are refused with `too_many_requests`. */
+/** Runs `atOnce` jobs at a time and queues `waitingMax` more. Refuses the rest with `too_many_requests`. */
 export class BoundedWork {
   readonly #bounds: Bounds;
   readonly #waiting: Waiting[] = [];
@@ -34,11 +34,11 @@ export class BoundedWork {
     }
   }
 
-  /** Whoever ends hands its place to the first that waits, so a newcomer never overtakes. */
+  /** Waits for a slot. A finished job passes its slot to the first waiting job, so a new job never overtakes. */
   async #place(by: string): Promise<void> {
-    const { waitingMax, waitingOfOneMax } = this.#bounds;
+    const { waitingMax, waitingPerCallerMax } = this.#bounds;
     const ofOne = this.#waiting.filter((waiting) => waiting.by === by).length;
-    if (this.#waiting.length >= waitingMax || ofOne >= waitingOfOneMax) {
+    if (this.#waiting.length >= waitingMax || ofOne >= waitingPerCallerMax) {
       throw new BrokerError('too_many_requests', { retryAfterMs: 1000 });
     }
     await new Promise<void>((begin) => this.#waiting.push({ by, begin }));

@@ -133,9 +133,9 @@ test('of two registrations on two nodes the one that the log orders first wins, 
   withAuth(async ({ auth, catalog, otherNode }) => {
     const release = catalog.hold();
     const first = auth.register('ada', 'first password');
-    while (catalog.onTheirWay < 1) await turnOfTheLoop();
+    while (catalog.uncommitted < 1) await turnOfTheLoop();
     const second = refusalOf(() => otherNode().register('ada', 'second password'));
-    while (catalog.onTheirWay < 2) await turnOfTheLoop();
+    while (catalog.uncommitted < 2) await turnOfTheLoop();
     release();
     assert.is((await first).username, 'ada');
     assert.is(await second, 'user_exists');
@@ -304,7 +304,7 @@ test('a log-in whose password is changed under way opens no session', () =>
     const identity = auth.verify((await auth.logIn('ada', password)).accessToken);
     const release = catalog.hold();
     const changed = auth.changePassword(identity, password, 'another horse');
-    while (catalog.onTheirWay < 1) await turnOfTheLoop();
+    while (catalog.uncommitted < 1) await turnOfTheLoop();
     const late = refusalOf(() => auth.logIn('ada', password));
     await turnOfTheLoop();
     release();

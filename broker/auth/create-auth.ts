@@ -5,16 +5,14 @@ import { may, mustBeAllowed } from '../core/catalog/may.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import { AccessTokens } from './access-tokens.ts';
-import { Accounts, passwordAttempts } from './accounts.ts';
+import { type AccessClaims, AccessTokens } from './access-tokens.ts';
+import { Accounts, assertStrong, assertUnchanged } from './accounts.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
-import type { AuthEnvironment, AuthLog } from './auth-environment.ts';
-import type { CatalogWriter } from './catalog-writer.ts';
-import { FailedLogIns } from './failed-log-ins.ts';
+import { type AuthEnvironment, type AuthLog, type CatalogWriter, randomText } from './auth-environment.ts';
 import { Grants } from './grants.ts';
 import { InOrder } from './in-order.ts';
 import { KnownUser } from './known-user.ts';
-import { LiveSessions } from './live-sessions.ts';
+import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
 import { argon2id, type DeriveKey, PasswordHasher } from './password-hasher.ts';
 import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
@@ -24,32 +22,48 @@ import { type Allowance, Throttle } from './throttle.ts';
 export interface AuthOptions {
   readonly catalog: CatalogWriter;
   readonly clock: Pick<Clock, 'now' | 'steady'>;
-  /** Who may make an account: anyone, or only an admin for others. */
+  /** `open`: anyone may register. `closed`: only admins create users. */
   readonly registration: 'open' | 'closed';
-  /** Calls a second of one user at this node; default: any number. */
+  /** Calls per second that one user may make at this node. Default: no limit. */
   readonly rateLimit?: number | undefined;
-  /** Default: the system's random bytes. */
+  /** The source of random bytes. Default: `crypto.randomBytes`. */
   readonly random?: (size: number) => Uint8Array;
-  /** Default: nothing is logged. */
   readonly log?: AuthLog;
-  /** Default: argon2id. Tests count and hold it. */
+  /** The password hash function. Default: argon2id. Tests replace it to count and delay calls. */
   readonly derive?: DeriveKey;
 }
 
-/** What the node itself may ask of auth, beside what its listeners may. */
+/** A password or a token. `from` is the client's address: wrong passwords slow down only that address. */
+export type Credentials = ({ readonly username: string; readonly password: string } | { readonly token: string }) & {
+  readonly from?: string | undefined;
+};
+
+/**
+ * The log-in of a long-lived connection. It needs no refresh. It ends when the user is disabled, or with its credentials:
+ * a changed password, the session of an access token, or an expired or deleted service token.
+ */
+export interface Connection {
+  readonly user: string;
+  /** Aborts when the log-in ends. The reason is a `BrokerError`. */
+  readonly signal: AbortSignal;
+  /** Returns the identity for one call, which counts against the rate limit. Throws after the log-in has ended. */
+  identify(): Identity;
+  isValid(): boolean;
+  close(): void;
+}
+
+/** `Auth` plus the methods that only the node itself calls. */
 export interface NodeAuth extends Auth {
-  /** At birth, before the first log-in: makes the cluster's signing key when there is none. */
+  connect(credentials: Credentials): Promise<Connection>;
+  /** Creates the cluster's signing key if there is none. Must run before the first log-in. */
   ensureSigningKey(): Promise<void>;
-  /** The name of an admin; makes `admin`, with this password or a random one that is never shown, when there is none. */
+  /** Returns the name of an admin. If there is none, creates `admin` with this password or a random one. */
   ensureAdmin(password?: string): Promise<string>;
-  /**
-   * A session without a password: for the owner of the machine the node runs on. Its refresh token may be used again and again.
-   * `invalid_credentials` when there is no such user.
-   */
+  /** Opens a session without a password, for `--local-admin`. Its refresh token is reusable. */
   openSessionFor(username: string): Promise<IssuedTokens>;
-  /** Housekeeping, from time to time: removes some of the sessions whose refresh token has expired; resolves with how many. */
+  /** Removes one batch of expired sessions and returns their number. */
   removeExpiredSessions(): Promise<number>;
-  /** To be called after the catalog's fold moved by other hands than auth's: ends the waits of sessions that are gone. */
+  /** Ends the open calls and connections of sessions that are gone. Call it when the catalog has changed. */
   catalogChanged(): void;
 }
 
@@ -67,25 +81,24 @@ class CatalogAuth implements NodeAuth {
   readonly #sessions: Sessions;
   readonly #accounts: Accounts;
   readonly #calls: Throttle | undefined;
-  readonly #failedLogIns: FailedLogIns;
+  readonly #connectionChecks = new Set<() => void>();
 
   constructor({ catalog, clock, registration, rateLimit, ...tools }: AuthOptions) {
     const { random = randomBytes, log = silent, derive = argon2id } = tools;
     const env = { catalog, clock, random, log };
-    const spans = { now: () => clock.steady() };
-    this.#calls = rateLimit === undefined ? undefined : new Throttle(spans, callsPerSecond(rateLimit));
+    const steadyClock = { now: () => clock.steady() };
+    this.#calls = rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
     const perUser = new InOrder();
     this.#env = env;
-    this.#failedLogIns = new FailedLogIns(env);
     this.#registration = registration;
     this.#tokens = new AccessTokens(env);
     this.#live = new LiveSessions(env);
-    const parts = { env, tokens: this.#tokens, live: this.#live, perUser };
-    this.#sessions = new Sessions(parts);
-    this.serviceTokens = new ServiceTokens(parts);
+    const deps = { env, tokens: this.#tokens, live: this.#live, perUser };
+    this.#sessions = new Sessions(deps);
+    this.serviceTokens = new ServiceTokens(deps);
     this.grants = new Grants(env);
     const hasher = new PasswordHasher(random, derive);
-    this.#accounts = new Accounts({ env, hasher, throttle: new Throttle(spans, passwordAttempts), perUser });
+    this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });
   }
 
   async register(username: string, password: string, by?: Actor): Promise<UserView> {
@@ -95,13 +108,45 @@ class CatalogAuth implements NodeAuth {
   }
 
   async logIn(name: string, password: string, from = ''): Promise<IssuedTokens> {
-    try {
-      return await this.#sessions.open(await this.#accounts.checkPassword({ name, password, from }));
-    } catch (error) {
-      const isWrong = error instanceof BrokerError && error.code === 'invalid_credentials';
-      if (isWrong) this.#failedLogIns.add(this.#env.catalog.fold.users.find(name)?.name, from);
-      throw error;
+    return this.#sessions.open(await this.#accounts.logIn({ name, password, from }));
+  }
+
+  async connect(credentials: Credentials): Promise<Connection> {
+    const claims = await this.#claimsOf(credentials);
+    const ended = new AbortController();
+    const end = (reason: unknown) => {
+      this.#connectionChecks.delete(check);
+      ended.abort(reason);
+    };
+    const check = () => {
+      const error =
+        claims.expiresAt > this.#env.clock.now() ? this.#refusalOf(claims) : new BrokerError('token_expired');
+      if (error !== undefined) end(error);
+      return !ended.signal.aborted;
+    };
+    const identify = () => {
+      if (!check()) throw ended.signal.reason;
+      return this.#identify(claims);
+    };
+    this.#connectionChecks.add(check);
+    const close = () => end(new BrokerError('unauthenticated', { detail: 'The session is closed.' }));
+    return { user: claims.user, signal: ended.signal, identify, isValid: check, close };
+  }
+
+  async #claimsOf(credentials: Credentials): Promise<AccessClaims> {
+    const forever = Number.POSITIVE_INFINITY;
+    if ('token' in credentials) {
+      // Another node may have issued the token a moment ago.
+      if (this.#tokens.mayBeNew(credentials.token)) await this.#env.catalog.catchUp().catch(() => undefined);
+      const claims = this.#tokens.verify(credentials.token);
+      const endsWithToken = this.verify(credentials.token).token !== undefined || isUnrecorded(claims.sessionId);
+      return endsWithToken ? claims : { ...claims, expiresAt: forever };
     }
+    const { username: name, password, from = '' } = credentials;
+    const user = await this.#accounts.logIn({ name, password, from });
+    // The session is not recorded: otherwise many connections of one user would evict each other.
+    const sessionId = unrecordedSessionId(randomText(this.#env, 16));
+    return { user: user.name, sessionId, expiresAt: forever, passwordMark: passwordMarkOf(user) };
   }
 
   refresh(refreshToken: string): Promise<IssuedTokens> {
@@ -118,34 +163,37 @@ class CatalogAuth implements NodeAuth {
     newPassword: string,
   ): Promise<{ readonly keptTokens: number }> {
     mustBeAllowed(identity, 'changePassword');
-    const user = this.#userOf(identity);
-    const endOtherSessions = () => this.#sessions.endOthers(user.name, identity.sessionId);
-    // An admin can reset any password anyway. The first admin of a node has none that anybody knows.
-    if (!currentPassword && may(identity, 'manageUsers')) {
-      await this.#accounts.alter(user, { password: newPassword }, endOtherSessions);
-    } else {
-      // Wrong passwords that others try elsewhere do not slow down the holder of a session.
-      const change = {
-        currentPassword: currentPassword ?? '',
-        newPassword,
-        endOtherSessions,
-        from: identity.sessionId,
-      };
-      await this.#accounts.changePassword(user.name, change);
-    }
-    this.#live.notifyEnded();
+    assertStrong(newPassword);
+    // An admin can reset any password anyway, and nobody knows the password of a node's first admin.
+    const skipsCheck = !currentPassword && may(identity, 'manageUsers');
+    // Throttled by session, so that a stranger's wrong passwords do not block the change.
+    const attempt = { name: identity.user, password: currentPassword ?? '', from: identity.sessionId };
+    const user = skipsCheck ? this.#userOf(identity) : await this.#accounts.checkPassword(attempt);
+    await this.#accounts.alter(user, { password: newPassword }, () => {
+      assertUnchanged(this.#env.catalog.fold, user);
+      return this.#sessions.endAll(user.name, 'newPassword', identity.sessionId);
+    });
     return { keptTokens: this.#tokensOf(user.name) };
   }
 
   verify(accessToken: string): Identity {
     const claims = this.#tokens.verify(accessToken);
+    const refusal = this.#refusalOf(claims);
+    if (refusal !== undefined) throw refusal;
+    return this.#identify(claims);
+  }
+
+  /** The error for claims whose session has ended, or undefined. */
+  #refusalOf(claims: AccessClaims): BrokerError | undefined {
+    const user = this.#env.catalog.fold.user(claims.user);
+    if (user && this.#live.covers(claims, user)) return undefined;
+    return new BrokerError('invalid_token', { detail: this.#live.whyEnded(claims.sessionId, user) });
+  }
+
+  #identify(claims: AccessClaims): Identity {
     const { catalog } = this.#env;
-    const user = catalog.fold.user(claims.user);
-    if (!user || !this.#live.covers(claims, user)) {
-      throw new BrokerError('invalid_token', { detail: this.#live.whyEnded(claims.sessionId, user) });
-    }
-    this.#calls?.check(user.name);
-    this.#calls?.count(user.name);
+    this.#calls?.check(claims.user);
+    this.#calls?.count(claims.user);
     const session = catalog.fold.sessions.get(claims.sessionId);
     if (session !== undefined) this.#sessions.used(session);
     return new KnownUser(catalog, session, claims);
@@ -167,7 +215,7 @@ class CatalogAuth implements NodeAuth {
     return { ...page, items: items.map(viewOf) };
   }
 
-  async alterUser(by: Identity, username: string, change: UserChange): Promise<AlteredUser> {
+  async alterUser(by: Actor & Partial<Identity>, username: string, change: UserChange): Promise<AlteredUser> {
     mustBeAllowed(by, 'manageUsers');
     const user = await this.#accounts.find(username);
     const { name } = user;
@@ -176,10 +224,11 @@ class CatalogAuth implements NodeAuth {
     }
     const tokens = this.#tokensOf(name);
     const altered = await this.#accounts.alter(user, change, () => {
-      if (by.user === name) return this.#sessions.endOthers(name, by.sessionId);
-      return change.disabled ? this.#sessions.endForDisabled(name) : this.#sessions.endForReset(name);
+      if (change.disabled) return this.#sessions.endAll(name, 'disabled');
+      if (change.password === undefined) return undefined;
+      return this.#sessions.endAll(name, by.user === name ? 'newPassword' : 'reset', by.sessionId);
     });
-    this.#live.notifyEnded();
+    this.catalogChanged();
     return { ...viewOf(altered), endedTokens: tokens - this.#tokensOf(name) };
   }
 
@@ -207,6 +256,7 @@ class CatalogAuth implements NodeAuth {
 
   catalogChanged(): void {
     this.#live.notifyEnded();
+    for (const check of this.#connectionChecks) check();
   }
 
   #tokensOf(user: string): number {
@@ -220,9 +270,10 @@ class CatalogAuth implements NodeAuth {
   }
 }
 
-/** As many at once as in a second. */
+/** A rate limit that allows a burst of one second's calls. */
 const callsPerSecond = (calls: number): Allowance => ({
-  ...{ atOnce: calls, recoveryMs: 1_000 / calls },
+  atOnce: calls,
+  recoveryMs: 1_000 / calls,
   detail: `A user makes at most ${calls} calls a second here (--rate-limit).`,
 });
 

@@ -12,13 +12,12 @@ export interface GrantView extends Grant {
   readonly createdAt: number;
 }
 
-/** Which grants to list: those of one user or all, for one name or any. */
 interface ListGrants extends Omit<ListNames, 'owner' | 'prefix'> {
-  /** Only grants that hold for things with this name. */
+  /** Lists only the grants that apply to this queue, topic or subscription name. */
   readonly name?: string | undefined;
 }
 
-/** What users may do with queues, topics and subscriptions beside what everybody may. Methods reject or throw `BrokerError`. */
+/** Lists, gives and revokes grants: a user's extra rights to queues, topics and subscriptions. */
 export class Grants {
   readonly #env: AuthEnvironment;
 
@@ -26,7 +25,7 @@ export class Grants {
     this.#env = env;
   }
 
-  /** Everybody sees their own grants and, by `name`, who has rights to their things. Admins see all. */
+  /** Users see their own grants, owners see the grants for their names, and admins see all grants. */
   list(by: Actor, username: string | undefined, { name, ...query }: ListGrants): Page<GrantView> {
     const { fold } = this.#env.catalog;
     if (username !== by.user) this.#mustBeAllowed(by, name);
@@ -36,7 +35,7 @@ export class Grants {
     return { items: items.map(viewOf), cursor };
   }
 
-  /** Takes the place of what was granted to the user for this pattern. */
+  /** Sets the user's rights for this pattern. Replaces earlier rights. */
   async put(by: Actor, wanted: string, pattern: string, rights: readonly Right[]): Promise<GrantView> {
     const { catalog, clock } = this.#env;
     await catalog.catchUp();

@@ -1,4 +1,4 @@
-/** Runs work of one key one after the other, in call order; work of different keys runs side by side. */
+/** Runs jobs with the same key one at a time, in call order. Jobs with different keys run concurrently. */
 export class InOrder {
   readonly #last = new Map<string, Promise<unknown>>();
 

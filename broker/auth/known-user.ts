@@ -1,11 +1,17 @@
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
-import type { Grant } from '../core/catalog/may.ts';
-import type { Identity } from './auth.ts';
-import type { CatalogWriter } from './catalog-writer.ts';
+import type { Actor, Grant } from '../core/catalog/may.ts';
+import type { CatalogWriter } from './auth-environment.ts';
+
+/** The holder of a valid access token. */
+export interface Identity extends Actor {
+  readonly sessionId: string;
+  /** Expiry time of the access token, in ms since 1970. Long-polls end then with an empty answer. */
+  readonly expiresAt: number;
+}
 
 /**
- * The holder of a valid access token. Rights are looked up in the catalog each time, never remembered: calls that wait, feeds
- * and event streams lose them at once. The node may also get another catalog meanwhile, from a snapshot.
+ * An authenticated user. Its rights are read from the catalog at each use, so open long-polls, feeds and event streams
+ * lose them at once. The fold is not cached either, because a snapshot can replace it.
  */
 export class KnownUser implements Identity {
   readonly user: string;
@@ -29,7 +35,7 @@ export class KnownUser implements Identity {
     this.token = session?.token && { id: session.id, name: session.token.name };
   }
 
-  /** Never true for a token: what it may do to the things of others are its grants. */
+  /** Always false for a service token. The token of an admin gets its scope as a grant instead. */
   get admin(): boolean {
     return this.scope === undefined && this.#isAdmin;
   }

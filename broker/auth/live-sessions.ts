@@ -7,32 +7,36 @@ import type { AuthEnvironment } from './auth-environment.ts';
 const unrecordedPrefix = 'unrecorded.';
 const reasonsMax = 10_000;
 
-/** Why a session ended, for its holder. */
-export const endReasons = {
+/** Error details that tell a client why its session ended. */
+const endReasons = {
   loggedOut: 'The session was logged out.',
   newPassword: 'The session ended because the password was changed.',
   reset: 'The session ended because an admin set a new password.',
   surplus: `The session ended because the user has logged in ${limits.sessionsPerUserMax} times since it was last used.`,
   reused: 'The session ended because an old refresh token was used again: somebody else may have copied it.',
+  disabled: 'The session ended because the user was disabled.',
+  expired: 'The session has expired.',
   tokenRemoved: 'The token was deleted.',
 } as const;
 const disabled = 'The user is disabled.';
-/** Another node ended it, or this one before it was started again. */
+/** The detail for a session that ended at another node, or before this node restarted. */
 const unknownReason =
   'The session has ended: it was logged out, the password was changed, or the user has logged in too often since.';
 
 /**
- * Which sessions live, and who is told when one ends. A recorded session lives while the catalog has it and its user is
- * not disabled. An *unrecorded* one (log-in while the catalog could not commit) lives by its short token alone: until that
- * expires, its user is disabled or changes the password, or logs out on this node.
+ * Knows which sessions are valid, ends them, and notifies listeners.
+ *
+ * A recorded session is valid while the catalog has it and its user is enabled. An unrecorded session comes from a
+ * log-in while the catalog could not commit. It ends when its short token expires, or when its user is disabled,
+ * changes the password or logs out at this node.
  */
 export class LiveSessions {
   readonly #env: AuthEnvironment;
   readonly #listeners = new Map<string, Set<() => void>>();
-  /** Unrecorded sessions that logged out → when their token ends by itself. */
+  /** Unrecorded sessions that logged out, with the expiry time of their token. */
   readonly #loggedOut = new Map<string, number>();
 
-  /** By session id, the oldest first. */
+  /** End reasons by session id, oldest first. */
   readonly #reasons = new Map<string, string>();
 
   constructor(env: AuthEnvironment) {
@@ -46,16 +50,21 @@ export class LiveSessions {
     return session !== undefined && fold.user(session.user)?.disabled === false;
   }
 
-  /** Whether a token with these claims stands for a living session of `user`. */
+  /** Whether these claims belong to a valid session of `user`. */
   covers({ sessionId, passwordMark }: AccessClaims, user: UserRecord): boolean {
     if (user.disabled || !this.lives(sessionId)) return false;
     if (isUnrecorded(sessionId)) return passwordMark === passwordMarkOf(user);
     return this.#env.catalog.fold.sessions.get(sessionId)?.user === user.name;
   }
 
-  endsBecause(sessionId: string, reason: keyof typeof endReasons): void {
-    this.#reasons.set(sessionId, endReasons[reason]);
-    if (this.#reasons.size > reasonsMax) this.#reasons.delete(this.#reasons.keys().next().value as string);
+  /** Removes sessions from the catalog. All entries are appended before the call returns its promise. */
+  async end(sessions: readonly { readonly id: string }[], reason: keyof typeof endReasons): Promise<void> {
+    for (const { id } of sessions) {
+      this.#reasons.set(id, endReasons[reason]);
+      if (this.#reasons.size > reasonsMax) this.#reasons.delete(this.#reasons.keys().next().value as string);
+    }
+    await Promise.all(sessions.map(({ id }) => this.#env.catalog.append({ sessionRemoved: { id } })));
+    this.notifyEnded();
   }
 
   whyEnded(sessionId: string, user: UserRecord | undefined): string {
@@ -69,9 +78,9 @@ export class LiveSessions {
     this.notifyEnded();
   }
 
-  /** Calls back once; soon, never at once, when the session has ended already. Returns the unsubscribe. */
+  /** Calls `listener` once when the session ends, never during this call. Returns a function that unsubscribes. */
   onEnd(sessionId: string, listener: () => void): () => void {
-    // A function of its own per call: one listener may be passed twice.
+    // Wraps the listener, because the same function may subscribe twice.
     const call = () => listener();
     const listeners = this.#listeners.get(sessionId) ?? new Set();
     this.#listeners.set(sessionId, listeners.add(call));
@@ -79,7 +88,7 @@ export class LiveSessions {
     return () => this.#forget(sessionId, call);
   }
 
-  /** To be called whenever sessions may have ended; looks only at those somebody listens to. */
+  /** Calls the listeners of all sessions that have ended. */
   notifyEnded(): void {
     for (const [sessionId, listeners] of this.#listeners) {
       if (this.lives(sessionId)) continue;
@@ -99,6 +108,6 @@ export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + ra
 /** Ids of recorded sessions are base64url and hold no dot. */
 export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecordedPrefix);
 
-/** Changes with the password, and tells nothing of it. */
+/** A short hash that changes with the password and reveals nothing about it. */
 export const passwordMarkOf = ({ passwordHash }: UserRecord) =>
   createHash('sha256').update(passwordHash).digest('base64url').slice(0, 22);

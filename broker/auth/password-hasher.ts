@@ -10,26 +10,26 @@ export interface HashCost {
   readonly parallelism: number;
 }
 
-/** Turns a password into 32 bytes at a cost. */
+/** Hashes a password into 32 bytes. */
 export type DeriveKey = (password: Uint8Array, salt: Uint8Array, cost: HashCost) => Promise<Uint8Array>;
 
 /**
- * 19 MiB and 2 passes: OWASP's first choice for argon2id, 50 to 90 ms on a core. More memory would not be free: two hashes
- * at a time share the process with the broker.
+ * The argon2id cost that OWASP recommends: 50 to 90 ms on one core. It uses no more memory than that, because two
+ * hashes at a time share the process with the broker.
  */
 const cost: HashCost = { memoryKib: 19 * 1024, passes: 2, parallelism: 1 };
 const saltBytes = 16;
 const keyBytes = 32;
-/** At two at a time the last that waits has its answer after about 1.5 s. */
-const bounds = { atOnce: 2, waitingMax: 32, waitingOfOneMax: 16 };
-/** New passwords share what one may ask for. */
+/** Limits of the hash queue. The last job of a full queue finishes after about 1.5 s. */
+const bounds = { atOnce: 2, waitingMax: 32, waitingPerCallerMax: 16 };
+/** All new passwords count as one caller in the hash queue. */
 const newPasswords = 'new passwords';
 
-/** Who tries a password. */
+/** One log-in attempt. */
 export interface Attempt {
-  /** Where it comes from. */
+  /** The client's network. */
   readonly from: string;
-  /** Called when its turn has come: throws when it may not be tried any more. */
+  /** Runs just before the hash. Throws if the client was throttled while it waited. */
   readonly check: () => void;
 }
 
@@ -48,7 +48,7 @@ export class PasswordHasher {
   readonly #derive: DeriveKey;
   readonly #random: (size: number) => Uint8Array;
   readonly #work = new BoundedWork(bounds);
-  /** Stands in for users who do not exist: the same work, and no password fits. */
+  /** A random hash for unknown users. Checking it takes the usual time, and no password matches. */
   readonly #nobody: string;
 
   constructor(random: (size: number) => Uint8Array, derive: DeriveKey) {
@@ -57,14 +57,14 @@ export class PasswordHasher {
     this.#nobody = formatPhc({ cost, salt: random(saltBytes), key: random(keyBytes) });
   }
 
-  /** The password's PHC string. */
+  /** Returns the password's hash as a PHC string. */
   async hash(password: string): Promise<string> {
     const salt = this.#random(saltBytes);
     const key = await this.#work.run(newPasswords, () => this.#derive(bytesOf(password), salt, cost));
     return formatPhc({ cost, salt, key });
   }
 
-  /** Whether the password fits the PHC string; `undefined` (no such user) costs the same one hash and never fits. */
+  /** Whether the password matches the PHC string. `undefined` (unknown user) takes as long and never matches. */
   async matches(password: string, phc: string | undefined, { from, check }: Attempt): Promise<boolean> {
     const stored = parsePhc(phc ?? this.#nobody);
     const key = await this.#work.run(from, async () => {
@@ -75,7 +75,7 @@ export class PasswordHasher {
   }
 }
 
-/** One text has one form, whichever keyboard composed it. */
+/** Normalizes the password, because keyboards compose accented letters in different ways. */
 const bytesOf = (password: string) => Buffer.from(password.normalize('NFC'));
 
 interface PhcParts {

@@ -1,10 +1,11 @@
 import { createHash, createHmac } from 'node:crypto';
 
 /**
- * A refresh token is `<session id>.<secret>`; the catalog keeps the secret's sha-256. The first secret of a session is
- * random, each next one is a MAC of the one before under a key that only the cluster has. So the same token presented
- * twice within the grace period (two windows, an answer that was lost, two nodes at once) gives the same successor, while
- * whoever stole a token can compute none.
+ * A refresh token is `<session id>.<secret>`. The catalog stores the SHA-256 of the secret.
+ *
+ * The first secret is random. Each later one is a MAC of the previous one, under a key that only the cluster has. A
+ * token that is sent twice in the grace period (two windows, a lost answer, two nodes) therefore gets the same
+ * successor. A thief cannot compute the successor.
  */
 export interface RefreshToken {
   readonly sessionId: string;

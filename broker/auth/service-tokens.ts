@@ -2,12 +2,10 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type Grant, mustBeAllowed } from '../core/catalog/may.ts';
-import type { AccessTokens } from './access-tokens.ts';
-import type { Identity } from './auth.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
-import type { InOrder } from './in-order.ts';
-import type { LiveSessions } from './live-sessions.ts';
+import { randomText } from './auth-environment.ts';
+import type { Identity } from './known-user.ts';
 import { hashSecret } from './refresh-token.ts';
+import type { SessionDependencies } from './sessions.ts';
 
 export interface ServiceTokenView extends Grant {
   readonly id: string;
@@ -16,35 +14,27 @@ export interface ServiceTokenView extends Grant {
   readonly expiresAt: number;
 }
 
-export interface ServiceTokenWish extends Grant {
+export interface NewServiceToken extends Grant {
   readonly name: string;
   readonly lifetimeMs: number;
 }
 
-interface Parts {
-  readonly env: AuthEnvironment;
-  readonly tokens: AccessTokens;
-  readonly live: LiveSessions;
-  readonly perUser: InOrder;
-}
-
 /**
- * Tokens for programs: each acts as who made it, does no more than its scope, and lives until it expires or is taken back, as a
- * session that is never refreshed. It stays when its user changes the password, and ends when an admin resets it. Methods
- * reject or throw `BrokerError`.
+ * Tokens for programs. A service token is a session with a scope that is never refreshed. It acts as its creator until
+ * it expires or is deleted. It survives a password change, but not a reset by an admin.
  */
 export class ServiceTokens {
-  readonly #parts: Parts;
+  readonly #deps: SessionDependencies;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: SessionDependencies) {
+    this.#deps = deps;
   }
 
-  /** The token is never shown again. */
-  async create(by: Identity, wish: ServiceTokenWish): Promise<ServiceTokenView & { readonly token: string }> {
+  /** Creates a token. Only this answer contains the token text. */
+  async create(by: Identity, request: NewServiceToken): Promise<ServiceTokenView & { readonly token: string }> {
     mustBeAllowed(by, 'manageTokens');
-    const { env, perUser, tokens, live } = this.#parts;
-    const { name, pattern, rights, lifetimeMs } = wish;
+    const { env, perUser, tokens, live } = this.#deps;
+    const { name, pattern, rights, lifetimeMs } = request;
     return perUser.run(by.user, async () => {
       if (this.list(by).length >= limits.serviceTokensPerUserMax) {
         const detail = `A user has at most ${limits.serviceTokensPerUserMax} tokens (serviceTokensPerUserMax).`;
@@ -52,9 +42,9 @@ export class ServiceTokens {
       }
       const createdAt = env.clock.now();
       const expiresAt = Math.floor((createdAt + lifetimeMs) / 1000) * 1000;
-      const id = this.#randomText(16);
-      // Nobody knows what this is the hash of: there is no refreshing it.
-      const session = { id, user: by.user, refreshHash: hashSecret(this.#randomText(32)), rotatedAt: createdAt };
+      const id = randomText(env, 16);
+      // The secret is thrown away, so nobody can refresh this session.
+      const session = { id, user: by.user, refreshHash: hashSecret(randomText(env, 32)), rotatedAt: createdAt };
       const scope = { pattern, rights: [...rights] };
       await env.catalog.append({ sessionDefined: { ...session, createdAt, expiresAt, name, scope } });
       if (!live.lives(id)) throw new BrokerError('invalid_token');
@@ -63,27 +53,20 @@ export class ServiceTokens {
     });
   }
 
-  /** The caller's own, the oldest first. */
+  /** Lists the caller's tokens, oldest first. */
   list(by: Identity): readonly ServiceTokenView[] {
     mustBeAllowed(by, 'manageTokens');
-    return this.#parts.env.catalog.fold.sessions.of(by.user).flatMap(viewOf);
+    return this.#deps.env.catalog.fold.sessions.of(by.user).flatMap(viewOf);
   }
 
-  /** It is worth nothing from now on. */
   async remove(by: Identity, id: string): Promise<void> {
     mustBeAllowed(by, 'manageTokens');
-    const { env, live } = this.#parts;
+    const { env, live } = this.#deps;
     await env.catalog.catchUp();
     const session = env.catalog.fold.sessions.get(id);
     const isOwn = session?.token !== undefined && session.user === by.user;
     if (!isOwn) throw new BrokerError('token_not_found');
-    live.endsBecause(id, 'tokenRemoved');
-    await env.catalog.append({ sessionRemoved: { id } });
-    live.notifyEnded();
-  }
-
-  #randomText(size: number): string {
-    return Buffer.from(this.#parts.env.random(size)).toString('base64url');
+    await live.end([session], 'tokenRemoved');
   }
 }
 

@@ -108,7 +108,7 @@ test('a refresh that a log-out overtakes revives nothing', () =>
     const release = catalog.hold();
     const loggedOut = auth.logOut(auth.verify(tokens.accessToken));
     const refreshed = refusalOf(() => auth.refresh(tokens.refreshToken ?? ''));
-    assert.is(catalog.onTheirWay, 2);
+    assert.is(catalog.uncommitted, 2);
     release();
     await loggedOut;
     assert.is(await refreshed, 'invalid_refresh_token');

@@ -1,13 +1,12 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, hkdfSync } from 'node:crypto';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
-import type { CatalogWriter } from './catalog-writer.ts';
+import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
 
-/** The only algorithm that is signed with or accepted. */
+/** The only signature algorithm that a node uses or accepts. */
 export const signingAlgorithm = 'EdDSA';
 
-/** Makes the cluster's signing key when there is none: at birth. */
+/** Creates the cluster's signing key if there is none. */
 export async function ensureSigningKey({ catalog, clock, random }: AuthEnvironment): Promise<void> {
   if (catalog.fold.signingKeys().length > 0) return;
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
@@ -22,17 +21,16 @@ export async function ensureSigningKey({ catalog, clock, random }: AuthEnvironme
   });
 }
 
-/** The key that signs: the newest. */
 export function newestSigningKey(catalog: CatalogWriter): SigningKeyRecord {
   const key = catalog.fold.signingKeys().at(-1);
-  if (key === undefined) throw notBorn();
+  if (key === undefined) throw noSigningKey();
   return key;
 }
 
-/** What refresh secrets are derived with; from the key made at birth, so that a newer signing key breaks no session. */
+/** The key for deriving refresh secrets. It comes from the oldest signing key, so a new signing key ends no session. */
 export function refreshKey(catalog: CatalogWriter): Uint8Array {
   const [oldest] = catalog.fold.signingKeys();
-  if (oldest === undefined) throw notBorn();
+  if (oldest === undefined) throw noSigningKey();
   return new Uint8Array(hkdfSync('sha256', oldest.privateKey, '', 'chasqui refresh token', 32));
 }
 
@@ -46,5 +44,5 @@ export const publicKeyPem = (key: SigningKeyRecord): string =>
     .export({ format: 'pem', type: 'spki' })
     .toString();
 
-export const notBorn = (): BrokerError =>
+export const noSigningKey = (): BrokerError =>
   new BrokerError('partition_unavailable', { detail: 'The cluster has no signing key yet.' });

@@ -1,21 +1,22 @@
+import { isIPv6 } from 'node:net';
 import { BrokerError } from '../core/broker-error.ts';
 
-const namesMax = 10_000;
+const keysMax = 10_000;
 
 export interface Allowance {
-  /** So often at once, and again when time has passed. */
+  /** The size of a burst. */
   readonly atOnce: number;
-  /** Once more after so long. */
+  /** The time until one more use is allowed. */
   readonly recoveryMs: number;
-  /** For who has used it up. */
+  /** The error detail for a throttled caller. */
   readonly detail: string;
 }
 
-/** Slows down what comes too often under one name. Names nobody has count like others. Bounded: longest untouched out. */
+/** A rate limiter by key. Unknown user names count like real ones. It keeps only the most recently used keys. */
 export class Throttle {
   readonly #clock: { now(): number };
   readonly #allowance: Allowance;
-  /** Name → when all that it used is forgotten. Ordered by last touch. */
+  /** The time when each key has its full allowance again, least recently used first. */
   readonly #forgottenAt = new Map<string, number>();
 
   constructor(clock: { now(): number }, allowance: Allowance) {
@@ -23,23 +24,43 @@ export class Throttle {
     this.#allowance = allowance;
   }
 
-  /** Throws `too_many_requests` while the name has used up what it may. */
-  check(name: string): void {
-    const { atOnce, recoveryMs, detail } = this.#allowance;
-    const debtMs = (this.#forgottenAt.get(name) ?? 0) - this.#clock.now();
-    const retryAfterMs = Math.round(debtMs - (atOnce - 1) * recoveryMs);
-    if (retryAfterMs > 0) throw new BrokerError('too_many_requests', { detail, retryAfterMs });
+  /** Throws `too_many_requests` while the key has used up its allowance. */
+  check(key: string): void {
+    const retryAfterMs = this.waitMs(key);
+    if (retryAfterMs > 0) throw new BrokerError('too_many_requests', { detail: this.#allowance.detail, retryAfterMs });
   }
 
-  count(name: string): void {
+  /** The time until the key may be used again. Zero or less: now. */
+  waitMs(key: string): number {
+    const { atOnce, recoveryMs } = this.#allowance;
+    return Math.round((this.#forgottenAt.get(key) ?? 0) - this.#clock.now() - (atOnce - 1) * recoveryMs);
+  }
+
+  count(key: string): void {
     const { recoveryMs } = this.#allowance;
-    const forgottenAt = Math.max(this.#forgottenAt.get(name) ?? 0, this.#clock.now()) + recoveryMs;
-    this.#forgottenAt.delete(name);
-    this.#forgottenAt.set(name, forgottenAt);
-    if (this.#forgottenAt.size > namesMax) this.#forgottenAt.delete(this.#forgottenAt.keys().next().value as string);
+    const forgottenAt = Math.max(this.#forgottenAt.get(key) ?? 0, this.#clock.now()) + recoveryMs;
+    this.#forgottenAt.delete(key);
+    this.#forgottenAt.set(key, forgottenAt);
+    if (this.#forgottenAt.size > keysMax) this.#forgottenAt.delete(this.#forgottenAt.keys().next().value as string);
   }
 
-  forget(name: string): void {
-    this.#forgottenAt.delete(name);
+  forget(key: string): void {
+    this.#forgottenAt.delete(key);
   }
+}
+
+/**
+ * The key for throttling an address: the /64 network for IPv6, because one client owns all of it. Otherwise the
+ * address.
+ */
+export function networkOf(address: string): string {
+  const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1];
+  if (mapped !== undefined) return mapped;
+  if (!isIPv6(address)) return address;
+  const [head = '', tail] = address.split('::');
+  const groups = head === '' ? [] : head.split(':');
+  const after = tail === undefined || tail === '' ? [] : tail.split(':');
+  const zeros = tail === undefined ? [] : Array.from({ length: 8 - groups.length - after.length }, () => '0');
+  const network = [...groups, ...zeros, ...after].slice(0, 4);
+  return network.map((group) => Number.parseInt(group, 16).toString(16)).join(':');
 }

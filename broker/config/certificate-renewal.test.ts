@@ -23,13 +23,13 @@ function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): 
     const log = { info: (text: string) => logged.push(text) };
     const renewal = new CertificateRenewal(log as never, (code) => logged.push(code), lookMs);
     const taken: string[] = [];
-    const take = () => {
+    const reload = () => {
       const text = readFileSync(key, 'utf8');
       if (text === 'rubbish') throw new TypeError('rubbish');
       taken.push(text);
     };
     try {
-      renewal.add({ cert, others: [key], take });
+      renewal.add({ cert, others: [key], reload });
       await body({ renewal, cert, key, logged, taken });
     } finally {
       renewal.close();

@@ -3,36 +3,33 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { NoteEvent } from '../../proto/event-table.ts';
 
-/** Between two looks at the files. */
-const lookMsDefault = 5_000;
-
 export interface Renewable {
   readonly cert: string;
-  /** What is read with it. */
+  /** Other files that belong to the certificate, such as its key. */
   readonly others: readonly string[];
-  /** Reads the files, for whoever connects from now on. Throws when they are of no use: what was there before stays. */
-  readonly take: () => void;
+  /** Loads the files for new connections. Throws if they are invalid, and the old certificate stays. */
+  readonly reload: () => void;
 }
 
-/** Certificates that may be renewed while the node runs. Connections that stand go on with theirs. */
+/** Reloads certificates while the node runs. Open connections keep their old certificate. */
 export class CertificateRenewal {
   readonly #log: Pick<Logger, 'info'>;
   readonly #note: NoteEvent;
-  readonly #lookMs: number;
-  readonly #known: (Renewable & { readonly renew: () => void })[] = [];
+  readonly #pollMs: number;
+  readonly #watched: (Renewable & { readonly renew: () => void })[] = [];
 
-  constructor(log: Pick<Logger, 'info'>, note: NoteEvent, lookMs = lookMsDefault) {
+  constructor(log: Pick<Logger, 'info'>, note: NoteEvent, pollMs = 5_000) {
     this.#log = log;
     this.#note = note;
-    this.#lookMs = lookMs;
+    this.#pollMs = pollMs;
   }
 
-  /** Has it taken anew whenever one of its files changes: of a pair that is only half written nothing is taken. */
+  /** Reloads a certificate whenever one of its files changes. A half-written pair of files is refused. */
   add(renewable: Renewable): void {
-    const { cert, take } = renewable;
+    const { cert, reload } = renewable;
     const renew = () => {
       try {
-        take();
+        reload();
         const { validTo } = new X509Certificate(readFileSync(cert));
         this.#note('certificate_renewed', { file: cert, validTo });
       } catch (error) {
@@ -40,19 +37,19 @@ export class CertificateRenewal {
         this.#note('certificate_refused', { file: cert, reason });
       }
     };
-    this.#known.push({ ...renewable, renew });
-    for (const file of filesOf(renewable)) watchFile(file, { interval: this.#lookMs, persistent: false }, renew);
+    this.#watched.push({ ...renewable, renew });
+    for (const file of filesOf(renewable)) watchFile(file, { interval: this.#pollMs, persistent: false }, renew);
   }
 
-  /** At once, and whether they have changed or not. */
+  /** Reloads all certificates now, changed or not. */
   renewAll(): void {
-    if (this.#known.length === 0) this.#log.info('there is no certificate to read again');
-    for (const { renew } of this.#known) renew();
+    if (this.#watched.length === 0) this.#log.info('there is no certificate to read again');
+    for (const { renew } of this.#watched) renew();
   }
 
   close(): void {
-    for (const renewable of this.#known) for (const file of filesOf(renewable)) unwatchFile(file, renewable.renew);
-    this.#known.length = 0;
+    for (const renewable of this.#watched) for (const file of filesOf(renewable)) unwatchFile(file, renewable.renew);
+    this.#watched.length = 0;
   }
 }
 

@@ -3,53 +3,50 @@ import type { Auth } from '../auth/auth.ts';
 import type { NodeMetrics } from '../metrics/node-metrics.ts';
 import type { Router } from '../router/router.ts';
 
-/** Paths, as PEM. */
+/** Paths of PEM files. */
 export interface TlsFiles {
-  /** With those between it and its authority, if there are any. */
+  /** The certificate, then any intermediates. */
   readonly cert: string;
   readonly key: string;
 }
 
-/** What a node hands to each of its listeners. */
+/** The services that a node gives to each listener. */
 export interface ListenerContext {
   readonly router: Router;
   readonly auth: Auth;
   readonly log: Logger;
-  /** The date by which tokens end and messages are due, ms since 1970: also while the machine's clock is wrong. */
+  /** The node's date, in ms since 1970. Tokens and messages expire by it, even while the machine's clock is wrong. */
   readonly now?: () => number;
-  /** Runs evenly, also when the date is set, ms: for spans. */
+  /** A monotonic clock for durations, in ms. */
   readonly steady?: () => number;
-  /** Of the program; for descriptions of the API. */
+  /** The version of Chasqui. */
   readonly version: string;
-  /** Listen in the clear even on an address that is not loopback. */
+  /** Whether the operator allows listening without TLS on an address other than loopback. */
   readonly insecure: boolean;
   readonly metrics: Pick<NodeMetrics, 'answered' | 'refused' | 'refusedItems' | 'page'>;
-  /** Addresses and ranges of reverse proxies; what they say about the caller's address is believed. */
+  /** Addresses and ranges of the reverse proxies that may report a client's address. */
   readonly trustedProxies?: readonly string[] | undefined;
-  /** For listeners that encrypt. */
+  /** The node's certificate, for listeners that use TLS. */
   readonly tls?: TlsFiles | undefined;
 }
 
 export interface OpenListener {
-  /** Where clients reach it, with the port that was really taken: `http://127.0.0.1:7470`. */
+  /** The URL for clients, with the actual port: `http://127.0.0.1:7470`. */
   readonly address: string;
   /**
-   * Takes no more calls, ends those that wait with an empty answer and lets the others finish; what is still open after
-   * `deadlineMs` is cut off. Resolves when no connection is left.
+   * Stops accepting calls, ends long-polls with an empty answer and lets other calls finish. Cuts connections that are
+   * still open after `deadlineMs`. Resolves when no connection is left.
    */
   close(deadlineMs: number): Promise<void>;
-  /**
-   * For listeners that encrypt: reads the files of the certificate again, for whoever connects from now on. Throws when they are of
-   * no use; then the certificate before stays.
-   */
+  /** Reloads the certificate for new connections. Throws if the files are invalid, and the old certificate stays. */
   renewTls?(): void;
 }
 
 /** A protocol that a node speaks. The scheme of a `--listen` URL picks it. */
 export interface Listener {
-  /** Without the colon: `http`. */
+  /** The URL scheme without the colon: `http`. */
   readonly scheme: string;
-  /** Resolves when connections are taken; rejects with `ListenError`. */
+  /** Resolves when the listener accepts connections. Rejects with `ListenError`. */
   open(url: URL, context: ListenerContext): Promise<OpenListener>;
 }
 
@@ -60,7 +57,7 @@ export type ListenErrorReason =
   | 'address_unavailable'
   | 'bad_certificate';
 
-/** Why a node cannot listen there, as one sentence for the operator. */
+/** The node cannot listen on an address. The message is one sentence for the operator. */
 export class ListenError extends Error {
   override readonly name = 'ListenError';
   readonly reason: ListenErrorReason;

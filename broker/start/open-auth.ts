@@ -1,13 +1,13 @@
 import type { Logger } from 'pino';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
-import type { CatalogWriter } from '../auth/catalog-writer.ts';
+import type { CatalogWriter } from '../auth/auth-environment.ts';
 import { type AuthOptions, createAuth, type NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 
-const catalogAgainMs = 200;
-const catalogAway: ReadonlySet<ErrorCode> = new Set([
+const retryMs = 200;
+const temporaryErrors: ReadonlySet<ErrorCode> = new Set([
   'partition_unavailable',
   'catalog_unavailable',
   'not_enough_replicas',
@@ -17,7 +17,7 @@ const catalogAway: ReadonlySet<ErrorCode> = new Set([
 const housekeepingMs = 3_600_000;
 
 export interface AuthSettings extends Pick<AuthOptions, 'registration' | 'rateLimit'> {
-  /** `admin` gets it when there is no admin yet. */
+  /** The password for the user `admin`, used only if no admin exists yet. */
   readonly adminPassword: string | undefined;
 }
 
@@ -27,10 +27,10 @@ interface AuthTools {
   readonly log: Logger;
 }
 
-/** Resolves when somebody can log in. */
+/** Creates auth. Resolves when users can log in. */
 export async function openAuth(settings: AuthSettings, { runtime, clock, log }: AuthTools): Promise<NodeAuth> {
   const catalog: CatalogWriter = {
-    // Another one when a snapshot takes its place.
+    // A getter, because a snapshot can replace the fold.
     get fold() {
       return runtime.catalog.log.fold;
     },
@@ -40,37 +40,37 @@ export async function openAuth(settings: AuthSettings, { runtime, clock, log }: 
   const { adminPassword, registration, rateLimit } = settings;
   const auth = createAuth({ catalog, clock, registration, rateLimit, log });
   runtime.lostRights.onChange = () => auth.catalogChanged();
-  await onceCatalogServes(runtime, async () => {
+  await retryUntilCommitted(runtime, async () => {
     if (catalog.fold.signingKeys().length === 0) await catalog.catchUp();
     await auth.ensureSigningKey();
   });
-  if (adminPassword !== undefined) await onceCatalogServes(runtime, () => auth.ensureAdmin(adminPassword));
+  if (adminPassword !== undefined) await retryUntilCommitted(runtime, () => auth.ensureAdmin(adminPassword));
   return auth;
 }
 
-/** In a cluster the catalog may have no leader yet, or one that cannot commit. */
-async function onceCatalogServes<T>(runtime: NodeRuntime, work: () => Promise<T>): Promise<T> {
+/** Retries `work` until the catalog commits. In a starting cluster it may have no leader or too few replicas. */
+async function retryUntilCommitted<T>(runtime: NodeRuntime, work: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await work();
     } catch (error) {
-      const isPassing = error instanceof BrokerError && catalogAway.has(error.code);
-      if (runtime.membership.isAlone || runtime.hasFailed || !isPassing) throw error;
+      const isTemporary = error instanceof BrokerError && temporaryErrors.has(error.code);
+      if (runtime.membership.isAlone || runtime.hasFailed || !isTemporary) throw error;
     }
-    await new Promise<void>((resolve) => runtime.after(catalogAgainMs, resolve));
+    await new Promise<void>((resolve) => runtime.after(retryMs, resolve));
   }
 }
 
-/** Logs the owner of this machine in as admin. */
+/** Returns the admin's refresh token for `--local-admin`. */
 export function localAdminToken(auth: NodeAuth, runtime: NodeRuntime): Promise<string> {
-  return onceCatalogServes(runtime, async () => {
+  return retryUntilCommitted(runtime, async () => {
     const { refreshToken } = await auth.openSessionFor(await auth.ensureAdmin());
     if (refreshToken !== undefined) return refreshToken;
     throw new BrokerError('catalog_unavailable', { detail: 'The catalog could not record the local session.' });
   });
 }
 
-/** Gives the stop. */
+/** Removes expired sessions every hour. Returns a function that stops it. */
 export function removeExpiredSessions(auth: NodeAuth, clock: Clock, log: Logger): () => void {
   return clock.every(housekeepingMs, () => {
     auth.removeExpiredSessions().catch((error) => log.warn({ err: error }, 'expired sessions were not removed'));

@@ -1,48 +1,40 @@
 import type { CertificateRenewal } from '../config/certificate-renewal.ts';
 import { httpListener, httpsListener } from '../listeners/http/http-listener.ts';
-import { ListenError, type Listener, type ListenerContext, type OpenListener } from '../listeners/listener.ts';
-import type { Plugin } from '../plugin.ts';
+import { ListenError, type OpenListener } from '../listeners/listener.ts';
+import type { PluginListener } from '../plugins/load-plugins.ts';
+import type { NodeContext } from '../plugins/session.ts';
 
-/** Which plug a URL's scheme picks. */
-const listeners: readonly Listener[] = [httpListener, httpsListener];
+/** Opens the listener for one address. */
+export type ListenerOpener = (context: NodeContext) => Promise<OpenListener>;
 
-interface Opening {
-  readonly context: ListenerContext;
-  readonly plugins: readonly Plugin[];
-  readonly certificates: CertificateRenewal;
-}
-
-/** All of them, or none. */
-export async function openListeners(
-  addresses: readonly string[],
-  { certificates, context, plugins }: Opening,
-): Promise<readonly OpenListener[]> {
-  const { tls } = context;
-  const open: OpenListener[] = [];
-  try {
-    for (const address of addresses) {
-      const { url, listener } = listenerOf(address, plugins);
-      const opened = await listener.open(url, context);
-      open.push(opened);
-      const take = opened.renewTls?.bind(opened);
-      if (take !== undefined && tls !== undefined) certificates.add({ cert: tls.cert, others: [tls.key], take });
-    }
-  } catch (error) {
-    await Promise.all(open.map((listener) => listener.close(0)));
-    throw error;
-  }
-  return open;
-}
-
-/** @throws ListenError */
-export function listenerOf(address: string, plugins: readonly Plugin[]): { url: URL; listener: Listener } {
-  const foreign = plugins.flatMap((plugin) =>
-    plugin.socket === 'listener' ? [{ scheme: plugin.scheme, open: plugin.create }] : [],
-  );
-  const all = [...listeners, ...foreign];
-  const url = URL.canParse(address) ? new URL(address) : undefined;
+/** Finds the listener for the scheme of an address. @throws ListenError */
+export function findListener(address: string, plugins: readonly PluginListener[]): ListenerOpener {
+  const all = [httpListener, httpsListener, ...plugins];
+  const url = URL.parse(address);
   const listener = all.find(({ scheme }) => url?.protocol === `${scheme}:`);
-  if (url !== undefined && listener !== undefined) return { url, listener };
+  if (url !== null && listener !== undefined) return (context) => listener.open(url, context);
   const known = all.map(({ scheme }) => `${scheme}://`).join(', ');
   throw new ListenError('bad_url', `No listener speaks "${address}"; an address begins with one of ${known}`);
+}
+
+/** Opens all listeners. If one fails, closes the others again. */
+export async function openListeners(
+  openers: readonly ListenerOpener[],
+  context: NodeContext,
+  certificates: CertificateRenewal,
+): Promise<readonly OpenListener[]> {
+  const { tls } = context;
+  const listeners: OpenListener[] = [];
+  try {
+    for (const open of openers) {
+      const listener = await open(context);
+      listeners.push(listener);
+      const reload = listener.renewTls?.bind(listener);
+      if (reload !== undefined && tls !== undefined) certificates.add({ cert: tls.cert, others: [tls.key], reload });
+    }
+  } catch (error) {
+    await Promise.all(listeners.map((listener) => listener.close(0)));
+    throw error;
+  }
+  return listeners;
 }

@@ -1,10 +1,9 @@
 /**
- * A store of one's own: each change is appended to a file before it counts, and a start replays them all. For Linux.
+ * A custom store for Linux. It appends each change to a file before confirming it, and replays the file at the start.
  *
- *     chasqui serve --plugin dist/examples/custom-store/custom-store.js --store log:./data
+ *     chasqui serve --plugin examples/custom-store/custom-store.ts --store log:./data
  *
- * What messages, checkpoints and snapshots are to a store is left to the one that comes with Chasqui and keeps them in memory; it
- * is also what says how a store must behave. The file only grows: a real store would begin anew now and then.
+ * `MemoryStorageAdapter` holds the data and checks the calls. The file only grows: a real store would compact it.
  */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
@@ -21,7 +20,7 @@ import {
   withBoot,
 } from 'chasqui/plugin';
 
-/** What changes a store, beside its identity. */
+/** The methods that change stored data. */
 type Change =
   | 'append'
   | 'truncate'
@@ -33,10 +32,10 @@ type Change =
   | 'finishInstall'
   | 'removePartition';
 type Identity = Omit<StorageIdentity, 'partitions'>;
-/** `opened`: a process began with the store. */
+/** One record of the file. `opened` marks the start of a process. */
 type Entry = readonly ['opened' | 'identity' | Change, ...unknown[]];
 
-/** Length and checksum of each entry come before it. */
+/** Size of the header before each entry: its length and its checksum. */
 const headBytes = 8;
 
 export class LogStore implements StorageAdapter {
@@ -47,14 +46,14 @@ export class LogStore implements StorageAdapter {
   #file: FileHandle | undefined;
   #bytes = 0;
   #lock: Server | undefined;
-  #earlier: Promise<unknown> = Promise.resolve();
+  #lastJob: Promise<unknown> = Promise.resolve();
 
   constructor(folder: string) {
     this.#folder = resolve(folder);
   }
 
   open(): Promise<StorageIdentity> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       if (this.#file !== undefined) throw new StorageError('invalid', 'the store is already open');
       await mkdir(this.#folder, { recursive: true });
       this.#lock = await lock(this.#folder);
@@ -70,7 +69,7 @@ export class LogStore implements StorageAdapter {
   }
 
   close(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       await this.#memory.close();
       await this.#file?.close();
       this.#lock?.close();
@@ -80,49 +79,49 @@ export class LogStore implements StorageAdapter {
 
   async renewStorageId(): Promise<string> {
     const storageId = randomUUID();
-    await this.#identify({ storageId });
+    await this.#updateIdentity({ storageId });
     return storageId;
   }
 
-  forgetOlderBoots = () => this.#identify({ boots: this.#identity.boots.slice(-1) });
+  forgetOlderBoots = () => this.#updateIdentity({ boots: this.#identity.boots.slice(-1) });
 
-  append = this.#kept('append');
-  truncate = this.#kept('truncate');
-  saveCheckpointSlice = this.#kept('saveCheckpointSlice');
-  completeCheckpoint = this.#kept('completeCheckpoint');
-  prune = this.#kept('prune');
-  beginInstall = this.#kept('beginInstall');
-  installRows = this.#kept('installRows');
-  finishInstall = this.#kept('finishInstall');
-  removePartition = this.#kept('removePartition');
+  append = this.#logged('append');
+  truncate = this.#logged('truncate');
+  saveCheckpointSlice = this.#logged('saveCheckpointSlice');
+  completeCheckpoint = this.#logged('completeCheckpoint');
+  prune = this.#logged('prune');
+  beginInstall = this.#logged('beginInstall');
+  installRows = this.#logged('installRows');
+  finishInstall = this.#logged('finishInstall');
+  removePartition = this.#logged('removePartition');
 
-  readState: StorageAdapter['readState'] = (...asked) => this.#memory.readState(...asked);
-  read: StorageAdapter['read'] = (...asked) => this.#memory.read(...asked);
-  readOffsets: StorageAdapter['readOffsets'] = (...asked) => this.#memory.readOffsets(...asked);
-  readStreams: StorageAdapter['readStreams'] = (...asked) => this.#memory.readStreams(...asked);
-  readRetained: StorageAdapter['readRetained'] = (...asked) => this.#memory.readRetained(...asked);
-  readBlocks: StorageAdapter['readBlocks'] = (...asked) => this.#memory.readBlocks(...asked);
-  loadCheckpoint: StorageAdapter['loadCheckpoint'] = (...asked) => this.#memory.loadCheckpoint(...asked);
+  readState: StorageAdapter['readState'] = (...args) => this.#memory.readState(...args);
+  read: StorageAdapter['read'] = (...args) => this.#memory.read(...args);
+  readOffsets: StorageAdapter['readOffsets'] = (...args) => this.#memory.readOffsets(...args);
+  readStreams: StorageAdapter['readStreams'] = (...args) => this.#memory.readStreams(...args);
+  readRetained: StorageAdapter['readRetained'] = (...args) => this.#memory.readRetained(...args);
+  readBlocks: StorageAdapter['readBlocks'] = (...args) => this.#memory.readBlocks(...args);
+  loadCheckpoint: StorageAdapter['loadCheckpoint'] = (...args) => this.#memory.loadCheckpoint(...args);
 
   async stats() {
     await this.#memory.stats(); // Refuses when the store is closed.
     return { bytes: this.#bytes, freeBytes: undefined, durability: { fdatasync: 'on' } };
   }
 
-  /** Takes effect in memory, unless it is refused there, and is answered when it is on the disk. */
-  #kept<C extends Change>(name: C): StorageAdapter[C] {
-    return ((...given: unknown[]) => {
-      const done = apply(this.#memory, name, given);
-      const entry = frame([name, ...given]); // Now: what was given may change later.
+  /** Builds a method that applies a change in memory, then writes it to the file. A refused change is not written. */
+  #logged<C extends Change>(name: C): StorageAdapter[C] {
+    return ((...args: unknown[]) => {
+      const done = apply(this.#memory, name, args);
+      const entry = frame([name, ...args]); // Encodes now, because the caller may reuse its buffers.
       done.catch(() => {});
-      return this.#inTurn(() => done.then(() => this.#write(entry)));
+      return this.#enqueue(() => done.then(() => this.#write(entry)));
     }) as StorageAdapter[C];
   }
 
-  async #identify(change: Partial<Identity>): Promise<void> {
+  async #updateIdentity(change: Partial<Identity>): Promise<void> {
     await this.#memory.stats();
     const identity = { ...this.#identity, ...change };
-    await this.#inTurn(() => this.#write(['identity', identity]));
+    await this.#enqueue(() => this.#write(['identity', identity]));
     this.#identity = identity;
   }
 
@@ -133,7 +132,7 @@ export class LogStore implements StorageAdapter {
       await this.#file!.datasync();
       this.#bytes += bytes.length;
     } catch (error) {
-      // Nobody knows what is on the disk now: the node stops.
+      // The state of the disk is unknown now, so the node must stop.
       throw new StorageError('doubtful', `${this.#folder} cannot be written: ${(error as Error).message}`, error);
     }
   }
@@ -153,26 +152,26 @@ export class LogStore implements StorageAdapter {
       this.#bytes = until;
     }
     await this.#memory.close();
-    await this.#file!.truncate(this.#bytes); // What a crash cut off was never confirmed.
+    await this.#file!.truncate(this.#bytes); // Drops an entry that a crash cut short. It was never confirmed.
   }
 
-  async #redo([name, ...given]: Entry): Promise<void> {
-    if (name !== 'opened' && name !== 'identity') return apply(this.#memory, name, given);
-    this.#identity = given[0] as Identity;
+  async #redo([name, ...args]: Entry): Promise<void> {
+    if (name !== 'opened' && name !== 'identity') return apply(this.#memory, name, args);
+    this.#identity = args[0] as Identity;
     if (name === 'identity') return;
     await this.#memory.close();
     await this.#memory.open();
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#earlier.then(work);
-    this.#earlier = done.catch(() => {});
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#lastJob.then(work);
+    this.#lastJob = done.catch(() => {});
     return done;
   }
 }
 
-function apply(memory: MemoryStorageAdapter, name: Change, given: readonly unknown[]): Promise<void> {
-  return (memory[name] as (...given: readonly unknown[]) => Promise<void>)(...given);
+function apply(memory: MemoryStorageAdapter, name: Change, args: readonly unknown[]): Promise<void> {
+  return (memory[name] as (...args: readonly unknown[]) => Promise<void>)(...args);
 }
 
 function frame(entry: Entry): Buffer {
@@ -183,7 +182,7 @@ function frame(entry: Entry): Buffer {
   return Buffer.concat([head, bytes]);
 }
 
-/** A name that Linux frees when the process ends, however it ends. */
+/** Locks the folder with an abstract socket. Linux frees it when the process ends, even after a crash. */
 function lock(folder: string): Promise<Server> {
   return new Promise((taken, refused) => {
     const server = createServer().unref();
@@ -192,5 +191,10 @@ function lock(folder: string): Promise<Server> {
   });
 }
 
-const plugin: Plugin = { socket: 'store', scheme: 'log', create: (url) => new LogStore(url.slice('log:'.length)) };
+const plugin: Plugin = {
+  contract: 1,
+  socket: 'store',
+  scheme: 'log',
+  create: (url) => new LogStore(url.slice('log:'.length)),
+};
 export default plugin;

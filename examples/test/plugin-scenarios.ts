@@ -1,7 +1,7 @@
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect as connectSocket } from 'node:net';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -14,19 +14,19 @@ import { connect } from '../../tui/client/client.ts';
 
 /** One set of the example plugins. */
 interface Plugins {
-  /** Where the compiled plugin of a name is. */
+  /** Returns the path of a plugin. */
   readonly fileOf: (name: 'custom-store' | 'custom-listener') => string;
   readonly LogStore: new (folder: string) => StorageAdapter;
 }
 
-/** Registers what the example plugins must do, with the conformance suite of stores. */
+/** Registers the tests of the example plugins, including the store conformance suite. */
 export function testPlugins(title: string, { fileOf, LogStore }: Plugins): void {
   testStore(title, LogStore);
 
-  test(`${title}: a node with a store of one’s own begins again with what it had`, () =>
+  test(`${title}: a node with a custom store keeps its data over a restart`, () =>
     withTemporaryFolder(async (folder) => {
       const settings = testNodeSettings(join(folder, 'data'), {
-        plugins: [fileOf('custom-store')],
+        plugins: [copyInto(folder, fileOf('custom-store'))],
         store: `log:${join(folder, 'log')}`,
       });
       let token = '';
@@ -47,31 +47,36 @@ export function testPlugins(title: string, { fileOf, LogStore }: Plugins): void 
       }
     }));
 
-  test(`${title}: a protocol of one’s own sends and receives what REST sees, too`, () =>
-    withNode(
-      { plugins: [fileOf('custom-listener')], listen: ['http://127.0.0.1:0', 'lines://127.0.0.1:0'] },
-      async ({ address, running, token }) => {
-        await using client = await connect({ nodes: address, token });
-        await client.queues.create({ name: 'orders' });
-        await client.users.register({ username: 'eve', password: 'correct horse' });
-        const socket = connectSocket(Number(new URL(running.addresses[1]!).port), '127.0.0.1');
-        const lines = createInterface({ input: socket });
-        const ask = async (line: string): Promise<string> => {
-          socket.write(`${line}\n`);
-          return (await once(lines, 'line'))[0];
-        };
-        assert.is(await ask('put orders hello'), 'invalid_token');
-        assert.is(await ask('login eve wrong'), 'invalid_credentials');
-        assert.is(await ask('login eve correct horse'), 'ok');
-        assert.match(await ask('put orders hello there'), /^ok \d+-\d+$/);
-        assert.is((await client.queues.info('orders')).counts.ready, 1);
-        const [lease, ...text] = (await ask('get orders')).split(' ');
-        assert.equal(text, ['hello', 'there']);
-        assert.is(await ask(`ack orders ${lease}`), 'ok');
-        assert.is(await ask(`ack orders ${lease}`), 'stale_lease');
-        assert.is(await ask('get nowhere'), 'queue_not_found');
-        socket.end();
-      },
+  test(`${title}: a custom protocol shares its queues with REST`, () =>
+    withTemporaryFolder((folder) =>
+      withNode(
+        {
+          plugins: [copyInto(folder, fileOf('custom-listener'))],
+          listen: ['http://127.0.0.1:0', 'lines://127.0.0.1:0'],
+        },
+        async ({ address, running, token }) => {
+          await using client = await connect({ nodes: address, token });
+          await client.queues.create({ name: 'orders' });
+          await client.users.register({ username: 'eve', password: 'correct horse' });
+          const socket = connectSocket(Number(new URL(running.addresses[1]!).port), '127.0.0.1');
+          const lines = createInterface({ input: socket });
+          const ask = async (line: string): Promise<string> => {
+            socket.write(`${line}\n`);
+            return (await once(lines, 'line'))[0];
+          };
+          assert.is(await ask('put orders hello'), 'invalid_token');
+          assert.is(await ask('login eve wrong'), 'invalid_credentials');
+          assert.is(await ask('login eve correct horse'), 'ok');
+          assert.match(await ask('put orders hello there'), /^ok \d+-\d+$/);
+          assert.is((await client.queues.info('orders')).counts.ready, 1);
+          const [lease, ...text] = (await ask('get orders')).split(' ');
+          assert.equal(text, ['hello', 'there']);
+          assert.is(await ask(`ack orders ${lease}`), 'ok');
+          assert.is(await ask(`ack orders ${lease}`), 'stale_lease');
+          assert.is(await ask('get nowhere'), 'queue_not_found');
+          socket.end();
+        },
+      ),
     ));
 }
 
@@ -94,4 +99,11 @@ function testStore(title: string, LogStore: Plugins['LogStore']): void {
         }),
       ),
   });
+}
+
+/** Copies a plugin out of the clone, to a folder where nothing is installed. */
+function copyInto(folder: string, file: string): string {
+  const copy = join(folder, basename(file));
+  copyFileSync(file, copy);
+  return copy;
 }

@@ -1,5 +1,5 @@
+import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
-import * as assert from 'uvu/assert';
 import { plainRows, sampleBatch, sampleBytes, sampleRows, unlimited } from './sample-rows.ts';
 import { assertCode, type Suite } from './suite.ts';
 
@@ -16,7 +16,7 @@ function registerContents(suite: Suite): void {
     async (adapter, partition) => {
       await adapter.append([sampleBatch({ partition, from: 0, count: 3, leaderEpoch: 2, stream: 2 ** 40 })]);
       await adapter.append([sampleBatch({ partition, from: 3, count: 200, leaderEpoch: 2 })]);
-      assert.equal(plainRows(await adapter.read(partition, 0, 1000, unlimited)), [
+      assert.deepEqual(plainRows(await adapter.read(partition, 0, 1000, unlimited)), [
         ...sampleRows({ partition, from: 0, count: 3, leaderEpoch: 2, stream: 2 ** 40 }),
         ...sampleRows({ partition, from: 3, count: 200, leaderEpoch: 2 }),
       ]);
@@ -30,11 +30,11 @@ function registerContents(suite: Suite): void {
       sampleBatch({ partition: other, from: 0, count: 1 }),
       sampleBatch({ partition, from: 2, count: 2 }),
     ]);
-    assert.is((await adapter.read(partition, 0, 9, unlimited)).length, 4);
-    assert.is((await adapter.read(other, 0, 9, unlimited)).length, 1);
+    assert.equal((await adapter.read(partition, 0, 9, unlimited)).length, 4);
+    assert.equal((await adapter.read(other, 0, 9, unlimited)).length, 1);
   });
 
-  suite.test('append: no batches at all is nothing', async (adapter) => {
+  suite.test('append: an empty list of batches changes nothing', async (adapter) => {
     await adapter.append([]);
   });
 
@@ -44,17 +44,17 @@ function registerContents(suite: Suite): void {
     );
     await Promise.all(calls);
     const rows = await adapter.read(partition, 0, 1000, unlimited);
-    assert.equal(plainRows(rows), sampleRows({ partition, from: 0, count: 140 }));
+    assert.deepEqual(plainRows(rows), sampleRows({ partition, from: 0, count: 140 }));
   });
 }
 
 function registerBytes(suite: Suite): void {
-  suite.test('append: what a caller does to its buffers afterwards changes nothing', async (adapter, partition) => {
+  suite.test('append: the caller may change its buffers after the call', async (adapter, partition) => {
     const batch = sampleBatch({ partition, from: 0 });
     const appended = adapter.append([batch]);
     batch.entries[0]?.fill(0);
     await appended;
-    assert.equal(plainRows(await adapter.read(partition, 0, 1, unlimited)), sampleRows({ partition, from: 0 }));
+    assert.deepEqual(plainRows(await adapter.read(partition, 0, 1, unlimited)), sampleRows({ partition, from: 0 }));
   });
 
   suite.test('append: a caller keeps its buffers, also parts of larger ones', async (adapter, partition) => {
@@ -63,9 +63,9 @@ function registerBytes(suite: Suite): void {
     await adapter.append([
       { partition, baseOffset: 0, leaderEpoch: 1, streams: [1], entries: [bytes], crcs: [crc32(bytes)] },
     ]);
-    assert.is(pool.toString(), 'before|entry|after');
+    assert.equal(pool.toString(), 'before|entry|after');
     const [row] = await adapter.read(partition, 0, 1, unlimited);
-    assert.is(Buffer.from(row!.bytes).toString(), 'entry');
+    assert.equal(Buffer.from(row!.bytes).toString(), 'entry');
   });
 
   suite.test('append: odd bytes and no bytes survive', async (adapter, partition) => {
@@ -74,7 +74,7 @@ function registerBytes(suite: Suite): void {
     const crcs = entries.map((bytes) => crc32(bytes));
     await adapter.append([{ partition, baseOffset: 0, leaderEpoch: 1, streams: [0, 0, 0, 0], entries, crcs }]);
     const rows = await adapter.read(partition, 0, 9, unlimited);
-    assert.equal(
+    assert.deepEqual(
       rows.map(({ bytes }) => new Uint8Array(bytes)),
       entries,
     );
@@ -86,7 +86,7 @@ function registerBytes(suite: Suite): void {
     const crcs = entries.map((bytes) => crc32(bytes));
     await adapter.append([{ partition, baseOffset: 0, leaderEpoch: 1, streams: [1, 1, 1], entries, crcs }]);
     const rows = await adapter.read(partition, 0, 3, unlimited);
-    assert.is(rows.length, 3);
+    assert.equal(rows.length, 3);
     assert.ok(Buffer.from(rows[1]!.bytes).equals(large));
   });
 }
@@ -101,26 +101,29 @@ function registerRefusals(suite: Suite): void {
         const fitting = sampleBatch({ partition: other, from: 0 });
         await assertCode(adapter.append([fitting, sampleBatch({ partition, from })]), 'invalid');
       }
-      assert.is((await adapter.read(partition, 0, 9, unlimited)).length, 2);
-      assert.equal(await adapter.read(other, 0, 9, unlimited), []);
+      assert.equal((await adapter.read(partition, 0, 9, unlimited)).length, 2);
+      assert.deepEqual(await adapter.read(other, 0, 9, unlimited), []);
       await adapter.append([sampleBatch({ partition, from: 2 })]);
     },
   );
 
-  suite.test('append: a lopsided batch, a bad partition or epoch is invalid', async (adapter, partition) => {
-    const batch = sampleBatch({ partition, from: 0, count: 2 });
-    const wrong = [
-      { ...batch, entries: [] },
-      { ...batch, crcs: [1] },
-      { ...batch, streams: [1, 2, 3] },
-      { ...batch, partition: -1 },
-      { ...batch, partition: 1.5 },
-      { ...batch, leaderEpoch: -1 },
-      { ...batch, leaderEpoch: Number.NaN },
-    ];
-    for (const bad of wrong) await assertCode(adapter.append([bad]), 'invalid');
-    assert.equal(await adapter.read(partition, 0, 9, unlimited), []);
-  });
+  suite.test(
+    'append: a batch with unequal columns, a bad partition or epoch is invalid',
+    async (adapter, partition) => {
+      const batch = sampleBatch({ partition, from: 0, count: 2 });
+      const wrong = [
+        { ...batch, entries: [] },
+        { ...batch, crcs: [1] },
+        { ...batch, streams: [1, 2, 3] },
+        { ...batch, partition: -1 },
+        { ...batch, partition: 1.5 },
+        { ...batch, leaderEpoch: -1 },
+        { ...batch, leaderEpoch: Number.NaN },
+      ];
+      for (const bad of wrong) await assertCode(adapter.append([bad]), 'invalid');
+      assert.deepEqual(await adapter.read(partition, 0, 9, unlimited), []);
+    },
+  );
 }
 
 function registerEpochs(suite: Suite): void {
@@ -133,7 +136,7 @@ function registerEpochs(suite: Suite): void {
     await store.adapter.append([sampleBatch({ partition, from: 4, leaderEpoch: 4 })]);
     await store.adapter.append([sampleBatch({ partition, from: 5, leaderEpoch: 6 })]);
     await store.reopen();
-    assert.equal(store.state(partition), {
+    assert.deepEqual(store.state(partition), {
       partition,
       floor: 0,
       end: 6,
@@ -152,14 +155,14 @@ function registerEpochs(suite: Suite): void {
       store.adapter.append([{ partition, baseOffset, leaderEpoch, streams: [], entries: [], crcs: [] }]);
     await raise(0, 2);
     await store.reopen();
-    assert.equal(store.state(partition), { partition, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
+    assert.deepEqual(store.state(partition), { partition, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
     await store.adapter.append([sampleBatch({ partition, from: 0, count: 2, leaderEpoch: 1 })]);
     await raise(2, 7);
     await raise(2, 5);
     await assertCode(raise(1, 9), 'invalid');
     await store.reopen();
     const epochs = [{ leaderEpoch: 1, startOffset: 0 }];
-    assert.equal(store.state(partition), { partition, floor: 0, end: 2, currentEpoch: 7, epochs });
+    assert.deepEqual(store.state(partition), { partition, floor: 0, end: 2, currentEpoch: 7, epochs });
   });
 
   suite.test('append: an epoch below the last one in the log is invalid', async (adapter, partition) => {

@@ -1,4 +1,4 @@
-import * as assert from 'uvu/assert';
+import assert from 'node:assert/strict';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { sampleBatch, sampleBlock } from './sample-rows.ts';
 import { assertCode, type Suite } from './suite.ts';
@@ -24,11 +24,11 @@ export function registerCheckpoint(suite: Suite): void {
 
 function registerCompletion(suite: Suite): void {
   suite.test('checkpoint: none before the first is complete', async (adapter, partition) => {
-    assert.is(await loaded(adapter, partition, 'newest'), undefined);
-    assert.is(await loaded(adapter, partition, 'previous'), undefined);
+    assert.equal(await loaded(adapter, partition, 'newest'), undefined);
+    assert.equal(await loaded(adapter, partition, 'previous'), undefined);
     await adapter.append([sampleBatch({ partition, from: 0, count: 9 })]);
     await adapter.saveCheckpointSlice(partition, 5, [part(1, 'a')], []);
-    assert.is(await loaded(adapter, partition, 'newest'), undefined);
+    assert.equal(await loaded(adapter, partition, 'newest'), undefined);
   });
 
   suite.test(
@@ -42,8 +42,8 @@ function registerCompletion(suite: Suite): void {
       await adapter.completeCheckpoint(partition, 9, bytes('h9'));
       const first = { offset: 5, header: 'h5', parts: ['1=one', '2=two', `${2 ** 40}=far`] };
       const second = { offset: 9, header: 'h9', parts: ['1=one', '2=two again', '3=three', `${2 ** 40}=far`] };
-      assert.equal(await loaded(adapter, partition, 'newest'), second);
-      assert.equal(await loaded(adapter, partition, 'previous'), first);
+      assert.deepEqual(await loaded(adapter, partition, 'newest'), second);
+      assert.deepEqual(await loaded(adapter, partition, 'previous'), first);
     },
   );
 
@@ -55,11 +55,11 @@ function registerCompletion(suite: Suite): void {
       await adapter.completeCheckpoint(partition, 1, bytes('h'));
       await adapter.saveCheckpointSlice(partition, 2, [part(1)], []);
       await adapter.completeCheckpoint(partition, 2, bytes('h'));
-      assert.equal((await loaded(adapter, partition, 'newest'))?.parts, ['2=b']);
-      assert.equal((await loaded(adapter, partition, 'previous'))?.parts, ['1=a', '2=b']);
+      assert.deepEqual((await loaded(adapter, partition, 'newest'))?.parts, ['2=b']);
+      assert.deepEqual((await loaded(adapter, partition, 'previous'))?.parts, ['1=a', '2=b']);
       for (const offset of [3, 4]) await adapter.completeCheckpoint(partition, offset, bytes('h'));
-      assert.equal((await loaded(adapter, partition, 'newest'))?.parts, ['2=b']);
-      assert.equal((await loaded(adapter, partition, 'previous'))?.parts, ['2=b']);
+      assert.deepEqual((await loaded(adapter, partition, 'newest'))?.parts, ['2=b']);
+      assert.deepEqual((await loaded(adapter, partition, 'previous'))?.parts, ['2=b']);
     },
   );
 }
@@ -73,11 +73,11 @@ function registerKept(suite: Suite): void {
       await adapter.completeCheckpoint(1, offset, bytes(`h${offset}`));
     }
     const again = await store.reopen();
-    assert.equal(await loaded(again, 1, 'newest'), { offset: 8, header: 'h8', parts: ['0=v6', '1=v7', '2=v8'] });
-    assert.equal(await loaded(again, 1, 'previous'), { offset: 7, header: 'h7', parts: ['0=v6', '1=v7', '2=v5'] });
+    assert.deepEqual(await loaded(again, 1, 'newest'), { offset: 8, header: 'h8', parts: ['0=v6', '1=v7', '2=v8'] });
+    assert.deepEqual(await loaded(again, 1, 'previous'), { offset: 7, header: 'h7', parts: ['0=v6', '1=v7', '2=v5'] });
     await assertCode(again.completeCheckpoint(1, 8, bytes('h')), 'invalid');
     await again.completeCheckpoint(1, 9, bytes('h9'));
-    assert.is((await loaded(again, 1, 'previous'))?.offset, 8);
+    assert.equal((await loaded(again, 1, 'previous'))?.offset, 8);
   });
 
   suite.test('checkpoint: a slice sent twice counts once, the later state wins', async (adapter, partition) => {
@@ -85,7 +85,7 @@ function registerKept(suite: Suite): void {
     await adapter.saveCheckpointSlice(partition, 3, [part(1, 'old'), part(2, 'gone')], []);
     await adapter.saveCheckpointSlice(partition, 3, [part(1, 'new'), part(2)], []);
     await adapter.completeCheckpoint(partition, 3, bytes('h'));
-    assert.equal((await loaded(adapter, partition, 'newest'))?.parts, ['1=new']);
+    assert.deepEqual((await loaded(adapter, partition, 'newest'))?.parts, ['1=new']);
   });
 
   suite.test('checkpoint: empty states, large states and many groups', async (adapter, partition) => {
@@ -95,8 +95,8 @@ function registerKept(suite: Suite): void {
     await adapter.saveCheckpointSlice(partition, 3, [part(1, ''), { group: 2, state: large }, ...many], []);
     await adapter.completeCheckpoint(partition, 3, bytes(''));
     const found = (await adapter.loadCheckpoint(partition, 'newest'))!;
-    assert.is(found.parts.length, 2_002);
-    assert.is(found.parts[0]?.state.length, 0);
+    assert.equal(found.parts.length, 2_002);
+    assert.equal(found.parts[0]?.state.length, 0);
     assert.ok(Buffer.from(found.parts[1]!.state).equals(large));
   });
 }
@@ -109,10 +109,10 @@ function registerAbandoned(suite: Suite): void {
     await adapter.completeCheckpoint(1, 5, bytes('h5'));
     await adapter.saveCheckpointSlice(1, 9, [part(1, 'lost'), part(2, 'lost')], [sampleBlock(1, 5, 8)]);
     const again = await store.reopen();
-    assert.equal(await loaded(again, 1, 'newest'), { offset: 5, header: 'h5', parts: ['1=kept'] });
+    assert.deepEqual(await loaded(again, 1, 'newest'), { offset: 5, header: 'h5', parts: ['1=kept'] });
     await again.completeCheckpoint(1, 9, bytes('h9'));
-    assert.equal(await loaded(again, 1, 'newest'), { offset: 9, header: 'h9', parts: ['1=kept'] });
-    assert.is((await again.readBlocks(1, 1, 0, 0, 9)).length, 1);
+    assert.deepEqual(await loaded(again, 1, 'newest'), { offset: 9, header: 'h9', parts: ['1=kept'] });
+    assert.equal((await again.readBlocks(1, 1, 0, 0, 9)).length, 1);
   });
 
   suite.test('checkpoint: beginning another one drops the slices of the one before', async (adapter, partition) => {
@@ -120,11 +120,11 @@ function registerAbandoned(suite: Suite): void {
     await adapter.saveCheckpointSlice(partition, 5, [part(1, 'lost')], [sampleBlock(1, 0, 4)]);
     await adapter.saveCheckpointSlice(partition, 7, [part(2, 'kept')], []);
     await adapter.completeCheckpoint(partition, 7, bytes('h'));
-    assert.equal((await loaded(adapter, partition, 'newest'))?.parts, ['2=kept']);
+    assert.deepEqual((await loaded(adapter, partition, 'newest'))?.parts, ['2=kept']);
     await adapter.saveCheckpointSlice(partition, 8, [part(3, 'lost')], [sampleBlock(1, 0, 4)]);
     await adapter.completeCheckpoint(partition, 9, bytes('h'));
-    assert.equal((await loaded(adapter, partition, 'newest'))?.parts, ['2=kept']);
-    assert.equal(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
+    assert.deepEqual((await loaded(adapter, partition, 'newest'))?.parts, ['2=kept']);
+    assert.deepEqual(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
   });
 }
 

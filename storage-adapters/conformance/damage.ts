@@ -1,18 +1,18 @@
-import * as assert from 'uvu/assert';
+import assert from 'node:assert/strict';
 import { StorageError } from '../storage-adapter.ts';
 import { emptySlice, sampleBatch, sampleBlock, sampleBytes, sampleRows, unlimited } from './sample-rows.ts';
 import { assertCode, type OpenStore, type Suite } from './suite.ts';
 
 const partition = 6;
 
-/** `corrupt`, and the operator reads where. */
+/** Asserts that the call fails with `corrupt` and names the partition and the offset. */
 async function assertDamaged(call: Promise<unknown>, offset: number): Promise<void> {
   const error = await call.then(
     () => undefined,
     (thrown: unknown) => thrown,
   );
-  assert.instance(error, StorageError, 'it was read as if nothing had happened');
-  assert.is((error as StorageError).code, 'corrupt');
+  assert.ok(error instanceof StorageError, 'it was read as if nothing had happened');
+  assert.equal((error as StorageError).code, 'corrupt');
   assert.match(String(error), new RegExp(`offset ${offset} of partition ${partition}\\b`));
 }
 
@@ -36,8 +36,9 @@ async function fill({ adapter }: OpenStore): Promise<void> {
 const entry = (offset: number) => sampleRows({ partition, from: offset })[0]!.bytes;
 
 export function registerDamage(suite: Suite): void {
+  if (suite.kind.findsDamage === 'untested') return;
   if (suite.kind.findsDamage === 'at the start') {
-    suite.testDamage('damage: a store with a changed bit does not open', async (store, damage) => {
+    suite.testStore('damage: a store with a changed bit does not open', async (store, damage) => {
       await fill(store);
       await assertCode(damage(entry(7)), 'corrupt');
     });
@@ -48,26 +49,26 @@ export function registerDamage(suite: Suite): void {
 }
 
 function registerEntries(suite: Suite): void {
-  suite.testDamage('damage: an entry with a changed bit is never read; its neighbours are', async (store, damage) => {
+  suite.testStore('damage: an entry with a changed bit is never read; its neighbours are', async (store, damage) => {
     await fill(store);
     const adapter = await damage(entry(7));
     await assertDamaged(adapter.read(partition, 0, 30, unlimited), 7);
     await assertDamaged(adapter.read(partition, 7, 8, unlimited), 7);
     await assertDamaged(adapter.readOffsets(partition, [6, 7], unlimited), 7);
-    assert.is((await adapter.read(partition, 8, 30, unlimited)).length, 22);
-    assert.is((await adapter.readOffsets(partition, [6, 8], unlimited)).length, 2);
-    assert.is((await adapter.readStreams(partition, 0, 30, 99)).length, 30);
+    assert.equal((await adapter.read(partition, 8, 30, unlimited)).length, 22);
+    assert.equal((await adapter.readOffsets(partition, [6, 8], unlimited)).length, 2);
+    assert.equal((await adapter.readStreams(partition, 0, 30, 99)).length, 30);
   });
 
-  suite.testDamage('damage: a retained row with a changed bit is not exported', async (store, damage) => {
+  suite.testStore('damage: a retained row with a changed bit is not exported', async (store, damage) => {
     await fill(store);
     await store.adapter.prune(partition, { ...emptySlice, rows: [1, 2, 3], floor: 15 });
     const adapter = await damage(entry(9));
     await assertDamaged(adapter.readRetained(partition, 0, unlimited), 9);
-    assert.is((await adapter.readRetained(partition, 0, { rows: 2, bytes: 1e9 })).length, 2);
+    assert.equal((await adapter.readRetained(partition, 0, { rows: 2, bytes: 1e9 })).length, 2);
   });
 
-  suite.testDamage('damage: neither pruning nor cutting beside it makes it good', async (store, damage) => {
+  suite.testStore('damage: pruning or truncating next to a damaged entry does not hide it', async (store, damage) => {
     await fill(store);
     const adapter = await damage(entry(12));
     await adapter.prune(partition, { ...emptySlice, rows: [10, 11, 13], floor: 14 });
@@ -77,39 +78,39 @@ function registerEntries(suite: Suite): void {
 }
 
 function registerCheckpoints(suite: Suite): void {
-  suite.testDamage('damage: of a checkpoint with a changed header the one before is left', async (store, damage) => {
+  suite.testStore('damage: the previous checkpoint survives a damaged header', async (store, damage) => {
     await fill(store);
     const adapter = await damage(headerOf(20));
     await assertDamaged(adapter.loadCheckpoint(partition, 'newest'), 20);
-    assert.is((await adapter.loadCheckpoint(partition, 'previous'))?.parts.length, 2);
+    assert.equal((await adapter.loadCheckpoint(partition, 'previous'))?.parts.length, 2);
   });
 
-  suite.testDamage('damage: of a checkpoint with a changed part the one before is left', async (store, damage) => {
+  suite.testStore('damage: the previous checkpoint survives a damaged part', async (store, damage) => {
     await fill(store);
     const adapter = await damage(stateOf(3, 20));
     await assertDamaged(adapter.loadCheckpoint(partition, 'newest'), 20);
-    assert.is((await adapter.loadCheckpoint(partition, 'previous'))?.parts.length, 2);
+    assert.equal((await adapter.loadCheckpoint(partition, 'previous'))?.parts.length, 2);
   });
 
-  suite.testDamage('damage: a changed part that both checkpoints need spoils both', async (store, damage) => {
+  suite.testStore('damage: a changed part that both checkpoints need spoils both', async (store, damage) => {
     await fill(store);
     const adapter = await damage(stateOf(1, 10));
     await assertDamaged(adapter.loadCheckpoint(partition, 'newest'), 10);
     await assertDamaged(adapter.loadCheckpoint(partition, 'previous'), 10);
   });
 
-  suite.testDamage(
+  suite.testStore(
     'damage: an index block with a changed bit is not read; those of others are',
     async (store, damage) => {
       await fill(store);
       const adapter = await damage(sampleBlock(2, 11, 19).offsets);
       await assertDamaged(adapter.readBlocks(partition, 2, 0, 0, 9), 11);
-      assert.is((await adapter.readBlocks(partition, 2, 0, 0, 1)).length, 1);
-      assert.is((await adapter.readBlocks(partition, 3, 0, 0, 9)).length, 1);
+      assert.equal((await adapter.readBlocks(partition, 2, 0, 0, 1)).length, 1);
+      assert.equal((await adapter.readBlocks(partition, 3, 0, 0, 9)).length, 1);
     },
   );
 
-  suite.testDamage('damage: what was installed or rewritten has checksums too', async (store, damage) => {
+  suite.testStore('damage: installed and rewritten data has checksums too', async (store, damage) => {
     const { adapter } = store;
     const retained = { rows: 0, bytes: 0, checksum: 0 };
     const manifest = { floor: 20, end: 20, currentEpoch: 1, epochs: [], retained };

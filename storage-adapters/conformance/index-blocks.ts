@@ -1,4 +1,4 @@
-import * as assert from 'uvu/assert';
+import assert from 'node:assert/strict';
 import type { IndexBlock, StorageAdapter } from '../storage-adapter.ts';
 import { plainBlocks, sampleBatch, sampleBlock } from './sample-rows.ts';
 import { assertCode, type Suite } from './suite.ts';
@@ -23,25 +23,25 @@ export function registerIndexBlocks(suite: Suite): void {
       ]);
       const read = async (from: number, limit: number) =>
         plainBlocks(await adapter.readBlocks(partition, 1, 0, from, limit));
-      assert.equal(await read(0, 9), blocks);
-      assert.equal(await read(9, 9), blocks);
-      assert.equal(await read(10, 9), blocks.slice(1));
-      assert.equal(await read(0, 2), blocks.slice(0, 2));
-      assert.equal(await read(41, 9), []);
-      assert.equal(plainBlocks(await adapter.readBlocks(partition, 1, 1, 0, 9)), [sampleBlock(1, 5, 6, 1)]);
-      assert.equal(await adapter.readBlocks(partition, 3, 0, 0, 9), []);
+      assert.deepEqual(await read(0, 9), blocks);
+      assert.deepEqual(await read(9, 9), blocks);
+      assert.deepEqual(await read(10, 9), blocks.slice(1));
+      assert.deepEqual(await read(0, 2), blocks.slice(0, 2));
+      assert.deepEqual(await read(41, 9), []);
+      assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 1, 0, 9)), [sampleBlock(1, 5, 6, 1)]);
+      assert.deepEqual(await adapter.readBlocks(partition, 3, 0, 0, 9), []);
     },
   );
 
   suite.test('blocks: they are read once their checkpoint is complete, not before', async (adapter, partition) => {
     await adapter.append([sampleBatch({ partition, from: 0, count: 99 })]);
     await adapter.saveCheckpointSlice(partition, 5, [], [sampleBlock(1, 0, 4)]);
-    assert.equal(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
+    assert.deepEqual(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
     await adapter.completeCheckpoint(partition, 5, new Uint8Array(0));
     await adapter.saveCheckpointSlice(partition, 9, [], [sampleBlock(1, 5, 8)]);
-    assert.equal(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [sampleBlock(1, 0, 4)]);
+    assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [sampleBlock(1, 0, 4)]);
     await adapter.completeCheckpoint(partition, 9, new Uint8Array(0));
-    assert.is((await adapter.readBlocks(partition, 1, 0, 0, 9)).length, 2);
+    assert.equal((await adapter.readBlocks(partition, 1, 0, 0, 9)).length, 2);
   });
 
   suite.test(
@@ -50,9 +50,9 @@ export function registerIndexBlocks(suite: Suite): void {
       await adapter.append([sampleBatch({ partition, from: 0, count: 99 })]);
       await save(adapter, partition, 5, [sampleBlock(1, 2, 4)]);
       await adapter.saveCheckpointSlice(partition, 9, [], [sampleBlock(1, 2, 8)]);
-      assert.equal(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [sampleBlock(1, 2, 4)]);
+      assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [sampleBlock(1, 2, 4)]);
       await adapter.completeCheckpoint(partition, 9, new Uint8Array(0));
-      assert.equal(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [sampleBlock(1, 2, 8)]);
+      assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [sampleBlock(1, 2, 8)]);
     },
   );
 
@@ -61,7 +61,7 @@ export function registerIndexBlocks(suite: Suite): void {
     await save(store.adapter, 1, 5, [sampleBlock(1, 0, 4)]);
     for (const checkpoint of [6, 7, 8]) await save(store.adapter, 1, checkpoint, []);
     const again = await store.reopen();
-    assert.equal(plainBlocks(await again.readBlocks(1, 1, 0, 0, 9)), [sampleBlock(1, 0, 4)]);
+    assert.deepEqual(plainBlocks(await again.readBlocks(1, 1, 0, 0, 9)), [sampleBlock(1, 0, 4)]);
   });
 
   suite.test('blocks: bad numbers are invalid', async (adapter, partition) => {

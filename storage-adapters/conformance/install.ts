@@ -1,4 +1,4 @@
-import * as assert from 'uvu/assert';
+import assert from 'node:assert/strict';
 import type { Checkpoint, IndexBlock, LogRow, SnapshotManifest, StorageAdapter } from '../storage-adapter.ts';
 import {
   emptySlice,
@@ -57,18 +57,18 @@ async function install(adapter: StorageAdapter, partition: number, snapshot: Sna
 
 async function assertInstalled(adapter: StorageAdapter, partition: number, snapshot: Snapshot): Promise<void> {
   const { rows, manifest, checkpoint, blocks } = snapshot;
-  assert.equal(plainRows(await adapter.read(partition, 0, 1e9, unlimited)), plainRows(rows));
+  assert.deepEqual(plainRows(await adapter.read(partition, 0, 1e9, unlimited)), plainRows(rows));
   const retained = plainRows(await adapter.readRetained(partition, 0, unlimited));
-  assert.equal(retained, plainRows(rows.slice(0, manifest.retained.rows)));
+  assert.deepEqual(retained, plainRows(rows.slice(0, manifest.retained.rows)));
   const loaded = (await adapter.loadCheckpoint(partition, 'newest'))!;
-  assert.is(loaded.offset, checkpoint.offset);
-  assert.equal(new Uint8Array(loaded.header), checkpoint.header);
-  assert.equal(
+  assert.equal(loaded.offset, checkpoint.offset);
+  assert.deepEqual(new Uint8Array(loaded.header), checkpoint.header);
+  assert.deepEqual(
     loaded.parts.map(({ group, state }) => ({ group, state: new Uint8Array(state) })),
     checkpoint.parts,
   );
-  assert.is(await adapter.loadCheckpoint(partition, 'previous'), undefined);
-  assert.equal(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), blocks);
+  assert.equal(await adapter.loadCheckpoint(partition, 'previous'), undefined);
+  assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), blocks);
 }
 
 export function registerInstall(suite: Suite): void {
@@ -78,7 +78,7 @@ export function registerInstall(suite: Suite): void {
 }
 
 function registerWhole(suite: Suite): void {
-  suite.test('install: the snapshot takes the place of all that was there', async (adapter, partition) => {
+  suite.test('install: the snapshot replaces the whole partition', async (adapter, partition) => {
     await fillPartition(adapter, partition);
     const snapshot = sampleSnapshot(partition);
     await install(adapter, partition, snapshot);
@@ -90,13 +90,13 @@ function registerWhole(suite: Suite): void {
     const { floor, end, currentEpoch, epochs } = snapshot.manifest;
     await install(store.adapter, 1, snapshot);
     const again = await store.reopen();
-    assert.equal(store.state(1), { partition: 1, floor, end, currentEpoch, epochs });
+    assert.deepEqual(store.state(1), { partition: 1, floor, end, currentEpoch, epochs });
     await assertInstalled(again, 1, snapshot);
     await again.append([sampleBatch({ partition: 1, from: 230, leaderEpoch: 6 })]);
     await assertCode(again.truncate(1, 209), 'invalid');
   });
 
-  suite.test('install: what one store exports, another takes', async (adapter, partition) => {
+  suite.test('install: an exported snapshot can be installed', async (adapter, partition) => {
     const source = partition + 1_000_000;
     await adapter.append([sampleBatch({ partition: source, from: 0, count: 400, leaderEpoch: 2 })]);
     await adapter.completeCheckpoint(source, 400, Uint8Array.of(5));
@@ -114,8 +114,8 @@ function registerWhole(suite: Suite): void {
     const manifest = { floor: 400, end: 400, currentEpoch: 2, epochs, retained: retainedSummary(sent) };
     const checkpoint = (await adapter.loadCheckpoint(source, 'newest'))!;
     await adapter.finishInstall(partition, manifest, checkpoint, []);
-    assert.is(sent.length, 45);
-    assert.equal(
+    assert.equal(sent.length, 45);
+    assert.deepEqual(
       plainRows(await adapter.readRetained(partition, 0, unlimited)),
       plainRows(await adapter.readRetained(source, 0, unlimited)),
     );
@@ -128,7 +128,7 @@ function registerWhole(suite: Suite): void {
     await adapter.beginInstall(partition);
     await adapter.finishInstall(partition, manifest, { offset: 0, header: Uint8Array.of(1), parts: [] }, []);
     await adapter.append([sampleBatch({ partition, from: 0 })]);
-    assert.is((await adapter.read(partition, 0, 9, unlimited)).length, 1);
+    assert.equal((await adapter.read(partition, 0, 9, unlimited)).length, 1);
   });
 }
 
@@ -140,12 +140,12 @@ function registerUnfinished(suite: Suite): void {
       const { rows } = sampleSnapshot(partition);
       await adapter.beginInstall(partition);
       await adapter.installRows(partition, rows);
-      assert.equal(await adapter.read(partition, 0, 1e9, unlimited), []);
-      assert.equal(await adapter.readOffsets(partition, [0, 200], unlimited), []);
-      assert.equal(await adapter.readStreams(partition, 0, 1e9, 9), []);
-      assert.equal(await adapter.readRetained(partition, 0, unlimited), []);
-      assert.equal(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
-      assert.is(await adapter.loadCheckpoint(partition, 'newest'), undefined);
+      assert.deepEqual(await adapter.read(partition, 0, 1e9, unlimited), []);
+      assert.deepEqual(await adapter.readOffsets(partition, [0, 200], unlimited), []);
+      assert.deepEqual(await adapter.readStreams(partition, 0, 1e9, 9), []);
+      assert.deepEqual(await adapter.readRetained(partition, 0, unlimited), []);
+      assert.deepEqual(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
+      assert.equal(await adapter.loadCheckpoint(partition, 'newest'), undefined);
       await assertCode(adapter.append([sampleBatch({ partition, from: 0 })]), 'invalid');
       await assertCode(adapter.append([sampleBatch({ partition, from: 230, leaderEpoch: 9 })]), 'invalid');
       await assertCode(adapter.truncate(partition, 10), 'invalid');
@@ -160,24 +160,24 @@ function registerUnfinished(suite: Suite): void {
     await store.adapter.beginInstall(1);
     await store.adapter.installRows(1, sampleSnapshot(1).rows);
     const again = await store.reopen();
-    assert.equal(store.state(1), { partition: 1, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
+    assert.deepEqual(store.state(1), { partition: 1, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
     await again.truncate(1, 0);
-    assert.equal(await again.readState(1), store.state(1));
-    assert.equal(await again.read(1, 0, 1e9, unlimited), []);
+    assert.deepEqual(await again.readState(1), store.state(1));
+    assert.deepEqual(await again.read(1, 0, 1e9, unlimited), []);
     await again.append([sampleBatch({ partition: 1, from: 0, count: 3 })]);
     await store.reopen();
-    assert.is(store.state(1).end, 3);
-    assert.is(await store.adapter.loadCheckpoint(1, 'newest'), undefined);
+    assert.equal(store.state(1).end, 3);
+    assert.equal(await store.adapter.loadCheckpoint(1, 'newest'), undefined);
   });
 
-  suite.test('install: truncating to nothing gives it up', async (adapter, partition) => {
+  suite.test('install: truncating to 0 cancels the installation', async (adapter, partition) => {
     await fillPartition(adapter, partition);
     await adapter.beginInstall(partition);
     await adapter.installRows(partition, sampleSnapshot(partition).rows);
     await adapter.truncate(partition, 0);
-    assert.equal(await adapter.readState(partition), { partition, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
+    assert.deepEqual(await adapter.readState(partition), { partition, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
     await adapter.append([sampleBatch({ partition, from: 0, count: 2 })]);
-    assert.is((await adapter.read(partition, 0, 1e9, unlimited)).length, 2);
+    assert.equal((await adapter.read(partition, 0, 1e9, unlimited)).length, 2);
   });
 
   suite.test('install: beginning again starts from nothing', async (adapter, partition) => {
@@ -188,7 +188,7 @@ function registerUnfinished(suite: Suite): void {
     await assertInstalled(adapter, partition, snapshot);
   });
 
-  suite.test('install: without a beginning, rows and an end are invalid', async (adapter, partition) => {
+  suite.test('install: installRows and finishInstall are invalid before beginInstall', async (adapter, partition) => {
     const { rows, manifest, checkpoint } = sampleSnapshot(partition);
     await assertCode(adapter.installRows(partition, rows), 'invalid');
     await assertCode(adapter.finishInstall(partition, manifest, checkpoint, []), 'invalid');
@@ -213,7 +213,7 @@ function registerMismatch(suite: Suite): void {
         await adapter.beginInstall(partition);
         await adapter.installRows(partition, sent);
         await assertCode(adapter.finishInstall(partition, manifest, checkpoint, blocks), 'invalid');
-        assert.equal(await adapter.read(partition, 0, 1e9, unlimited), []);
+        assert.deepEqual(await adapter.read(partition, 0, 1e9, unlimited), []);
       }
       await install(adapter, partition, snapshot);
       await assertInstalled(adapter, partition, snapshot);

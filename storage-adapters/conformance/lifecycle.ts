@@ -1,10 +1,10 @@
+import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import * as assert from 'uvu/assert';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { emptySlice, plainRows, retainedSummary, sampleBatch, sampleRows, unlimited } from './sample-rows.ts';
 import { assertCode, type Suite } from './suite.ts';
 
-/** Every operation with arguments that are right on an empty partition 1, or refused for what is in the store only. */
+/** One call of each operation, with well-formed arguments for an empty partition 1. */
 const operations: Readonly<Record<string, (adapter: StorageAdapter) => Promise<unknown>>> = {
   renewStorageId: (adapter) => adapter.renewStorageId(),
   forgetOlderBoots: (adapter) => adapter.forgetOlderBoots(),
@@ -44,7 +44,7 @@ function registerClosed(suite: Suite): void {
     await store.adapter.close();
     for (const [name, operation] of Object.entries(operations)) {
       await assertCode(operation(store.adapter), 'closed').catch((error: Error) =>
-        assert.unreachable(`${name}: ${error.message}`),
+        assert.fail(`${name}: ${error.message}`),
       );
     }
   });
@@ -64,7 +64,7 @@ function registerClosed(suite: Suite): void {
     await store.adapter.close();
     await Promise.all([...appended, read]);
     await store.reopen();
-    assert.is(store.state(1).end, 5);
+    assert.equal(store.state(1).end, 5);
   });
 
   suite.testStore('closed: an operation of many slices is finished by it too', async (store) => {
@@ -87,36 +87,36 @@ function registerReopened(suite: Suite): void {
   suite.testStore('reopened: every operation works as before', async (store) => {
     const before = await outcomes(store.adapter);
     assert.ok(Object.values(before).includes('resolved'));
-    assert.equal(await outcomes(await store.reopen()), before);
+    assert.deepEqual(await outcomes(await store.reopen()), before);
   });
 
   suite.testStore('reopened: the identity stays, the boot sequence rises by one', async (store) => {
     const { storageId, bootSequence } = store.identity;
     assert.ok(storageId.length > 0);
-    assert.is(bootSequence, 1);
+    assert.equal(bootSequence, 1);
     await store.reopen();
     await store.reopen();
-    assert.is(store.identity.storageId, storageId);
-    assert.is(store.identity.bootSequence, 3);
-    assert.equal(store.identity.partitions, []);
+    assert.equal(store.identity.storageId, storageId);
+    assert.equal(store.identity.bootSequence, 3);
+    assert.deepEqual(store.identity.partitions, []);
   });
 
   suite.testStore('reopened: partitions are reported ascending, with all that was resolved before', async (store) => {
     await store.adapter.append([30, 4, 12].map((partition) => sampleBatch({ partition, from: 0, count: partition })));
     await store.reopen();
-    assert.equal(
+    assert.deepEqual(
       store.identity.partitions.map(({ partition, end }) => [partition, end]),
       [4, 12, 30].map((partition) => [partition, partition]),
     );
     const rows = plainRows(await store.adapter.read(12, 0, 99, unlimited));
-    assert.equal(rows, sampleRows({ partition: 12, from: 0, count: 12 }));
+    assert.deepEqual(rows, sampleRows({ partition: 12, from: 0, count: 12 }));
   });
 
   suite.testStore('reopened: the same adapter may be opened again after close, not while open', async (store) => {
     await assertCode(store.adapter.open(), 'invalid');
     await store.adapter.append([sampleBatch({ partition: 1, from: 0 })]);
     await store.adapter.close();
-    assert.is((await store.adapter.open()).partitions[0]?.end, 1);
+    assert.equal((await store.adapter.open()).partitions[0]?.end, 1);
   });
 }
 
@@ -129,65 +129,65 @@ function registerIdentity(suite: Suite): void {
     assert.ok(renewed.length > 0 && renewed !== storageId);
     await store.adapter.append([sampleBatch({ partition: 1, from: 5, leaderEpoch: 3 })]);
     await store.reopen();
-    assert.is(store.identity.storageId, renewed);
-    assert.is(store.identity.bootSequence, 2);
+    assert.equal(store.identity.storageId, renewed);
+    assert.equal(store.identity.bootSequence, 2);
     const epochs = [{ leaderEpoch: 3, startOffset: 0 }];
-    assert.equal(store.identity.partitions, [{ partition: 1, floor: 0, end: 6, currentEpoch: 3, epochs }]);
-    assert.is((await store.adapter.read(1, 0, 9, unlimited)).length, 6);
+    assert.deepEqual(store.identity.partitions, [{ partition: 1, floor: 0, end: 6, currentEpoch: 3, epochs }]);
+    assert.equal((await store.adapter.read(1, 0, 9, unlimited)).length, 6);
   });
 
   suite.testStore('identity: every renewal gives another id, the last one is kept', async (store) => {
     const ids = [store.identity.storageId];
     for (let i = 0; i < 3; i++) ids.push(await store.adapter.renewStorageId());
-    assert.is(new Set(ids).size, 4);
+    assert.equal(new Set(ids).size, 4);
     await store.reopen();
-    assert.is(store.identity.storageId, ids.at(-1));
+    assert.equal(store.identity.storageId, ids.at(-1));
   });
 }
 
 function registerBoots(suite: Suite): void {
   suite.testStore('boots: each process that opens the store adds a name of its own', async (store) => {
     const { boots } = store.identity;
-    assert.is(boots.length, 1);
+    assert.equal(boots.length, 1);
     assert.ok(boots[0]!.length > 0);
     await store.reopen();
-    assert.equal(store.identity.boots.slice(0, -1), boots);
+    assert.deepEqual(store.identity.boots.slice(0, -1), boots);
     const [, second] = store.identity.boots;
     await store.reopen();
-    assert.equal(store.identity.boots.slice(0, -1), [...boots, second]);
-    assert.is(new Set(store.identity.boots).size, 3);
+    assert.deepEqual(store.identity.boots.slice(0, -1), [...boots, second]);
+    assert.equal(new Set(store.identity.boots).size, 3);
   });
 
-  suite.testStore('boots: a process that never registered leaves them all to the next', async (store) => {
+  suite.testStore('boots: all names stay until forgetOlderBoots is called', async (store) => {
     await store.reopen();
     await store.adapter.append([sampleBatch({ partition: 1, from: 0 })]);
     await store.adapter.renewStorageId();
     const { boots } = store.identity;
     await store.reopen();
-    assert.equal(store.identity.boots.slice(0, -1), boots);
+    assert.deepEqual(store.identity.boots.slice(0, -1), boots);
   });
 
-  suite.testStore('boots: those before this process are forgotten for good, and the rest stays', async (store) => {
+  suite.testStore('boots: forgetOlderBoots durably removes earlier names and nothing else', async (store) => {
     await store.reopen();
     await store.reopen();
     const { storageId, boots } = store.identity;
     await store.adapter.append([sampleBatch({ partition: 1, from: 0, count: 5 })]);
     await store.adapter.forgetOlderBoots();
     await store.reopen();
-    assert.equal(store.identity.boots.slice(0, -1), boots.slice(-1));
-    assert.is(store.identity.storageId, storageId);
-    assert.is(store.identity.bootSequence, 4);
-    assert.is(store.state(1).end, 5);
+    assert.deepEqual(store.identity.boots.slice(0, -1), boots.slice(-1));
+    assert.equal(store.identity.storageId, storageId);
+    assert.equal(store.identity.bootSequence, 4);
+    assert.equal(store.state(1).end, 5);
   });
 
-  suite.testStore('boots: to forget again changes nothing, nor does it where there is nobody else', async (store) => {
+  suite.testStore('boots: forgetOlderBoots is idempotent', async (store) => {
     const [mine] = store.identity.boots;
     await store.adapter.forgetOlderBoots();
     await store.adapter.forgetOlderBoots();
     await store.adapter.append([sampleBatch({ partition: 1, from: 0 })]);
     await store.reopen();
-    assert.is(store.identity.boots[0], mine);
-    assert.is(store.identity.boots.length, 2);
+    assert.equal(store.identity.boots[0], mine);
+    assert.equal(store.identity.boots.length, 2);
   });
 }
 
@@ -206,7 +206,7 @@ function registerConcurrent(suite: Suite): void {
         const before = resolved;
         const rows = await adapter.read(partition, 0, 1e9, unlimited);
         assert.ok(rows.length >= before, `${rows.length} rows, ${before} were resolved`);
-        assert.is(rows.length % 25, 0, 'a batch is there whole or not at all');
+        assert.equal(rows.length % 25, 0, 'a batch is there whole or not at all');
         assert.ok(rows.every(({ offset }, i) => offset === i));
         await turn(); // A store that reads from memory would leave the appends no time for their disk.
       }
@@ -223,11 +223,11 @@ function registerConcurrent(suite: Suite): void {
       adapter.completeCheckpoint(partition, 9, new Uint8Array(1)),
       adapter.append([sampleBatch({ partition, from: 8 })]),
     ]);
-    assert.equal(
+    assert.deepEqual(
       outcomes.map(({ status }) => status),
       ['fulfilled', 'rejected', 'fulfilled', 'fulfilled', 'rejected', 'fulfilled'],
     );
-    assert.is((await adapter.read(partition, 0, 99, unlimited)).length, 9);
+    assert.equal((await adapter.read(partition, 0, 99, unlimited)).length, 9);
   });
 
   suite.test('concurrent: a whole installation beside appends to another partition', async (adapter, partition) => {
@@ -237,13 +237,13 @@ function registerConcurrent(suite: Suite): void {
       adapter.beginInstall(partition),
       ...Array.from({ length: 30 }, (_, i) => adapter.append([sampleBatch({ partition: other, from: i })])),
     ]);
-    assert.is((await adapter.read(other, 0, 99, unlimited)).length, 30);
+    assert.equal((await adapter.read(other, 0, 99, unlimited)).length, 30);
     await adapter.finishInstall(partition, emptyManifest, emptyCheckpoint, []);
-    assert.equal(await adapter.read(partition, 0, 1e9, unlimited), []);
+    assert.deepEqual(await adapter.read(partition, 0, 1e9, unlimited), []);
   });
 }
 
-/** What becomes of each operation on an empty partition. */
+/** Runs each operation on an empty partition and returns the outcomes. */
 async function outcomes(adapter: StorageAdapter): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
   for (const [name, operation] of Object.entries(operations)) {

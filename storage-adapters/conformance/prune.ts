@@ -1,4 +1,4 @@
-import * as assert from 'uvu/assert';
+import assert from 'node:assert/strict';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { emptySlice, plainBlocks, plainRows, sampleBatch, sampleBlock, sampleRows, unlimited } from './sample-rows.ts';
 import { assertCode, type Suite } from './suite.ts';
@@ -29,12 +29,12 @@ function registerRows(suite: Suite): void {
     const kept = sampleRows({ partition, from: 0, count: 1_000 }).filter(
       ({ offset }) => offset >= 900 || offset % 10 === 3,
     );
-    assert.equal(plainRows(await adapter.read(partition, 0, 1e9, unlimited)), kept);
-    assert.equal(
+    assert.deepEqual(plainRows(await adapter.read(partition, 0, 1e9, unlimited)), kept);
+    assert.deepEqual(
       (await adapter.readStreams(partition, 0, 1e9, 5_000)).map(({ offset }) => offset),
       kept.map(({ offset }) => offset),
     );
-    assert.equal(
+    assert.deepEqual(
       (await adapter.readOffsets(partition, [2, 3, 4, 13, 899, 900], unlimited)).map(({ offset }) => offset),
       [3, 13, 900],
     );
@@ -47,20 +47,20 @@ function registerRows(suite: Suite): void {
       await adapter.prune(partition, { ...emptySlice, rows: [50, 10, 30, 10], floor: 200 });
       await adapter.prune(partition, { ...emptySlice, rows: [10, 11, 50, 51] });
       await adapter.prune(partition, { ...emptySlice, rows: upTo(200).filter((offset) => offset !== 77) });
-      assert.equal(await offsets(adapter, partition), [77, ...upTo(300).slice(200)]);
+      assert.deepEqual(await offsets(adapter, partition), [77, ...upTo(300).slice(200)]);
       await adapter.prune(partition, { ...emptySlice, rows: [77] });
       await adapter.prune(partition, { ...emptySlice, rows: [77] });
-      assert.equal(await offsets(adapter, partition), upTo(300).slice(200));
+      assert.deepEqual(await offsets(adapter, partition), upTo(300).slice(200));
     },
   );
 
   suite.test('prune: the log goes on from its end, even when no row is left', async (adapter, partition) => {
     await prepare(adapter, partition, 30);
     await adapter.prune(partition, { ...emptySlice, rows: upTo(30), floor: 30 });
-    assert.equal(await offsets(adapter, partition), []);
+    assert.deepEqual(await offsets(adapter, partition), []);
     await assertCode(adapter.append([sampleBatch({ partition, from: 0 })]), 'invalid');
     await adapter.append([sampleBatch({ partition, from: 30 })]);
-    assert.equal(await offsets(adapter, partition), [30]);
+    assert.deepEqual(await offsets(adapter, partition), [30]);
   });
 
   suite.testStore('prune: floor and end survive a restart, with and without rows', async (store) => {
@@ -69,23 +69,23 @@ function registerRows(suite: Suite): void {
     await store.adapter.prune(1, { ...emptySlice, rows: upTo(30), floor: 30 });
     await store.adapter.prune(2, { ...emptySlice, rows: upTo(10), floor: 20 });
     await store.reopen();
-    assert.equal([store.state(1).floor, store.state(1).end], [30, 30]);
-    assert.equal([store.state(2).floor, store.state(2).end], [20, 30]);
-    assert.equal(await offsets(store.adapter, 2), upTo(30).slice(10));
+    assert.deepEqual([store.state(1).floor, store.state(1).end], [30, 30]);
+    assert.deepEqual([store.state(2).floor, store.state(2).end], [20, 30]);
+    assert.deepEqual(await offsets(store.adapter, 2), upTo(30).slice(10));
   });
 }
 
 function registerFloor(suite: Suite): void {
   suite.test('prune: retained rows are those below the floor, bounded', async (adapter, partition) => {
     await prepare(adapter, partition, 100);
-    assert.equal(await adapter.readRetained(partition, 0, unlimited), []);
+    assert.deepEqual(await adapter.readRetained(partition, 0, unlimited), []);
     await adapter.prune(partition, { ...emptySlice, rows: upTo(50).filter((offset) => offset % 5 > 0), floor: 50 });
     const retained = async (from: number, rows: number) =>
       (await adapter.readRetained(partition, from, { rows, bytes: 1e9 })).map(({ offset }) => offset);
-    assert.equal(await retained(0, 99), [0, 5, 10, 15, 20, 25, 30, 35, 40, 45]);
-    assert.equal(await retained(11, 2), [15, 20]);
-    assert.equal(await retained(46, 9), []);
-    assert.equal(await retained(99, 9), []);
+    assert.deepEqual(await retained(0, 99), [0, 5, 10, 15, 20, 25, 30, 35, 40, 45]);
+    assert.deepEqual(await retained(11, 2), [15, 20]);
+    assert.deepEqual(await retained(46, 9), []);
+    assert.deepEqual(await retained(99, 9), []);
   });
 
   suite.test(
@@ -102,7 +102,7 @@ function registerFloor(suite: Suite): void {
         { rows: [1.5], floor: 20 },
       ];
       for (const slice of bad) await assertCode(adapter.prune(partition, { ...emptySlice, ...slice }), 'invalid');
-      assert.equal(await offsets(adapter, partition), upTo(100));
+      assert.deepEqual(await offsets(adapter, partition), upTo(100));
       await adapter.prune(partition, { ...emptySlice, rows: [5], floor: 20 });
       await assertCode(adapter.prune(partition, { ...emptySlice, floor: 19 }), 'invalid');
     },
@@ -124,10 +124,10 @@ function registerBlocks(suite: Suite): void {
       ],
       blocksRewritten: [{ group: 1, lane: 0, firstOffset: 10, block }],
     });
-    assert.equal(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [block, blocks[2]!]);
-    assert.equal(plainBlocks(await adapter.readBlocks(partition, 2, 0, 0, 9)), [blocks[3]!]);
+    assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [block, blocks[2]!]);
+    assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 2, 0, 0, 9)), [blocks[3]!]);
     await adapter.completeCheckpoint(partition, 60, new Uint8Array(1));
-    assert.equal(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [block, blocks[2]!]);
+    assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), [block, blocks[2]!]);
   });
 
   suite.test(
@@ -141,7 +141,7 @@ function registerBlocks(suite: Suite): void {
         blocksRewritten: [{ group: 1, lane: 0, firstOffset: 0, block: sampleBlock(1, 5, 9) }],
       };
       await assertCode(adapter.prune(partition, slice), 'invalid');
-      assert.equal(await offsets(adapter, partition), upTo(30));
+      assert.deepEqual(await offsets(adapter, partition), upTo(30));
       await assertCode(adapter.prune(partition, { ...emptySlice, rows: [1] }), 'invalid');
     },
   );

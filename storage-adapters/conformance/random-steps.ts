@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { AppendBatch, Checkpoint, IndexBlock, LogRow, StorageAdapter } from '../storage-adapter.ts';
 import { emptySlice, retainedSummary, sampleBlock, sampleBytes, sampleRows, unlimited } from './sample-rows.ts';
 
-/** What a step needs to know to make a call that mostly fits, now and then by one too few or too many. */
+/** The tracked state of a partition. Steps use it to make calls that are mostly valid and sometimes off by one. */
 interface Known {
   end: number;
   floor: number;
@@ -10,14 +10,14 @@ interface Known {
   leaderEpoch: number;
 }
 
-/** A call that can be made to any adapter, and what is known when it has succeeded. */
+/** A call for any adapter, and the update of the tracked state after its success. */
 export interface Step {
   readonly text: string;
   call(adapter: StorageAdapter): Promise<unknown>;
   succeeded?(): void;
 }
 
-/** Numbers that a step is made of. */
+/** The random numbers from which one step is built. */
 interface Seed {
   readonly kind: keyof typeof stepKinds;
   readonly partition: number;
@@ -200,7 +200,7 @@ function largeEntry(partition: number, offset: number): Pick<LogRow, 'bytes' | '
   return { bytes: row!.bytes, crc: row!.crc };
 }
 
-/** Blocks of two groups that lie side by side, as an owner would write them. */
+/** Builds adjacent index blocks for two groups, as the broker would write them. */
 function blocksFor(known: Known, offset: number, seed: number): IndexBlock[] {
   if (offset <= known.checkpoint + 2) return [];
   return [
@@ -221,7 +221,7 @@ function plainCheckpoint(checkpoint: Checkpoint | undefined) {
   return { ...checkpoint, header: hex(checkpoint.header), parts };
 }
 
-/** All that can be read of a partition. */
+/** Reads everything that a partition holds. */
 export async function contentsOf(adapter: StorageAdapter, partition: number) {
   return {
     state: await adapter.readState(partition),

@@ -1,16 +1,16 @@
+import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import * as assert from 'uvu/assert';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { fillPartition, sampleBatch, sampleRows, unlimited } from './sample-rows.ts';
 import type { Suite } from './suite.ts';
 
 async function assertEmpty(adapter: StorageAdapter, partition: number, currentEpoch: number): Promise<void> {
-  assert.equal(await adapter.readState(partition), { partition, floor: 0, end: 0, currentEpoch, epochs: [] });
-  assert.equal(await adapter.read(partition, 0, 1e9, unlimited), []);
-  assert.equal(await adapter.readRetained(partition, 0, unlimited), []);
-  assert.equal(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
-  assert.is(await adapter.loadCheckpoint(partition, 'newest'), undefined);
-  assert.is(await adapter.loadCheckpoint(partition, 'previous'), undefined);
+  assert.deepEqual(await adapter.readState(partition), { partition, floor: 0, end: 0, currentEpoch, epochs: [] });
+  assert.deepEqual(await adapter.read(partition, 0, 1e9, unlimited), []);
+  assert.deepEqual(await adapter.readRetained(partition, 0, unlimited), []);
+  assert.deepEqual(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
+  assert.equal(await adapter.loadCheckpoint(partition, 'newest'), undefined);
+  assert.equal(await adapter.loadCheckpoint(partition, 'previous'), undefined);
 }
 
 export function registerRemove(suite: Suite): void {
@@ -27,8 +27,8 @@ function registerRemoval(suite: Suite): void {
       await assertEmpty(adapter, partition, 2);
       await adapter.append([sampleBatch({ partition, from: 0, count: 10, leaderEpoch: 3 })]);
       await adapter.completeCheckpoint(partition, 10, Uint8Array.of(1));
-      assert.equal((await adapter.loadCheckpoint(partition, 'newest'))?.parts, []);
-      assert.is((await adapter.read(partition, 0, 99, unlimited)).length, 10);
+      assert.deepEqual((await adapter.loadCheckpoint(partition, 'newest'))?.parts, []);
+      assert.equal((await adapter.read(partition, 0, 99, unlimited)).length, 10);
     },
   );
 
@@ -37,18 +37,18 @@ function registerRemoval(suite: Suite): void {
     await store.adapter.removePartition(1);
     const neighbour = await store.adapter.readState(2);
     const again = await store.reopen();
-    assert.equal(store.identity.partitions, [
+    assert.deepEqual(store.identity.partitions, [
       { partition: 1, floor: 0, end: 0, currentEpoch: 2, epochs: [] },
       neighbour,
     ]);
     await assertEmpty(again, 1, 2);
-    assert.is((await again.loadCheckpoint(2, 'newest'))?.parts.length, 300);
-    assert.is((await again.read(2, 0, 1e9, unlimited)).length, 4_997);
+    assert.equal((await again.loadCheckpoint(2, 'newest'))?.parts.length, 300);
+    assert.equal((await again.read(2, 0, 1e9, unlimited)).length, 4_997);
   });
 
   suite.test('remove: again, or where nothing is held, it does nothing', async (adapter, partition) => {
     await adapter.removePartition(partition);
-    assert.is(await adapter.readState(partition), undefined);
+    assert.equal(await adapter.readState(partition), undefined);
     await fillPartition(adapter, partition);
     await Promise.all([adapter.removePartition(partition), adapter.removePartition(partition)]);
     await adapter.removePartition(partition);
@@ -56,7 +56,7 @@ function registerRemoval(suite: Suite): void {
   });
 }
 
-/** What else happens to the partition. */
+/** Tests removal together with installations and reads. */
 function registerAround(suite: Suite): void {
   suite.test('remove: a snapshot that is being installed is given up', async (adapter, partition) => {
     await fillPartition(adapter, partition);
@@ -75,7 +75,7 @@ function registerAround(suite: Suite): void {
     const retained = { rows: 0, bytes: 0, checksum: 0 };
     const manifest = { floor: 0, end: 3, currentEpoch: 1, epochs: [{ leaderEpoch: 1, startOffset: 0 }], retained };
     await adapter.finishInstall(partition, manifest, { offset: 3, header: Uint8Array.of(1), parts: [] }, []);
-    assert.equal(await adapter.readState(partition), {
+    assert.deepEqual(await adapter.readState(partition), {
       partition,
       floor: 0,
       end: 3,

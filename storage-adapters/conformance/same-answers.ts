@@ -9,7 +9,7 @@ import { OpenStore, type RegisterTest, type StoreKind } from './suite.ts';
 const partitionsOfRun = 3;
 
 interface Options {
-  /** Sequences of operations. */
+  /** Number of random sequences of operations. */
   readonly runs: number;
   readonly test?: RegisterTest;
 }
@@ -20,7 +20,7 @@ const outcome = (call: Promise<unknown>) =>
     (error: { code: string; message: string }) => ({ code: error.code, message: error.message }),
   );
 
-/** Names are random: the place of each among all that were ever seen says the same of either store. */
+/** Replaces the random boot names by their order of appearance, so that two stores can be compared. */
 function placesOf(seen: string[], { boots }: StorageIdentity): number[] {
   return boots.map((name) => (seen.includes(name) ? seen.indexOf(name) : seen.push(name) - 1));
 }
@@ -31,7 +31,7 @@ async function assertSameContents(one: StorageAdapter, other: StorageAdapter, ba
   }
 }
 
-/** Compares the store with the reference, the memory adapter, by what random sequences of operations make of both. */
+/** Runs random sequences of operations on the store and on the memory adapter, and compares the results. */
 export function registerSameAnswers(kind: StoreKind, { runs, test = uvuTest }: Options): void {
   test(`${kind.name}: any sequence of operations gives the same answers, errors and contents as the reference`, () =>
     kind.open(async (data) => {
@@ -70,7 +70,7 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
     await assertSameContents(reference.adapter, store.adapter, base);
   });
   await fc.assert(property, { numRuns: runs });
-  // The property is worth something only as long as calls of every kind are accepted.
+  // The comparison proves little unless every kind of call succeeds often.
   for (const kind of ['append', 'truncate', 'checkpoint', 'prune', 'install', 'remove']) {
     assert.ok((accepted.get(kind) ?? 0) >= runs / 6, `${kind}: ${accepted.get(kind)}`);
   }

@@ -9,7 +9,7 @@ import type {
   StorageAdapter,
 } from '../storage-adapter.ts';
 
-/** Bytes that tell partition and offset, so that a row in the wrong place shows. */
+/** Returns bytes that depend on partition and offset, so that a misplaced row is noticed. */
 export function sampleBytes(partition: number, offset: number, size = 24): Uint8Array {
   const bytes = new Uint8Array(size);
   let value = partition * 7919 + offset * 31 + 17;
@@ -60,7 +60,7 @@ export function sampleRows(batch: SampleBatch): LogRow[] {
   }));
 }
 
-/** Buffers and plain arrays alike, for comparison. */
+/** Converts Buffers to plain Uint8Arrays, so that rows can be compared. */
 export function plainRows(rows: readonly LogRow[]): LogRow[] {
   return rows.map((row) => ({ ...row, bytes: new Uint8Array(row.bytes) }));
 }
@@ -84,7 +84,7 @@ export function retainedSummary(rows: readonly LogRow[]): SnapshotManifest['reta
   };
 }
 
-/** A log with everything in it a partition can hold: retained rows, two checkpoints and the slices of a third, index blocks. */
+/** Fills a partition with retained rows, index blocks, two checkpoints and the slices of a third. */
 export async function fillPartition(adapter: StorageAdapter, partition: number): Promise<void> {
   await adapter.append([sampleBatch({ partition, from: 0, count: 5_000, leaderEpoch: 2, size: 200 })]);
   for (const checkpoint of [3, 4_000]) {

@@ -1,9 +1,9 @@
-import * as assert from 'uvu/assert';
+import assert from 'node:assert/strict';
 import { emptySlice, sampleBatch } from './sample-rows.ts';
 import { assertCode, type Suite } from './suite.ts';
 
 export function registerState(suite: Suite): void {
-  suite.testStore('state: it is what the next open reports, whatever happened', async (store) => {
+  suite.testStore('state: readState agrees with the next open', async (store) => {
     const { adapter } = store;
     const states = () => Promise.all([1, 2, 3, 4].map((partition) => adapter.readState(partition)));
     await adapter.append([
@@ -17,24 +17,24 @@ export function registerState(suite: Suite): void {
     await adapter.truncate(1, 20);
     await adapter.beginInstall(2);
     const before = await states();
-    assert.equal(before, [
+    assert.deepEqual(before, [
       { partition: 1, floor: 10, end: 20, currentEpoch: 5, epochs: [{ leaderEpoch: 2, startOffset: 0 }] },
       { partition: 2, floor: 0, end: 0, currentEpoch: 1, epochs: [] },
       { partition: 3, floor: 0, end: 0, currentEpoch: 7, epochs: [] },
       undefined,
     ]);
     await store.reopen();
-    assert.equal(store.identity.partitions, before.slice(0, 3));
+    assert.deepEqual(store.identity.partitions, before.slice(0, 3));
   });
 
   suite.test('state: it follows each append, also where every row is pruned', async (adapter, partition) => {
     for (const end of [1, 2, 3]) {
       await adapter.append([sampleBatch({ partition, from: end - 1 })]);
-      assert.is((await adapter.readState(partition))?.end, end);
+      assert.equal((await adapter.readState(partition))?.end, end);
     }
     await adapter.completeCheckpoint(partition, 3, new Uint8Array(1));
     await adapter.prune(partition, { ...emptySlice, rows: [0, 1, 2], floor: 3 });
-    assert.equal(await adapter.readState(partition), {
+    assert.deepEqual(await adapter.readState(partition), {
       partition,
       floor: 3,
       end: 3,
@@ -47,4 +47,19 @@ export function registerState(suite: Suite): void {
     await assertCode(adapter.readState(-1), 'invalid');
     await assertCode(adapter.removePartition(0.5), 'invalid');
   });
+}
+
+export function registerStats(suite: Suite): void {
+  suite.testStore(
+    'stats: the size grows with the data, and the durability settings are reported',
+    async ({ adapter }) => {
+      const before = await adapter.stats();
+      await adapter.append([sampleBatch({ partition: 1, from: 0, count: 100, size: 10_000 })]);
+      const after = await adapter.stats();
+      const growth = adapter.supports.exactBytes ? 900_000 : 0;
+      assert.ok(before.bytes >= 0 && after.bytes >= before.bytes + growth, `${before.bytes} → ${after.bytes}`);
+      assert.ok(Object.keys(after.durability).length > 0);
+      if (adapter.supports.freeBytes) assert.ok((after.freeBytes ?? 0) > 0);
+    },
+  );
 }

@@ -1,5 +1,4 @@
-import { test as uvuTest } from 'uvu';
-import * as assert from 'uvu/assert';
+import assert from 'node:assert/strict';
 import {
   type PartitionState,
   type StorageAdapter,
@@ -8,26 +7,35 @@ import {
   type StorageIdentity,
 } from '../storage-adapter.ts';
 
-/** A kind of store to be proved. */
+/** The kind of store under test. */
 export interface StoreKind {
   readonly name: string;
-  /** Runs `body` with a store of its own, not open yet, and cleans up. */
+  /** Runs `body` with a new, unopened store, then deletes the store. */
   open(body: (data: StoreData) => Promise<void>): Promise<void>;
-  /** A store that reads all it has when it opens need not open with damage. Default: when it is read, and the rest can be. */
-  readonly findsDamage?: 'at the start';
+  /**
+   * When the store detects damage. Default: when the damaged row is read, and other rows stay readable. `at the start`:
+   * `open` fails. `untested` leaves out the damage tests.
+   */
+  readonly findsDamage?: 'at the start' | 'untested';
 }
 
-/** uvu's `test`, or what counts a test as skipped. */
+/** Registers one test with a test runner. */
 export type RegisterTest = (name: string, body: () => Promise<void>) => void;
 
-/** Where a store's data is: an adapter for it can be made again and again. */
+export interface TestRunner {
+  readonly test: RegisterTest;
+  /** Registers a function that runs after all tests. */
+  readonly after: (cleanUp: () => Promise<void>) => void;
+}
+
+/** Creates any number of adapters for the same stored data. */
 export interface AdapterSource {
   createAdapter(): StorageAdapter;
 }
 
 export interface StoreData extends AdapterSource {
-  /** Changes a bit wherever the closed store keeps exactly these bytes; resolves to the number of places. */
-  flipBit(bytes: Uint8Array): Promise<number>;
+  /** Flips one bit wherever the closed store holds exactly these bytes. Returns the number of places. */
+  flipBit?(bytes: Uint8Array): Promise<number>;
 }
 
 /** An open store that can be closed and opened again, by another adapter on the same data. */
@@ -47,7 +55,7 @@ export class OpenStore {
     return new OpenStore(data, adapter, await adapter.open());
   }
 
-  /** `meanwhile` runs while it is closed. */
+  /** Closes the store, runs `meanwhile`, and opens the store with a new adapter. */
   async reopen(meanwhile?: () => Promise<void>): Promise<StorageAdapter> {
     await this.adapter.close();
     await meanwhile?.();
@@ -56,7 +64,7 @@ export class OpenStore {
     return this.adapter;
   }
 
-  /** As the last open reported it; an empty one when it was not reported. */
+  /** The partition's state as the last `open` reported it, or an empty state. */
   state(partition: number): PartitionState {
     const found = this.identity.partitions.find((state) => state.partition === partition);
     return found ?? { partition, floor: 0, end: 0, currentEpoch: 0, epochs: [] };
@@ -64,8 +72,8 @@ export class OpenStore {
 }
 
 /**
- * Registers tests by operation. Most tests share one open store and keep apart by partition, because opening a store takes
- * longer than the test; those that close or reopen have one of their own.
+ * Registers store tests. Most tests share one open store and use separate partitions, because opening a store takes
+ * longer than a test.
  */
 export class Suite {
   readonly kind: StoreKind;
@@ -75,13 +83,13 @@ export class Suite {
   #finished: Promise<void> | undefined;
   #lastPartition = 0;
 
-  constructor(kind: StoreKind, test: RegisterTest) {
+  constructor(kind: StoreKind, { test, after }: TestRunner) {
     this.kind = kind;
     this.#test = test;
-    uvuTest.after(() => this.#close());
+    after(() => this.#close());
   }
 
-  /** `body` gets an open store and a partition that nobody has touched. */
+  /** Registers a test that gets the shared store and an unused partition. */
   test(sentence: string, body: (adapter: StorageAdapter, partition: number) => Promise<void>): void {
     this.#test(`${this.kind.name}: ${sentence}`, async () => {
       this.#shared ??= this.#openShared();
@@ -91,22 +99,8 @@ export class Suite {
     });
   }
 
-  /** `body` gets an open store of its own, which is closed afterwards. */
-  testStore(sentence: string, body: (store: OpenStore) => Promise<void>): void {
-    this.#test(`${this.kind.name}: ${sentence}`, () =>
-      this.kind.open(async (data) => {
-        const store = await OpenStore.on(data);
-        try {
-          await body(store);
-        } finally {
-          await store.adapter.close();
-        }
-      }),
-    );
-  }
-
-  /** As `testStore`, with a way to damage what is stored: the store is closed, a bit of these bytes flipped, and opened again. */
-  testDamage(
+  /** Registers a test that gets its own store. `damage` closes the store, flips a bit of these bytes and reopens it. */
+  testStore(
     sentence: string,
     body: (store: OpenStore, damage: (bytes: Uint8Array) => Promise<StorageAdapter>) => Promise<void>,
   ): void {
@@ -114,6 +108,7 @@ export class Suite {
       this.kind.open(async (data) => {
         const store = await OpenStore.on(data);
         const flip = async (bytes: Uint8Array) => {
+          assert.ok(data.flipBit, "pass flipBit next to createAdapter, or set findsDamage: 'untested'");
           assert.ok((await data.flipBit(bytes)) > 0, 'the bytes are in the store');
         };
         try {
@@ -150,6 +145,6 @@ export async function assertCode(call: Promise<unknown>, code: StorageErrorCode)
     () => 'no error',
     (error: unknown) => error,
   );
-  assert.instance(outcome, StorageError, `expected ${code}, got ${String(outcome)}`);
-  assert.is((outcome as StorageError).code, code, String(outcome));
+  assert.ok(outcome instanceof StorageError, `expected ${code}, got ${String(outcome)}`);
+  assert.equal((outcome as StorageError).code, code, String(outcome));
 }

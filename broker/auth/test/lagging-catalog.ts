@@ -1,13 +1,13 @@
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import type { CatalogWriter } from '../catalog-writer.ts';
+import type { CatalogWriter } from '../auth-environment.ts';
 import type { MemoryCatalog } from './memory-catalog.ts';
 
-/** The catalog of another node: it hears of what is committed when it catches up, or writes. */
+/** A follower's catalog. It sees committed entries only when it catches up or writes. */
 export class LaggingCatalog implements CatalogWriter {
   readonly fold = new CatalogFold();
-  /** Nobody can be asked. */
+  /** Makes the leader unreachable. */
   isAway = false;
   catchUps = 0;
   readonly #leader: MemoryCatalog;

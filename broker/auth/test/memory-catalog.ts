@@ -1,16 +1,13 @@
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import type { CatalogWriter } from '../catalog-writer.ts';
+import type { CatalogWriter } from '../auth-environment.ts';
 
-/**
- * A catalog in memory over the real fold, for tests. Entries are committed in the order they were appended, one turn of the
- * event loop later at the earliest, as a disk would; `hold` keeps them on their way.
- */
+/** An in-memory catalog with the real fold. Entries commit in order, one event loop turn after the append. */
 export class MemoryCatalog implements CatalogWriter {
   readonly fold = new CatalogFold();
   readonly log: IEntry[] = [];
-  readonly #onTheirWay: (() => void)[] = [];
+  readonly #uncommitted: (() => void)[] = [];
   #end = 0;
   #held = false;
   #failure: BrokerError | undefined;
@@ -19,7 +16,7 @@ export class MemoryCatalog implements CatalogWriter {
     this.#apply({ clusterDefined: { id: clusterId, partitions: 4 } });
   }
 
-  /** Every append is refused with this until it is called with `undefined`. */
+  /** Makes every append fail with this error. `undefined` ends the failures. */
   failWith(failure: BrokerError | undefined): void {
     this.#failure = failure;
   }
@@ -28,14 +25,14 @@ export class MemoryCatalog implements CatalogWriter {
     if (this.#failure) return Promise.reject(this.#failure);
     const bytes = Entry.encode(entry).finish();
     return new Promise((resolve) => {
-      this.#onTheirWay.push(() => resolve(this.#apply(Entry.decode(bytes))));
+      this.#uncommitted.push(() => resolve(this.#apply(Entry.decode(bytes))));
       setImmediate(() => this.#held || this.#commit());
     });
   }
 
   async catchUp(): Promise<void> {}
 
-  /** Stops commits; what is returned lets them go on. */
+  /** Pauses commits. Returns a function that resumes them. */
   hold(): () => void {
     this.#held = true;
     return () => {
@@ -44,9 +41,9 @@ export class MemoryCatalog implements CatalogWriter {
     };
   }
 
-  /** Appended and not committed yet. */
-  get onTheirWay(): number {
-    return this.#onTheirWay.length;
+  /** Number of entries that are appended but not committed. */
+  get uncommitted(): number {
+    return this.#uncommitted.length;
   }
 
   /** How many entries the log has. */
@@ -54,13 +51,13 @@ export class MemoryCatalog implements CatalogWriter {
     return this.#end;
   }
 
-  /** As if another node had written it. */
+  /** Commits an entry at once, as if another node had written it. */
   commitNow(entry: IEntry): number {
     return this.#apply(entry);
   }
 
   #commit(): void {
-    for (const commit of this.#onTheirWay.splice(0)) commit();
+    for (const commit of this.#uncommitted.splice(0)) commit();
   }
 
   #apply(entry: IEntry): number {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogWriter } from '../catalog-writer.ts';
+import type { CatalogWriter } from '../auth-environment.ts';
 import { type AuthOptions, createAuth, type NodeAuth } from '../create-auth.ts';
 import type { DeriveKey } from '../password-hasher.ts';
 import { LaggingCatalog } from './lagging-catalog.ts';
@@ -10,12 +10,12 @@ export interface AuthRig {
   readonly auth: NodeAuth;
   readonly catalog: MemoryCatalog;
   readonly clock: { time: number; now(): number; steady(): number };
-  /** One word per password hash that was computed: the password. */
+  /** The passwords that were hashed, in order. */
   readonly hashed: string[];
   readonly warnings: string[];
   /** Another node of the same cluster: its own auth over the same catalog. */
   readonly otherNode: () => NodeAuth;
-  /** A node that hears of nothing by itself. */
+  /** Creates a node whose catalog lags until it catches up. */
   readonly laggingNode: () => { readonly auth: NodeAuth; readonly catalog: LaggingCatalog };
 }
 
@@ -45,7 +45,7 @@ export async function withAuth(
   await test({ auth, catalog, clock, hashed, warnings, otherNode: node, laggingNode });
 }
 
-/** The code a call was refused with; fails when it was not refused, or with something else than a `BrokerError`. */
+/** Returns the code of the `BrokerError` that the call throws. Fails if it throws none. */
 export async function refusalOf(call: () => unknown): Promise<string> {
   return (await refusal(call)).code;
 }

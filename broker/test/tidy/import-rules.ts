@@ -79,7 +79,12 @@ export const rooms: readonly Room[] = [
     node: true,
   },
   { at: ['broker/metrics/'], ours: ['proto/', 'type:broker/runtime/'], packages: ['prom-client'], node: true },
-  { at: ['broker/config/load-plugins.ts'], ours: ['type:broker/plugin.ts'], packages: ['(computed)'], node: true },
+  {
+    at: ['broker/plugins/'],
+    ours: ['broker/plugin.ts', 'broker/auth/', 'storage-adapters/', 'type:broker/', 'type:proto/', ...coreErrors],
+    packages: ['(computed)', 'type:pino'],
+    node: true,
+  },
   { at: ['broker/config/'], ours: ['proto/', ...coreErrors], packages: ['type:pino'], node: true },
   {
     at: ['broker/listeners/listener.ts'],
@@ -119,7 +124,7 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/plugin.ts'],
-    ours: ['storage-adapters/', 'broker/core/broker-error.ts', 'type:broker/listeners/'],
+    ours: ['storage-adapters/', 'broker/core/broker-error.ts', 'type:broker/'],
     packages: [],
     node: false,
   },
@@ -159,6 +164,7 @@ export const rooms: readonly Room[] = [
       'dynamic:broker/main.ts',
       'type:broker/main.ts',
       'type:broker/config/',
+      'dynamic:broker/plugins/',
       'dynamic:broker/offline/',
       'type:broker/offline/',
     ],

@@ -8,6 +8,7 @@ import { choice, flag, integer, type Option, type OptionSet, repeated, text, typ
 import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
 import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
+import { refusalToStart } from './run-node.ts';
 import { trustedProxies } from './trusted-proxies.ts';
 
 const registrations = ['open', 'closed'] as const;
@@ -64,6 +65,9 @@ export const nodeOptions = {
   ...clusterOptions,
 } satisfies OptionSet;
 export type NodeOptions = ValuesOf<typeof nodeOptions>;
+
+/** The options of a command that works on a store of any kind. */
+export const anyStoreOptions = { ...storeOptions, plugin: nodeOptions.plugin } satisfies OptionSet;
 
 export type ServeSettings = NodeSettings;
 
@@ -125,6 +129,17 @@ function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<Nod
 
 /** As a node finds it that gets the same options. */
 export const storePlace = (typed: StoreOptions, env: Env): StorePlace => placeOf(typed, env, fromHome);
+
+/** Finds the store as a node would, and loads the plugins that it or the `otherStores` need. */
+export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shellEnv: Env, ...otherStores: string[]) {
+  const env = nodeVariables(typed, shellEnv);
+  const place = storePlace(typed, env);
+  const { plugin = typed.plugin } = fromVariables(anyStoreOptions, typed, env);
+  const files = plugin.map((file) => fromHome(file, env));
+  const { loadStorePlugins } = await import('../../../broker/plugins/load-plugins.ts');
+  await loadStorePlugins(files, [place.store, ...otherStores]).catch((error) => Promise.reject(refusalToStart(error)));
+  return place;
+}
 
 function placeOf(typed: StoreOptions, env: Env, expand: (path: string, env: Env) => string): StorePlace {
   const given = { ...typed, ...fromVariables(storeOptions, typed, env) };

@@ -6,7 +6,7 @@ import { text as textOption } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText, countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
-import { acceptWeakDurability, nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { acceptWeakDurability, anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -21,7 +21,7 @@ export const copy = defineCommand({
   ].join('\n'),
   arguments: {},
   options: {
-    ...storeOptions,
+    ...anyStoreOptions,
     to: textOption('url', 'The store to copy to'),
     toFile: textOption('file', 'A file with its URL: a password in --to is seen by all users of this machine'),
     acceptWeakDurability,
@@ -34,7 +34,7 @@ export const copy = defineCommand({
     if (to === undefined || (typed !== undefined && toFile !== undefined)) {
       throw usageError('Say where to: either --to URL or --to-file FILE.');
     }
-    const { store: from } = storePlace(place, nodeVariables(place, context.shell.env));
+    const { store: from } = await prepareStore(place, context.shell.env, to);
     const { copyStore } = await import('../../../broker/offline/copy-store.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number, rows: number) => progress.show(done, of, countText(rows, 'row'));

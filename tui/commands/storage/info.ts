@@ -2,7 +2,7 @@ import type { StoreDescription } from '../../../broker/offline/describe-store.ts
 import { defineCommand } from '../command.ts';
 import { bytesText, countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
-import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -14,12 +14,12 @@ export const info = defineCommand({
   details:
     'A store of an older version is brought up to date by it, as when a node starts. Of a node that runs ask chasqui cluster status.',
   arguments: {},
-  options: storeOptions,
+  options: anyStoreOptions,
   examples: ['chasqui storage info', 'chasqui storage info --store sqlite:/var/lib/chasqui/chasqui.db'],
   client: false,
   view: () => text(infoText),
   async run({ options, context }): Promise<Info> {
-    const { store } = storePlace(options, nodeVariables(options, context.shell.env));
+    const { store } = await prepareStore(options, context.shell.env);
     const { describeStore } = await import('../../../broker/offline/describe-store.ts');
     return { store: withoutPassword(store), ...(await unlessRefused(describeStore(store))) };
   },

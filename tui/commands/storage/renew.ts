@@ -1,6 +1,6 @@
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/view.ts';
-import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -19,12 +19,12 @@ export const renew = defineCommand({
     'A node alone needs none of this.',
   ].join('\n'),
   arguments: {},
-  options: storeOptions,
+  options: anyStoreOptions,
   examples: ['chasqui storage renew --data /var/lib/chasqui'],
   client: false,
   view: () => text(renewedText),
   async run({ options, context }): Promise<Renewed> {
-    const { store } = storePlace(options, nodeVariables(options, context.shell.env));
+    const { store } = await prepareStore(options, context.shell.env);
     const { renewStore } = await import('../../../broker/offline/renew-store.ts');
     return { store: withoutPassword(store), ...(await unlessRefused(renewStore(store))) };
   },

@@ -6,7 +6,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import type { Refused } from '../print/report-error.ts';
 import { bytesText } from '../print/units.ts';
 import { table } from '../print/view.ts';
-import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 
 type Verified = Omit<VerifiedPartition, 'damage'>;
@@ -17,7 +17,7 @@ export const verify = defineCommand({
   details:
     'Exit code 0: all is well; 3: some partitions are damaged. A node of a cluster fetches damaged copies anew when it starts.',
   arguments: { file: optional('A backup; default the store of the node') },
-  options: storeOptions,
+  options: anyStoreOptions,
   examples: ['chasqui storage verify --data /var/lib/chasqui', 'chasqui storage verify today.db'],
   client: false,
   view: () =>
@@ -28,7 +28,7 @@ export const verify = defineCommand({
       { title: 'REPLAYED', align: 'right', cell: ({ replayed }) => (replayed === undefined ? '-' : String(replayed)) },
     ]),
   async *run({ args: { file }, options, context }) {
-    const place = storePlace(options, nodeVariables(options, context.shell.env));
+    const place = await prepareStore(options, context.shell.env);
     const found = await verified(file === undefined ? place.store : `sqlite:${resolve(file)}`, context);
     yield* found;
     if (file === undefined)
@@ -55,7 +55,7 @@ async function verified(store: string, context: CommandContext): Promise<(Verifi
 
 /** What that means for a node which does not start because its store failed. */
 async function noteFailure(
-  { store, data }: ReturnType<typeof storePlace>,
+  { store, data }: { readonly store: string; readonly data: string },
   isDamaged: boolean,
   { note }: CommandContext,
 ): Promise<void> {

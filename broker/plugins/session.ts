@@ -1,0 +1,164 @@
+import type { SettleRequest as Settlement } from '../../proto/http/messages.ts';
+import type { Connection, Credentials, NodeAuth } from '../auth/create-auth.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type { ListenerContext } from '../listeners/listener.ts';
+import type * as api from '../router/router.ts';
+
+export type { Settlement };
+
+type Queue = { readonly queue: string };
+type Topic = { readonly topic: string };
+type Subscription = { readonly subscription: string };
+type Target = Queue | Topic | Subscription;
+type View = api.QueueView | api.TopicView | api.SubscriptionView;
+type SubscriptionOptions = Partial<api.GroupOptions> & Parameters<api.SubscriptionCalls['put']>[2];
+export type Destination = Queue | (Topic & { readonly path?: string | undefined });
+export type Source = Queue | Subscription;
+
+export interface Message {
+  readonly payload: string | Uint8Array;
+  /** The media type. Default: `text/plain` for a string, `application/octet-stream` for bytes. */
+  readonly contentType?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | api.OutgoingMessage['headers'] | undefined;
+  readonly key?: string | undefined;
+  /** The earliest delivery time, in ms since 1970. Default: now. */
+  readonly dueAt?: number | undefined;
+  readonly ttlMs?: number | undefined;
+  /** A second message with this id is not stored within the dedup window. It makes a retry safe. */
+  readonly dedupId?: string | undefined;
+}
+
+/** By default, `receive` returns at most one message and does not wait. `signal` cancels the wait. */
+export type ReceiveOptions = Partial<api.ReceiveRequest> & { readonly signal?: AbortSignal | undefined };
+
+export type NodeContext = ListenerContext & { readonly auth: NodeAuth };
+
+/** Logs a client of a plugin in. `closing` aborts when the plugin's listener closes. */
+export async function openSession(
+  context: NodeContext,
+  credentials: Credentials,
+  closing: AbortSignal,
+): Promise<Session> {
+  const { token, username, password, from } = Object(credentials);
+  const given = typeof token === 'string' ? { token } : { username, password };
+  if (Object.values(given).some((value) => typeof value !== 'string')) {
+    throw new BrokerError('unauthenticated', { detail: 'Log in with { username, password } or { token }.' });
+  }
+  const connection = await context.auth.connect({ ...given, from });
+  context.log.info({ audit: 'logIn', on: connection.user, from, status: 201 }, 'audit');
+  return new Session(context, connection, closing);
+}
+
+/**
+ * A logged-in client of a listener plugin. Each call has the input checks, rights and rate limit of the REST API, and
+ * rejects with `BrokerError`. A session needs no refresh.
+ */
+export class Session {
+  readonly user: string;
+  /** Aborts when the session ends, for example after a password change. The reason is a `BrokerError`. */
+  readonly signal: AbortSignal;
+  readonly #router: api.Router;
+  readonly #log: NodeContext['log'];
+  readonly #connection: Connection;
+  readonly #closing: AbortSignal;
+
+  constructor({ router, log }: NodeContext, connection: Connection, closing: AbortSignal) {
+    this.user = connection.user;
+    this.signal = connection.signal;
+    this.#router = router;
+    this.#log = log;
+    this.#connection = connection;
+    this.#closing = closing;
+  }
+
+  /** Resolves when the message is stored durably. Concurrent sends share one write to the disk. */
+  async send(to: Destination, message: Message): Promise<api.Receipt> {
+    const [kind, name] = parseTarget(to, 'queue', 'topic');
+    const { payload, contentType, headers = [], key = '', dueAt = 0, ttlMs, dedupId } = message ?? {};
+    const isText = typeof payload === 'string';
+    const isRecord = Object.prototype.toString.call(headers) === '[object Object]';
+    const outgoing = {
+      ...(kind === 'queue' ? { queue: name } : { queue: '', topic: { name, path: Object(to).path ?? '' } }),
+      payload: isText ? Buffer.from(payload) : payload,
+      contentType: contentType ?? (isText ? 'text/plain' : 'application/octet-stream'),
+      headers: isRecord ? Object.entries(headers).map(([name, value]) => ({ name, value })) : headers,
+      key,
+      dueAt,
+      ttlMs,
+      dedupId,
+    } as api.OutgoingMessage;
+    const result = (await this.#router.send(this.#connection.identify(), [outgoing], {}))[0]!;
+    if (!('error' in result)) return result;
+    const { code, detail, retryAfterMs } = result.error;
+    throw new BrokerError(code, { ...(detail && { detail }), ...(retryAfterMs && { retryAfterMs }) });
+  }
+
+  /** Leases messages. A wait ends early, without messages, when the session ends or the listener closes. */
+  async receive(from: Source, { signal, ...options }: ReceiveOptions = {}): Promise<readonly api.Delivery[]> {
+    const [calls, name] = this.#groupOf(from);
+    const identity = this.#connection.identify();
+    if (this.#closing.aborted) throw new BrokerError('shutting_down');
+    const cancelled = AbortSignal.any([this.signal, this.#closing, signal ?? this.signal]);
+    const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: this.user, ...options };
+    const deliveries = await calls.receive(identity, name, request, cancelled);
+    if (deliveries.length === 0 || (this.#connection.isValid() && !cancelled.aborted)) return deliveries;
+    // The client never gets these messages, so they must not lose an attempt. If the release fails, the leases expire.
+    const release = deliveries.map(({ lease }) => lease);
+    await calls.settle(identity, name, { ...noLeases, release }).catch(() => undefined);
+    return [];
+  }
+
+  /** Returns one result per lease, in the order ack, nack, reject, extend, release. A refused lease has an `error`. */
+  async settle(from: Source, leases: Settlement): Promise<readonly api.SettleResult[]> {
+    const [calls, name] = this.#groupOf(from);
+    return calls.settle(this.#connection.identify(), name, { ...noLeases, ...leases } as api.SettleRequest);
+  }
+
+  /** Creates a queue, topic or subscription that the session's user owns. */
+  create(target: Queue, options?: Partial<api.GroupOptions>): Promise<api.QueueView>;
+  create(target: Topic, options?: api.CreateTopic): Promise<api.TopicView>;
+  create(target: Subscription, options: SubscriptionOptions): Promise<api.SubscriptionView>;
+  async create(target: Target, options: object = {}): Promise<View> {
+    const [kind, name] = parseTarget(target, 'queue', 'topic', 'subscription');
+    const identity = this.#connection.identify();
+    const { filter, start = 'latest', ...rest } = options as SubscriptionOptions;
+    let view: View;
+    if (kind === 'queue') view = await this.#router.createQueue(identity, name, options);
+    else if (kind === 'topic') view = await this.#router.topics.create(identity, name, options);
+    else ({ view } = await this.#router.subscriptions.put(identity, name, { filter, start }, rest));
+    const by = { by: identity.user, token: identity.token?.name, tokenId: identity.token?.id };
+    this.#log.info({ audit: 'create', kind, ...by, on: name, change: options, status: 201 }, 'audit');
+    return view;
+  }
+
+  /** Returns the options and counts of a queue, topic or subscription. */
+  get(target: Queue): Promise<api.QueueView>;
+  get(target: Topic): Promise<api.TopicView>;
+  get(target: Subscription): Promise<api.SubscriptionView>;
+  async get(target: Target): Promise<View> {
+    const [kind, name] = parseTarget(target, 'queue', 'topic', 'subscription');
+    const identity = this.#connection.identify();
+    return kind === 'queue' ? this.#router.getQueue(identity, name) : this.#router[`${kind}s`].get(identity, name);
+  }
+
+  /** Ends the session and its waiting receives. Call it when the client disconnects: the node keeps the session until then. */
+  close(): void {
+    this.#connection.close();
+  }
+
+  #groupOf(source: Source): [api.GroupCalls, name: string] {
+    const [kind, name] = parseTarget(source, 'queue', 'subscription');
+    return [this.#router[`${kind}s`], name];
+  }
+}
+
+const noLeases = { ack: [], nack: [], reject: [], extend: [], release: [] };
+
+/** Reads a target such as `{ queue: 'orders' }`. It must name exactly one of `kinds`. */
+function parseTarget<Kind extends string>(target: Target, ...kinds: Kind[]): [Kind, name: string] {
+  const names = Object(target) as Record<Kind, string>;
+  const [kind, second] = kinds.filter((kind) => typeof names[kind] === 'string');
+  if (kind !== undefined && second === undefined) return [kind, names[kind]];
+  const detail = `The first argument must be ${kinds.map((kind) => `{ ${kind}: NAME }`).join(' or ')}.`;
+  throw new BrokerError('invalid_request', { detail });
+}

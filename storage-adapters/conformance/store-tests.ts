@@ -1,0 +1,33 @@
+// The module `chasqui/plugin/store-tests`. It must not import a development dependency.
+import * as nodeTest from 'node:test';
+import { registerAppend } from './append.ts';
+import { registerCheckpoint } from './checkpoint.ts';
+import { registerDamage } from './damage.ts';
+import { registerIndexBlocks } from './index-blocks.ts';
+import { registerInstall } from './install.ts';
+import { registerLifecycle } from './lifecycle.ts';
+import { registerPrune } from './prune.ts';
+import { registerRead } from './read.ts';
+import { registerRemove } from './remove.ts';
+import { registerState, registerStats } from './state.ts';
+import { type StoreKind, Suite, type TestRunner } from './suite.ts';
+import { registerTruncate } from './truncate.ts';
+
+export type { StoreData, StoreKind, TestRunner } from './suite.ts';
+
+/** Registers the tests that every store must pass. They run with `node --test`, unless you pass another runner. */
+export function testStore(kind: StoreKind, runner: TestRunner = nodeTest): void {
+  const suite = new Suite(kind, runner);
+  registerLifecycle(suite);
+  registerAppend(suite);
+  registerRead(suite);
+  registerTruncate(suite);
+  registerCheckpoint(suite);
+  registerIndexBlocks(suite);
+  registerPrune(suite);
+  registerInstall(suite);
+  registerRemove(suite);
+  registerState(suite);
+  registerDamage(suite);
+  registerStats(suite);
+}

@@ -14,7 +14,7 @@ const everyMs = 10;
 /** The longest p99 that a neighbour's sends may have, whatever other users do. */
 const p99MsMax = 50;
 const busy = 'busy';
-const trial = 'trial';
+
 const fillersAtOnce = 4;
 const deadlineMs = 300_000;
 const largePayload = 'x'.repeat(900_000);
@@ -43,7 +43,7 @@ async function answer(scale: Scale): Promise<Answer> {
   let durability: Answer['durability'] = {};
   for (const work of works) {
     await using node = await startBroker(scale, [{ maintenance: scale.maintenance }]);
-    await createQueues(node.client, ['neighbour', busy, trial]);
+    await createQueues(node.client, ['neighbour', busy]);
     scale.note(`${work.name}: preparing`);
     await work.prepare?.(node, scale);
     scale.note(`${work.name}: measuring`);
@@ -79,34 +79,24 @@ function largeBatches(kind: string, payloadOf: (bytes: number) => unknown): Work
 
 /** A backlog of messages that are all due, or all expire, at one instant. Until then they count as `state`. */
 function sameInstant(what: string, state: 'scheduled' | 'ready', fieldsAt: (at: number) => object): Work {
-  let at = 0;
   return {
     name: `a backlog ${what} at one instant`,
     prepare: async ({ client }, { backlog }) => {
       const batches = Math.ceil(backlog / limits.batchMessagesMax);
-      at = Date.now() + 3_000 + 2 * batches * (await batchMsOf(client));
-      await fill(batches, async () => {
-        const message = { payload: textPayload, ...fieldsAt(at) };
-        await send(client, bodyOf(Array.from({ length: limits.batchMessagesMax }, () => message)));
-      });
-      if (Date.now() > at) throw new Error(`the backlog was not there when it was ${what}`);
-      await pause(Math.max(0, at - Date.now() - 1_000));
+      // The whole backlog must be sent before the instant. If the machine is too slow, try again with a later one.
+      for (let leadMs = 3_000 + backlog / 25; ; leadMs *= 2) {
+        const at = Date.now() + leadMs;
+        const batch = () => Array(limits.batchMessagesMax).fill({ payload: textPayload, ...fieldsAt(at) });
+        await fill(batches, () => send(client, bodyOf(batch())));
+        if (Date.now() < at) return pause(Math.max(0, at - Date.now() - 1_000));
+        await client.queues.purge(busy);
+      }
     },
     run: async ({ client }) => {
       const isOver = async () => (await client.queues.info(busy)).counts[state] === 0;
       await waitUntil(`nothing is ${state}`, isOver, { deadlineMs, everyMs: 200 });
     },
   };
-}
-
-/** Measures how many ms it takes to send one batch of a backlog. */
-async function batchMsOf(client: Chasqui): Promise<number> {
-  const batches = 40;
-  const body = bodyOf(Array.from({ length: limits.batchMessagesMax }, () => ({ queue: trial, payload: textPayload })));
-  await fill(batches, () => send(client, body));
-  const since = performance.now();
-  await fill(batches, () => send(client, body));
-  return (performance.now() - since) / batches;
 }
 
 /** Fills the queue with large messages: 2,500 bytes for each message of the scale's backlog. */

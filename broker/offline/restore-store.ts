@@ -31,7 +31,7 @@ export async function restoreStore(
   if (!store.startsWith('sqlite:')) {
     throw new StorageError(
       'invalid',
-      'The store is in a database server: chasqui storage copy --to takes a backup there.',
+      'The store is in a database server: copy the backup there with chasqui storage copy.',
     );
   }
   const path = resolve(store.slice('sqlite:'.length));

@@ -80,7 +80,7 @@ async function replay(storage: StorageAdapter, state: PartitionState): Promise<n
   if (log.fold.hash() === restored.fold.hash()) return newest.offset - from;
   throw new StorageError(
     'corrupt',
-    `The checkpoint of partition ${partition} at ${newest.offset} is not what its log says.`,
+    `The checkpoint of partition ${partition} at ${newest.offset} does not match its log.`,
   );
 }
 

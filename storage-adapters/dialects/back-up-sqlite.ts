@@ -68,7 +68,7 @@ async function writeDraft(path: string, draft: string, { signal, onProgress }: B
   const look = (): void => {
     if (signal.aborted) failure = signal.reason;
     else if (lastStartSignal(path) !== startsBefore) {
-      failure = new StorageError('in_use', 'The backup was ended because a node starts on this store. Begin it again.');
+      failure = new StorageError('in_use', 'The backup was ended because a node starts on this store. Run it again.');
     }
     if (failure === undefined) onProgress(Math.min(pages, Math.floor(statSync(draft).size / pageSize)), pages);
     else child.kill('SIGKILL');

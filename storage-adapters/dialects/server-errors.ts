@@ -95,7 +95,7 @@ function tlsAdvice(code: string, message: string): string | undefined {
     return 'name the authority of its certificate with ?sslrootcert=FILE';
   }
   if (/(?:support|secure).* (?:SSL|secure) connection/i.test(message)) {
-    return 'add ?sslmode=disable if nobody can listen on the way there';
+    return 'add ?sslmode=disable if you trust the network';
   }
   return undefined;
 }

@@ -124,7 +124,7 @@ export function sqliteError(error: unknown, path: string): StorageError {
   const { code, message } = error as { code?: unknown; message?: unknown };
   const name = typeof code === 'string' ? code : '';
   const said = `${String(message)}${name === '' ? '' : ` (${name})`}`;
-  if (name === 'SQLITE_FULL') return new StorageError('full', `no room is left on the disk for ${path}`, error);
+  if (name === 'SQLITE_FULL') return new StorageError('full', `no disk space is left for ${path}`, error);
   if (name.startsWith('SQLITE_CORRUPT') || name === 'SQLITE_NOTADB') {
     return new StorageError('corrupt', `${path} is damaged: ${said}`, error);
   }

@@ -21,7 +21,7 @@ export interface TlsTraits {
 export function registerTls(test: RegisterTest, server: () => Promise<TestServer>, traits: TlsTraits): void {
   test('a server without TLS is refused when TLS is required', async () => {
     const { url } = await emptyDatabase(server);
-    assert.match(await refusal(`${url}?sslmode=require`), 'add ?sslmode=disable if nobody can listen');
+    assert.match(await refusal(`${url}?sslmode=require`), 'add ?sslmode=disable if you trust the network');
   });
 
   test('the connection is encrypted, and the server must match its certificate', async () => {

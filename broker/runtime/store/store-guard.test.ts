@@ -40,7 +40,7 @@ async function refusal(starting: Promise<unknown>, sentence: RegExp): Promise<st
   return /start once with --accept-storage (\w+)\.$/.exec(error.message)![1]!;
 }
 
-const emptied = /chasqui\.db is empty or gone, and this node had data in it: put back a backup/;
+const emptied = /chasqui\.db is empty or gone, and this node had data in it: restore a backup/;
 const broken = new StorageError('doubtful', 'the disk is broken');
 
 test('a single node refuses an empty or missing store, and keeps the leftover files', () =>
@@ -68,7 +68,7 @@ test('a single node refuses foreign data in its store, but accepts a new store U
     const [first, second] = ['postgres://ann:secret@db/first', 'postgres://ann:secret@db/second'];
     await start(data, { store: first });
     await start(data, { store: second, cluster: 'another' });
-    const accepted = await refusal(start(data, { store: second }), /emptied, or is that of another node/);
+    const accepted = await refusal(start(data, { store: second }), /emptied, or belongs to another node/);
     await start(data, { store: second.replace('secret', 'changed'), accepted });
     await start(data, { store: second });
   }));

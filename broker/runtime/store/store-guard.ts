@@ -16,7 +16,7 @@ export interface StoreGuardOptions {
   readonly log: Pick<Logger, 'warn' | 'info'>;
 }
 
-const restoring = 'put back a backup with chasqui storage restore';
+const restoring = 'restore a backup with chasqui storage restore';
 
 /** The node refuses its store until the operator decides. The message is one sentence for the operator. */
 export class StoreRefusal extends Error {
@@ -71,12 +71,12 @@ export class StoreGuard {
     const { data, isAlone, log } = this.#options;
     const isSame = this.#cluster === cluster;
     if (isAlone && this.#cluster !== undefined && !isSame) {
-      this.#accept('The store was emptied, or is that of another node', restoring);
+      this.#accept('The store was emptied, or belongs to another node', restoring);
     }
     this.#cluster = cluster;
     if (this.#failed !== undefined || (isSame && this.#note?.failure === undefined)) return;
     this.#served = writeStoreNote(data, { place: this.#place, cluster, failure: undefined }).catch((error) => {
-      log.warn({ err: error }, 'what store this node has could not be noted');
+      log.warn({ err: error }, 'store.json could not be written');
     });
     await this.#served;
   }
@@ -103,7 +103,7 @@ export class StoreGuard {
     if (accepted === undefined || accepted !== code) {
       throw new StoreRefusal(`${reason}: ${advice}, or start once with --accept-storage ${code}.`);
     }
-    if (!this.#isAccepted) log.warn({ reason }, 'accepted: the node begins with the store as it is');
+    if (!this.#isAccepted) log.warn({ reason }, 'accepted: the node starts with the store as it is');
     this.#isAccepted = true;
   }
 }

@@ -59,7 +59,7 @@ function madeText({ ca, nodes, made }: Made): string {
   return details([
     ['authority', ca],
     ...nodes.map(({ name, cert, key }) => [`node ${name}`, `${cert}, ${key}`] as const),
-    ['new', made.length === 0 ? 'nothing: all was there, and good' : `${made.length} files`],
+    ['new', made.length === 0 ? 'nothing: all files are valid' : `${made.length} files`],
     ...nodes.map(({ name, options }) => [`start ${name}`, `chasqui serve ${options} …`] as const),
   ]);
 }

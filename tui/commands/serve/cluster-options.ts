@@ -41,7 +41,8 @@ export function clusterSettings(
   const copies = given.copies ?? Math.min(defaults.copies, expectNodes);
   const minInSync = given.minInSync ?? Math.min(defaults.minInSync, copies);
   if (copies > copiesMax) throw usageError(`--copies: at most ${copiesMax}.`);
-  if (minInSync > copies) throw usageError(`--min-in-sync ${minInSync} of --copies ${copies}: there are not so many.`);
+  if (minInSync > copies)
+    throw usageError(`--min-in-sync ${minInSync} of --copies ${copies}: it cannot exceed the copies.`);
   return {
     coordinator,
     peerListen: given.peerListen ?? defaults.peerListen,

@@ -26,7 +26,7 @@ export function refuseForgottenStore(now: StorePlace, before: StorePlace): void 
 function refuse(now: string, before: string, hasStore: (path: string) => boolean): void {
   if (now === before || hasStore(now) || !hasStore(before)) return;
   throw usageError(
-    `There is no store in ${now}, which the settings name, but in ${before}, where earlier versions looked. Write the path in quotes: '${before}' to go on with that store, or '${now}' to begin anew.`,
+    `There is no store in ${now}, which the settings name, but in ${before}, where earlier versions looked. Write the path in quotes: '${before}' to keep that store, or '${now}' to start with an empty one.`,
   );
 }
 

@@ -68,7 +68,7 @@ function refuseAmbiguous({ name, line, beforeComment, hasBareHash }: Setting, pa
   if (!critical.includes(name)) return;
   const place = `${path}, line ${line}`;
   if (beforeComment !== undefined) {
-    throw usageError(`${place}: put the remark on a line of its own, or the value in quotes if "#" belongs to it.`);
+    throw usageError(`${place}: put the comment on a line of its own, or the value in quotes if "#" belongs to it.`);
   }
   if (!hasBareHash || !name.endsWith('SECRET')) return;
   throw usageError(

@@ -47,8 +47,8 @@ test('comments, empty lines, spaces and export are skipped', () => {
 });
 
 test('a trailing comment is told apart from a "#" inside a value', () => {
-  const [remark, within, inQuotes] = parseSettings('A=warn  # quiet\nB=a#b\nC="a #b"', 'FILE');
-  assert.equal([remark?.value, remark?.beforeComment], ['warn  # quiet', 'warn']);
+  const [comment, within, inQuotes] = parseSettings('A=warn  # quiet\nB=a#b\nC="a #b"', 'FILE');
+  assert.equal([comment?.value, comment?.beforeComment], ['warn  # quiet', 'warn']);
   assert.equal([within?.beforeComment, within?.hasBareHash], [undefined, true]);
   assert.equal([inQuotes?.beforeComment, inQuotes?.hasBareHash], [undefined, false]);
 });

@@ -51,7 +51,7 @@ class SettingsReader {
     if (this.#at >= this.#text.length) return undefined;
     this.#line = this.#text.slice(0, this.#at).split('\n').length;
     const name = this.#take(nameAndSign)?.[1];
-    if (name === undefined) throw this.#refusal('write CHASQUI_NODE_LOG_LEVEL=warn, or # and a remark');
+    if (name === undefined) throw this.#refusal('write CHASQUI_NODE_LOG_LEVEL=warn, or # and a comment');
     const inQuotes = this.#inQuotes();
     const rest = this.#take(toEndOfLine)![0].trimStart();
     const isComment = inQuotes !== undefined && rest.startsWith('#');

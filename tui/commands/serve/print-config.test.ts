@@ -66,7 +66,7 @@ test('an unknown setting or a malformed line stops the start and is named', asyn
 });
 
 test('a file from Windows is read, one in UTF-16 is refused with that word', async () => {
-  const text = '\ufeffCHASQUI_NODE_DATA=/srv/b\u00fccher#2\r\nCHASQUI_NODE_LOG_LEVEL=WARN # remark\r\n';
+  const text = '\ufeffCHASQUI_NODE_DATA=/srv/b\u00fccher#2\r\nCHASQUI_NODE_LOG_LEVEL=WARN # comment\r\n';
   const { settings } = await printed(Buffer.from(text));
   assert.equal([settings.data[0], settings['log-level'][0]], ['/srv/b\u00fccher#2', 'warn']);
   assert.match((await printed(Buffer.from(text, 'utf16le'))).err, /FILE is UTF-16, .*save it as UTF-8/);
@@ -74,8 +74,8 @@ test('a file from Windows is read, one in UTF-16 is refused with that word', asy
 });
 
 test('a comment after a path, or a "#" in a secret, is refused without showing the secret', async () => {
-  const remark = await printed(['', 'CHASQUI_NODE_DATA=/srv/disk # the large one']);
-  assert.match(remark.err, /FILE, line 2: put the remark on a line of its own, or the value in quotes/);
+  const comment = await printed(['', 'CHASQUI_NODE_DATA=/srv/disk # the large one']);
+  assert.match(comment.err, /FILE, line 2: put the comment on a line of its own, or the value in quotes/);
   const secret = await printed(['CHASQUI_NODE_CLUSTER_SECRET=gehe#im']);
   assert.match(secret.err, /line 1: put the secret in quotes if "#" belongs to it/);
   assert.not.match(secret.err, /gehe|im\b/);

@@ -6,7 +6,7 @@ export function trustedProxies(typed: readonly string[]): readonly string[] {
   const addresses = typed.flatMap((list) => list.split(',')).map((address) => address.trim());
   const wrong = addresses.find((address) => !isAddressOrRange(address));
   if (wrong === undefined) return addresses;
-  throw usageError(`--trusted-proxies: "${wrong}" is no IP address or range; write 10.0.0.7 or 10.0.0.0/8.`);
+  throw usageError(`--trusted-proxies: "${wrong}" is not an IP address or range; write 10.0.0.7 or 10.0.0.0/8.`);
 }
 
 function isAddressOrRange(text: string): boolean {

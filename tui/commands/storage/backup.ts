@@ -31,7 +31,7 @@ export const backup = defineCommand({
   view: () =>
     text(
       ({ store, file, bytes }: BackedUp) =>
-        `${file} has all of ${store} that was confirmed when it was begun, ${bytesText(bytes)}.`,
+        `${file} has everything that ${store} had confirmed when the backup started, ${bytesText(bytes)}.`,
     ),
   async run({ args, options, context }): Promise<BackedUp> {
     const { store } = storePlace(options, nodeVariables(options, context.shell.env));

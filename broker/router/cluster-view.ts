@@ -6,11 +6,11 @@ import type { ClusterDescription } from '../runtime/membership/membership.ts';
 import type { LedPartition } from '../runtime/membership/node-description.ts';
 import type { ClusterView } from './router.ts';
 
-type Parts = Omit<ClusterView, 'id' | 'storage'>;
-type PartitionPlaces = Omit<ClusterView['partitions'][number], 'refusesSends'>;
+type Topology = Omit<ClusterView, 'id' | 'storage'>;
+type Placement = Omit<ClusterView['partitions'][number], 'refusesSends'>;
 
-/** The map of a cluster, out of what its nodes say of themselves. Of a partition that nobody leads, what is remembered. */
-export function clusterView(described: ClusterDescription, partitionCount: number): Parts {
+/** Builds the cluster view from the nodes' own reports. A partition without a leader shows its last known record. */
+export function clusterView(described: ClusterDescription, partitionCount: number): Topology {
   const led = new Map<number, { readonly leader: string; readonly led: LedPartition }>();
   for (const { name, description } of described.nodes) {
     for (const one of description?.led ?? []) {
@@ -36,12 +36,12 @@ export function clusterView(described: ClusterDescription, partitionCount: numbe
   };
 }
 
-function partitionView(leader: string, { behind, inSync, ...led }: LedPartition): PartitionPlaces {
+function partitionView(leader: string, { behind, inSync, ...led }: LedPartition): Placement {
   const lag = led.replicas.map((node) => (node === leader ? 0 : behind.get(node)));
   return { ...led, leader, inSync, lag };
 }
 
-function leaderless({ remembered }: ClusterDescription, partition: number): PartitionPlaces {
+function leaderless({ remembered }: ClusterDescription, partition: number): Placement {
   const record = remembered(partition);
   const replicas = record?.replicas ?? [];
   return {
@@ -58,8 +58,11 @@ function leaderless({ remembered }: ClusterDescription, partition: number): Part
   };
 }
 
-/** The catalog takes no messages. */
-function refusesSends({ partition, leader, inSync, minInSync }: PartitionPlaces, nodes: ClusterView['nodes']): boolean {
+/**
+ * Whether a partition lacks a leader, in-sync replicas or disk space. Never true for the catalog, which takes no
+ * messages.
+ */
+function refusesSends({ partition, leader, inSync, minInSync }: Placement, nodes: ClusterView['nodes']): boolean {
   if (partition === catalogPartition) return false;
   const live = new Map(nodes.flatMap((node) => (node.live ? [[node.name, node]] : [])));
   const answering = inSync.filter((node) => live.has(node));
@@ -68,8 +71,8 @@ function refusesSends({ partition, leader, inSync, minInSync }: PartitionPlaces,
   return lacksRoom(roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf));
 }
 
-/** Those that live, by name, and those that should. */
-function nodesOf(described: ClusterDescription, partitions: readonly PartitionPlaces[]): ClusterView['nodes'] {
+/** Lists the registered nodes, and missing nodes that hold replicas, sorted by name. */
+function nodesOf(described: ClusterDescription, partitions: readonly Placement[]): ClusterView['nodes'] {
   const registered = new Set(described.nodes.map(({ name }) => name));
   const named = partitions.flatMap(({ replicas }) => replicas);
   const missing = [...new Set(named)].filter((name) => !registered.has(name));

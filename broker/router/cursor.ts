@@ -1,11 +1,11 @@
 import { BrokerError } from '../core/broker-error.ts';
 
-/** Cursors are opaque to clients: a letter for what they continue, and where. */
+/** Encodes an opaque cursor. `kind` says which call it belongs to, and `value` where that call continues. */
 export function formatCursor(kind: string, value: string | number): string {
   return Buffer.from(`${kind}${value}`).toString('base64url');
 }
 
-/** Rejects what `formatCursor` of the same kind did not make. */
+/** Returns the value of a cursor. Throws `invalid_cursor` unless `formatCursor` made it with the same kind. */
 export function parseCursor(kind: string, cursor: string): string {
   const text = Buffer.from(cursor, 'base64url').toString();
   if (!text.startsWith(kind) || formatCursor(kind, text.slice(kind.length)) !== cursor) {
@@ -14,8 +14,7 @@ export function parseCursor(kind: string, cursor: string): string {
   return text.slice(kind.length);
 }
 
-export function parseNumberCursor(kind: string, cursor: string | undefined): number {
-  if (cursor === undefined) return 0;
+export function parseNumberCursor(kind: string, cursor: string): number {
   const value = Number(parseCursor(kind, cursor));
   if (!Number.isSafeInteger(value) || value < 0) throw new BrokerError('invalid_cursor');
   return value;

@@ -4,46 +4,46 @@ import { formatCursor, parseCursor } from './cursor.ts';
 import type { EventsView } from './router.ts';
 
 export interface EventSources {
-  /** The nodes that live. */
+  /** The names of the live nodes. */
   readonly nodes: readonly string[];
-  /** Undefined when the node does not answer, or is too old to have events. */
+  /** Fetches a node's events. Undefined if the node does not answer, or its version has no events. */
   readonly ask: (node: string, after: EventPosition) => Promise<EventPage | undefined>;
 }
 
 const start: EventPosition = { run: '', next: 0 };
-/** In a cursor: nodes of the largest cluster. Of those that are gone the ones named first are forgotten. */
-const placesMax = 65;
+/** A cursor has positions for this many nodes, enough for the largest cluster. Nodes that left earliest are dropped. */
+const positionsMax = 65;
 
-/** Events of all nodes, oldest first. What several nodes report is listed once. The cursor has a place for each node. */
+/** Merges the events of all nodes, oldest first and without duplicates. The cursor holds a position per node. */
 export async function gatherEvents({ nodes, ask }: EventSources, cursor: string | undefined): Promise<EventsView> {
-  const places = placesIn(cursor);
+  const positions = parsePositions(cursor);
   const events = new Map<string, NodeEvent>();
-  const pages = await Promise.all(nodes.map((node) => ask(node, places.get(node) ?? start)));
+  const pages = await Promise.all(nodes.map((node) => ask(node, positions.get(node) ?? start)));
   const all = pages.flatMap((page) => page?.events ?? []).sort((a, b) => a.at - b.at);
   for (const event of all) if (!events.has(event.id)) events.set(event.id, event);
   for (const [index, node] of nodes.entries()) {
     const page = pages[index];
     if (page === undefined) continue;
-    places.delete(node);
-    places.set(node, { run: page.run, next: page.next });
+    positions.delete(node);
+    positions.set(node, { run: page.run, next: page.next });
   }
-  const kept = [...places].slice(-placesMax).map(([node, { run, next }]) => [node, run, next]);
+  const kept = [...positions].slice(-positionsMax).map(([node, { run, next }]) => [node, run, next]);
   return { events: [...events.values()], cursor: formatCursor('e', JSON.stringify(kept)) };
 }
 
-function placesIn(cursor: string | undefined): Map<string, EventPosition> {
+function parsePositions(cursor: string | undefined): Map<string, EventPosition> {
   if (cursor === undefined) return new Map();
   try {
-    const places: unknown = JSON.parse(parseCursor('e', cursor));
-    if (Array.isArray(places) && places.every(isPlace)) {
-      return new Map(places.map(([node, run, next]) => [node, { run, next }]));
+    const positions: unknown = JSON.parse(parseCursor('e', cursor));
+    if (Array.isArray(positions) && positions.every(isPosition)) {
+      return new Map(positions.map(([node, run, next]) => [node, { run, next }]));
     }
   } catch {}
   throw new BrokerError('invalid_cursor');
 }
 
-function isPlace(place: unknown): place is [node: string, run: string, next: number] {
-  if (!Array.isArray(place)) return false;
-  const [node, run, next] = place;
+function isPosition(position: unknown): position is [node: string, run: string, next: number] {
+  if (!Array.isArray(position)) return false;
+  const [node, run, next] = position;
   return typeof node === 'string' && typeof run === 'string' && Number.isSafeInteger(next) && next >= 0;
 }

@@ -2,91 +2,88 @@ import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/within-time.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
-import { FeedRound } from './feed-round.ts';
-import { isUnknownName } from './known-here.ts';
+import { isNotFound } from './directory.ts';
 import type { FeedQuery, FeedView } from './router.ts';
 
 export interface FeedNodes {
-  /** This node. */
+  /** The name of this node. */
   readonly own: string;
-  /** Those that live beside it. Undefined: it is in no cluster, and none will come. */
+  /** The other live nodes. Undefined for a standalone node. */
   readonly others: readonly string[] | undefined;
   readonly ask: (node: string, query: FeedQuery, signal: AbortSignal) => Promise<FeedView>;
   readonly after: After;
 }
 
-/** So long nodes that have nothing are waited for at most: one that has come since may have something. */
+/** The longest wait in a cluster. A node that joined meanwhile may have messages, and is only asked by the next call. */
 const roundMs = 2_000;
-/** In a cursor: the nodes of the largest cluster. Of those that are gone the oldest are forgotten first. */
-const placesMax = 65;
+/** A cursor has positions for this many nodes, enough for the largest cluster. Nodes that left earliest are dropped. */
+const positionsMax = 65;
 
 /**
- * What comes in is known to the node that leads where it is kept, so all nodes are asked. The cursor has a place for each of
- * them, and any node can go on from it. One that does not answer keeps its place: should it come back without what it held, the
- * reader hears of a gap.
+ * Merges the feeds of all nodes, because only a partition's leader sees its new messages. The cursor holds a position
+ * per node, so any node can continue from it. A node that does not answer keeps its position. If it returns without its
+ * feed, the reader is told of a gap.
  */
 export async function gatherFeed(nodes: FeedNodes, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
   const { own, others, after } = nodes;
-  const places = placesIn(query.cursor, own);
-  if (others === undefined && [...places.keys()].every((node) => node === own)) {
-    return nodes.ask(own, { ...query, cursor: places.get(own) }, signal);
+  const positions = parsePositions(query.cursor, own);
+  if (others === undefined && [...positions.keys()].every((node) => node === own)) {
+    return nodes.ask(own, { ...query, cursor: positions.get(own) }, signal);
   }
   const longestMs = Math.min(query.waitMs, roundMs);
   using round = new FeedRound(after, longestMs, signal);
   const all = [own, ...(others ?? [])];
   const asked = all.map((node) => {
-    const cursor = places.get(node);
+    const cursor = positions.get(node);
     const waitMs = cursor === undefined ? 0 : longestMs;
     const asking = nodes.ask(node, { ...query, cursor, waitMs }, round.signal);
-    return node === own ? answerOf(asking, round) : answerOf(round.unlessLate(asking), round).catch(unlessAway);
+    return node === own ? answerOf(asking, round) : answerOf(round.unlessLate(asking), round).catch(ignoreUnavailable);
   });
   const answers = await Promise.all(asked);
   const views = answers.filter(isView);
   const gone = answers.find((answer) => answer instanceof BrokerError);
-  // It was deleted, and some may still have the rest.
+  // Report a deletion only when no node has messages left.
   if (gone !== undefined && views.every(({ messages }) => messages.length === 0)) throw gone;
-  all.forEach((node, index) => {
-    moveOn(places, node, answers[index]);
-  });
-  return merged(views, places);
+  for (const [index, node] of all.entries()) advance(positions, node, answers[index]);
+  return merged(views, positions);
 }
 
-/** Undefined: it does not answer, or too late. */
+/** A node's feed page, its "not found" error, or undefined if it did not answer in time. */
 type Answer = FeedView | BrokerError | undefined;
 
 const isView = (answer: Answer): answer is FeedView => answer !== undefined && !(answer instanceof BrokerError);
 
-/** Its view, or that there is no such name any more. */
+/** Awaits one node's answer, and ends the round if the answer has news. */
 async function answerOf(asking: Promise<FeedView | undefined>, round: FeedRound): Promise<Answer> {
   try {
     const view = await asking;
     if (view !== undefined && (view.messages.length > 0 || view.dropped > 0 || view.gap)) round.end();
     return view;
   } catch (error) {
-    if (!(error instanceof BrokerError && isUnknownName(error.code))) throw error;
+    if (!isNotFound(error)) throw error;
     round.end();
     return error;
   }
 }
 
-/** What another node refuses holds for all; that it cannot be asked, or has been asked enough, says nothing. */
-function unlessAway(error: unknown): undefined {
+/** Rethrows another node's final refusal. An unreachable or overloaded node is ignored. */
+function ignoreUnavailable(error: unknown): undefined {
   if (!(error instanceof BrokerError)) return;
   const { retryable, status } = errorCatalogue[error.code];
   if (status < 500 && !retryable) throw error;
 }
 
-/** The nodes that live are the last ones. */
-function moveOn(places: Map<string, string>, node: string, answer: Answer): void {
-  const place = isView(answer) ? answer.cursor : places.get(node);
-  if (place === undefined) return;
-  places.delete(node);
-  places.set(node, place);
+/** Stores a node's new position at the end of the map, so that live nodes are dropped last. */
+function advance(positions: Map<string, string>, node: string, answer: Answer): void {
+  const position = isView(answer) ? answer.cursor : positions.get(node);
+  if (position === undefined) return;
+  positions.delete(node);
+  positions.set(node, position);
 }
 
-function merged(views: readonly FeedView[], places: ReadonlyMap<string, string>): FeedView {
+function merged(views: readonly FeedView[], positions: ReadonlyMap<string, string>): FeedView {
   const messages = views.flatMap((view) => view.messages).sort((a, b) => a.publishedAt - b.publishedAt);
-  const kept = [...places].slice(-placesMax);
+  const kept = [...positions].slice(-positionsMax);
   return {
     messages,
     cursor: formatCursor('g', kept.map(([node, cursor]) => `${node}=${parseCursor('f', cursor)}`).join()),
@@ -95,16 +92,59 @@ function merged(views: readonly FeedView[], places: ReadonlyMap<string, string>)
   };
 }
 
-/** Node → its own cursor. One of a single node is from a time when it was alone. */
-function placesIn(cursor: string | undefined, own: string): Map<string, string> {
+/** Splits a cursor into one cursor per node. A single-node cursor dates from before this node joined a cluster. */
+function parsePositions(cursor: string | undefined, own: string): Map<string, string> {
   if (cursor === undefined) return new Map();
   if (Buffer.from(cursor, 'base64url').toString().startsWith('f')) return new Map([[own, cursor]]);
   const parts = parseCursor('g', cursor).split(',');
   return new Map(
     parts.map((part) => {
-      const [, node = '', place = ''] = /^([A-Za-z0-9._-]{1,64})=(.+)$/.exec(part) ?? [];
+      const [, node = '', position = ''] = /^([A-Za-z0-9._-]{1,64})=(.+)$/.exec(part) ?? [];
       if (node === '') throw new BrokerError('invalid_cursor');
-      return [node, formatCursor('f', place)];
+      return [node, formatCursor('f', position)];
     }),
   );
+}
+
+/** How long other nodes may still answer after the round has ended. The next call fetches a later answer again. */
+const latenessMs = 500;
+
+/** One poll of several nodes. It ends for all of them when one has news or the time is up. */
+class FeedRound implements Disposable {
+  readonly #after: After;
+  readonly #caller: AbortSignal;
+  readonly #ended = new AbortController();
+  readonly #late = Promise.withResolvers<undefined>();
+  #stopTimer: () => void;
+
+  constructor(after: After, longestMs: number, caller: AbortSignal) {
+    this.#after = after;
+    this.#caller = caller;
+    this.#stopTimer = after(longestMs, this.end);
+    caller.addEventListener('abort', this.end, { once: true });
+    if (caller.aborted) this.end();
+  }
+
+  /** Aborts when the round ends. */
+  get signal(): AbortSignal {
+    return this.#ended.signal;
+  }
+
+  /** Resolves with undefined when the answer comes too late. */
+  unlessLate<T>(answer: Promise<T>): Promise<T | undefined> {
+    return Promise.race([answer, this.#late.promise]);
+  }
+
+  readonly end = (): void => {
+    if (this.#ended.signal.aborted) return;
+    this.#stopTimer();
+    this.#stopTimer = this.#after(latenessMs, () => this.#late.resolve(undefined));
+    this.#ended.abort();
+  };
+
+  [Symbol.dispose](): void {
+    this.end();
+    this.#stopTimer();
+    this.#caller.removeEventListener('abort', this.end);
+  }
 }

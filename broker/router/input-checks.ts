@@ -7,7 +7,7 @@ import { QueueName } from '../../proto/http/shared.ts';
 import { isNestedDeeper } from '../../proto/json-text.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type * as contract from './router.ts';
+import type * as api from './router.ts';
 
 /** One invalid field, for example `messages/0/key` and "has more than 256 bytes". */
 export interface Issue {
@@ -38,6 +38,10 @@ export function checkName(name: string): void {
 /** Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which would hide defaults. */
 export function checkFields<T extends object>(schema: XSchema, fields: T): T {
   const given = Object.fromEntries(Object.entries(fields ?? {}).filter(([, value]) => value !== undefined));
+  for (const [path, value] of Object.entries(given)) {
+    const fault = isString(value) && textFault(value);
+    if (fault) throw invalidField(path, fault);
+  }
   if (Check(schema, given)) return given as T;
   const { instancePath, keyword, message } = Errors(schema, given)[1][0]!;
   throw invalidField(instancePath.slice(1), schemaFaults[keyword] ?? message);
@@ -49,16 +53,17 @@ const schemaFaults: Readonly<Record<string, string>> = {
 };
 
 /** Checks a receive request and fills in its defaults. A protocol may wait longer than a REST call, or ask for more messages. */
-export function checkReceive(request: contract.ReceiveRequest, user: string): contract.ReceiveRequest {
+export function checkReceive(request: api.ReceiveRequest, user: string): api.ReceiveRequest {
   const { max = 1, waitMs = 0, leaseMs, consumer } = request ?? {};
   if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalidField('waitMs', 'is not a number of 0 or more');
-  const checked = { max: Math.min(max, limits.receiveMax), leaseMs, consumer: consumer || user };
+  const name = isString(consumer) ? consumer.toWellFormed() : consumer;
+  const checked = { max: Math.min(max, limits.receiveMax), leaseMs, consumer: name || user };
   checkFields(ReceiveRequest, checked);
   return { ...checked, waitMs };
 }
 
 /** Checks a settle request and fills in its defaults. */
-export function checkSettle(request: SettleRequest | Partial<contract.SettleRequest>): contract.SettleRequest {
+export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>): api.SettleRequest {
   const { ack = [], nack = [], reject = [], extend = [], release = [] } = request ?? {};
   // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with `stale_lease`.
   for (const [path, leases] of Object.entries({ ack, release })) {
@@ -83,7 +88,7 @@ export function checkSettle(request: SettleRequest | Partial<contract.SettleRequ
 
 /** Checks the fields by which a retry of a send is recognised. */
 export function checkSendIdentity(
-  { producerId, idempotencyKey }: contract.SendIdentity,
+  { producerId, idempotencyKey }: api.SendIdentity,
   messages: readonly { readonly sequence?: number | undefined }[],
 ): void {
   const issues: Issue[] = [];
@@ -101,7 +106,7 @@ export function checkSendIdentity(
   if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
 }
 
-type Message = contract.OutgoingMessage;
+type Message = api.OutgoingMessage;
 
 const checkedBatches = new WeakSet<readonly Message[]>();
 
@@ -157,11 +162,7 @@ export class MessageBatch {
 }
 
 /** Checks the arguments of `Router.send`. Returns the messages to store. */
-export function checkSend(
-  messages: readonly Message[],
-  identity: contract.SendIdentity,
-  now: number,
-): readonly Message[] {
+export function checkSend(messages: readonly Message[], identity: api.SendIdentity, now: number): readonly Message[] {
   if (checkedBatches.has(messages)) return messages;
   if (!Array.isArray(messages)) throw invalidField('messages', 'is not a list');
   if (messages.length > limits.batchMessagesMax) throw new BrokerError('batch_too_large');

@@ -128,4 +128,21 @@ test('a name that is not there stands for the place where it would be', () =>
     assert.ok(namesOf(items).includes(all[15]!));
   }));
 
+test("statistics do not count another user's private queue", () =>
+  withRuntime(async ({ router }) => {
+    await router.createQueue(ann, 'open', {});
+    await router.createQueue(ann, 'wages', { private: true });
+    const query = { scope: 'top', names: [], limit: 5, cursor: undefined, waitMs: 0 } as const;
+    const countFor = async (user: string) =>
+      (await router.stats({ user, admin: false }, query, new AbortController().signal)).node.queues;
+    assert.equal([await countFor('ann'), await countFor('eve')], [2, 1]);
+  }));
+
+test("a name conflict does not reveal the filter of another user's private subscription", () =>
+  withRuntime(async ({ router: { subscriptions } }) => {
+    await subscriptions.put(ann, 'mine', { filter: '*/layoffs' }, { private: true });
+    const error = await subscriptions.put({ user: 'eve', admin: false }, 'mine', { filter: '#' }, {}).catch((e) => e);
+    assert.equal([error.code, error.detail], ['subscription_exists', undefined]);
+  }));
+
 test.run();

@@ -1,28 +1,27 @@
 import { BrokerError } from '../core/broker-error.ts';
 import { isShownTo } from '../core/catalog/allowed.ts';
 import type { QueueRecord } from '../core/catalog/catalog-record.ts';
-import type { RankPlace } from '../runtime/queries/partition-query.ts';
-import type { BrokerParts } from './broker-parts.ts';
+import type { QueryOf, RankedPart, RankedQueue, Ranking, RankPlace } from '../runtime/queries/partition-query.ts';
+import { isBefore, Nearest } from '../runtime/queries/rank-queues.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
-import { queueViews } from './group-view.ts';
+import type { Directory } from './directory.ts';
 import { pageOfNames } from './page-of-names.ts';
-import { rankedQueues } from './ranked-queues.ts';
+import { type PartitionPorts, plainActor } from './partition-ports.ts';
 import type { Actor, ListMeasure, ListPage, ListQueues, QueueView } from './router.ts';
-import { withOldest } from './with-oldest.ts';
+import { queueViews } from './views.ts';
 
-/** A page of queues. It starts at what came next when the last page was asked for, wherever that would stand now. */
-export async function listQueues(parts: BrokerParts, actor: Actor, query: ListQueues): Promise<ListPage<QueueView>> {
+/** Lists a page of queues. A cursor holds a sort value, not an index, so it stays valid while queues change. */
+export async function listQueues(directory: Directory, actor: Actor, query: ListQueues): Promise<ListPage<QueueView>> {
   const { sort } = query;
   const { items, ...page } =
     sort === 'name'
-      ? pageOfNames(parts.catalog.queues, query, isShownTo(parts.catalog, actor))
-      : await pageByMeasure(parts, actor, sort, query);
-  const views = queueViews(parts.ports, items);
-  return { ...page, items: await (query.oldest ? withOldest(parts.ports, items, views) : views) };
+      ? pageOfNames(directory.catalog.queues, query, isShownTo(directory.catalog, actor))
+      : await pageByMeasure(directory, actor, sort, query);
+  return { ...page, items: await queueViews(directory.ports, items, query.oldest) };
 }
 
 async function pageByMeasure(
-  parts: BrokerParts,
+  directory: Directory,
   actor: Actor,
   by: ListMeasure,
   query: ListQueues,
@@ -30,8 +29,8 @@ async function pageByMeasure(
   const { owner, prefix = '', match, order, limit, part } = query;
   const ranking = { by, order, shownTo: actor, owner, prefix, match };
   const isCentred = typeof part === 'object';
-  const from = isCentred ? await placeOf(parts, part.around, by) : (part ?? parsePlace(by, query.cursor));
-  const { records, start, total, next } = await rankedQueues(parts, ranking, { from, limit, isCentred });
+  const from = isCentred ? await rankOf(directory, actor, part.around, by) : (part ?? parseRank(by, query.cursor));
+  const { records, start, total, next } = await rankedQueues(directory, ranking, { from, limit, isCentred });
   return {
     items: records,
     cursor: next && formatCursor(by, ` ${next.value} ${next.name}`),
@@ -39,17 +38,88 @@ async function pageByMeasure(
   };
 }
 
-/** Of a queue that is not there nobody knows it. */
-async function placeOf({ catalog, ports }: BrokerParts, name: string, by: ListMeasure): Promise<RankPlace> {
+/** The position of a queue in a ranking. An unknown or hidden queue gives the start of the list. */
+async function rankOf({ catalog, ports }: Directory, actor: Actor, name: string, by: ListMeasure): Promise<RankPlace> {
   const record = catalog.queues.get(name);
-  if (record === undefined) return 'first';
+  if (record === undefined || !isShownTo(catalog, actor)(record)) return 'first';
   const value = await ports.ofQueue(record).query({ type: 'measure', group: record.id, by });
   return value === undefined ? 'first' : { value, name };
 }
 
-function parsePlace(by: ListMeasure, cursor: string | undefined): RankPlace {
+function parseRank(by: ListMeasure, cursor: string | undefined): RankPlace {
   if (cursor === undefined) return 'first';
   const [, value = '', name = ''] = / (\S+) (\S+)$/.exec(parseCursor(by, cursor)) ?? [];
   if (name === '' || !Number.isFinite(Number(value))) throw new BrokerError('invalid_cursor');
   return { value: Number(value), name };
+}
+
+interface RankedPage {
+  readonly records: readonly QueueRecord[];
+  /** The number of queues before this page. */
+  readonly start: number;
+  readonly total: number;
+  /** The first queue of the next page. */
+  readonly next: RankedQueue | undefined;
+}
+
+/**
+ * Returns `limit` queues of a ranking, starting at `from` or centred on it. Each partition reports its queues nearest
+ * to that position. A queue that is still being created is missing.
+ */
+export async function rankedQueues(
+  { catalog, ports }: Directory,
+  ranking: Ranking,
+  { from, limit, isCentred = false }: { from: RankPlace; limit: number; isCentred?: boolean },
+): Promise<RankedPage> {
+  const query = { type: 'ranking', ...ranking, shownTo: plainActor(ranking.shownTo), from } as const;
+  const wanted = { before: isCentred || from === 'last' ? limit : 0, after: limit + 1 };
+  const { before, after, preceding, total } = await nearestOf(ports, query, wanted);
+  const lead = Math.min(before.length, Math.max(Math.floor(limit / 2), limit - after.length));
+  const chosen = [...before.slice(0, lead).reverse(), ...after.slice(0, limit - lead)];
+  const records = chosen.flatMap(({ id, name }) => {
+    const record = catalog.queues.get(name);
+    return record?.id === id ? [record] : [];
+  });
+  return { records, start: preceding - lead, total, next: after[limit - lead] };
+}
+
+type Counts = Pick<QueryOf<'ranking'>, 'before' | 'after'>;
+
+/**
+ * Finds the queues nearest to a position. Queues are spread evenly, so each partition is first asked for a generous
+ * share of the page. A partition whose whole share is used is asked again for more.
+ */
+async function nearestOf(
+  ports: PartitionPorts,
+  query: Omit<QueryOf<'ranking'>, keyof Counts>,
+  wanted: Counts,
+): Promise<RankedPart> {
+  const shareOf = (count: number): number => Math.min(count, 3 * Math.ceil(count / ports.all.length) + 10);
+  const share = { before: shareOf(wanted.before), after: shareOf(wanted.after) };
+  const parts = await Promise.all(ports.all.map((port) => port.query({ ...query, ...share })));
+  const nearest = mergeRankings(parts, { ...query, ...wanted });
+  const mayHaveMore = (part: RankedPart): boolean =>
+    (['before', 'after'] as const).some((side) => {
+      const isCut = share[side] < wanted[side] && part[side].length === share[side];
+      return isCut && nearest[side].includes(part[side].at(-1)!);
+    });
+  if (!parts.some(mayHaveMore)) return nearest;
+  const whole = parts.map((part, index) =>
+    mayHaveMore(part) ? ports.all[index]!.query({ ...query, ...wanted }) : part,
+  );
+  return mergeRankings(await Promise.all(whole), { ...query, ...wanted });
+}
+
+function mergeRankings(parts: readonly RankedPart[], { order, ...count }: Counts & Pick<Ranking, 'order'>): RankedPart {
+  const before = new Nearest(count.before, (a, b) => isBefore(b, a, order));
+  const after = new Nearest(count.after, (a, b) => isBefore(a, b, order));
+  let preceding = 0;
+  let total = 0;
+  for (const part of parts) {
+    for (const queue of part.before) before.offer(queue);
+    for (const queue of part.after) after.offer(queue);
+    preceding += part.preceding;
+    total += part.total;
+  }
+  return { before: before.all(), after: after.all(), preceding, total };
 }

@@ -1,23 +1,21 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { IEntry } from '../../proto/log-messages.ts';
+import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { NamedRecords } from '../core/catalog/named-records.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { BrokerParts } from './broker-parts.ts';
-import { NodeParts } from './node-parts.ts';
 import { NodeRouter } from './node-router.ts';
-import { PartitionPorts } from './partition-ports.ts';
 import type { OutgoingMessage, Receipt } from './router.ts';
+import { override } from './test/override.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };
 const forever = new AbortController().signal;
 const start = { from: { offset: 0 }, order: 'oldest', filter: undefined, limit: 10 } as const;
 
-type Catalog = BrokerParts['catalog'];
-
 /** What a catalog says now, for good. */
-function copyOf(catalog: Catalog): Catalog {
+function copyOf(catalog: CatalogFold): CatalogFold {
   const copied = <R extends { readonly name: string }>(records: NamedRecords<R>) => {
     const copy = new NamedRecords<R>();
     for (const record of records.values()) copy.set(record);
@@ -30,33 +28,17 @@ function copyOf(catalog: Catalog): Catalog {
   ];
   const groupById = (id: number) => [...queues.values(), ...subscriptions.values()].find((group) => group.id === id);
   const topicById = (id: number) => [...topics.values()].find((topic) => topic.id === id);
-  return { queues, subscriptions, topics, groupById, topicById } as unknown as Catalog;
+  return { queues, subscriptions, topics, groupById, topicById } as unknown as CatalogFold;
 }
 
 /** A second node before the same partitions: it hears nothing of the catalog until it catches up. */
 function secondNode({ runtime }: RuntimeRig) {
-  const newest = new NodeParts(runtime);
-  let old: Catalog | undefined = copyOf(newest.catalog);
-  const catalog = () => old ?? newest.catalog;
-  const ports = new PartitionPorts(newest.ports.all, () => catalog().topics);
+  const log = { fold: copyOf(runtime.catalog.log.fold) };
   const catchUp = async () => {
-    old = undefined;
+    log.fold = runtime.catalog.log.fold;
   };
-  const appendToCatalog = async (entry: Parameters<BrokerParts['appendToCatalog']>[0]) => {
-    const offset = await newest.appendToCatalog(entry);
-    old = undefined;
-    return offset;
-  };
-  const own = { ports, catchUp, appendToCatalog };
-  const parts = new Proxy(newest, {
-    get(target, key) {
-      if (key === 'catalog') return catalog();
-      if (Object.hasOwn(own, key)) return own[key as keyof typeof own];
-      const value = Reflect.get(target, key, target);
-      return typeof value === 'function' ? value.bind(target) : value;
-    },
-  });
-  return new NodeRouter(parts, 'memory');
+  const append = (entry: IEntry) => runtime.sharedCatalog.append(entry).finally(catchUp);
+  return new NodeRouter(override(runtime, { catalog: { log }, sharedCatalog: { catchUp, append } }), 'memory');
 }
 
 async function send({ router }: RuntimeRig, to: Pick<OutgoingMessage, 'queue' | 'topic'>, ...texts: string[]) {

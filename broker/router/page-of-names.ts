@@ -1,13 +1,12 @@
 import { nameMatcher } from '../../proto/name-matcher.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
-import { partOfRecords } from './part-of-records.ts';
-import type { ListNames, ListPage } from './router.ts';
+import type { ListNames, ListPage, ListPart } from './router.ts';
 
 type Listed = { readonly name: string; readonly owner?: string };
 type Query = ListNames & { readonly order?: 'asc' | 'desc' };
 
-/** A page of records by name; it starts where the last page ended, or is the part that is asked for. */
+/** Returns a page of records sorted by name: the page after the cursor, or the requested part of the list. */
 export function pageOfNames<R extends Listed>(
   records: NamedRecords<R>,
   query: Query,
@@ -18,9 +17,12 @@ export function pageOfNames<R extends Listed>(
   const [from, to] = rangeOf(records, prefix);
   if (part !== undefined) {
     const found = records.sorted().slice(from, to).filter(isWanted);
-    const { items, place } = partOfRecords(order === 'asc' ? found : found.reverse(), { part, limit, order });
-    const isLast = place.start + items.length === place.total;
-    return { items, cursor: isLast ? undefined : formatCursor('n', items.at(-1)!.name), place };
+    if (order === 'desc') found.reverse();
+    const total = found.length;
+    const start = Math.max(0, Math.min(centreOf(found, part, order) - Math.floor(limit / 2), total - limit));
+    const items = found.slice(start, start + limit);
+    const next = start + limit < total ? formatCursor('n', items.at(-1)!.name) : undefined;
+    return { items, cursor: next, place: { start, total } };
   }
   const items: R[] = [];
   for (const record of inOrder(records, { from, to, order, after: cursor && parseCursor('n', cursor) })) {
@@ -37,10 +39,10 @@ function wantedBy<R extends Listed>({ owner, match }: Query, isShown: (record: R
     (owner === undefined || record.owner === owner) && (fits === undefined || fits(record.name)) && isShown(record);
 }
 
-/** Where those with the prefix begin and end. */
+/** The index range of the names that have this prefix. */
 function rangeOf(records: NamedRecords<Listed>, prefix: string): readonly [from: number, to: number] {
   if (prefix === '') return [0, records.size];
-  // What follows the last name with this prefix begins with the prefix and the highest code unit, or later.
+  // Every name with the prefix sorts before the prefix followed by the highest code unit.
   return [records.indexFrom(prefix), records.indexFrom(`${prefix}\uffff`)];
 }
 
@@ -63,4 +65,10 @@ function* inOrder<R extends Listed>(
   const next = after === undefined ? from : records.indexFrom(after);
   const start = sorted[next]?.name === after ? next + 1 : next;
   for (let i = Math.max(from, start); i < to; i += 1) yield sorted[i]!;
+}
+
+/** The index on which the requested part of a sorted list is centred. */
+function centreOf(records: readonly Listed[], part: ListPart, order: Query['order']): number {
+  if (typeof part === 'string') return part === 'first' ? 0 : records.length;
+  return records.findLastIndex(({ name }) => (order === 'asc' ? name < part.around : name > part.around)) + 1;
 }

@@ -1,29 +1,107 @@
 import { partitionOfQueue } from '../../proto/partition-hash.ts';
+import type { PeerAnswer, PeerCall } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { placesOf } from '../core/routing/place.ts';
-import type { PartitionPort } from './partition-port.ts';
+import { type TravellingReply, unpackReply } from '../runtime/membership/travelling-reply.ts';
+import type { NodeRuntime } from '../runtime/node-runtime.ts';
+import type { QueueRunner, Requests } from '../runtime/partition/partition-runner.ts';
+import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
+import type { AnswerOf, PartitionQuery } from '../runtime/queries/partition-query.ts';
+import type { Actor } from './router.ts';
 
-/** The ways to all data partitions of the cluster, by what lives there. */
+/**
+ * Sends requests and queries to a partition's leader. They are plain data, so the leader may be on another node.
+ * Nothing is copied if this node leads.
+ */
+export class PartitionPort {
+  readonly partition: number;
+  readonly #runtime: NodeRuntime;
+
+  constructor(partition: number, runtime: NodeRuntime) {
+    this.partition = partition;
+    this.#runtime = runtime;
+  }
+
+  /** Never rejects: a refusal is a reply. `onStart` gets a function that cancels a `receive`, possibly before this returns. */
+  request(input: Requests<PartitionInput>, onStart?: (cancel: () => void) => void): Promise<ReplyValue> {
+    const runner = this.#ledHere();
+    if (runner === undefined) return this.#requestElsewhere(input, onStart);
+    if (input.type === 'publish') return publishInParts(runner, input);
+    if (onStart === undefined || input.type !== 'receive') return runner.request(input);
+    const { group } = input;
+    return runner.request(input, (id) => onStart(() => runner.tell({ type: 'cancelReceive', id, group })));
+  }
+
+  async query<Q extends PartitionQuery>(query: Q): Promise<AnswerOf<Q>> {
+    const runner = this.#ledHere();
+    if (runner !== undefined) return this.#runtime.query(runner, query);
+    return (await this.#ask({ type: 'query', partition: this.partition, query })) as AnswerOf<Q>;
+  }
+
+  /** Whether the group is known to have no ready message, which saves a request. False if another node leads. */
+  isEmpty(group: number): boolean {
+    const found = this.#ledHere()?.log.fold.groups.get(group);
+    return found !== undefined && found.live === found.scheduled.count;
+  }
+
+  /** Waits until the partition has applied the catalog up to this offset. After a rejection it applies it later. */
+  async applyCatalog(catalogOffset: number): Promise<void> {
+    const runner = this.#ledHere();
+    if (runner !== undefined) await this.#runtime.definitions.obey(runner, catalogOffset);
+    else await this.#ask({ type: 'obey', partition: this.partition, catalogOffset });
+  }
+
+  #ledHere(): QueueRunner | undefined {
+    const runner = this.#runtime.runner(this.partition);
+    return runner !== undefined && (runner.isServing || this.#runtime.membership.isAlone) ? runner : undefined;
+  }
+
+  async #requestElsewhere(
+    input: Requests<PartitionInput>,
+    onStart?: (cancel: () => void) => void,
+  ): Promise<ReplyValue> {
+    try {
+      const call = { type: 'request', partition: this.partition, input } as const;
+      return unpackReply((await this.#ask(call, cancelSignal(onStart))) as TravellingReply);
+    } catch (error) {
+      if (!(error instanceof BrokerError)) throw error;
+      return { type: 'refused', refused: error.code, ...(error.detail !== undefined && { detail: error.detail }) };
+    }
+  }
+
+  #ask(call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
+    return this.#runtime.membership.calls.askLeader(this.partition, call, signal);
+  }
+}
+
+/** Returns a signal only if the caller may cancel: a peer call without one is cheaper. */
+function cancelSignal(onStart: ((cancel: () => void) => void) | undefined): AbortSignal | undefined {
+  if (onStart === undefined) return undefined;
+  const controller = new AbortController();
+  onStart(() => controller.abort());
+  return controller.signal;
+}
+
+/** The ports of all data partitions, found by message id, name or record. */
 export class PartitionPorts {
   readonly all: readonly PartitionPort[];
-  readonly #topics: () => Pick<CatalogFold['topics'], 'get'>;
-  /** A look-up instead of a hash of the name for every message. */
+  readonly #runtime: NodeRuntime;
+  /** Caches the port of each queue, so that its name is not hashed for every message. */
   readonly #ofQueue = new WeakMap<GroupRecord, PartitionPort>();
 
-  /** `all`: those of the partitions 1, 2, … P. */
-  constructor(all: readonly PartitionPort[], topics: () => Pick<CatalogFold['topics'], 'get'>) {
-    this.all = all;
-    this.#topics = topics;
+  constructor(runtime: NodeRuntime) {
+    this.all = Array.from({ length: runtime.cluster.partitions }, (_, index) => new PartitionPort(index + 1, runtime));
+    this.#runtime = runtime;
   }
 
   of(partition: number): PartitionPort | undefined {
     return this.all[partition - 1];
   }
 
-  /** Where the message of this id stands, or would. @throws BrokerError `invalid_message_id`, `message_not_found` */
+  /** The port and offset that a message id names. Throws `invalid_message_id` or `message_not_found`. */
   ofMessage(id: string): { readonly port: PartitionPort; readonly offset: number } {
     const { partition, offset } = parseMessageId(id);
     const port = this.of(partition);
@@ -31,12 +109,11 @@ export class PartitionPorts {
     return { port, offset };
   }
 
-  /** Where a queue of this name lives, or would. */
+  /** The port for a queue name, whether or not the queue exists. */
   ofName(queue: string): PartitionPort {
     return this.of(partitionOfQueue(queue, this.all.length))!;
   }
 
-  /** The same for a queue that is there. */
   ofQueue(record: GroupRecord): PartitionPort {
     let port = this.#ofQueue.get(record);
     if (port === undefined) {
@@ -46,10 +123,25 @@ export class PartitionPorts {
     return port;
   }
 
-  /** In the order of the topic's own partitions; of a subscription about a topic that is not there any more none. */
+  /** The ports of a record, in the topic's partition order. Empty for a subscription whose topic was deleted. */
   ofRecord(record: GroupRecord | TopicRecord): readonly PartitionPort[] {
     if (record.kind === 'queue') return [this.ofQueue(record)];
-    const places = placesOf(record, (name) => this.#topics().get(name), this.all.length);
+    const places = placesOf(record, (name) => this.#runtime.catalog.log.fold.topics.get(name), this.all.length);
     return places.map((partition) => this.of(partition)!);
   }
+}
+
+/** Copies an actor into plain data for another node. A logged-in identity is a class instance. */
+export function plainActor({ user, admin, grants, scope }: Actor): Actor {
+  return { user, admin, grants, scope };
+}
+
+/** Returns the reply if it has the expected type. Throws a refusal as a `BrokerError`. */
+export function expectReply<T extends ReplyValue['type']>(
+  type: T,
+  reply: ReplyValue,
+): Extract<ReplyValue, { type: T }> {
+  if (reply.type === type) return reply as Extract<ReplyValue, { type: T }>;
+  if (reply.type === 'refused') throw new BrokerError(reply.refused, reply.detail ? { detail: reply.detail } : {});
+  throw new BrokerError('internal', { detail: `Expected a reply of type ${type}, got ${reply.type}.` });
 }

@@ -1,102 +1,116 @@
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import { allowed, mayReadAll } from '../core/catalog/allowed.ts';
+import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { Feed, FeedEntry, FeedSubject } from '../runtime/feed/feed.ts';
-import type { BrokerParts } from './broker-parts.ts';
+import type { FeedHub } from '../runtime/feed/feed-hub.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
-import { knownHere } from './known-here.ts';
-import type { Actor, FeedMessage, FeedView } from './router.ts';
-import { storedMessage } from './stored-message.ts';
-import { waitFor } from './wait-for.ts';
+import type { Directory } from './directory.ts';
+import { storedMessage } from './read-messages.ts';
+import type { Actor, FeedMessage, FeedOf, FeedQuery, FeedView } from './router.ts';
 
-/** What is to be looked at. */
-export interface FeedWish {
-  readonly kind: FeedSubject['kind'];
-  /** The group's name, or the filter in its canonical form. */
-  readonly name: string;
-  /** Called for a feed that begins; one that goes on may outlive what it looks at, to give the rest. */
-  readonly subject: () => FeedSubject;
-  /** Throws when the reader may not see it any more. */
-  readonly check: () => void;
+/** Identifies a feed: the name of a queue or subscription, or a filter in canonical form. */
+type FeedName = Pick<FeedSubject, 'kind' | 'name'>;
+
+export function feedName({ queue, subscription, topic, filter = '' }: FeedOf): FeedName {
+  if (queue !== undefined) return { kind: 'queue', name: queue };
+  if (subscription !== undefined) return { kind: 'subscription', name: subscription };
+  const levels = parseFilter(topic === undefined ? filter : `${topic}/#`);
+  if (levels === undefined) throw new BrokerError('invalid_filter');
+  return { kind: 'filter', name: formatLevels(levels) };
 }
 
-export interface FeedPoll extends FeedWish {
-  readonly cursor: string | undefined;
-  readonly waitMs: number;
+/** Throws if the actor may not read the feed. A deleted name passes, so that its feed can deliver the remaining messages. */
+export function mustReadFeed(directory: Directory, actor: Actor, { kind, name }: FeedName): void {
+  const source = kind === 'filter' ? topicOfFilter(name.split('/')) : name;
+  if (source === undefined) mayReadAll(actor);
+  const record = directory.records(kind === 'filter' ? 'topic' : kind).get(source ?? '');
+  if (record !== undefined) allowed(directory.catalog, actor, 'browse', record);
 }
 
-/** A feed and how far its reader has come. `gap`: it begins here although its reader went on from somewhere. */
-interface Place {
+/** A reader's position in a feed. `gap`: the reader's cursor was unknown, so messages may be missing. */
+interface FeedPosition {
   readonly feed: Feed;
   readonly position: number;
   readonly gap: boolean;
 }
 
-/** What came since the cursor, or what comes next within `waitMs`. Asking again with the same cursor gives the same again. */
+/**
+ * Returns the messages since the cursor, from the partitions that this node leads. Waits up to `waitMs` if there are none.
+ * The same cursor gives the same messages again.
+ */
 export async function pollFeed(
-  parts: BrokerParts,
+  directory: Directory,
   actor: Actor,
-  poll: FeedPoll,
+  query: FeedQuery,
   signal: AbortSignal,
 ): Promise<FeedView> {
-  const { feeds } = parts;
-  const found = placeOf(parts, actor, poll);
-  const { feed, position, gap } = found instanceof Promise ? await found : found;
+  directory.mustServe();
+  const { feeds, after } = directory.runtime;
+  const name = feedName(query);
+  const { feed, position, gap } = resumeFeed(feeds, name, query.cursor) ?? (await openFeed(directory, actor, query));
   feeds.touch(feed);
-  // That something is missing is told at once.
-  if (feed.end === position && !feed.hasEnded && !gap && poll.waitMs > 0) {
+  // A gap is reported without waiting.
+  if (feed.end === position && !feed.hasEnded && !gap && query.waitMs > 0) {
     mayWait(feed);
-    await waitFor(parts, { waitMs: poll.waitMs, signal }, (callback) => feed.onMore(callback));
+    await waitFor(after, query.waitMs, signal, (callback) => feed.onMore(callback));
     if (feeds.find(feed.id) !== undefined) feeds.touch(feed);
   }
-  // Without a right to an answer, or without anyone to answer, the reader stays where it is.
+  // The client is gone or its session has ended: the cursor does not advance.
   if (signal.aborted) return { cursor: cursorOf(feed, position), messages: [], dropped: 0, gap };
   if (feed.hasEnded && feed.end === position) {
     const code = feed.subject.kind === 'subscription' ? 'subscription_not_found' : 'queue_not_found';
     throw new BrokerError(code, { detail: 'It was deleted while it was watched.' });
   }
   const { entries, next, dropped } = feed.read(position);
-  return {
-    cursor: cursorOf(feed, next),
-    messages: entries.map((entry) => feedMessage(feed.subject, entry)),
-    dropped,
-    gap,
-  };
+  // Since the feed was opened, the actor may have lost a right, or something private may have taken the name.
+  if (entries.length > 0) mustReadFeed(directory, actor, name);
+  const messages = entries.map((entry) => feedMessage(feed.subject, entry));
+  return { cursor: cursorOf(feed, next), messages, dropped, gap };
 }
 
-/** At once where the feed is known. */
-function placeOf(parts: BrokerParts, actor: Actor, { kind, name, subject, cursor }: FeedPoll): Place | Promise<Place> {
-  const { feeds } = parts;
-  const at = cursor === undefined ? undefined : parseFeedCursor(cursor);
-  const known = at && feeds.find(at.id);
-  if (known === undefined) return begin(parts, actor, subject, at !== undefined);
-  if (known.subject.kind !== kind || known.subject.name !== name || at!.position > known.end) {
+/** Finds the position that a cursor names. Undefined without a cursor, or if the node has forgotten the feed. */
+function resumeFeed(feeds: FeedHub, { kind, name }: FeedName, cursor: string | undefined): FeedPosition | undefined {
+  if (cursor === undefined) return undefined;
+  const { id, position } = parseFeedCursor(cursor);
+  const feed = feeds.find(id);
+  if (feed !== undefined && (feed.subject.kind !== kind || feed.subject.name !== name || position > feed.end)) {
     throw new BrokerError('invalid_cursor', { detail: 'The cursor belongs to another feed.' });
   }
-  return { feed: known, position: at!.position, gap: false };
+  return feed && { feed, position, gap: false };
 }
 
-/**
- * From this moment on. It looks at what has the name now: of something that was removed before, nobody would tell it the end,
- * and nothing would come.
- */
-async function begin(parts: BrokerParts, { user }: Actor, subject: FeedWish['subject'], gap: boolean): Promise<Place> {
-  const found = knownHere(parts, subject);
-  const seen = found instanceof Promise ? await found : found;
-  const feed = parts.feeds.open(user, seen);
-  const position = feed.end;
-  if (seen.kind === 'filter') return { feed, position, gap };
-  await parts.catchUp();
-  const now = parts.feeds.open(user, subject());
-  return { feed: now, position: now === feed ? position : now.end, gap };
+/** Opens a feed at its current end. */
+async function openFeed(directory: Directory, actor: Actor, query: FeedQuery): Promise<FeedPosition> {
+  const open = () => {
+    const feed = directory.runtime.feeds.open(actor.user, subjectOf(directory, actor, query));
+    return { feed, position: feed.end, gap: query.cursor !== undefined };
+  };
+  const first = await directory.retryIfOutdated(open);
+  if (first.feed.subject.kind === 'filter') return first;
+  // The feed of a group that was already deleted through another node would stay empty and never end.
+  await directory.catchUp();
+  const current = open();
+  return current.feed === first.feed ? first : current;
+}
+
+function subjectOf(directory: Directory, actor: Actor, query: FeedOf): FeedSubject {
+  const { kind, name } = feedName(query);
+  if (kind !== 'filter') return { kind, name, group: directory.find(actor, 'browse', kind, name).id };
+  directory.mustServe();
+  if (query.topic === undefined) mustReadFeed(directory, actor, { kind, name });
+  else directory.find(actor, 'browse', 'topic', query.topic);
+  return { kind, name, levels: parseFilter(name)! };
 }
 
 function mayWait(feed: Feed): void {
   if (feed.waiting < limits.feedWaitersMax) return;
-  const detail = `So many wait for what comes in there already: ${limits.feedWaitersMax} (feedWaitersMax).`;
+  const detail = `${limits.feedWaitersMax} calls already wait for this feed (feedWaitersMax).`;
   throw new BrokerError('limit_reached', { detail, retryAfterMs: 1_000 });
 }
 
-export function feedMessage(subject: FeedSubject, { partition, offset, entry }: FeedEntry): FeedMessage {
+function feedMessage(subject: FeedSubject, { partition, offset, entry }: FeedEntry): FeedMessage {
   const { address, dueAt } = entry.message!;
   return {
     ...storedMessage(partition, offset, entry),
@@ -113,4 +127,28 @@ function parseFeedCursor(cursor: string): { readonly id: string; readonly positi
   const [, id = '', digits = ''] = /^([0-9a-f-]{36})\.(\d{1,15})$/.exec(parseCursor('f', cursor)) ?? [];
   if (id === '') throw new BrokerError('invalid_cursor');
   return { id, position: Number(digits) };
+}
+
+/**
+ * Waits until `listen` calls back, `waitMs` have passed or the signal aborts. `listen` returns its unsubscribe
+ * function.
+ */
+export function waitFor(
+  after: After,
+  waitMs: number,
+  signal: AbortSignal,
+  listen: (callback: () => void) => () => void,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const end = () => {
+      stopTimer();
+      stop();
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const stopTimer = after(waitMs, end);
+    const stop = listen(end);
+    signal.addEventListener('abort', end, { once: true });
+    if (signal.aborted) end();
+  });
 }

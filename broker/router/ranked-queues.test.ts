@@ -5,8 +5,8 @@ import type { Actor } from '../core/catalog/may.ts';
 import type { QueryOf, RankPlace } from '../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../runtime/queries/query-source.ts';
 import { rankQueues } from '../runtime/queries/rank-queues.ts';
-import type { BrokerParts } from './broker-parts.ts';
-import { rankedQueues } from './ranked-queues.ts';
+import type { Directory } from './directory.ts';
+import { rankedQueues } from './list-queues.ts';
 
 /** As somebody who is logged in: what they may is looked up each time. */
 class LoggedIn implements Actor {
@@ -34,7 +34,7 @@ interface Placed {
 }
 
 /** Four partitions with these queues. */
-function partsWith(queues: readonly Placed[]): BrokerParts {
+function directoryWith(queues: readonly Placed[]): Directory {
   const all = Array.from({ length: 4 }, (_, port) => {
     const own = queues.filter((queue) => queue.port === port);
     const groups = new Map(own.map(({ id, name, live }) => [id, { id, live, definition: { id, name } }]));
@@ -42,7 +42,7 @@ function partsWith(queues: readonly Placed[]): BrokerParts {
     return { query: async (query: QueryOf<'ranking'>) => rankQueues(source, query) };
   });
   const byName = new Map(queues.map((queue) => [queue.name, queue]));
-  return { ports: { all }, catalog: { queues: byName } } as unknown as BrokerParts;
+  return { ports: { all }, catalog: { queues: byName } } as unknown as Directory;
 }
 
 test('what is asked of other nodes for somebody who is logged in is plain data', async () => {
@@ -53,9 +53,9 @@ test('what is asked of other nodes for somebody who is logged in is plain data',
       return { before: [], after: [], preceding: 0, total: 0 };
     },
   };
-  const parts = { ports: { all: [port] } } as unknown as BrokerParts;
+  const directory = { ports: { all: [port] } } as unknown as Directory;
   const ranking = { by: 'held', order: 'desc', owner: undefined, prefix: '', match: undefined } as const;
-  await rankedQueues(parts, { ...ranking, shownTo: new LoggedIn() }, { from: 'first', limit: 5 });
+  await rankedQueues(directory, { ...ranking, shownTo: new LoggedIn() }, { from: 'first', limit: 5 });
   const { shownTo } = asked[0]!;
   assert.is(Object.getPrototypeOf(shownTo), Object.prototype);
   assert.equal(shownTo, { user: 'ann', admin: false, grants: [], scope: undefined });
@@ -70,7 +70,7 @@ test('the queues next to a place are found wherever they are, be they all in one
     fc.asyncProperty(fc.oneof(spread, oneSided), wish, async (portOf, { from, limit, isCentred }) => {
       const queues = portOf.map((port, id) => ({ id, name: `q-${String(id).padStart(3, '0')}`, port, live: id % 3 }));
       const all = queues.toSorted((a, b) => b.live - a.live || a.id - b.id);
-      const { records, start, total } = await rankedQueues(partsWith(queues), byDepth, { from, limit, isCentred });
+      const { records, start, total } = await rankedQueues(directoryWith(queues), byDepth, { from, limit, isCentred });
       assert.is(total, 100);
       assert.equal(
         records.map(({ id }) => id),

@@ -6,7 +6,8 @@ import type { ReplyValue } from '../core/partition/partition-input.ts';
 import { TestClock } from '../runtime/test/with-runtime.ts';
 import type { After } from '../runtime/time/within-time.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { PartitionPort } from './partition-port.ts';
+import { Target } from './directory.ts';
+import type { PartitionPort } from './partition-ports.ts';
 import { type Granted, receiveMessages } from './receive-messages.ts';
 
 const never = new AbortController().signal;
@@ -42,7 +43,7 @@ const givenBack: number[] = [];
 const giveBack = (granted: readonly Granted[]) => givenBack.push(...granted.map(({ partition }) => partition));
 
 const receive = async (ports: PartitionPort[], waitMs: number, turn = 0, isDefined = false) => {
-  const target = { record: { id: 1, kind: 'subscription' } as never, ports, isDefined: () => isDefined };
+  const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => isDefined);
   const receiving = { signal: never, turn, after, giveBack };
   const granted = await receiveMessages(target, { ...request, waitMs }, receiving);
   return granted.map(({ grant }) => grant.lease.offset);
@@ -91,7 +92,7 @@ test('what is there is handed out without waiting for a partition that is silent
 test('who has waited in vain leaves nothing behind in memory', async () => {
   const waitInVain = async () => {
     const ports = [portTo(1, 'nothing', false), portTo(2, 'nothing', false)];
-    const target = { record: { id: 1, kind: 'subscription' } as never, ports, isDefined: () => false };
+    const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => false);
     const receiving = { signal: never, turn: 0, after: (...asked: Parameters<After>) => after(...asked), giveBack };
     assert.equal(await receiveMessages(target, { ...request, waitMs: 1_000 }, receiving), []);
     return new WeakRef(receiving.after);

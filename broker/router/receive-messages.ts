@@ -1,125 +1,115 @@
 import { BrokerError } from '../core/broker-error.ts';
 import type { Grant } from '../core/dispatch/group-dispatcher.ts';
 import { type After, withinTime } from '../runtime/time/within-time.ts';
-import type { PartitionPort } from './partition-port.ts';
+import type { Target } from './directory.ts';
+import { expectReply, type PartitionPort } from './partition-ports.ts';
 import type { ReceiveRequest } from './router.ts';
-import { type GroupTarget, knownNowhere, unlessPending } from './target.ts';
 
 export interface Granted {
   readonly partition: number;
   readonly grant: Grant;
 }
 
-interface Receiver extends ReceiveRequest {
+interface Consumer extends ReceiveRequest {
   readonly user: string;
-  /** Id of the token for a program that receives. */
+  /** The id of the service token, if the consumer uses one. */
   readonly token?: string | undefined;
 }
 
-export interface Receiving {
+interface ReceiveCall {
   readonly signal: AbortSignal;
-  /** With which partition it begins. */
+  /** Selects the partition that is asked first. */
   readonly turn: number;
   readonly after: After;
-  /** What came when it was not waited for any more. */
+  /** Releases messages that arrived after the call stopped waiting for them. */
   giveBack(granted: readonly Granted[]): void;
 }
 
-/** Messages of some partitions do not wait longer for those of others: their leases would run out on the way. */
+/** How long leased messages wait for the replies of other partitions. Their leases are running meanwhile. */
 const graceMs = 200;
 
 /**
- * Messages of a group; of one in several partitions whatever any of them has, in turns, and in no order across them. When none has
- * anything the receiver waits in all of them, and the first that has something ends the waiting in the others: what those
- * granted meanwhile comes along, so that there may be more than `max`. The caller gives back what is too much.
+ * Leases messages from a group's partitions in turn, with no order across partitions. If none is ready, waits in all
+ * partitions until one delivers. Several may deliver at once, so the caller must release messages beyond `max`.
  */
-export async function receiveMessages(
-  target: GroupTarget,
-  receiver: Receiver,
-  receiving: Receiving,
-): Promise<Granted[]> {
-  const { signal, turn } = receiving;
+export async function receiveMessages(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
+  const { signal, turn } = call;
   const [only, ...others] = target.ports;
   if (only === undefined || signal.aborted) return [];
-  if (others.length === 0) return receiveIn(target, only, receiver, signal);
-  const ready = await takeWhatIsThere(target, receiver, receiving, turn % target.ports.length);
-  return ready.length > 0 || receiver.waitMs === 0 ? ready : waitEverywhere(target, receiver, receiving);
+  if (others.length === 0) return receiveIn(target, only, consumer, signal);
+  const ready = await takeReady(target, consumer, call, turn % target.ports.length);
+  return ready.length > 0 || consumer.waitMs === 0 ? ready : waitEverywhere(target, consumer, call);
 }
 
-async function takeWhatIsThere(
-  target: GroupTarget,
-  receiver: Receiver,
-  receiving: Receiving,
-  first: number,
-): Promise<Granted[]> {
+async function takeReady(target: Target, consumer: Consumer, call: ReceiveCall, first: number): Promise<Granted[]> {
   const granted: Granted[] = [];
   let isKnown = false;
   for (const port of [...target.ports.slice(first), ...target.ports.slice(0, first)]) {
-    if (granted.length >= receiver.max) break;
-    if (port.isEmpty?.(target.record.id)) {
+    if (granted.length >= consumer.max) break;
+    if (port.isEmpty(target.record.id)) {
       isKnown = true;
       continue;
     }
-    const max = receiver.max - granted.length;
+    const max = consumer.max - granted.length;
     try {
-      const asked = { ...receiver, max, waitMs: 0 };
-      const answer = unlessPending(target, receiveIn(target, port, asked, receiving.signal));
-      const more = await (granted.length === 0 ? answer : inGrace(answer, receiving));
+      const asked = { ...consumer, max, waitMs: 0 };
+      const answer = target.skipUnknown(receiveIn(target, port, asked, call.signal));
+      const more = await (granted.length === 0 ? answer : withinGrace(answer, call));
       isKnown ||= more !== undefined;
       granted.push(...(more ?? []));
     } catch (error) {
       if (granted.length === 0) throw error;
-      break; // What was given is the caller's; the next call hears of it.
+      break; // Deliver the messages that are already leased. The next call gets the error.
     }
   }
-  if (!isKnown && granted.length === 0) throw knownNowhere(target);
+  if (!isKnown && granted.length === 0) throw new BrokerError(`${target.record.kind}_not_found`);
   return granted;
 }
 
-async function waitEverywhere(target: GroupTarget, receiver: Receiver, receiving: Receiving): Promise<Granted[]> {
-  // Not `AbortSignal.any`: as long as somebody listens to one of those, all that he knows stays in memory.
+async function waitEverywhere(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
+  // `AbortSignal.any` would leak: a combined signal keeps its listeners and their closures in memory.
   const enough = new AbortController();
-  const callOff = () => enough.abort();
-  receiving.signal.addEventListener('abort', callOff, { once: true });
-  if (receiving.signal.aborted) callOff();
+  const cancelAll = () => enough.abort();
+  call.signal.addEventListener('abort', cancelAll, { once: true });
+  if (call.signal.aborted) cancelAll();
   const granted: Granted[] = [];
   const refusals: unknown[] = [];
   let isOver = false;
   const waits = target.ports.map(async (port) => {
     try {
-      const more = (await unlessPending(target, receiveIn(target, port, receiver, enough.signal))) ?? [];
-      if (isOver) receiving.giveBack(more);
+      const more = (await target.skipUnknown(receiveIn(target, port, consumer, enough.signal))) ?? [];
+      if (isOver) call.giveBack(more);
       else granted.push(...more);
     } catch (error) {
       refusals.push(error);
     }
-    if (granted.length > 0 || refusals.length > 0) callOff();
+    if (granted.length > 0 || refusals.length > 0) cancelAll();
   });
-  await endOf(waits, enough.signal, receiving.after);
-  receiving.signal.removeEventListener('abort', callOff);
+  await awaitReplies(waits, enough.signal, call.after);
+  call.signal.removeEventListener('abort', cancelAll);
   isOver = true;
   if (refusals.length > 0 && granted.length === 0) throw refusals[0];
   return granted;
 }
 
-/** All of them have their answers, or some time has passed since they were called off. */
-async function endOf(waits: readonly Promise<void>[], calledOff: AbortSignal, after: After): Promise<void> {
+/** Waits for all replies, but no longer than `graceMs` after the requests were cancelled. */
+async function awaitReplies(waits: readonly Promise<void>[], cancelled: AbortSignal, after: After): Promise<void> {
   let stopTimer = () => {};
   const grace = new Promise<void>((resolve) => {
     const begin = () => {
       stopTimer = after(graceMs, resolve);
     };
-    if (calledOff.aborted) begin();
-    else calledOff.addEventListener('abort', begin, { once: true });
+    if (cancelled.aborted) begin();
+    else cancelled.addEventListener('abort', begin, { once: true });
   });
   await Promise.race([Promise.all(waits), grace]);
   stopTimer();
 }
 
-/** Undefined when it takes too long: what comes later is given back. */
-async function inGrace(
+/** Waits up to `graceMs` for a reply. After that it resolves with undefined, and late messages are released. */
+async function withinGrace(
   answer: Promise<Granted[] | undefined>,
-  { after, giveBack }: Receiving,
+  { after, giveBack }: ReceiveCall,
 ): Promise<Granted[] | undefined> {
   let isLate = false;
   const given = answer.then((granted) => {
@@ -135,21 +125,18 @@ async function inGrace(
 }
 
 async function receiveIn(
-  { record }: GroupTarget,
+  { record }: Target,
   port: PartitionPort,
-  receiver: Receiver,
+  consumer: Consumer,
   signal: AbortSignal,
 ): Promise<Granted[]> {
   let cancel = () => {};
-  const value = await port.request({ type: 'receive', group: record.id, ...receiver }, (callOff) => {
-    cancel = callOff;
+  const value = await port.request({ type: 'receive', group: record.id, ...consumer }, (cancelReceive) => {
+    cancel = cancelReceive;
     if (signal.aborted) cancel();
     else signal.addEventListener('abort', cancel, { once: true });
   });
   signal.removeEventListener('abort', cancel);
-  if (value.type === 'received') return value.grants.map((grant) => ({ partition: port.partition, grant }));
-  if (value.type === 'refused' && value.refused !== 'shutting_down') {
-    throw new BrokerError(value.refused, value.detail === undefined ? {} : { detail: value.detail });
-  }
-  return [];
+  if (value.type === 'refused' && value.refused === 'shutting_down') return [];
+  return expectReply('received', value).grants.map((grant) => ({ partition: port.partition, grant }));
 }

@@ -1,12 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { IEntry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { CapriciousStorage } from '../runtime/test/capricious-storage.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import { NodeParts } from './node-parts.ts';
 import { NodeRouter } from './node-router.ts';
 import type { OutgoingMessage } from './router.ts';
+import { override } from './test/override.ts';
 
 const ann = { user: 'ann', admin: false };
 const message: OutgoingMessage = {
@@ -45,10 +46,9 @@ function withRemovals(
   { runtime }: RuntimeRig,
   removal: (append: () => Promise<number>) => Promise<number>,
 ): NodeRouter {
-  const parts = new NodeParts(runtime);
-  const append = parts.appendToCatalog.bind(parts);
-  parts.appendToCatalog = (entry) => (entry.groupRemoved ? removal(() => append(entry)) : append(entry));
-  return new NodeRouter(parts, 'memory');
+  const real = runtime.sharedCatalog;
+  const append = (entry: IEntry) => (entry.groupRemoved ? removal(() => real.append(entry)) : real.append(entry));
+  return new NodeRouter(override(runtime, { sharedCatalog: override(real, { append }) }), 'memory');
 }
 
 const refusedWith = (code: 'catalog_unavailable' | 'outcome_unknown') => () => Promise.reject(new BrokerError(code));

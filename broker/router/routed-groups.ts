@@ -1,168 +1,160 @@
+import { createHmac } from 'node:crypto';
 import { RedriveRequest } from '../../proto/http/messages.ts';
-import { PurgeRequest } from '../../proto/http/queues.ts';
+import { PurgeRequest, QueueOptionsPatch } from '../../proto/http/queues.ts';
+import type { IEntry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
+import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Action } from '../core/catalog/may.ts';
-import { formatLease } from '../core/dispatch/lease-token.ts';
+import { formatLease, parseLease } from '../core/dispatch/lease-token.ts';
 import type { SipKey } from '../core/dispatch/sip-hash.ts';
+import { defaultGroupOptions, type GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
+import type { SettleAction } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
-import { countOf } from '../runtime/count-of.ts';
-import type { After } from '../runtime/time/within-time.ts';
-import { alterGroup } from './alter-group.ts';
-import type { BrokerParts } from './broker-parts.ts';
-import { browseMessages } from './browse-messages.ts';
-import { consumerViews } from './group-view.ts';
+import type { Directory, Target } from './directory.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
-import { knownNow } from './known-here.ts';
+import { expectReply } from './partition-ports.ts';
+import { browseMessages, storedMessage } from './read-messages.ts';
 import { type Granted, receiveMessages } from './receive-messages.ts';
-import type * as contract from './router.ts';
-import { settleLeases } from './settle-leases.ts';
-import { storedMessage } from './stored-message.ts';
-import { askEach, type GroupTarget, mustBeThere, onTarget, portIn, sumOver } from './target.ts';
+import type * as api from './router.ts';
+import type { Actor } from './router.ts';
+import { refusal } from './send-messages.ts';
+import { consumerViews } from './views.ts';
 
-/** Queues, or subscriptions: what all groups have in common. */
-export class RoutedGroups implements contract.GroupCalls {
-  readonly #parts: BrokerParts;
+type GroupKind = GroupRecord['kind'];
+
+/** The calls that queues and subscriptions have in common. */
+export class RoutedGroups implements api.GroupCalls {
+  readonly #directory: Directory;
+  readonly #kind: GroupKind;
   readonly #leaseKey: SipKey;
-  readonly #find: (name: string) => GroupRecord;
-  /** In a group of many partitions each receiver begins with another one. */
+  /** Counts receive calls, so that each starts at another partition of a subscription. */
   #turn = 0;
 
-  /** `find` throws a `BrokerError` when there is none, or the node does not serve. */
-  constructor(parts: BrokerParts, leaseKey: SipKey, find: (name: string) => GroupRecord) {
-    this.#parts = parts;
-    this.#leaseKey = leaseKey;
-    this.#find = find;
+  constructor(directory: Directory, kind: GroupKind) {
+    this.#directory = directory;
+    this.#kind = kind;
+    this.#leaseKey = leaseKeyOf(directory.runtime.cluster.leaseSecret);
   }
 
-  async receive(
-    actor: contract.Actor,
-    name: string,
-    request: contract.ReceiveRequest,
-    signal: AbortSignal,
-  ): Promise<readonly contract.Delivery[]> {
-    this.#turn = (this.#turn + 1) % Number.MAX_SAFE_INTEGER;
-    const receiver = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
-    const giveBack = (granted: readonly Granted[]) => this.#giveBack(actor, name, granted);
-    const after: After = (delayMs, callback) => this.#parts.after(delayMs, callback);
-    const receiving = { signal, turn: this.#turn, after, giveBack };
-    const granted = await this.on(actor, name, 'receive', (target) => receiveMessages(target, receiver, receiving));
-    const refusal = granted.length === 0 ? undefined : this.#refusalOf(actor, name);
-    giveBack(granted.splice(signal.aborted || refusal !== undefined ? 0 : receiver.max));
-    if (refusal !== undefined) throw refusal;
-    return granted.map((one) => this.#delivery(one));
+  async receive(actor: Actor, name: string, request: api.ReceiveRequest, signal: AbortSignal) {
+    const consumer = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
+    const turn = ++this.#turn;
+    const { after } = this.#directory.runtime;
+    return this.#use(actor, 'receive', name, async (target): Promise<readonly api.Delivery[]> => {
+      const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
+      const granted = await receiveMessages(target, consumer, { signal, turn, after, giveBack });
+      const lostRight = granted.length === 0 ? undefined : this.#lostRight(actor, name);
+      giveBack(granted.splice(signal.aborted || lostRight ? 0 : consumer.max));
+      if (lostRight) throw lostRight;
+      return granted.map((one) => this.#delivery(one));
+    });
   }
 
-  /** A right may have gone while its holder waited. */
-  #refusalOf(actor: contract.Actor, name: string): BrokerError | undefined {
+  async settle(actor: Actor, name: string, request: api.SettleRequest): Promise<readonly api.SettleResult[]> {
+    const checked = checkSettle(request);
+    return this.#use(actor, 'settle', name, (target) => this.#settle(actor, target, actionsOf(checked)));
+  }
+
+  browse(actor: Actor, name: string, query: api.BrowseMessages): Promise<api.SearchedPage<api.BrowsedMessage>> {
+    return this.#use(actor, 'browse', name, (target) => browseMessages(target, query));
+  }
+
+  deleteMessage(actor: Actor, name: string, id: string): Promise<void> {
+    return this.#use(actor, 'deleteMessage', name, async (target) => {
+      const group = target.record.id;
+      const { port, offset } = this.#directory.ports.ofMessage(id);
+      if (target.port(port.partition) === undefined) {
+        await target.mustExist();
+        throw new BrokerError('message_not_found');
+      }
+      const location = await port.query({ type: 'locate', group, offset });
+      expectReply('done', await port.request({ type: 'deleteMessage', group, offset, ...location, by: actor.user }));
+    });
+  }
+
+  redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<{ redriven: number }> {
+    return this.#use(actor, 'redrive', name, async (target) => {
+      if (ids?.length !== 0) checkFields(RedriveRequest, { ids });
+      const chosen = ids && Map.groupBy(ids.map(parseMessageId), ({ partition }) => partition);
+      for (const partition of chosen?.keys() ?? []) {
+        if (target.port(partition) !== undefined) continue;
+        await target.mustExist();
+        const detail = `A message of partition ${partition} is not in this ${this.#kind}.`;
+        throw new BrokerError('not_dead', { detail });
+      }
+      const ports = target.ports.filter(({ partition }) => chosen?.has(partition) ?? true);
+      const redriven = await target.sumCounts((port) => {
+        const offsets = chosen?.get(port.partition)?.map(({ offset }) => offset);
+        return port.request({ type: 'redrive', group: target.record.id, offsets, by: actor.user });
+      }, ports);
+      return { redriven };
+    });
+  }
+
+  purge(actor: Actor, name: string, scope: api.PurgeScope = 'waiting'): Promise<{ dropped: number }> {
+    return this.#use(actor, 'purge', name, async (target) => {
+      checkFields(PurgeRequest, { scope });
+      const request = { type: 'purge', group: target.record.id, scope, by: actor.user } as const;
+      return { dropped: await target.sumCounts((port) => port.request(request)) };
+    });
+  }
+
+  consumers(actor: Actor, name: string): Promise<readonly api.ConsumerView[]> {
+    return this.#use(actor, 'see', name, async (target) =>
+      consumerViews(await target.askAll((port) => port.query({ type: 'consumers', group: target.record.id }))),
+    );
+  }
+
+  async pause(actor: Actor, name: string, paused: boolean): Promise<void> {
+    await this.#directory.alter(actor, 'pause', this.#kind, name, (before) =>
+      redefinition(before, { ...before.options, paused: Boolean(paused) }),
+    );
+  }
+
+  #use<T>(actor: Actor, action: Action, name: string, work: (target: Target) => Promise<T>): Promise<T> {
+    return this.#directory.use(actor, action, this.#kind, name, work);
+  }
+
+  /** Returns a `forbidden` error if the actor lost the right to receive while the call waited. */
+  #lostRight(actor: Actor, name: string): BrokerError | undefined {
     try {
-      this.#allowed(actor, 'receive', name);
+      this.#directory.find(actor, 'receive', this.#kind, name);
     } catch (error) {
       if (error instanceof BrokerError && error.code === 'forbidden') return error;
     }
     return undefined;
   }
 
-  /** Nobody waits for that: where it does not come the leases run out. It needs no right, for that may have gone. */
-  #giveBack(actor: contract.Actor, name: string, granted: readonly Granted[]): void {
+  /** Releases leases in the background; on failure they expire. Rights are not checked, because the actor may have lost them. */
+  #release(actor: Actor, target: Target, granted: readonly Granted[]): void {
     if (granted.length === 0) return;
-    const release = granted.map((one) => this.#delivery(one).lease);
-    const work = (target: GroupTarget) => settleLeases(target, actor, { ...nothing, release }, this.#leaseKey);
-    onTarget(this.#parts, () => this.#find(name), work).catch(() => undefined);
+    const actions = granted.map((one): LeaseAction => [this.#delivery(one).lease, { kind: 'release' }]);
+    this.#settle(actor, target, actions).catch(() => undefined);
   }
 
-  async settle(
-    actor: contract.Actor,
-    name: string,
-    request: contract.SettleRequest,
-  ): Promise<readonly contract.SettleResult[]> {
-    const checked = checkSettle(request);
-    return this.on(actor, name, 'settle', (target) => settleLeases(target, actor, checked, this.#leaseKey));
-  }
-
-  browse(
-    actor: contract.Actor,
-    name: string,
-    query: contract.BrowseMessages,
-  ): Promise<contract.SearchedPage<contract.BrowsedMessage>> {
-    return this.on(actor, name, 'browse', (target) => browseMessages(target, query));
-  }
-
-  deleteMessage(actor: contract.Actor, name: string, id: string): Promise<void> {
-    return this.on(actor, name, 'deleteMessage', async (target) => {
-      const { id: group } = target.record;
-      const { port, offset } = this.#parts.ports.ofMessage(id);
-      if (portIn(target, port.partition) === undefined) {
-        await mustBeThere(target);
-        throw new BrokerError('message_not_found');
+  async #settle({ user }: Actor, target: Target, actions: Iterable<LeaseAction>): Promise<api.SettleResult[]> {
+    const routed = Array.from(actions, ([lease, action], index) => {
+      const token = parseLease(this.#leaseKey, lease);
+      const port = token && target.port(token.partition);
+      // A lease that belongs to no partition of the group goes to the first one, which refuses it as stale.
+      return { index, port: port ?? target.ports[0]!, item: { claim: port && token.claim, action } };
+    });
+    const results = new Array<api.SettleResult>(routed.length);
+    const byPort = Map.groupBy(routed, ({ port }) => port);
+    const settling = Array.from(byPort, async ([port, own]) => {
+      const items = own.map(({ item }) => item);
+      const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user });
+      for (const [at, outcome] of expectReply('settled', reply).outcomes.entries()) {
+        results[own[at]!.index] = 'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
       }
-      const place = await port.query({ type: 'locate', group, offset });
-      countOf(await port.request({ type: 'deleteMessage', group, offset, ...place, by: actor.user }));
     });
+    await Promise.all(settling);
+    return results;
   }
 
-  async redrive(
-    actor: contract.Actor,
-    name: string,
-    ids: readonly string[] | undefined,
-  ): Promise<{ redriven: number }> {
-    if (ids?.length !== 0) checkFields(RedriveRequest, { ids });
-    const redriven = await this.on(actor, name, 'redrive', async (target) => {
-      const chosen = ids && Map.groupBy(ids.map(parseMessageId), ({ partition }) => partition);
-      for (const partition of chosen?.keys() ?? []) {
-        if (portIn(target, partition) !== undefined) continue;
-        await mustBeThere(target);
-        const detail = `A message of partition ${partition} is not in this ${target.record.kind}.`;
-        throw new BrokerError('not_dead', { detail });
-      }
-      const ports = target.ports.filter(({ partition }) => chosen?.has(partition) ?? true);
-      return sumOver({ ...target, ports }, (port) => {
-        const offsets = chosen?.get(port.partition)?.map(({ offset }) => offset);
-        return port.request({ type: 'redrive', group: target.record.id, offsets, by: actor.user });
-      });
-    });
-    return { redriven };
-  }
-
-  async purge(
-    actor: contract.Actor,
-    name: string,
-    scope: contract.PurgeScope = 'waiting',
-  ): Promise<{ dropped: number }> {
-    checkFields(PurgeRequest, { scope });
-    const dropped = await this.on(actor, name, 'purge', (target) =>
-      sumOver(target, (port) => port.request({ type: 'purge', group: target.record.id, scope, by: actor.user })),
-    );
-    return { dropped };
-  }
-
-  consumers(actor: contract.Actor, name: string): Promise<readonly contract.ConsumerView[]> {
-    return this.on(actor, name, 'see', async (target) => {
-      const group = target.record.id;
-      return consumerViews(await askEach(target, (port) => port.query({ type: 'consumers', group })));
-    });
-  }
-
-  async pause(actor: contract.Actor, name: string, paused: boolean): Promise<void> {
-    const before = await knownNow(this.#parts, () => this.#allowed(actor, 'pause', name));
-    await alterGroup(this.#parts, actor, before, { ...before.options, paused: Boolean(paused) });
-  }
-
-  protected on<T>(
-    actor: contract.Actor,
-    name: string,
-    action: Action,
-    work: (target: GroupTarget) => Promise<T>,
-  ): Promise<T> {
-    return onTarget(this.#parts, () => this.#allowed(actor, action, name), work);
-  }
-
-  #allowed(actor: contract.Actor, action: Action, name: string): GroupRecord {
-    return allowed(this.#parts.catalog, actor, action, this.#find(name));
-  }
-
-  #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted): contract.Delivery {
+  #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted): api.Delivery {
     return {
       ...storedMessage(partition, lease.offset, { timestamp: publishedAt, message }),
       lease: formatLease(this.#leaseKey, partition, lease),
@@ -173,4 +165,55 @@ export class RoutedGroups implements contract.GroupCalls {
   }
 }
 
-const nothing: contract.SettleRequest = { ack: [], nack: [], reject: [], extend: [], release: [] };
+type LeaseAction = readonly [lease: string, action: SettleAction];
+
+function* actionsOf(request: api.SettleRequest): Generator<LeaseAction> {
+  for (const lease of request.ack) yield [lease, { kind: 'ack' }];
+  for (const { lease, ...nack } of request.nack) yield [lease, { ...nack, kind: 'nack' }];
+  for (const { lease, reason } of request.reject) yield [lease, { kind: 'reject', reason }];
+  for (const { lease, leaseMs } of request.extend) yield [lease, { kind: 'extend', leaseMs }];
+  for (const lease of request.release) yield [lease, { kind: 'release' }];
+}
+
+function leaseKeyOf(secret: Uint8Array): SipKey {
+  const bytes = createHmac('sha256', secret).update('chasqui lease tokens').digest();
+  const word = (index: number) => bytes.readInt32LE(index * 4);
+  return { k0: [word(0), word(1)], k1: [word(2), word(3)] };
+}
+
+/** The catalog entry that gives a group new options. */
+function redefinition({ id, name, owner, createdAt, filter }: GroupRecord, options: LoggedOptions): IEntry {
+  return { groupDefined: { id, name, owner, createdAt, filter, options } };
+}
+
+/** The catalog entry that applies `patch` to a group's options. Changing `private` needs a right of its own. */
+export function optionsUpdate(catalog: CatalogFold, actor: Actor, group: GroupRecord, patch: GroupPatch): IEntry {
+  const options = toGroupOptions(group.kind, patch, group.options);
+  if (options.private !== group.options.private) allowed(catalog, actor, 'changePrivate', group);
+  return redefinition(group, options);
+}
+
+export type GroupPatch = Partial<api.GroupOptions>;
+
+/** Checks `patch` and merges it into `before`, in the form that the log stores. */
+export function toGroupOptions(kind: GroupKind, patch: GroupPatch, before = defaultGroupOptions): LoggedOptions {
+  const { expiredTo, overflow, ...same } = checkFields(QueueOptionsPatch, patch);
+  const merged: LoggedOptions = {
+    ...before,
+    ...same,
+    ...(expiredTo === undefined ? {} : { deadOnExpiry: expiredTo === 'dead' }),
+    ...(overflow === undefined ? {} : { dropOldest: overflow === 'drop-oldest' }),
+  };
+  if (overflow !== undefined) checkOverflow(kind, overflow, merged);
+  return merged;
+}
+
+function checkOverflow(kind: GroupKind, overflow: string, { maxLength, maxBytes }: LoggedOptions): void {
+  if (kind === 'subscription' && overflow === 'reject') {
+    const detail = 'A subscription cannot reject messages published to its topic: its overflow is drop-oldest.';
+    throw new BrokerError('invalid_options', { detail });
+  }
+  if (maxLength === 0 && maxBytes === 0) {
+    throw new BrokerError('invalid_options', { detail: 'An overflow needs a maxLength or a maxBytes.' });
+  }
+}

@@ -25,11 +25,11 @@ export interface GroupView {
   readonly bytes: number;
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };
   readonly consumers: number;
-  /** Nothing is handed out; what is leased may be settled, and messages are taken. */
+  /** Delivery is paused. Sending and settling still work. */
   readonly paused: boolean;
   /** `true` while the definition has not reached its partition yet. */
   readonly pending: boolean;
-  /** When the oldest unsettled message was published; only where one group is asked for, or lists are asked to tell it. */
+  /** When the oldest unsettled message was published. Lists include it only with `oldest`. */
   readonly oldestAt?: number | undefined;
 }
 
@@ -37,7 +37,10 @@ export interface QueueView extends GroupView {
   readonly partition: number;
 }
 
-/** Where a subscription begins: with what comes, with all that topics keep, at a time (ms), or at an offset of each partition. */
+/**
+ * Where a subscription starts: at new messages, at the oldest retained one, at a time (ms) or at an offset per
+ * partition.
+ */
 export type SubscriptionStart =
   | 'latest'
   | 'earliest'
@@ -47,11 +50,11 @@ export type SubscriptionStart =
 export interface SubscriptionView extends GroupView {
   readonly filter: string;
   readonly start: SubscriptionStart;
-  /** It does not have all messages from before it was made yet. */
+  /** The subscription is still collecting messages that were published before it was created. */
   readonly filling: boolean;
-  /** It is being moved. */
+  /** A seek is in progress. */
   readonly seeking: boolean;
-  /** Where messages it matches can be. */
+  /** The partitions that can hold matching messages. */
   readonly partitions: readonly number[];
 }
 
@@ -62,9 +65,9 @@ export interface TopicView {
   readonly createdAt: number;
   readonly partitions: readonly number[];
   readonly options: TopicOptions;
-  /** Messages ever published. */
+  /** The number of messages ever published. */
   readonly accepted: number;
-  /** Messages that it keeps. */
+  /** The number of retained messages. */
   readonly kept: number;
   readonly bytes: number;
   readonly inPerSecond: number;
@@ -76,9 +79,9 @@ export interface CreateTopic extends Partial<TopicOptions> {
 }
 
 export interface ReadTopic {
-  /** Messages published at or after it, ms; or those from an offset on, in a topic of one partition. */
+  /** Where reading starts: a publish time in ms, or an offset if the topic has one partition. */
   readonly from: { readonly time: number } | { readonly offset: number };
-  /** `newest`: those that came last, the last first; has no next page. */
+  /** `newest` returns the latest messages, newest first, in a single page. */
   readonly order: 'oldest' | 'newest';
   readonly filter: string | undefined;
   readonly search?: string | undefined;
@@ -95,30 +98,30 @@ export interface Page<T> {
   readonly cursor: string | undefined;
 }
 
-/** A part of a list by what is in it, in place of a cursor: that with this name in its middle, or where it would stand. */
+/** Selects a page without a cursor: the first, the last, or the one centred on a name, which need not exist. */
 export type ListPart = 'first' | 'last' | { readonly around: string };
 
-/** How many stand before a page, and how many there are in all pages. */
+/** The position of a page in its list: the index of its first item, and the length of the list. */
 export interface ListPlace {
   readonly start: number;
   readonly total: number;
 }
 
 export interface ListPage<T> extends Page<T> {
-  /** Of a page that was asked for as a part. */
+  /** Set if the query had a `part`. */
   readonly place?: ListPlace | undefined;
 }
 
-/** It may be short, also empty, and still have a next one. */
+/** A page of messages. A short or empty page may still have a cursor. */
 export interface SearchedPage<T> extends Page<T> {
-  /** Of a search: how many messages were looked at for it. */
+  /** The number of messages that a search scanned for this page. Undefined without a search. */
   readonly looked: number | undefined;
 }
 
 export interface ListNames {
   readonly owner?: string;
   readonly prefix?: string;
-  /** As `nameMatcher` takes it. */
+  /** A name pattern; see `proto/name-matcher.ts`. */
   readonly match?: string;
   readonly limit: number;
   readonly cursor?: string;
@@ -126,11 +129,11 @@ export interface ListNames {
 }
 
 export interface ListGroups extends ListNames {
-  /** Also tells when the oldest message of each was published: where that is another than before, it is read. */
+  /** Adds `oldestAt` to each item. This costs a read for each group whose oldest message has changed. */
   readonly oldest?: boolean;
 }
 
-/** By what queues are listed beside their names; the first page of all that they hold is for statistics. */
+/** The figures by which queue lists can be sorted. Only statistics sort by `held`. */
 export type ListMeasure = Exclude<QueueMeasure, 'held'>;
 
 export interface ListQueues extends ListGroups {
@@ -140,25 +143,25 @@ export interface ListQueues extends ListGroups {
 
 export type ConsumerView = ConsumerPart;
 
-/** Payload bytes are kept as they came: JSON text for `application/json`, anything else otherwise. */
+/** A message to send. The payload is stored byte for byte; under a JSON content type it must be valid JSON. */
 export interface OutgoingMessage {
-  /** Empty for a message of a topic. */
+  /** The destination queue. Empty for a message to a topic. */
   readonly queue: string;
-  /** The path may be empty. */
+  /** The destination topic. The path may be empty. */
   readonly topic?: { readonly name: string; readonly path: string } | undefined;
-  /** Which partition of the topic `sequence` counts in, as the sender computed it. */
+  /** The topic partition for which the sender chose `sequence`. */
   readonly partition?: number | undefined;
   readonly payload: Uint8Array;
   readonly contentType: string;
   readonly headers: readonly { readonly name: string; readonly value: string }[];
   readonly key: string;
-  /** Absolute, ms; 0 = at once. */
+  /** The earliest delivery time in ms since 1970, or 0 for "now". */
   readonly dueAt: number;
-  /** How long it waits at most, ms, where its queue does not say less. */
+  /** Time to live. A shorter time to live of the queue wins. */
   readonly ttlMs?: number | undefined;
-  /** A second message with the same one is answered as the first was, within the window of its queue. */
+  /** Within the queue's deduplication window, a second message with this id gets the receipt of the first. */
   readonly dedupId?: string | undefined;
-  /** Per (producer, partition), from 0; only with `producerId`. */
+  /** The sequence number, counted from 0 per producer and partition. Only with `producerId`. */
   readonly sequence: number | undefined;
 }
 
@@ -171,7 +174,7 @@ export interface Receipt {
   readonly id: string;
   readonly partition: number;
   readonly offset: number;
-  /** Replicas on whose disk the message is. */
+  /** The number of replicas that have the message on disk. */
   readonly copies: number;
   /** This send was a retry: the message had been accepted before. */
   readonly duplicate: boolean;
@@ -194,7 +197,7 @@ export interface StoredMessage {
   readonly contentType: string;
   readonly headers: readonly { readonly name: string; readonly value: string }[];
   readonly key: string;
-  /** Topic and path; only of a message of a topic. */
+  /** Topic and path. Undefined for a message of a queue. */
   readonly address?: string | undefined;
   readonly payload: Uint8Array;
 }
@@ -203,7 +206,7 @@ export interface Delivery extends StoredMessage {
   readonly lease: string;
   readonly attempt: number;
   readonly leaseUntil: number;
-  /** Consumers were lost with it again and again: nothing is to be handled beside it. */
+  /** The message has repeatedly lost its consumer and may cause crashes. Handle no other message at the same time. */
   readonly isAlone?: true | undefined;
 }
 
@@ -224,7 +227,7 @@ export interface SettleRequest {
   }[];
   readonly reject: readonly { readonly lease: string; readonly reason: string }[];
   readonly extend: readonly { readonly lease: string; readonly leaseMs: number }[];
-  /** Given back unhandled: no attempt is counted. */
+  /** Leases of messages that were not handled, for example when a consumer stops. No attempt is counted. */
   readonly release: readonly string[];
 }
 
@@ -238,7 +241,7 @@ export type PurgeScope = 'waiting' | 'dead' | 'all';
 
 export interface BrowseMessages {
   readonly state: BrowseState;
-  /** What is looked for, as `parseSearch` reads it; else all. */
+  /** A search expression; see `core/search/parse-search.ts`. */
   readonly search?: string | undefined;
   readonly limit: number;
   readonly cursor?: string;
@@ -246,7 +249,7 @@ export interface BrowseMessages {
 
 export interface BrowsedMessage extends StoredMessage {
   readonly state: BrowseState;
-  /** Deliveries so far that ended without success. */
+  /** The number of failed deliveries so far. */
   readonly attempts: number;
   readonly dueAt: number | undefined;
   readonly leaseUntil: number | undefined;
@@ -259,7 +262,7 @@ export interface MessageStatus extends StoredMessage {
   readonly groups: readonly StatusInGroup[];
 }
 
-/** What is looked at: exactly one of these. A topic is the filter `<topic>/#`, if there is such a topic. */
+/** The source of a feed: exactly one of these fields. A topic must exist, and means the filter `<topic>/#`. */
 export interface FeedOf {
   readonly queue?: string | undefined;
   readonly subscription?: string | undefined;
@@ -272,7 +275,7 @@ export interface FeedQuery extends FeedOf {
   readonly waitMs: number;
 }
 
-/** A message as it was accepted, whatever became of it since. */
+/** A message as it was accepted. It may have been settled since. */
 export interface FeedMessage extends StoredMessage {
   readonly queue: string | undefined;
   readonly dueAt: number | undefined;
@@ -281,9 +284,9 @@ export interface FeedMessage extends StoredMessage {
 export interface FeedView {
   readonly messages: readonly FeedMessage[];
   readonly cursor: string;
-  /** Came after the cursor and are gone. */
+  /** The number of messages after the cursor that the feed no longer holds. */
   readonly dropped: number;
-  /** The cursor is not known any more: the feed begins anew, and nobody knows how much is missing. */
+  /** The node had forgotten the cursor. The feed starts again, and an unknown number of messages is missing. */
   readonly gap: boolean;
 }
 
@@ -291,7 +294,7 @@ export interface StatsQuery {
   readonly scope: 'top' | 'names';
   readonly names: readonly string[];
   readonly limit: number;
-  /** Of the last answer; with it the call waits until something changed or `waitMs` is over. */
+  /** The cursor of the last answer. With a cursor the call waits for a change, at most `waitMs`. */
   readonly cursor: string | undefined;
   readonly waitMs: number;
 }
@@ -300,6 +303,7 @@ export interface StatsView {
   readonly cursor: string;
   readonly at: number;
   readonly node: {
+    /** The number of queues that the caller may see. */
     readonly queues: number;
     readonly messages: number;
     /** Dead letters of all queues and subscriptions. */
@@ -315,77 +319,81 @@ export interface StatsView {
 
 export interface ClusterView {
   readonly id: string;
-  /** The scheme of its URL. */
+  /** The scheme of the coordinator's URL. */
   readonly coordinator: string;
-  /** Without it everything goes on as it is, until something fails. */
+  /** While the coordinator is unreachable, leaders keep working but cannot be replaced. */
   readonly coordinatorReachable: boolean;
-  /** The node that decides who leads what; undefined: none at the moment, or none is needed. */
+  /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
   readonly controller: string | undefined;
-  /** Of each partition, when all is well. */
+  /** The configured number of replicas per partition. */
   readonly copies: number;
+  /** The feature level that the cluster uses. */
+  readonly featureLevel?: number;
   readonly nodes: readonly {
     readonly name: string;
-    /** Empty when it does not answer. */
+    /** Empty if the node does not answer. */
     readonly address: string;
     readonly version: string;
     readonly startedAt: number | undefined;
+    /** The highest feature level that the node understands. */
+    readonly featureLevel?: number;
     readonly live: boolean;
     readonly draining: boolean;
-    /** Partitions. */
+    /** The number of partitions that the node leads. */
     readonly leads: number;
     readonly replicas: number;
-    /** In its store; undefined where nobody knows. */
+    /** Free space in the node's store, if known. */
     readonly freeBytes: number | undefined;
   }[];
   readonly partitions: readonly {
     readonly partition: number;
-    /** Empty: none at the moment. */
+    /** Empty while the partition has no leader. */
     readonly leader: string;
     readonly leaderEpoch: number;
     readonly replicas: readonly string[];
-    /** Of each replica: entries that its disk lacks, undefined when its leader has not heard of it. */
+    /** For each replica, the number of entries missing on its disk. Undefined if the leader has not heard from it. */
     readonly lag: readonly (number | undefined)[];
     readonly target: readonly string[] | undefined;
     readonly inSync: readonly string[];
     readonly minInSync: number;
-    /** The partition refuses sends: it has no leader, too few copies that answer, or no room. */
+    /** The partition has no leader, too few live replicas or too little disk space. */
     readonly refusesSends: boolean;
     readonly highWatermark: number;
     readonly logEnd: number;
   }[];
-  /** Of the node that was asked. */
+  /** The store of the node that answered. */
   readonly storage: {
     readonly kind: string;
     readonly bytes: number;
     readonly freeBytes: number | undefined;
-    /** Sends are refused: what is left is for settlements. */
+    /** Sends are refused, because the remaining space is reserved for settlements. */
     readonly full: boolean;
     readonly durability: Readonly<Record<string, string>>;
   };
 }
 
-/** Oldest first. */
+/** Cluster events, oldest first. */
 export interface EventsView {
   readonly events: readonly NodeEvent[];
   readonly cursor: string;
 }
 
-/** What can be done with whatever delivers messages, by its name. */
+/** The calls that queues and subscriptions have in common. */
 export interface GroupCalls {
   /**
-   * Waits up to `waitMs` for at least one message; ends early, with nothing leased, when `signal` aborts.
-   * What the caller could not pass on it gives back with `settle({ release })`: no attempt is counted.
+   * Waits up to `waitMs` for at least one message. Ends with no messages when `signal` aborts. Return messages that you
+   * cannot pass on with `settle({ release })`, which counts no attempt.
    */
   receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal): Promise<readonly Delivery[]>;
   /** One result per lease in the order ack, nack, reject, extend, release. */
   settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]>;
   browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>>;
   deleteMessage(actor: Actor, name: string, id: string): Promise<void>;
-  /** Dead letters back to ready; all of them when `ids` is undefined. */
+  /** Makes dead letters ready again: all of them if `ids` is undefined. */
   redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<{ redriven: number }>;
   purge(actor: Actor, name: string, scope: PurgeScope): Promise<{ dropped: number }>;
   consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]>;
-  /** Hands out nothing until it is resumed (`paused` false). */
+  /** Pauses or resumes delivery. */
   pause(actor: Actor, name: string, paused: boolean): Promise<void>;
 }
 
@@ -395,9 +403,11 @@ export interface SeekResult {
   readonly seeking: boolean;
 }
 
-/** Subscriptions also come and go. */
 export interface SubscriptionCalls extends GroupCalls {
-  /** Idempotent: the same filter again changes options at most. `isNew`: it did not exist before. */
+  /**
+   * Creates a subscription. If one exists with the same filter and start, changes its options and sets `isNew` to
+   * false.
+   */
   put(
     actor: Actor,
     name: string,
@@ -408,11 +418,11 @@ export interface SubscriptionCalls extends GroupCalls {
   list(actor: Actor, query: ListGroups): Promise<ListPage<SubscriptionView>>;
   update(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<SubscriptionView>;
   /**
-   * Moves it: what waits before `to` ends, what had ended after it is delivered again as far as topics keep it. Says how
-   * much; `seeking`: and goes on when there is room.
+   * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are delivered again if
+   * the topic retains them. `seeking` in the result means that the seek continues as consumers catch up.
    */
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult>;
-  /** Cancels it: what it still holds ends as dropped. */
+  /** Deletes a subscription and drops its messages. */
   delete(actor: Actor, name: string): Promise<void>;
 }
 
@@ -422,13 +432,16 @@ export interface TopicCalls {
   list(actor: Actor, query: ListNames): Promise<ListPage<TopicView>>;
   update(actor: Actor, name: string, options: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView>;
   delete(actor: Actor, name: string): Promise<void>;
-  /** Drops what it keeps; waits while a subscription is being given that. Subscriptions keep what they have. */
+  /** Drops the retained messages. Waits while a subscription is filled from them. Subscriptions keep their messages. */
   purge(actor: Actor, name: string): Promise<{ dropped: number }>;
-  /** What a topic keeps, in order within each of its partitions. */
+  /** Reads a topic's retained messages, in order within each partition. */
   read(actor: Actor, name: string, query: ReadTopic): Promise<SearchedPage<TopicMessage>>;
 }
 
-/** What a listener may ask of the broker. Every method rejects with `BrokerError`; `send` and `settle` answer one result per item instead. */
+/**
+ * The broker's interface for listeners. Methods check their input and reject with `BrokerError`. For valid input,
+ * `send` and `settle` return one result per item.
+ */
 export interface Router {
   readonly queues: GroupCalls;
   readonly subscriptions: SubscriptionCalls;
@@ -440,22 +453,22 @@ export interface Router {
   updateQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
   deleteQueue(actor: Actor, name: string, options: { readonly ifEmpty: boolean }): Promise<void>;
 
-  /** One result per message, in order. */
+  /** Returns one result per message, in order. One malformed message rejects the whole call. */
   send(actor: Actor, messages: readonly OutgoingMessage[], identity: SendIdentity): Promise<readonly SendResult[]>;
-  /** With its `history`: what the log says happened to it, as far back as it does. */
-  messageStatus(actor: Actor, id: string, wish?: { readonly history?: boolean }): Promise<MessageStatus>;
+  /** Returns a message and its state in each group. `history` adds its events, as far as the log still has them. */
+  messageStatus(actor: Actor, id: string, options?: { readonly history?: boolean }): Promise<MessageStatus>;
   stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView>;
-  /** What is accepted, as it comes; nothing is consumed. Ends early, with nothing, when `signal` aborts. */
+  /** Watches new messages without consuming them. Ends with no messages when `signal` aborts. */
   feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView>;
   cluster(actor: Actor): Promise<ClusterView>;
-  /** Events of all nodes that answer, or those after the cursor. For admins. */
+  /** Returns the events of all nodes that answer, starting after the cursor. For admins. */
   events(actor: Actor, cursor: string | undefined): Promise<EventsView>;
-  /** The node gives up what it leads, and a while later what it keeps; or does so no longer. By an admin. */
+  /** Starts or cancels draining a node: its leaderships move away first, its replicas later. For admins. */
   setDraining(actor: Actor, node: string, isDraining: boolean): Promise<void>;
-  /** This node leads the partition from now on; another partition may go the other way. By an admin. */
+  /** Makes `node` the leader of a partition. To keep the balance, another partition may move the other way. For admins. */
   moveLeader(actor: Actor, partition: number, node: string): Promise<void>;
-  /** `undefined` when the node serves; otherwise the reason why not. */
+  /** The reason why the node is not ready, or undefined if it is. */
   notReadyReason(): string | undefined;
-  /** What is wrong though the node serves. */
+  /** Describes problems that do not stop the node from serving. */
   warning(): string | undefined;
 }

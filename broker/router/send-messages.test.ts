@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PublishMessage } from '../core/partition/partition-input.ts';
-import type { BrokerParts } from './broker-parts.ts';
+import { Directory } from './directory.ts';
 import type { OutgoingMessage, SendResult } from './router.ts';
 import { sendMessages } from './send-messages.ts';
 
@@ -29,8 +29,9 @@ function staleNode(
       return { type: 'published', outcomes, copies: 1 };
     },
   };
-  const parts = {
-    inFlightBytes: 0,
+  const directory = {
+    runtime: { inFlightBytes: 0 },
+    retryIfOutdated: Directory.prototype.retryIfOutdated,
     catalog: { queues: { get: (name: string) => (name in names ? recordOf(name, names[name]!) : undefined) } },
     ports: { ofQueue: () => port, ofName: () => port },
     catchUp: async () => {
@@ -38,7 +39,7 @@ function staleNode(
       names = caughtUp;
     },
   };
-  return { parts: parts as unknown as BrokerParts, taken };
+  return { directory: directory as unknown as Directory, taken };
 }
 
 const said = (result: SendResult) => ('error' in result ? result.error.code : result.offset);
@@ -48,7 +49,7 @@ async function sendTo(node: ReturnType<typeof staleNode>, ...queues: string[]) {
     const payload = new Uint8Array();
     return { queue, payload, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence };
   });
-  return (await sendMessages(node.parts, { user: 'ann', admin: false }, messages, { producerId: 'p' })).map(said);
+  return (await sendMessages(node.directory, { user: 'ann', admin: false }, messages, { producerId: 'p' })).map(said);
 }
 
 test('what was made anew elsewhere takes messages at once, and those with it keep their numbers', async () => {

@@ -8,200 +8,162 @@ import type { Producer, PublishMessage, PublishOutcome } from '../core/partition
 import { markPrivate, parseAddress } from '../core/routing/filter.ts';
 import { formatMessageId } from '../core/routing/message-id.ts';
 import { requireRoomInJournal } from '../runtime/store/require-room-in-journal.ts';
-import type { BrokerParts } from './broker-parts.ts';
-import { isUnknownName } from './known-here.ts';
-import type { PartitionPort } from './partition-port.ts';
+import { type Directory, isUnknownName } from './directory.ts';
+import type { PartitionPort } from './partition-ports.ts';
 import type { Actor, OutgoingMessage, Refusal, SendIdentity, SendResult } from './router.ts';
 
-/** The messages of one request that go to one partition, with their places in the request. */
-interface PartitionShare {
+/** The messages of a request that go to one partition. `indexes` are their positions in the request. */
+interface PartitionBatch {
   readonly port: PartitionPort;
   readonly producer: Producer | undefined;
   readonly messages: PublishMessage[];
-  readonly places: number[];
+  readonly indexes: number[];
 }
 
 export function refusal(code: Refusal['error']['code'], detail?: string, retryAfterMs?: number): Refusal {
   return { error: { code, detail, retryAfterMs } };
 }
 
-/** Hands each partition its share at once; one result per message, in order. */
+/** Splits a request by partition and publishes the batches in parallel. Returns one result per message, in order. */
 export async function sendMessages(
-  parts: BrokerParts,
+  directory: Directory,
   actor: Actor,
   messages: readonly OutgoingMessage[],
   identity: SendIdentity,
-): Promise<SendResult[]> {
-  requireRoomInJournal(parts);
+): Promise<readonly SendResult[]> {
+  requireRoomInJournal(directory.runtime);
   const results = new Array<SendResult>(messages.length);
-  let shares = share(parts, actor, messages, identity, results);
-  if (hasUnknown(shares, results)) {
-    await parts.catchUp();
-    results.fill(undefined as never);
-    shares = share(parts, actor, messages, identity, results);
+  const producer = producerOf(actor, messages, identity);
+  let hasPublished = false;
+  const attempt = async (isCaughtUp: boolean) => {
+    const routes = messages.map((message, index) => (results[index] ? undefined : routeOf(directory, actor, message)));
+    if (!isCaughtUp && routes.some((route) => route?.stream === 0)) throw new BrokerError('queue_not_found');
+    hasPublished = true;
+    const batches = splitByPartition(actor, messages, routes, producer, results);
+    const known = await Promise.all(batches.map((batch) => publish(batch, results)));
+    // The name may have been deleted and created again through another node.
+    if (known.includes(false)) throw new BrokerError(isCaughtUp ? 'partition_unavailable' : 'queue_not_found');
+  };
+  try {
+    await directory.retryIfOutdated(attempt);
+  } catch (error) {
+    if (!hasPublished || !(error instanceof BrokerError)) throw error;
+    for (const index of messages.keys()) results[index] ??= refusal(error.code);
   }
-  const strays = await handOver(shares, results);
-  if (strays.length > 0)
-    await sendAgain(parts, strays, results, (places) => {
-      return share(parts, actor, messages, identity, results, places);
-    });
-  for (const [place, message] of messages.entries()) {
-    if ('error' in results[place]! && isBarred(parts, actor, message)) results[place] = refusal('forbidden');
+  for (const [index, message] of messages.entries()) {
+    if ('error' in results[index]! && isForbidden(directory, actor, message)) results[index] = refusal('forbidden');
   }
   return results;
 }
 
-/** For who may not send there it is as if it were not there, until the answer: so numbers are used up as always. */
-function isBarred({ catalog }: BrokerParts, actor: Actor, { queue, topic }: OutgoingMessage): boolean {
+/** A forbidden message is routed as if its destination did not exist, so it uses up its sequence number. Only the answer differs. */
+function isForbidden({ catalog }: Directory, actor: Actor, { queue, topic }: OutgoingMessage): boolean {
   const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
   return record !== undefined && !may(actor, 'send', record);
 }
 
-/** Hands each partition its share. Resolves with those of which nothing was taken because something is not there (any more). */
-async function handOver(shares: readonly PartitionShare[], results: SendResult[]): Promise<PartitionShare[]> {
-  const strays: PartitionShare[] = [];
-  const answered = shares.map(async (own) => {
-    const { port, producer, messages, places } = own;
-    const value = await port.request({ type: 'publish', messages, producer });
-    if (value.type !== 'published') {
-      const { refused, detail } =
-        value.type === 'refused' ? value : { refused: 'internal' as const, detail: undefined };
-      if (isUnknownName(refused)) strays.push(own);
-      else refuseAll(own, refusal(refused, detail), results);
-      return;
-    }
-    value.outcomes.forEach((outcome, index) => {
-      results[places[index]!] = resultOf(port.partition, outcome, value.copies);
-    });
-  });
-  await Promise.all(answered);
-  return strays;
-}
-
-/** What was removed while this node did not hear of it may have been made anew: it goes there, once the node has caught up. */
-async function sendAgain(
-  parts: BrokerParts,
-  strays: readonly PartitionShare[],
-  results: SendResult[],
-  shareAnew: (places: readonly number[]) => PartitionShare[],
-): Promise<void> {
-  try {
-    await parts.catchUp();
-  } catch (error) {
-    const code = error instanceof BrokerError ? error.code : 'internal';
-    for (const stray of strays) refuseAll(stray, refusal(code), results);
-    return;
+/** Publishes a batch and fills in its results. Returns false if the partition took nothing because a destination is unknown there. */
+async function publish({ port, producer, messages, indexes }: PartitionBatch, results: SendResult[]): Promise<boolean> {
+  const reply = await port.request({ type: 'publish', messages, producer });
+  if (reply.type === 'refused' && isUnknownName(reply.refused)) return false;
+  for (const [at, index] of indexes.entries()) {
+    if (reply.type === 'published') results[index] = resultOf(port.partition, reply.outcomes[at]!, reply.copies);
+    else results[index] = reply.type === 'refused' ? refusal(reply.refused, reply.detail) : refusal('internal');
   }
-  const places = strays.flatMap((stray) => stray.places).sort((a, b) => a - b);
-  const left = await handOver(shareAnew(places), results);
-  for (const stray of left) refuseAll(stray, refusal('partition_unavailable'), results);
+  return true;
 }
 
-function refuseAll({ places }: PartitionShare, result: Refusal, results: SendResult[]): void {
-  for (const place of places) results[place] = result;
-}
-
-/** Something goes to a queue or topic that this node has not heard of. */
-function hasUnknown(shares: readonly PartitionShare[], results: readonly SendResult[]): boolean {
-  const isUnknown = ({ messages }: PartitionShare) => messages.some(({ message }) => message.stream === 0);
-  return results.some((result) => result !== undefined) || shares.some(isUnknown);
-}
-
-/** Where a message goes: the stream it belongs to and its partition; undefined when there is no such queue or topic. */
+/** The destination of one message. */
 interface Route {
   readonly port: PartitionPort;
+  /** The id of the queue or topic, or 0 if the message is to be refused. */
   readonly stream: number;
+  /** Topic and path. Empty for a queue. */
   readonly address: string;
   readonly isPrivate: boolean;
 }
 
-/**
- * With an identity what is not there goes to its partition all the same (stream 0): it uses up its number there. Not so a
- * message of a topic with an Idempotency-Key: where it will go when there is such a topic nobody knows.
- */
-function routeOf(
-  parts: BrokerParts,
-  actor: Actor,
-  message: OutgoingMessage,
-  { producerId, idempotencyKey }: SendIdentity,
-): Route | Refusal {
-  const { queue, topic } = message;
-  const route = topic === undefined ? routeToQueue(parts, actor, queue) : routeToTopic(parts, actor, topic, message);
-  const isNumbered = producerId !== undefined || (idempotencyKey !== undefined && topic === undefined);
-  if (route.stream !== 0 || isNumbered) return route;
-  return refusal(topic === undefined ? 'queue_not_found' : topicRefusal(route.address));
+function routeOf(directory: Directory, actor: Actor, message: OutgoingMessage): Route {
+  return message.topic ? routeToTopic(directory, actor, message) : routeToQueue(directory, actor, message.queue);
 }
 
-function routeToQueue(parts: BrokerParts, actor: Actor, name: string): Route {
-  const queue = parts.catalog.queues.get(name);
-  const port = queue ? parts.ports.ofQueue(queue) : parts.ports.ofName(name);
+function routeToQueue({ catalog, ports }: Directory, actor: Actor, name: string): Route {
+  const queue = catalog.queues.get(name);
+  const port = queue ? ports.ofQueue(queue) : ports.ofName(name);
   const stream = queue !== undefined && may(actor, 'send', queue) ? queue.id : 0;
   return { port, stream, address: '', isPrivate: false };
 }
 
-/** A message that was numbered for another partition goes there and is refused: in this one its number could be another's. */
-function routeToTopic(
-  parts: BrokerParts,
-  actor: Actor,
-  { name, path }: NonNullable<OutgoingMessage['topic']>,
-  { key, partition: numberedFor }: OutgoingMessage,
-): Route {
+/**
+ * A message that its sender numbered for another partition goes there and is refused. In the right partition its
+ * sequence number could belong to another message. This happens when a topic was deleted and created again.
+ */
+function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: OutgoingMessage): Route {
+  const { name, path } = message.topic!;
+  const { key, partition: numberedFor } = message;
   const address = path === '' ? name : `${name}/${path}`;
-  const topic = parts.catalog.topics.get(name);
+  const topic = catalog.topics.get(name);
   const isOpen = parseAddress(address) !== undefined && topic !== undefined && may(actor, 'send', topic);
   const isPrivate = topic?.options.private ?? false;
-  const partitions = parts.ports.all.length;
+  const partitions = ports.all.length;
   const partition = partitionOfTopicMessage(name, topic?.partitions ?? 1, key === '' ? path : key, partitions);
-  const port = parts.ports.of(partition)!;
+  const port = ports.of(partition)!;
   if (numberedFor !== undefined && numberedFor !== partition)
-    return { port: parts.ports.of(numberedFor) ?? port, stream: 0, address, isPrivate };
+    return { port: ports.of(numberedFor) ?? port, stream: 0, address, isPrivate };
   return { port, stream: isOpen ? topic.id : 0, address, isPrivate };
 }
 
-function share(
-  parts: BrokerParts,
-  actor: Actor,
+/** Groups the routed messages into batches. Messages that no partition needs to see are refused in `results`. */
+function splitByPartition(
+  { user }: Actor,
   messages: readonly OutgoingMessage[],
-  identity: SendIdentity,
+  routes: readonly (Route | undefined)[],
+  producer: Producer | undefined,
   results: SendResult[],
-  places: Iterable<number> = messages.keys(),
-): PartitionShare[] {
-  const producer = producerOf(actor, messages, identity);
-  const shares = new Map<string | number, PartitionShare>();
-  for (const place of places) {
-    const message = messages[place]!;
-    const route = routeOf(parts, actor, message, identity);
-    if ('error' in route) {
-      results[place] = route;
+): PartitionBatch[] {
+  const batches = new Map<string | number, PartitionBatch>();
+  for (const [index, route] of routes.entries()) {
+    if (route === undefined) continue;
+    const message = messages[index]!;
+    if (route.stream === 0 && !usesUpSequence(message, producer)) {
+      results[index] = refusal(message.topic === undefined ? 'queue_not_found' : topicRefusal(route.address));
       continue;
     }
-    const own = shareOf(shares, route, producer);
-    const sequence = identity.idempotencyKey === undefined ? (message.sequence ?? 0) : own.messages.length;
-    own.messages.push({ message: toEntry(message, route, actor.user), sequence, ttlMs: message.ttlMs });
-    own.places.push(place);
+    const batch = batchFor(batches, route.port, message, producer);
+    const sequence = producer?.oneShot ? batch.messages.length : (message.sequence ?? 0);
+    batch.messages.push({ message: toEntry(message, route, user), sequence, ttlMs: message.ttlMs });
+    batch.indexes.push(index);
   }
-  return [...shares.values()];
+  return [...batches.values()];
 }
 
 /**
- * With an Idempotency-Key the messages of each topic are counted by themselves, under its name: one that comes or goes between
- * two tries must not move the numbers of the others, and what one that was made anew was sent before is not sent again.
+ * Whether a message without a destination must still go to a partition, to use up its sequence number there. A topic message
+ * with an Idempotency-Key does not: its partition is unknown until the topic exists.
  */
-function shareOf(
-  shares: Map<string | number, PartitionShare>,
-  { port, address }: Route,
+function usesUpSequence({ topic }: OutgoingMessage, producer: Producer | undefined): boolean {
+  return producer !== undefined && !(producer.oneShot && topic !== undefined);
+}
+
+/**
+ * Finds or adds the batch for a message. With an Idempotency-Key each topic is numbered separately, under its name. So a topic
+ * that is created or deleted between two tries does not shift other numbers, and a recreated topic gets no message twice.
+ */
+function batchFor(
+  batches: Map<string | number, PartitionBatch>,
+  port: PartitionPort,
+  { topic }: OutgoingMessage,
   producer: Producer | undefined,
-): PartitionShare {
-  const isApart = producer?.oneShot === true && address !== '';
-  const [topic] = address.split('/', 1);
-  const key = isApart ? `${port.partition}/${topic}` : port.partition;
-  let own = shares.get(key);
-  if (own === undefined) {
-    const counted = isApart ? { ...producer, id: `${producer.id}/${topic}` } : producer;
-    own = { port, producer: counted, messages: [], places: [] };
-    shares.set(key, own);
+): PartitionBatch {
+  const isSeparate = producer?.oneShot === true && topic !== undefined;
+  const key = isSeparate ? `${port.partition}/${topic.name}` : port.partition;
+  let batch = batches.get(key);
+  if (batch === undefined) {
+    const numbering = isSeparate ? { ...producer, id: `${producer.id}/${topic.name}` } : producer;
+    batch = { port, producer: numbering, messages: [], indexes: [] };
+    batches.set(key, batch);
   }
-  return own;
+  return batch;
 }
 
 function toEntry(message: OutgoingMessage, { stream, address: plain, isPrivate }: Route, user: string): IMessage {
@@ -212,6 +174,7 @@ function toEntry(message: OutgoingMessage, { stream, address: plain, isPrivate }
   return { stream, payload, contentType, headers, key, keyHash, dueAt, dedupId, publishedBy: user, address };
 }
 
+/** An Idempotency-Key acts as a one-shot producer of its user. Its messages are numbered by their position in the batch. */
 function producerOf(
   { user }: Actor,
   messages: readonly OutgoingMessage[],
@@ -233,8 +196,8 @@ function fingerprintOf(messages: readonly OutgoingMessage[]): number {
 
 function resultOf(partition: number, outcome: PublishOutcome, copies: number): SendResult {
   if ('refused' in outcome) {
-    const passes = outcome.refused === 'storage_full' || outcome.refused === 'not_enough_replicas';
-    return refusal(outcome.refused, outcome.detail, passes ? 1_000 : undefined);
+    const isTemporary = outcome.refused === 'storage_full' || outcome.refused === 'not_enough_replicas';
+    return refusal(outcome.refused, outcome.detail, isTemporary ? 1_000 : undefined);
   }
   const { offset, duplicate } = outcome;
   return { id: formatMessageId(partition, offset), partition, offset, copies, duplicate };

@@ -1,54 +1,49 @@
 import { isShownTo } from '../core/catalog/allowed.ts';
 import type { QueueRecord } from '../core/catalog/catalog-record.ts';
-import { toHundredths } from '../runtime/queries/to-hundredths.ts';
-import type { BrokerParts } from './broker-parts.ts';
 import { formatCursor, parseNumberCursor } from './cursor.ts';
-import { addTo, queueViews, rounded } from './group-view.ts';
-import { rankedQueues } from './ranked-queues.ts';
+import type { Directory } from './directory.ts';
+import { rankedQueues } from './list-queues.ts';
+import { waitFor } from './poll-feed.ts';
 import type { Actor, StatsQuery, StatsView } from './router.ts';
-import { waitFor } from './wait-for.ts';
+import { queueViews, sumFields } from './views.ts';
 
-/** Waits until something changed since `cursor`, then tells rates and depths: from folds and leases, never from the store. */
+/** Waits for a change since `cursor`, then returns rates and depths. It reads only memory, never the store. */
 export async function statistics(
-  parts: BrokerParts,
+  directory: Directory,
   actor: Actor,
   query: StatsQuery,
   signal: AbortSignal,
 ): Promise<StatsView> {
+  const { runtime } = directory;
   const seen = query.cursor === undefined ? undefined : parseNumberCursor('v', query.cursor);
-  if (seen === parts.version && query.waitMs > 0) {
-    await waitFor(parts, { waitMs: query.waitMs, signal }, (callback) => parts.onChange(callback));
+  if (seen === runtime.version && query.waitMs > 0) {
+    await waitFor(runtime.after, query.waitMs, signal, (callback) => runtime.onChange(callback));
   }
-  // What changes while the partitions are asked may not be in their answers: the next call shows it.
-  const { now, version } = parts;
-  const [node, queues] = await Promise.all([nodeTotals(parts), chosenQueues(parts, actor, query)]);
-  return { cursor: formatCursor('v', version), at: now, node, queues: await queueViews(parts.ports, queues) };
+  // Take the version before asking the partitions, so that the next call sees any change made meanwhile.
+  const { now, version } = runtime;
+  const [node, queues] = await Promise.all([nodeTotals(directory, actor), chosenQueues(directory, actor, query)]);
+  return { cursor: formatCursor('v', version), at: now, node, queues: await queueViews(directory.ports, queues) };
 }
 
 async function chosenQueues(
-  parts: BrokerParts,
+  directory: Directory,
   actor: Actor,
   { scope, names, limit }: StatsQuery,
 ): Promise<readonly QueueRecord[]> {
   if (scope === 'names') {
-    const named = names.map((name) => parts.catalog.queues.get(name)).filter((record) => record !== undefined);
-    return named.filter(isShownTo(parts.catalog, actor));
+    const named = names.map((name) => directory.catalog.queues.get(name)).filter((record) => record !== undefined);
+    return named.filter(isShownTo(directory.catalog, actor));
   }
   const all = { owner: undefined, prefix: '', match: undefined };
   const ranking = { by: 'held', order: 'desc', shownTo: actor, ...all } as const;
-  return (await rankedQueues(parts, ranking, { from: 'first', limit })).records;
+  return (await rankedQueues(directory, ranking, { from: 'first', limit })).records;
 }
 
-async function nodeTotals({ catalog, ports }: BrokerParts): Promise<StatsView['node']> {
-  const sums = { messages: 0, dead: 0, inPerSecond: 0, outPerSecond: 0, redeliveredPerSecond: 0 };
-  for (const totals of await Promise.all(ports.all.map((port) => port.query({ type: 'totals' })))) addTo(sums, totals);
-  const { messages, dead, redeliveredPerSecond } = sums;
+async function nodeTotals({ catalog, ports }: Directory, actor: Actor): Promise<StatsView['node']> {
+  const totals = await Promise.all(ports.all.map((port) => port.query({ type: 'totals' })));
   return {
-    queues: catalog.queues.size,
-    messages,
-    dead,
-    ...rounded(sums),
-    redeliveredPerSecond: toHundredths(redeliveredPerSecond),
+    queues: catalog.queues.sorted().filter(isShownTo(catalog, actor)).length,
+    ...sumFields(totals, ['messages', 'dead', 'inPerSecond', 'outPerSecond', 'redeliveredPerSecond']),
     rssBytes: process.memoryUsage.rss(),
   };
 }

@@ -1,7 +1,6 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { coordinateAlone } from '../../cluster/standalone/coordinate-alone.ts';
-import { NodeParts } from '../../router/node-parts.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import { NodeRuntime, type RuntimeOptions } from '../node-runtime.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from '../store/maintenance.ts';
@@ -74,7 +73,7 @@ export async function withRuntime<T>(
     onFailure: (error) => failures.push(error),
   });
   try {
-    return await use({ runtime, router: new NodeRouter(new NodeParts(runtime), 'memory'), clock, storage, failures });
+    return await use({ runtime, router: new NodeRouter(runtime, 'memory'), clock, storage, failures });
   } catch (error) {
     throw failures[0] ?? error;
   } finally {

@@ -3,7 +3,6 @@ import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { coordinateAlone } from '../../cluster/standalone/coordinate-alone.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { NodeParts } from '../../router/node-parts.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import type { Router } from '../../router/router.ts';
 import { NodeRuntime, type RuntimeOptions } from '../../runtime/node-runtime.ts';
@@ -116,7 +115,7 @@ export class SimulatedNode {
     const died = new Promise<never>((_, reject) => boot.lost.add(reject));
     try {
       await Promise.race([boot.runtime.start(), died]);
-      boot.router = new NodeRouter(new NodeParts(boot.runtime), 'simulated');
+      boot.router = new NodeRouter(boot.runtime, 'simulated');
       this.#around.trace(`${this.name} is up`);
       return true;
     } catch (error) {

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
-import { NodePort } from './node-port.ts';
+import { PartitionPort } from './partition-ports.ts';
 
 const ann = { user: 'ann', admin: false };
 
@@ -16,7 +16,7 @@ test('whatever is asked about a partition is answered with plain data, which can
     const [receipt] = await router.send(ann, [{ ...message, sequence: undefined }], {});
     const offset = 'offset' in receipt! ? receipt.offset : Number.NaN;
     const group = view.id;
-    const port = new NodePort(partitions[0]!, runtime);
+    const port = new PartitionPort(partitions[0]!, runtime);
     const forever = new AbortController().signal;
     const receive = { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'c' };
     assert.is((await router.subscriptions.receive(ann, 'all', receive, forever)).length, 1);

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { BrokerError } from '../core/broker-error.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import { NodeParts } from './node-parts.ts';
 import { NodeRouter } from './node-router.ts';
+import { override } from './test/override.ts';
 
 const ann = { user: 'ann', admin: false };
 const filter = 'shop/#';
@@ -12,10 +12,7 @@ const filter = 'shop/#';
 /** A router whose partitions cannot obey now, as where they lack copies. */
 function withDeafPartitions({ runtime }: RuntimeRig): NodeRouter {
   const refuse = () => Promise.reject(new BrokerError('not_enough_replicas'));
-  return new NodeRouter(
-    Object.assign(new NodeParts(runtime), { definitions: { define: refuse, obey: refuse } }),
-    'memory',
-  );
+  return new NodeRouter(override(runtime, { definitions: { obey: refuse } }), 'memory');
 }
 
 test('what is created while its partitions cannot obey is there, pending, and is not refused: a repeat would find that it exists', () =>

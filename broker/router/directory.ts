@@ -1,0 +1,271 @@
+import type { ErrorCode } from '../../proto/error-catalogue.ts';
+import { limits } from '../../proto/limits.ts';
+import type { IEntry } from '../../proto/log-messages.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import { allowed, mayCreate } from '../core/catalog/allowed.ts';
+import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import type { Action } from '../core/catalog/may.ts';
+import type { NamedRecords } from '../core/catalog/named-records.ts';
+import type { ReplyValue } from '../core/partition/partition-input.ts';
+import type { NodeRuntime } from '../runtime/node-runtime.ts';
+import { checkName } from './input-checks.ts';
+import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
+import type { Actor } from './router.ts';
+
+interface Records {
+  readonly queue: QueueRecord;
+  readonly subscription: SubscriptionRecord;
+  readonly topic: TopicRecord;
+}
+type Kind = keyof Records;
+type RecordOf<K extends Kind> = Records[K];
+
+const plurals = { queue: 'queues', subscription: 'subscriptions', topic: 'topics' } as const;
+const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_found', 'subscription_not_found'];
+/** Refusals that an outdated catalog can cause: another node may have created or deleted the name, or granted a right. */
+const outdatedCodes: readonly ErrorCode[] = [...unknownNameCodes, 'forbidden', 'queue_exists', 'topic_exists'];
+
+export const isUnknownName = (code: ErrorCode): boolean => unknownNameCodes.includes(code);
+export const isNotFound = (error: unknown): error is BrokerError =>
+  error instanceof BrokerError && isUnknownName(error.code);
+
+/**
+ * Finds queues, topics and subscriptions by name, and changes their definitions. Lookups read this node's copy of the
+ * catalog, which may be behind the catalog's leader. Only lists and statistics show that copy without catching up.
+ */
+export class Directory {
+  readonly runtime: NodeRuntime;
+  readonly ports: PartitionPorts;
+
+  constructor(runtime: NodeRuntime) {
+    this.runtime = runtime;
+    this.ports = new PartitionPorts(runtime);
+  }
+
+  get catalog(): CatalogFold {
+    return this.runtime.catalog.log.fold;
+  }
+
+  /**
+   * Runs `attempt`. If an outdated catalog can explain its failure, catches up and runs it once more. So a name that one
+   * node has created works on every node at once. Rejects with `catalog_unavailable` if the node cannot catch up.
+   */
+  async retryIfOutdated<T>(attempt: (isCaughtUp: boolean) => T | Promise<T>): Promise<T> {
+    try {
+      return await attempt(false);
+    } catch (error) {
+      if (!(error instanceof BrokerError && outdatedCodes.includes(error.code))) throw error;
+    }
+    await this.catchUp();
+    return attempt(true);
+  }
+
+  /** Waits for the newest catalog. Call it first where an outdated record would do harm without causing an error. */
+  catchUp(): Promise<void> {
+    return this.runtime.sharedCatalog.catchUp();
+  }
+
+  /** Throws if the node is starting, stopping or has failed. */
+  mustServe(): void {
+    const reason = this.runtime.notServing;
+    if (reason === undefined) return;
+    if (this.runtime.hasFailed) throw new BrokerError('storage_failed');
+    throw new BrokerError('shutting_down', { detail: `${reason[0]!.toUpperCase()}${reason.slice(1)}.` });
+  }
+
+  records<K extends Kind>(kind: K): NamedRecords<RecordOf<K>> {
+    return this.catalog[plurals[kind]] as NamedRecords<RecordOf<K>>;
+  }
+
+  /** Looks a name up in this node's catalog. Throws if the name is unknown or the actor may not do `action`. */
+  find<K extends Kind>(actor: Actor, action: Action, kind: K, name: string): RecordOf<K> {
+    this.mustServe();
+    const record = this.records(kind).get(name);
+    if (record === undefined) throw new BrokerError(`${kind}_not_found`);
+    return allowed(this.catalog, actor, action, record);
+  }
+
+  /** Finds a name and runs `work` on its partitions. `work` runs a second time only if the name was deleted and created again. */
+  use<K extends Kind, T>(
+    actor: Actor,
+    action: Action,
+    kind: K,
+    name: string,
+    work: (target: Target<RecordOf<K>>) => Promise<T>,
+  ): Promise<T> {
+    let tried: { readonly id: number; readonly result: Promise<T> } | undefined;
+    return this.retryIfOutdated(async (isCaughtUp) => {
+      const record = this.find(actor, action, kind, name);
+      const { id } = record;
+      const isDefined = () => this.records(kind).get(name)?.id === id;
+      const ports = this.ports.ofRecord(record);
+      if (ports.length === 0) throw beingCreated(kind);
+      if (tried?.id !== id) tried = { id, result: work(new Target(record, ports, isDefined)) };
+      try {
+        return await tried.result;
+      } catch (error) {
+        if (!isCaughtUp || !isNotFound(error)) throw error;
+        // A partition cannot tell the kind of an unknown id, nor whether it is new or deleted.
+        throw isDefined() ? beingCreated(kind) : new BrokerError(`${kind}_not_found`);
+      }
+    });
+  }
+
+  /** Finds a name and returns its view. */
+  view<K extends Kind, V extends { readonly pending: boolean }>(
+    actor: Actor,
+    kind: K,
+    name: string,
+    viewsOf: (records: RecordOf<K>[]) => Promise<V[]>,
+  ): Promise<V> {
+    return this.retryIfOutdated(async (isCaughtUp) => {
+      const [view] = await viewsOf([this.find(actor, 'see', kind, name)]);
+      // A definition that was deleted through another node also looks pending.
+      if (view!.pending && !isCaughtUp) throw new BrokerError(`${kind}_not_found`);
+      return view!;
+    });
+  }
+
+  /** Throws unless the actor may create this name now. */
+  mustBeCreatable(actor: Actor, kind: Kind, name: string): void {
+    this.mustServe();
+    checkName(name);
+    mayCreate(actor, name);
+    if (this.records(kind).get(name)) throw new BrokerError(`${kind}_exists`);
+    const limit = `${kind}sMax` as const;
+    if (this.records(kind).size < limits[limit]) return;
+    throw new BrokerError('limit_reached', { detail: `The cluster has ${limits[limit]} ${kind}s (${limit}).` });
+  }
+
+  /** Appends a catalog entry. Resolves with its offset when it is committed and this node's catalog has it. */
+  append(entry: IEntry): Promise<number> {
+    return this.runtime.sharedCatalog.append(entry);
+  }
+
+  /** Waits until the record's partitions have applied the catalog up to `offset`. After a failure they apply it later. */
+  async propagate(
+    record: RecordOf<Kind>,
+    offset = record.catalogOffset,
+    ports = this.ports.ofRecord(record),
+  ): Promise<void> {
+    await Promise.all(ports.map((port) => port.applyCatalog(offset)));
+  }
+
+  /** Appends a new definition and returns its record. */
+  async create<K extends Kind>(kind: K, name: string, entry: IEntry): Promise<RecordOf<K>> {
+    const id = await this.append(entry);
+    const record = this.records(kind).get(name);
+    // Another creation of the same name came first in the log.
+    if (record?.id !== id) throw new BrokerError(`${kind}_exists`);
+    return record;
+  }
+
+  /**
+   * Propagates a new definition and returns its view, or undefined if its partitions are unavailable. That must not be an
+   * error: the caller would create the name again and be told that it exists.
+   */
+  async viewCreated<R extends RecordOf<Kind>, V>(
+    record: R,
+    viewsOf: (ports: PartitionPorts, records: R[]) => Promise<V[]>,
+  ): Promise<V | undefined> {
+    try {
+      await this.propagate(record);
+      return (await viewsOf(this.ports, [record]))[0];
+    } catch (error) {
+      if (error instanceof BrokerError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Changes a definition and waits until its partitions use it. `entryFor` gets the newest record, so no other change is undone. */
+  async alter<K extends Kind>(
+    actor: Actor,
+    action: Action,
+    kind: K,
+    name: string,
+    entryFor: (before: RecordOf<K>) => IEntry,
+  ): Promise<RecordOf<K>> {
+    await this.catchUp();
+    const before = this.find(actor, action, kind, name);
+    await this.append(entryFor(before));
+    const record = this.records(kind).get(name);
+    if (record?.id !== before.id) throw new BrokerError(`${kind}_not_found`);
+    await this.propagate(record);
+    return record;
+  }
+
+  /**
+   * Deletes the newest definition of a name. `appendRemoval` resolves with the offset of the removal. Rejects with
+   * `outcome_unknown` if a partition is unavailable: consumers that already wait there may still get messages.
+   */
+  async remove<K extends Kind>(
+    actor: Actor,
+    kind: K,
+    name: string,
+    appendRemoval: (record: RecordOf<K>) => Promise<number>,
+  ): Promise<void> {
+    await this.catchUp();
+    const record = this.find(actor, 'delete', kind, name);
+    const ports = this.ports.ofRecord(record);
+    await this.propagate(record, await appendRemoval(record), ports).catch((error: unknown) => {
+      if (!(error instanceof BrokerError)) throw error;
+      const detail = `The name is free, but its partitions have not applied the deletion yet: ${error.detail ?? error.code}`;
+      throw new BrokerError('outcome_unknown', { detail });
+    });
+  }
+}
+
+function beingCreated(kind: Kind): BrokerError {
+  return new BrokerError('partition_unavailable', { detail: `The ${kind} is being created.`, retryAfterMs: 100 });
+}
+
+/** The queue, subscription or topic that a call is for: its definition and the ports of its partitions. */
+export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
+  readonly record: R;
+  readonly ports: readonly PartitionPort[];
+  readonly #isDefined: () => boolean;
+
+  /** `isDefined` tells whether this node's catalog still has the record. */
+  constructor(record: R, ports: readonly PartitionPort[], isDefined: () => boolean) {
+    this.record = record;
+    this.ports = ports;
+    this.#isDefined = isDefined;
+  }
+
+  port(partition: number): PartitionPort | undefined {
+    return this.ports.find((port) => port.partition === partition);
+  }
+
+  /** Resolves with a partition's answer, or with undefined if that partition does not have the definition. */
+  async skipUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
+    try {
+      return await answer;
+    } catch (error) {
+      if (isNotFound(error) && this.#isDefined()) return undefined;
+      throw error;
+    }
+  }
+
+  /** Asks partitions in parallel and skips those without the definition. Rejects with "not found" if none has it. */
+  async askAll<T>(ask: (port: PartitionPort) => Promise<T>, ports = this.ports): Promise<T[]> {
+    const answers = await Promise.all(ports.map((port) => this.skipUnknown(ask(port))));
+    const known = answers.filter((answer) => answer !== undefined);
+    if (known.length === 0 && answers.length > 0) throw new BrokerError(`${this.record.kind}_not_found`);
+    return known;
+  }
+
+  /** Sends a request to partitions and adds up the counts in their replies. */
+  async sumCounts(request: (port: PartitionPort) => Promise<ReplyValue>, ports = this.ports): Promise<number> {
+    const replies = await this.askAll(async (port) => expectReply('done', await request(port)), ports);
+    return replies.reduce((total, { count }) => total + count, 0);
+  }
+
+  /** Rejects with "not found" if no partition has the definition. Call it before an answer that rests on the record alone. */
+  async mustExist(): Promise<void> {
+    const { kind, id } = this.record;
+    const type = kind === 'topic' ? 'topics' : 'groups';
+    const parts = await Promise.all(this.ports.map((port) => port.query({ type, ids: [id] })));
+    if (parts.flat().length === 0) throw new BrokerError(`${kind}_not_found`);
+  }
+}

@@ -1,0 +1,221 @@
+import { BrowseQuery } from '../../proto/http/messages.ts';
+import { Entry, type IEntry } from '../../proto/log-messages.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import { isShownTo } from '../core/catalog/allowed.ts';
+import type { TopicRecord } from '../core/catalog/catalog-record.ts';
+import { may } from '../core/catalog/may.ts';
+import type { ReadRow } from '../core/dispatch/group-dispatcher.ts';
+import { parseFilter, withoutMark } from '../core/routing/filter.ts';
+import { formatMessageId } from '../core/routing/message-id.ts';
+import { parseSearch } from '../core/search/parse-search.ts';
+import type { BrowsedRow, PageLimits, PageOf, TopicWish } from '../runtime/queries/partition-query.ts';
+import { formatCursor, parseCursor } from './cursor.ts';
+import type { Directory, Target } from './directory.ts';
+import { checkFields } from './input-checks.ts';
+import type { PartitionPort } from './partition-ports.ts';
+import type {
+  Actor,
+  BrowsedMessage,
+  BrowseMessages,
+  BrowseState,
+  MessageStatus,
+  ReadTopic,
+  SearchedPage,
+  StoredMessage,
+  TopicMessage,
+} from './router.ts';
+
+export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
+  const message = entry.message!;
+  return {
+    id: formatMessageId(partition, offset),
+    publishedAt: entry.timestamp ?? 0,
+    publishedBy: message.publishedBy ?? '',
+    contentType: message.contentType ?? '',
+    headers: (message.headers ?? []).map(({ name, value }) => ({ name: name ?? '', value: value ?? '' })),
+    key: message.key ?? '',
+    address: message.address ? withoutMark(message.address) : undefined,
+    payload: message.payload ?? new Uint8Array(0),
+  };
+}
+
+/** Decodes a message from a row of the log. */
+function messageOfRow(partition: number, { offset, bytes }: ReadRow): StoredMessage {
+  return storedMessage(partition, offset, Entry.decode(bytes));
+}
+
+/** One page of a group's messages in one state, by partition and offset. Nothing is consumed. */
+export async function browseMessages(
+  target: Target,
+  { state, limit, search, cursor }: BrowseMessages,
+): Promise<SearchedPage<BrowsedMessage>> {
+  // Report an invalid search even if there are no messages.
+  if (search !== undefined) parseSearch(search, 0);
+  checkFields(BrowseQuery, { state });
+  const kind = state[0]!;
+  const { id: group } = target.record;
+  return pageOverPartitions(target, {
+    ports: target.ports.toSorted((a, b) => a.partition - b.partition).map((port) => [port.partition, port]),
+    start: cursor === undefined ? { partition: 0, offset: 0 } : parsePosition(kind, cursor),
+    rows: limit,
+    kind,
+    isSearch: search !== undefined,
+    ask: (port, from, until) => port.query({ type: 'browse', group, state, from, until, search }),
+    toItem: (partition, row) => browsed(partition, row, state),
+  });
+}
+
+function browsed(partition: number, row: BrowsedRow, state: BrowseState): BrowsedMessage {
+  const { attempts, dueAt, leaseUntil, consumer, reason, error } = row;
+  return { ...messageOfRow(partition, row), state, attempts, dueAt, leaseUntil, consumer, reason, error };
+}
+
+const cursorKind = 't';
+
+/**
+ * Reads a page of a topic's retained messages, partition by partition. `newest` returns a single page from all
+ * partitions.
+ */
+export async function readTopic(target: Target<TopicRecord>, query: ReadTopic): Promise<SearchedPage<TopicMessage>> {
+  const selection = selectionOf(target.record, query);
+  if (query.order === 'newest') {
+    return { items: await readNewest(target, selection, query.limit), looked: undefined, cursor: undefined };
+  }
+  return pageOverPartitions(target, {
+    ports: target.ports.entries(),
+    start: await startOf(target, query),
+    rows: query.limit,
+    kind: cursorKind,
+    isSearch: query.search !== undefined,
+    ask: (port, from, until) => port.query({ type: 'topicPage', ...selection, from, until }),
+    toItem: (partition, row) => ({ ...messageOfRow(partition, row), offset: row.offset }),
+  });
+}
+
+/**
+ * Reads the newest messages of a topic, newest first. Partitions are asked one at a time, because answers may be large.
+ */
+async function readNewest(target: Target, selection: TopicWish, limit: number): Promise<TopicMessage[]> {
+  let newest: TopicMessage[] = [];
+  let isKnown = false;
+  for (const port of target.ports) {
+    const rows = await target.skipUnknown(port.query({ type: 'newest', ...selection, limit }));
+    if (rows === undefined) continue;
+    isKnown = true;
+    const own = rows.map((row) => ({ ...messageOfRow(port.partition, row), offset: row.offset }));
+    newest = [...newest, ...own].sort((a, b) => b.publishedAt - a.publishedAt || b.offset - a.offset);
+    newest = newest.slice(0, limit);
+  }
+  if (!isKnown) await target.mustExist();
+  return newest;
+}
+
+function selectionOf({ id: topic }: TopicRecord, { from, filter, search }: ReadTopic): TopicWish {
+  if (filter !== undefined && parseFilter(filter) === undefined) throw new BrokerError('invalid_filter');
+  if (search !== undefined) parseSearch(search, 0);
+  return { topic, since: 'time' in from ? from.time : 0, filter, search };
+}
+
+/** The position where a topic page starts. Its `partition` is an index into the topic's partitions. */
+async function startOf(target: Target, { from, cursor }: ReadTopic): Promise<PagePosition> {
+  if (cursor === undefined) {
+    if ('time' in from || from.offset === 0) return { partition: 0, offset: 0 };
+    if (target.ports.length === 1) return { partition: 0, offset: from.offset };
+    await target.mustExist();
+    throw new BrokerError('invalid_request', { detail: 'The topic has several partitions: read it from a time.' });
+  }
+  return parsePosition(cursorKind, cursor);
+}
+
+/** The start of a page. `partition` is the number that cursors use for the partition. */
+interface PagePosition {
+  readonly partition: number;
+  readonly offset: number;
+}
+
+interface PageQuery<Row, Item> {
+  /** The ports to read, each with its number in cursors, in ascending order. */
+  readonly ports: Iterable<readonly [number: number, port: PartitionPort]>;
+  readonly start: PagePosition;
+  readonly rows: number;
+  /** The letter that marks cursors of this query. */
+  readonly kind: string;
+  readonly isSearch: boolean;
+  readonly ask: (port: PartitionPort, from: number, until: PageLimits) => Promise<PageOf<Row>>;
+  readonly toItem: (partition: number, row: Row) => Item;
+}
+
+/** One page scans at most this many messages and bytes, whether they match or not. */
+const looksMax = 10_000;
+const bytesMax = 8 * 1024 * 1024;
+
+/**
+ * Fills a page from one partition after the other. A short or empty page may still have a cursor. Partitions that do
+ * not have the definition yet are skipped.
+ */
+async function pageOverPartitions<Row, Item>(
+  target: Target,
+  { ports, start, rows, kind, isSearch, ask, toItem }: PageQuery<Row, Item>,
+): Promise<SearchedPage<Item>> {
+  const items: Item[] = [];
+  let left: PageLimits = { rows, looks: looksMax, bytes: bytesMax };
+  const endPage = (cursor?: string) => ({ items, looked: isSearch ? looksMax - left.looks : undefined, cursor });
+  let isKnown = false;
+  for (const [number, port] of ports) {
+    if (number < start.partition) continue;
+    const from = number === start.partition ? start.offset : 0;
+    if (isSpent(left)) return endPage(formatCursor(kind, `${number}-${from}`));
+    const page = await target.skipUnknown(ask(port, from, left));
+    if (page === undefined) continue;
+    isKnown = true;
+    for (const row of page.rows) items.push(toItem(port.partition, row));
+    left = remainingLimits(left, page);
+    if (page.next !== undefined) return endPage(formatCursor(kind, `${number}-${page.next}`));
+  }
+  if (!isKnown) await target.mustExist();
+  return endPage();
+}
+
+function remainingLimits(limits: PageLimits, { rows, looks, bytes }: PageOf<unknown>): PageLimits {
+  return { rows: limits.rows - rows.length, looks: limits.looks - looks, bytes: limits.bytes - bytes };
+}
+
+function isSpent({ rows, looks, bytes }: PageLimits): boolean {
+  return rows <= 0 || looks <= 0 || bytes <= 0;
+}
+
+/** Parses a cursor that `pageOverPartitions` made. Throws `invalid_cursor` for any other. */
+function parsePosition(kind: string, cursor: string): PagePosition {
+  const match = /^(\d{1,7})-(\d{1,16})$/.exec(parseCursor(kind, cursor));
+  if (match === null) throw new BrokerError('invalid_cursor');
+  return { partition: Number(match[1]), offset: Number(match[2]) };
+}
+
+/** Stands in for a deleted queue or topic. It may have been private, so it counts as private. */
+const deleted = { name: '', owner: '', options: { private: true } };
+
+/** Returns a message and its state in each group. Allowed for its sender and for readers of its queue or topic. */
+export async function messageStatus(
+  directory: Directory,
+  actor: Actor,
+  id: string,
+  history: boolean,
+): Promise<MessageStatus> {
+  const { port, offset } = directory.ports.ofMessage(id);
+  const { bytes, groups } = await port.query({ type: 'status', offset, history });
+  const entry = Entry.decode(bytes);
+  const { stream, publishedBy } = entry.message!;
+  const source = await directory.retryIfOutdated((isCaughtUp) => {
+    const record = directory.catalog.queueById(stream ?? 0) ?? directory.catalog.topicById(stream ?? 0);
+    if (record === undefined && !isCaughtUp) throw new BrokerError('queue_not_found');
+    return record ?? deleted;
+  });
+  const isSender = actor.scope === undefined && publishedBy === actor.user;
+  if (!isSender && !may(actor, 'browse', source)) throw new BrokerError('message_not_found');
+  const isShown = isShownTo(directory.catalog, actor);
+  const isSeen = ({ kind, name }: (typeof groups)[number]) => {
+    const record = directory.records(kind).get(name);
+    return record === undefined || isShown(record);
+  };
+  return { ...storedMessage(port.partition, offset, entry), groups: groups.filter(isSeen) };
+}

@@ -13,13 +13,13 @@ import { decodePlain, encodePlain } from './plain-data.ts';
 import { ChunkDecoder, encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 import { peerCall, peerMessage, plain, reply, snapshotChunk } from './test/peer-arbitraries.ts';
 
-/** Bytes come back as views of what was decoded, of a subclass: only what is in them counts. */
+/** Compares by content only, because decoded bytes are `Buffer` views. */
 const same = (actual: unknown, expected: unknown) => assert.equal(copyOf(actual), copyOf(expected));
 
 const isMalformed = (error: unknown) => error instanceof Malformed;
 const runs = { numRuns: 500 };
 
-test('every message between replicas arrives as it was, and those of one frame in order', () => {
+test('replication messages arrive unchanged and in order', () => {
   const messages = fc.array(fc.tuple(fc.nat(1_000), peerMessage), { maxLength: 5 });
   fc.assert(
     fc.property(messages, (sent) => {
@@ -41,7 +41,7 @@ test('the bytes of entries are not copied when they are decoded', () => {
   for (const entry of decoded.message.append.batches[0]!.entries) assert.is(entry.buffer, bytes.buffer);
 });
 
-test('plain data arrives as it was, with what is undefined and with maps and sets', () => {
+test('plain data arrives unchanged, including undefined, maps and sets', () => {
   fc.assert(
     fc.property(plain, (value) => same(decodePlain(encodePlain(value)), value)),
     runs,
@@ -52,7 +52,7 @@ test('plain data arrives as it was, with what is undefined and with maps and set
   assert.ok(Object.hasOwn(decodePlain(encodePlain({ absent: undefined })) as object, 'absent'));
 });
 
-test('what is not plain data is refused by whoever sends it', () => {
+test('the sender refuses values that are not plain data', () => {
   for (const value of [() => {}, Symbol('x'), 1n, new Date(0), new BrokerError('internal')]) {
     assert.throws(() => encodePlain({ value }), /cannot travel/);
   }
@@ -90,7 +90,7 @@ test('every answer arrives as it was', () => {
   );
 });
 
-test('an error arrives as itself, with what it says', () => {
+test('an error arrives with its code, detail and retry time', () => {
   for (const options of [{}, { detail: 'Föö.' }, { retryAfterMs: 12.5 }, { detail: '', retryAfterMs: 0 }]) {
     const answer = decodeAnswer(encodeError(new BrokerError('queue_full', options)));
     if (!('error' in answer)) return assert.unreachable();
@@ -126,7 +126,7 @@ test('a sender of a snapshot that gives up says why', () => {
   );
 });
 
-test('bytes that mean nothing are an error of one kind, whatever they are', () => {
+test('undecodable bytes always cause a known kind of error', () => {
   const decoders: ((bytes: Uint8Array) => unknown)[] = [
     decodeFrame,
     decodeCall,

@@ -12,9 +12,9 @@ import { after, introduceAll, type Peers, startPeer, stopPeer, type TestPeer, wi
 
 const question: PeerCall = { type: 'catalogEnd' };
 const never = () => new Promise<never>(() => {});
-/** Nothing is noticed by the lack of heartbeats. */
+/** Settings with which missing heartbeats are never noticed. */
 const patient = () => ({ settings: { heartbeatMs: 60_000 } });
-/** It is, soon. */
+/** Settings with which missing heartbeats are noticed quickly. */
 const impatient = () => ({ settings: { heartbeatMs: 50 } });
 
 const until = (what: string, isSo: () => boolean) => waitUntil(what, isSo, { everyMs: 5 });
@@ -23,7 +23,7 @@ const failureOf = (promise: Promise<unknown>) =>
     (value) => assert.unreachable(`resolved with ${value}`),
     (error: unknown) => error,
   );
-/** As `failureOf`, long before a deadline of the call. */
+/** Like `failureOf`, but the failure must come long before the call's deadline. */
 async function soonFailureOf(promise: Promise<unknown>): Promise<unknown> {
   let failure: unknown;
   failureOf(promise).then((error) => {
@@ -59,7 +59,7 @@ test('a connection that is reset is noticed without a heartbeat, by both, and ma
     await until('a message arrives', () => b.heard.includes('a 4 fenced'));
   }, patient));
 
-test('a link that swallows everything is noticed by its silence, and whoever waits hears so', () =>
+test('a link that drops all packets is noticed by missing heartbeats, and open calls fail', () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);
@@ -85,14 +85,14 @@ test('a link that swallows everything is noticed by its silence, and whoever wai
     assert.is(await a.network.call('b', question), 8);
   }, impatient));
 
-test('a link that swallows what comes back is noticed by both', () =>
+test('a link that drops one direction is noticed by both nodes', () =>
   withPeers(async (peers) => {
     await connected(peers);
     peers.b.proxy.responses = 'swallow';
     await disconnected(peers);
   }, impatient));
 
-test('a peer that takes nothing gets a new stream before too much waits for it, and is told so', () =>
+test('the stream to a peer that reads nothing is restarted before too much is buffered', () =>
   withPeers(
     async (peers) => {
       const { a, b } = peers;
@@ -143,7 +143,7 @@ test('a node that starts again is connected again, and knows nothing of before',
     }
   }));
 
-test('a node that is known no more is told nothing, and its end is heard of', () =>
+test('a removed peer is reported as disconnected and gets no more messages', () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);
@@ -155,7 +155,7 @@ test('a node that is known no more is told nothing, and its end is heard of', ()
     assert.not(a.heard.includes('b 1 fenced'));
   }));
 
-test('nodes tell each other their clocks and the room in their stores', () =>
+test('nodes exchange their clocks and free disk space', () =>
   withPeers(
     async (peers) => {
       const { a, b } = peers;
@@ -169,7 +169,7 @@ test('nodes tell each other their clocks and the room in their stores', () =>
     () => ({ freeBytes: () => 77 }),
   ));
 
-test('a call whose answer does not come in time may have been heard', () =>
+test('a call that times out may have been received', () =>
   withPeers(
     async ({ a, b }) => {
       let signal: AbortSignal | undefined;
@@ -184,7 +184,7 @@ test('a call whose answer does not come in time may have been heard', () =>
     () => ({ settings: { callMs: 100 } }),
   ));
 
-test('a receiver is waited for as long as it wants, and a little longer', () =>
+test('a forwarded receive times out a little after its own wait', () =>
   withPeers(
     async ({ a, b }) => {
       b.answer = () => new Promise((resolve) => after(300, () => resolve({ type: 'received', grants: [] })));
@@ -203,7 +203,7 @@ test('a receiver is waited for as long as it wants, and a little longer', () =>
     () => ({ settings: { callMs: 100 } }),
   ));
 
-test('a caller that waits no more does not wait for an answer that never comes', () =>
+test('a cancelled call ends even if no answer comes', () =>
   withPeers(
     async ({ a, b }) => {
       let isAsked = false;
@@ -220,7 +220,7 @@ test('a caller that waits no more does not wait for an answer that never comes',
     () => ({ settings: { lateAnswerMs: 50 } }),
   ));
 
-test('too many calls at once are refused, by whoever notices first', () =>
+test('too many open calls are refused, by the caller or by the peer', () =>
   withPeers(
     async ({ a, b }) => {
       b.answer = never;
@@ -270,7 +270,7 @@ test('a reader that stops for a while holds the sender of a snapshot up', () =>
     assert.is(read, 400);
   }));
 
-test('a sender of a snapshot that gives up says why, and one that fails says that', () =>
+test("a snapshot ends with the sender's refusal, or with an internal error if the sender fails", () =>
   withPeers(async ({ a, b }) => {
     for (const [thrown, code] of [
       [new BrokerError('partition_unavailable'), 'partition_unavailable'],
@@ -287,7 +287,7 @@ test('a sender of a snapshot that gives up says why, and one that fails says tha
     }
   }));
 
-test('a snapshot of which nothing comes has broken off', () =>
+test('a snapshot fails when no data arrives', () =>
   withPeers(
     async ({ a, b }) => {
       b.snapshot = async function* () {
@@ -337,7 +337,7 @@ test('nodes are connected as soon as both know which cluster they are in', async
   );
 });
 
-test('another node than the one that should be there is not talked to', () =>
+test("a wrong node at a peer's address is refused", () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);
@@ -389,7 +389,7 @@ test('a second stream of the same node takes the place of the first', async () =
   }
 });
 
-test('who speaks another protocol version, or says nothing of himself, is refused', async () => {
+test('a peer with another protocol version or without an introduction is refused', async () => {
   const b = await startPeer('b');
   try {
     const target = { node: 'b', address: b.network.address };
@@ -432,7 +432,7 @@ test('rubbish on the stream ends it, rubbish as a call is an error, and the node
   }
 });
 
-test('what a node has answered before it goes arrives, also where others hear first that it is gone', () =>
+test('the answers of a stopping node arrive, even after its stream has ended', () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);
@@ -450,7 +450,7 @@ test('what a node has answered before it goes arrives, also where others hear fi
     assert.is(await answer, 7);
   }));
 
-test('after it is closed a network says nothing, does nothing and answers nobody', () =>
+test('a closed network emits no events and answers no calls', () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);

@@ -10,7 +10,7 @@ import { startPeer, stopPeer, type TestPeer } from './test/with-peers.ts';
 
 const program = fileURLToPath(new URL(`./test/peer-program${import.meta.url.slice(-3)}`, import.meta.url));
 
-/** Node a here, and node b in a process of its own, connected; heartbeats are too rare to tell anything. */
+/** Connects node a in this process to node b in a child process. Heartbeats are too rare to reveal a failure. */
 async function withPeerProcess(body: (a: TestPeer, process: ChildProcess) => Promise<void>): Promise<void> {
   const a = await startPeer('a', { settings: { heartbeatMs: 60_000 } });
   const child = spawn(process.execPath, [program, a.network.address], { stdio: ['pipe', 'pipe', 'inherit'] });
@@ -25,7 +25,7 @@ async function withPeerProcess(body: (a: TestPeer, process: ChildProcess) => Pro
   }
 }
 
-test('a process that is killed is missed at once, and what it was asked may have been heard', () =>
+test('a killed peer is noticed at once, and its open calls may have been received', () =>
   withPeerProcess(async (a, child) => {
     assert.is(await a.network.call('b', { type: 'obey', partition: 1, catalogOffset: 1 }), 1);
     let failure: unknown;

@@ -28,7 +28,7 @@ async function assertRefused(start: Promise<TestPeer>, reason: PeerNetworkError[
   assert.is((error as PeerNetworkError).reason, reason);
 }
 
-/** Certificates of nodes, of one authority. */
+/** Creates certificates for these nodes from one authority. */
 const withCertificates = (nodes: readonly string[], body: (tlsOf: (node: string) => PeerTls) => Promise<void>) =>
   withTemporaryFolder(async (folder) => {
     const made = makeDevCertificates({ folder, nodes, now: Date.now() });
@@ -63,7 +63,7 @@ test('a node is not believed to be another one than its certificate names', () =
     const b = await startPeer('b', { tls: tlsOf('b') });
     const c = await startPeer('c', { tls: tlsOf('c') });
     try {
-      // Where z should be is c, and where a should be, too: for calls in one direction, for the stream in the other.
+      // Node c answers at the addresses of a and z. That covers calls in one direction and the stream in the other.
       b.network.know(new Map([...'abz'].map((node) => [node, (node === 'b' ? b : c).network.address])));
       await until('b says so', () => errorsOf(b).some(({ fields }) => fields.reason === 'wrong_certificate'));
       assert.not(((await failureOf(b.network.call('a', question))) as PeerUnreachable).wasHeard);
@@ -74,7 +74,7 @@ test('a node is not believed to be another one than its certificate names', () =
     }
   }));
 
-test('who has a certificate of one node cannot speak for another one', () =>
+test('the certificate of one node cannot be used under another name', () =>
   withCertificates(['b', 'c'], async (tlsOf) => {
     const b = await startPeer('b', { tls: tlsOf('b') });
     try {
@@ -95,7 +95,7 @@ test('who has a certificate of one node cannot speak for another one', () =>
     }
   }));
 
-test('who has no certificate, or one of another authority, is not let in', () =>
+test("a peer without a certificate from the cluster's authority is refused", () =>
   withCertificates(['a', 'b'], (tlsOf) =>
     withCertificates(['a'], async (otherTlsOf) => {
       const b = await startPeer('b', { tls: tlsOf('b') });
@@ -180,7 +180,7 @@ test('an address that is taken, wrong or reachable by nobody is an error that sa
   await assertRefused(startPeer('a', { advertise: 'nowhere' }), 'bad_address');
 });
 
-test('who has connected and not called yet does not keep a node from ending', async () => {
+test('an unused connection does not delay shutdown', async () => {
   const a = await startPeer('a', { settings: { introductionMs: 600_000 } });
   const { host, port } = parsePeerAddress(a.network.listening);
   const stranger = connect({ host, port }).resume();

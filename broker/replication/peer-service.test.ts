@@ -4,7 +4,7 @@ import { waitUntil } from '../test/rig/wait-until.ts';
 import { windowBytes } from './peer-service.ts';
 import { startPeer, stopPeer } from './test/with-peers.ts';
 
-test('a node takes megabytes from another one, in a stream and in all together, before it has answered', async () => {
+test("the server's flow-control window is megabytes, for each stream and for the connection", async () => {
   const peer = await startPeer('a');
   const session = connect(`http://${peer.network.listening}`);
   try {

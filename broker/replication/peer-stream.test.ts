@@ -20,10 +20,10 @@ interface Side {
   readonly heard: unknown[];
   readonly vitals: Vitals[];
   readonly ends: string[];
-  /** What the wire has taken, and not brought yet. */
+  /** Bytes that were written and not delivered yet. */
   readonly onTheWay: { readonly bytes: Uint8Array; readonly taken: () => void }[];
   isClosed: boolean;
-  /** One heartbeat interval. */
+  /** Lets one heartbeat interval pass. */
   beat(): void;
 }
 
@@ -62,7 +62,7 @@ function side(): Side {
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-/** Brings what is on the way, and what follows it. */
+/** Delivers written bytes until the sender has no more. */
 async function deliver(from: Side, to: Side): Promise<void> {
   await turn();
   for (let next = from.onTheWay.shift(); next !== undefined; next = from.onTheWay.shift()) {
@@ -76,7 +76,7 @@ function append(bytes: number): PeerMessage {
   return { type: 'append', append: { leaderEpoch: 1, base: 1, previousEpoch: 0, batches: [batch], highWatermark: 0 } };
 }
 
-test('each side says at once that it is there, and how it is', async () => {
+test('each side sends a heartbeat at once', async () => {
   const [a, b] = [side(), side()];
   await deliver(a, b);
   assert.equal(b.vitals, [vitals]);
@@ -107,7 +107,7 @@ test('a long message is sent in parts and arrives whole, between others', async 
   assert.is(a.stream.bufferedBytes, 0);
 });
 
-test('a heartbeat overtakes what waits', async () => {
+test('a heartbeat overtakes queued messages', async () => {
   const a = side();
   a.stream.send(1, append(8_000));
   await turn();
@@ -132,7 +132,7 @@ test('heartbeats that cannot be sent do not pile up', async () => {
   assert.is(a.onTheWay.length, written);
 });
 
-test('only so much is handed to a connection that takes nothing, and only so much waits', async () => {
+test('both written and queued bytes are limited when the connection is stuck', async () => {
   const a = side();
   let largest = 0;
   for (let round = 0; a.ends.length === 0 && round < 1_000; round++) {
@@ -147,7 +147,7 @@ test('only so much is handed to a connection that takes nothing, and only so muc
   assert.ok(largest <= settings.bufferedBytesMax + 600, `${largest} bytes buffered`);
 });
 
-test('a single message may be larger than all that may wait', async () => {
+test('a single message may exceed the buffer limit', async () => {
   const [a, b] = [side(), side()];
   a.stream.send(1, append(3 * settings.bufferedBytesMax));
   await deliver(a, b);
@@ -155,7 +155,7 @@ test('a single message may be larger than all that may wait', async () => {
   assert.equal(a.ends, []);
 });
 
-test('a peer of which nothing comes is given up after five missed heartbeats, and anything that comes counts', async () => {
+test('a stream ends after five missed heartbeats, and any data counts as a heartbeat', async () => {
   const [a, b] = [side(), side()];
   for (let round = 0; round < 5; round++) a.beat();
   b.stream.send(1, { type: 'fenced', leaderEpoch: 1 });
@@ -169,7 +169,7 @@ test('a peer of which nothing comes is given up after five missed heartbeats, an
   assert.equal(a.ends, ['silent']);
 });
 
-test('bytes that mean nothing end the stream, and nothing of it is heard any more', async () => {
+test('undecodable bytes end the stream, and nothing more is delivered', async () => {
   const [a, b] = [side(), side()];
   a.stream.take(Buffer.from('nonsense'));
   assert.equal(a.ends, ['malformed']);

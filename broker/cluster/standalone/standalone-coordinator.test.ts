@@ -4,7 +4,7 @@ import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { CoordinatorEvent } from '../coordinator.ts';
 import { StandaloneCoordinator } from './standalone-coordinator.ts';
 
-/** What is to happen later happens in `settle`. */
+/** A coordinator whose asynchronous callbacks run only in `settle`. */
 class Rig {
   readonly #planned: (() => void)[] = [];
   readonly events: CoordinatorEvent[] = [];
@@ -19,7 +19,7 @@ class Rig {
     for (let next = this.#planned.shift(); next !== undefined; next = this.#planned.shift()) next();
   }
 
-  /** The answer, and that it did not come within the call. */
+  /** Returns a call's answer, and checks that it came asynchronously. */
   ask<T>(call: (answer: (value: T) => void) => void): T {
     const answers: T[] = [];
     call((value) => answers.push(value));
@@ -59,7 +59,7 @@ test('a node alone leads every partition in a leader epoch above the one in its 
   assert.equal(records.get(1)!.record.inSync, [{ node: 'a', storageId: 's' }]);
 });
 
-test('it hears that it lives, and the records that it watches', () => {
+test('a single node gets events for its registration and its watched records', () => {
   const rig = registeredRig();
   rig.coordinator.watch(1);
   rig.coordinator.watch(1);
@@ -89,7 +89,7 @@ test('a leader that resigns is elected again in the next leader epoch', () => {
   assert.is(last.versioned.record.leaderEpoch, record.leaderEpoch + 1);
 });
 
-test('a change of another version, of a dead process or of a controller is refused', () => {
+test('a proposal with a wrong version, a dead process or a controller epoch is refused', () => {
   const rig = registeredRig();
   const { version, record } = rig.record(2);
   const outcome = (of: number, alive: readonly string[], controllerEpoch?: number) =>
@@ -106,7 +106,7 @@ test('a change of another version, of a dead process or of a controller is refus
   assert.is(isCurrent(version + 1), true);
 });
 
-test('nothing is told after the end', () => {
+test('no event arrives after close', () => {
   const rig = registeredRig();
   rig.coordinator.watch(0);
   const told = rig.events.length;

@@ -10,12 +10,12 @@ import type {
   RegistrationOutcome,
 } from '../coordinator.ts';
 
-/** Waits, in whatever time there is, until the condition holds; fails when it does not. */
+/** Waits in real or simulated time until the condition holds, or fails. */
 export type Until = (what: string, condition: () => boolean) => Promise<void>;
 
 type EventOf<T extends CoordinatorEvent['type']> = Extract<CoordinatorEvent, { type: T }>;
 
-/** A process as a coordinator sees it: what it asks, and what it was told. */
+/** A process that uses a coordinator, and records its events. */
 export class ContractProcess {
   readonly node: string;
   readonly coordinator: Coordinator;
@@ -34,7 +34,7 @@ export class ContractProcess {
     return this;
   }
 
-  /** The answer; it comes once, and not within the call. */
+  /** Resolves with a call's answer, and checks that it comes once and asynchronously. */
   async ask<T>(what: string, call: (answer: (value: T) => void) => void): Promise<T> {
     const answers: T[] = [];
     call((value) => answers.push(value));
@@ -49,7 +49,7 @@ export class ContractProcess {
     return this.ask('the registration is answered', (answer) => this.coordinator.register(store, address, answer));
   }
 
-  /** With a store that nobody knows; resolves with its incarnation. */
+  /** Registers with a new store, and resolves with the incarnation. */
   async join(storageId: string = `store-of-${this.node}`): Promise<string> {
     const outcome = await this.register({ storageId, bootSequence: 1, isNew: false });
     if (outcome.type !== 'registered') throw new Error(`${this.node} is not registered: ${outcome.type}`);
@@ -101,7 +101,7 @@ export class ContractProcess {
     return this.told(type).at(-1);
   }
 
-  /** Versions of a record, as they were told. */
+  /** Returns the versions in the `record` events of a partition. */
   versions(partition: number): number[] {
     return this.told('record')
       .filter((event) => event.partition === partition)

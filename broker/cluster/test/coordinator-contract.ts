@@ -5,14 +5,14 @@ import { ContractProcess, sampleCluster, sampleRecord, type Until } from './cont
 /** Coordinators of one cluster, one for each process. */
 export interface ContractCluster {
   readonly until: Until;
-  /** Not opened yet. */
+  /** Creates a coordinator without opening it. */
   connect(node: string): Coordinator;
-  /** Its session ends without it, and it can reach the others again afterwards, when `between` is done. */
+  /** Expires a coordinator's session from outside. It can reconnect after `between` has run. */
   expire(coordinator: Coordinator, between?: () => Promise<void>): Promise<void>;
 }
 
 export interface CoordinatorKind {
-  /** A new cluster that nobody knows anything of, for as long as `body` runs. */
+  /** Runs `body` with a new, empty cluster. */
   withCluster(body: (cluster: ContractCluster) => Promise<void>): Promise<void>;
 }
 
@@ -20,7 +20,7 @@ type Test = (name: string, body: () => Promise<void>) => void;
 type Start = (node: string) => ContractProcess;
 type Sentence = (tools: ContractCluster & { start: Start }) => Promise<void>;
 
-/** What every coordinator of several nodes keeps. */
+/** Defines the tests that every coordinator of several nodes must pass. */
 export function coordinatorContract(test: Test, kind: CoordinatorKind): void {
   for (const [name, body] of sentences()) {
     test(name, () =>
@@ -32,7 +32,7 @@ export function coordinatorContract(test: Test, kind: CoordinatorKind): void {
   }
 }
 
-/** How many tests there are. */
+/** The number of tests in the contract. */
 export const contractLength = (): number => sentences().length;
 
 function sentences(): readonly (readonly [string, Sentence])[] {
@@ -41,7 +41,7 @@ function sentences(): readonly (readonly [string, Sentence])[] {
 
 const registration: readonly (readonly [string, Sentence])[] = [
   [
-    'a node that nobody knew is registered as its first incarnation, and all see it',
+    'a new node registers with its first incarnation, and all nodes see it',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       assert.is(await a.join(), 'store-of-a-1-1');
@@ -104,7 +104,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'with a storage id that was made for it a node is registered, whatever it was before',
+    'a node with a new storage id is registered, whatever store it had before',
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 3, isNew: false });
@@ -114,7 +114,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a store that was given up is not trusted again',
+    'a store that was marked as failed is never trusted again',
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 1, isNew: false });
@@ -125,7 +125,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'only the store that is registered can be given up',
+    'only the registered store can be marked as failed',
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 1, isNew: false });
@@ -136,7 +136,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a name under which another store lives is taken until that process ends',
+    'a node name is taken while a process with another store uses it',
     async ({ start, until }) => {
       const [first, second, third] = [start('a'), start('a'), start('b')];
       await first.join('s');
@@ -152,7 +152,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a process of the same store that was opened before is not waited for: it lives no more',
+    'a restarted node replaces its earlier process at once',
     async ({ start, until }) => {
       const [first, second, third] = [start('a'), start('a'), start('b')];
       const before = await first.join('s');
@@ -165,7 +165,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a node drains until it is said otherwise, also over a restart',
+    'a drain lasts until it is cancelled, also across a restart',
     async ({ start, until }) => {
       const [first, b] = [start('a'), start('b')];
       await first.join();
@@ -213,7 +213,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a record is changed only from the version that it has, the first as well as later ones',
+    'a record changes only if the proposal has its current version',
     async ({ start }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -228,7 +228,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'all that a record says is kept, also what it does not have',
+    'a record keeps all its fields, and absent ones stay absent',
     async ({ start }) => {
       const a = start('a');
       await a.join();
@@ -248,7 +248,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a change for which a process must live is refused when it does not',
+    'a proposal is refused when a process that it requires is dead',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       const alive = { a: await a.join(), b: await b.join() };
@@ -262,7 +262,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a change of a controller is refused when somebody has had the seat after it',
+    'a proposal of a replaced controller is refused',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -295,7 +295,7 @@ const changes: readonly (readonly [string, Sentence])[] = [
 
 const news: readonly (readonly [string, Sentence])[] = [
   [
-    'a watched record is told as it is and after each change',
+    'a watched record is reported at once and after each change',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -313,7 +313,7 @@ const news: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a record that is watched before it is there is told when it is made',
+    'a watch on a missing record reports its creation',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -326,7 +326,7 @@ const news: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'who has no replica hears that replicas were placed, and not of other changes',
+    'a node without a replica gets an event when replicas move, but not for other changes',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -346,7 +346,7 @@ const news: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'one node has the seat at a time, and each has a higher controller epoch',
+    'there is one controller at a time, and each has a higher epoch',
     async ({ start, until }) => {
       const processes = ['a', 'b', 'c'].map(start);
       for (const process of processes) await process.join();
@@ -365,7 +365,7 @@ const news: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'the seat of a controller that lives can be taken once, and what the old one proposes is refused',
+    'a live controller can be replaced once, and its proposals are then refused',
     async ({ start, until }) => {
       const [a, b, c] = [start('a'), start('b'), start('c')];
       await a.join();
@@ -386,7 +386,7 @@ const news: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'nothing is told or answered after close',
+    'no event or answer arrives after close',
     async ({ start, until }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -408,7 +408,7 @@ const news: readonly (readonly [string, Sentence])[] = [
 
 const sessions: readonly (readonly [string, Sentence])[] = [
   [
-    'a session that is expired begins anew: it is registered, then reachable, then told what it watches',
+    'after an expired session the events are: registered, reachable, then the watched records',
     async ({ start, until, expire }) => {
       const [a, b] = [start('a'), start('b')];
       const before = await a.join();
@@ -433,7 +433,7 @@ const sessions: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'the seat goes with the session',
+    'a controller loses its seat when its session ends',
     async ({ start, until, expire }) => {
       const [a, b] = [start('a'), start('b')];
       await a.join();
@@ -445,7 +445,7 @@ const sessions: readonly (readonly [string, Sentence])[] = [
     },
   ],
   [
-    'a process whose name and store another one has registered meanwhile must end',
+    'a process must stop when another one has registered its name and store',
     async ({ start, until, expire }) => {
       const [first, second] = [start('a'), start('a')];
       await first.join('s');

@@ -14,7 +14,7 @@ test('a URL names servers and a path', () => {
   });
 });
 
-test('without a path it is /chasqui', () => {
+test('the default path is /chasqui', () => {
   assert.is(parseZooKeeperUrl('zookeeper://zk1').path, '/chasqui');
   assert.is(parseZooKeeperUrl('zookeeper://zk1/').path, '/chasqui');
 });
@@ -26,7 +26,7 @@ test('an address of IPv6 stands in brackets', () => {
   ]);
 });
 
-test('what cannot be meant is refused with the reason', () => {
+test('an invalid URL is refused with the reason', () => {
   for (const [url, reason] of [
     ['http://zk1', /begin with zookeeper:/],
     ['zookeeper://', /a server is missing/],
@@ -55,7 +55,7 @@ test('what cannot be meant is refused with the reason', () => {
   }
 });
 
-test('a name that leads elsewhere is no znode', () => {
+test('a name that would escape its parent znode is refused', () => {
   const paths = znodePaths('/a/b');
   assert.equal(paths.folders, ['/a', '/a/b', '/a/b/nodes', '/a/b/p']);
   assert.is(paths.incarnation('n1', 's-1-1'), '/a/b/nodes/n1/s-1-1');

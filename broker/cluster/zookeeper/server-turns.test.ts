@@ -4,7 +4,7 @@ import { ServerTurns } from './server-turns.ts';
 
 const servers = ['a', 'b', 'c'].map((host) => ({ host, port: 2181 }));
 
-test('each server has its turn, beginning at one by chance', () => {
+test('servers are tried in turn, starting at a random one', () => {
   const turns = new ServerTurns(servers, () => 0.5);
   assert.equal(
     Array.from({ length: 5 }, () => turns.next().host),
@@ -12,7 +12,7 @@ test('each server has its turn, beginning at one by chance', () => {
   );
 });
 
-test('there is a longer pause when all were tried, and none of that after one that was good', () => {
+test('the pause is longer after all servers have failed, and short again after a success', () => {
   const turns = new ServerTurns(servers, () => 0.5);
   const pauses = Array.from({ length: 6 }, () => {
     turns.next();

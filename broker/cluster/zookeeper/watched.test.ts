@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { Watched } from './watched.ts';
 
-/** Something that is read as often as somebody lets it. */
+/** A `Watched` whose reads finish only when the test lets them. */
 function rig() {
   const reads: PromiseWithResolvers<void>[] = [];
   const failures: unknown[] = [];
@@ -20,7 +20,7 @@ function rig() {
   return { watched, reads, failures, change: () => changed!() };
 }
 
-test('changes that come while it is read are one: it is read once more', async () => {
+test('changes during a read cause one more read', async () => {
   const { watched, reads, change } = rig();
   watched.refresh();
   for (let count = 0; count < 5; count++) change();
@@ -33,7 +33,7 @@ test('changes that come while it is read are one: it is read once more', async (
   await waitUntil('a later change is read', () => reads.length === 3);
 });
 
-test('a read that fails is told, and the next one goes on', async () => {
+test('a failed read is reported, and the next read still runs', async () => {
   const { watched, reads, failures } = rig();
   watched.refresh();
   reads[0]!.reject(new Error('lost'));

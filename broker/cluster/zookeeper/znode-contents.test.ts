@@ -4,7 +4,7 @@ import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
 import { ZooKeeperRefusal } from './znode.ts';
 import { decodeCluster, decodeLive, decodeNode, decodeRecord, decodeSeat, encode } from './znode-contents.ts';
 
-test('what is written is read', () => {
+test('znode contents survive encoding and decoding', () => {
   const seat = { node: 'a', incarnation: 's-1-1', controllerEpoch: 7 };
   const live = { storageId: 's', address: 'a:7000' };
   const store = { storageId: 's', bootSequence: 1, boot: undefined, isPoisoned: false };
@@ -20,7 +20,7 @@ test('what is written is read', () => {
   }
 });
 
-test('what somebody else has written is refused by its name', () => {
+test('foreign content is refused with the name of the wrong field', () => {
   for (const [text, reason] of [
     ['', /\/p\/1 is not a JSON object/],
     ['[]', /is not a JSON object/],

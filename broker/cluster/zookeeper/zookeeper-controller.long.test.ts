@@ -12,7 +12,7 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 const cluster: ClusterRecord = { id: 'c', partitions: 31, copies: 3, minInSync: 2 };
 const all = Array.from({ length: 32 }, (_, partition) => partition);
 const decideMs = 20;
-/** Nobody says here how far logs go. */
+/** Settings without the wait for log reports, because these tests send none. */
 const settings = { ...controllerSettings, logsWithinMs: 0 };
 
 interface Member {
@@ -21,7 +21,7 @@ interface Member {
   stop(): void;
 }
 
-/** A process with the controller's half of a node, which decides while it has the seat. */
+/** Registers a process that runs a `ControllerDriver`. */
 async function join({ connect, until }: Coordinators, node: string): Promise<Member> {
   const process = new ContractProcess(node, connect(node), until);
   const driver = new ControllerDriver({ coordinator: process.coordinator, cluster, settings });
@@ -51,14 +51,14 @@ async function withMembers(body: (members: Member[], coordinators: Coordinators)
   });
 }
 
-/** Who leads each partition, as one of them was told. */
+/** Returns the leader of each partition, as this member last saw it. */
 const leaders = ({ process }: Member) =>
   all.map(
     (partition) =>
       process.told('record').findLast((event) => event.partition === partition)?.versioned.record.leader ?? 'nobody',
   );
 
-test('a cluster is born through ZooKeeper, and when its controller is gone another one elects the leaders that are missing', () =>
+test('a cluster is created through ZooKeeper, and a new controller elects the missing leaders', () =>
   withMembers(async (members, { until }) => {
     for (const each of members) {
       await until('all partitions are led', () => !leaders(each).includes('nobody'));

@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
 import type { ContractProcess } from '../test/contract-process.ts';
@@ -18,7 +19,7 @@ const states = (process: ContractProcess) =>
     return event.type === 'registered' ? [event.type] : [];
   });
 
-test('a server that stands still for longer than the session costs the session, and the node comes back as another', () =>
+test('a server that freezes beyond the timeout ends the session, and the node gets a new incarnation', () =>
   withCoordinators({}, async ({ ensemble, start, until }) => {
     const a = start('a');
     const before = await a.join();
@@ -45,7 +46,7 @@ test('a session outlives the server that leads', () =>
     await ensemble.leader();
     await until('both are reachable', () => [a, b].every((each) => states(each).at(-1) === 'reachable'));
     let outcome = await a.propose(1, 1, { nonce: 'after' }, { alive });
-    // The one it asked may have been about to find out.
+    // The server may have been about to notice that its leader is gone.
     if (outcome === 'unknown')
       outcome = (await a.read(1))?.version === 2 ? 'done' : await a.propose(1, 1, {}, { alive });
     assert.is(outcome, 'done');
@@ -53,7 +54,7 @@ test('a session outlives the server that leads', () =>
     for (const each of [a, b]) assert.not(states(each).includes('expired'), each.node);
   }));
 
-test('without a quorum nothing is certain; when it is back all are registered anew and told what they watch', () =>
+test('without a quorum outcomes are unknown; afterwards nodes register again and get their watched records', () =>
   withCoordinators({ servers: 3, processes: 2 }, async ({ ensemble, start, until }) => {
     const [a, b] = [start('a'), start('b')];
     await a.join();
@@ -76,7 +77,7 @@ test('without a quorum nothing is certain; when it is back all are registered an
     await until('the change is told', () => b.versions(1).at(-1) === 2);
   }));
 
-test('a change whose answer is lost is unknown, and the record is told anew', () =>
+test('a write with a lost answer has an unknown outcome, and the record is reported again', () =>
   withCoordinators({}, async ({ start, until, linksOf }) => {
     const a = start('a');
     await a.join();
@@ -90,7 +91,7 @@ test('a change whose answer is lost is unknown, and the record is told anew', ()
     assert.equal(states(a), ['reachable', 'suspended', 'reachable']);
   }));
 
-test('a registration whose answer is lost is found again, and is no older copy of itself', () =>
+test('a registration with a lost answer is recognised, and not taken for an older copy of the store', () =>
   withCoordinators({}, async ({ start, until, linksOf }) => {
     const [a, b] = [start('a'), start('b')];
     await b.join();
@@ -98,7 +99,7 @@ test('a registration whose answer is lost is found again, and is no older copy o
     const outcome = await a.register({ storageId: 's', bootSequence: 7, boots: ['x'], isNew: false });
     assert.equal(outcome, { type: 'registered', incarnation: 's-7-1' });
     await until('b sees it', () => b.sees('a')?.incarnation === 's-7-1');
-    // A copy of the same store is told from it by its process.
+    // The process id tells a copy of the same store from the original.
     const copy = await start('a').register({ storageId: 's', bootSequence: 7, boots: ['x'], isNew: false });
     assert.is(copy.type, 'newStorageId');
   }));
@@ -132,7 +133,7 @@ test('a read that must be current is preceded by a transaction', () =>
     assert.is(requests[read - 1]?.type, multiType);
   }));
 
-test('what is read as current from a server that follows has every change that was answered before', () =>
+test('a current read at a ZooKeeper follower sees every confirmed write', () =>
   withCoordinators({ servers: 3, processes: 3 }, async ({ ensemble, start, linksOf, until }) => {
     const leader = ensemble.servers.indexOf(await ensemble.leader());
     const members = [leader, (leader + 1) % 3, (leader + 2) % 3].map((server, index) => {
@@ -155,7 +156,7 @@ test('what is read as current from a server that follows has every change that w
     }
   }));
 
-test('whoever has another secret reads and changes nothing, and is told why', () =>
+test('a client with a wrong secret can neither read nor write, and gets the reason', () =>
   withCoordinators({}, async (coordinators) => {
     const { start, connect, until, failures, ensemble } = coordinators;
     const a = start('a');
@@ -175,7 +176,7 @@ test('whoever has another secret reads and changes nothing, and is told why', ()
     assert.equal(answer, ['ZooKeeperRefusal', 'ZooKeeperRefusal', 'ZooKeeperRefusal']);
   }));
 
-test('a znode that is not what it should be is named', () =>
+test('a znode with invalid content is named in the error', () =>
   withCoordinators({}, async ({ start, until, failures, ensemble }) => {
     const a = start('a');
     await a.join();
@@ -200,7 +201,7 @@ test('a registration that somebody has removed is made again, as another incarna
     await until('it knows', () => a.last('registered')?.incarnation === 'store-of-a-1-2');
   }));
 
-test('a process in whose place another one was registered must end, also while its session goes on', () =>
+test('a replaced process must stop, even while its session lasts', () =>
   withCoordinators({}, async ({ start, until }) => {
     const [first, second] = [start('a'), start('a')];
     await first.join('s');
@@ -210,7 +211,7 @@ test('a process in whose place another one was registered must end, also while i
     assert.is(second.told('superseded').length, 0);
   }));
 
-test('two hundred records are read and told', () =>
+test('two hundred records can be read and watched', () =>
   withCoordinators({}, async ({ start, until }) => {
     const a = start('a');
     await a.join();
@@ -220,6 +221,29 @@ test('two hundred records are read and told', () =>
     for (const partition of partitions) a.coordinator.watch(partition);
     await until('all are told', () => partitions.every((partition) => a.versions(partition).length > 0));
     assert.equal([...(await a.readAll()).keys()], partitions);
+  }));
+
+test('the fence of a later release stops running nodes and refuses new ones, and cannot be lowered', () =>
+  withCoordinators({}, async ({ start, until, failures }) => {
+    const a = start('a');
+    const fence = (level: number) => new Promise((answer) => a.coordinator.fenceOlderNodes!(level, answer));
+    await a.join();
+    assert.is(await fence(supportedFeatureLevel), 'done');
+    const b = start('b');
+    await b.join();
+    await until('the fence lets this release in', () => a.sees('b') !== undefined);
+    b.coordinator.close();
+    assert.is(failures.length, 0);
+
+    await fence(99);
+    await until('the running node fails', () => failures.length > 0);
+    await fence(supportedFeatureLevel);
+    a.coordinator.close();
+    failures.length = 0;
+    const c = start('c');
+    await until('the new node fails', () => failures.length > 0);
+    c.coordinator.close();
+    for (const { message } of failures.splice(0)) assert.match(message, /feature level 99.*Upgrade this node/);
   }));
 
 async function refusalOf(asked: Promise<unknown>): Promise<string> {
@@ -233,7 +257,7 @@ function withStranger<T>(port: number, body: (session: ZooKeeperSession) => Prom
   return withSession(port, 'the secret of somebody else', body);
 }
 
-/** Changes that an operator might make. */
+/** Changes znodes with the cluster's secret, as an operator might. */
 async function withMember(port: number, changes: readonly ZnodeChange[]): Promise<void> {
   const outcome = await withSession(port, 'a secret of this test', (session) => session.change(changes));
   assert.is(outcome, 'done');

@@ -19,7 +19,7 @@ function set(session: ZooKeeperSession, text: string, version?: number): Promise
 
 const textOf = async (session: ZooKeeperSession) => (await session.read(path))?.data.toString();
 
-/** What becomes of it, and that something does. */
+/** Waits for a request to settle, and names its outcome. */
 async function fate(asked: Promise<unknown>): Promise<string> {
   let result: string | undefined;
   asked.then(
@@ -54,7 +54,7 @@ test('changes happen together or not at all', () =>
     assert.equal([await session.exists('/other'), await session.exists(path)], [true, false]);
   }));
 
-test('a link that swallows everything is left for another one, in the same session', () =>
+test('a session leaves a link that drops all packets for another one', () =>
   withSessionRig(async (rig) => {
     rig.timeoutMs = shortTimeoutMs;
     const session = await rig.reachable();
@@ -70,7 +70,7 @@ test('a link that swallows everything is left for another one, in the same sessi
     assert.is.not(rig.usedLink, swallowing);
   }));
 
-test('without any answer a session is over when its time is, and so is whatever was asked', () =>
+test('a session without answers expires after its timeout, and its requests fail', () =>
   withSessionRig(async (rig) => {
     rig.timeoutMs = shortTimeoutMs;
     const session = await rig.reachable();
@@ -82,7 +82,7 @@ test('without any answer a session is over when its time is, and so is whatever 
     assert.is(await fate(session.read(path)), 'unknown');
   }));
 
-test('a server that takes connections and says nothing does not keep a session from another one', () =>
+test('a server that accepts connections but never answers is skipped', () =>
   withSessionRig(async (rig) => {
     rig.timeoutMs = shortTimeoutMs;
     rig.setLinks('blackHole');
@@ -105,7 +105,7 @@ test('an answer that is cut in the middle leaves nothing behind', () =>
     }
   }));
 
-test('what is asked without a connection is unknown at once and is never done later', () =>
+test('a request without a connection fails at once and is never sent later', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
     rig.setLinks('refuse');
@@ -130,7 +130,7 @@ test('a change whose answer is lost is sent once', () =>
     assert.is(sent.length, 2, 'the change and the question above');
   }));
 
-test('a session that the server has ended stays so: nobody connects for it any more', () =>
+test('an expired session never reconnects', () =>
   withSessionRig(async (rig) => {
     rig.timeoutMs = shortTimeoutMs;
     const session = await rig.reachable();
@@ -146,7 +146,7 @@ test('a session that the server has ended stays so: nobody connects for it any m
     assert.is(connections(), before + 1, 'of the other one');
   }));
 
-test('a second client of the same session that closes it ends it, and that is heard when it comes back', () =>
+test('a session that a second client has closed is reported as expired', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
     // The first client may take the session back before the second has closed it.
@@ -214,7 +214,7 @@ test('a connection begins at request 1, sets no old watches, and says what the s
     assert.ok(zxidOfConnect(sent) > 0n);
   }));
 
-test('answers come in the order of the questions, whatever was asked', () =>
+test('answers arrive in the order of their requests, of any kind', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
     const order: number[] = [];
@@ -232,7 +232,7 @@ test('answers come in the order of the questions, whatever was asked', () =>
     );
   }));
 
-test('a watch tells of a change and of a znode that is made', () =>
+test('a watch fires when a znode is changed or created', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
     let told = 0;

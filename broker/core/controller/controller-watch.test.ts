@@ -15,7 +15,7 @@ test('a controller that is lost for half a second is replaced, one that is back 
   assert.ok(watch.shouldReplace('b', others, 6_500));
 });
 
-test('who has lost most of the others is cut off and replaces nobody; of two nodes each may', () => {
+test('a node that has lost most peers does not replace the controller, except in a cluster of two', () => {
   const watch = new ControllerWatch();
   watch.disconnected('b', 0);
   watch.disconnected('c', 0);
@@ -23,7 +23,7 @@ test('who has lost most of the others is cut off and replaces nobody; of two nod
   assert.ok(watch.shouldReplace('b', ['b'], 9_000));
 });
 
-test('tries that follow each other become rarer, until there was none for long', () => {
+test('attempts in a row back off, until there has been a long pause', () => {
   const watch = new ControllerWatch();
   watch.disconnected('b', 0);
   const tries: number[] = [];

@@ -66,7 +66,7 @@ const states = fc
     return world;
   });
 
-test('from any state, deciding again and again comes to rest: all is led, has its copies, and loads are even', () => {
+test('decisions converge from any state: every partition has a leader and its replicas, and loads are even', () => {
   fc.assert(
     fc.property(states, (world) => {
       world.settle();
@@ -76,7 +76,7 @@ test('from any state, deciding again and again comes to rest: all is led, has it
   );
 });
 
-test('it comes to the same rest when the controller changes after every few rounds', () => {
+test('decisions also converge when the controller changes every few rounds', () => {
   fc.assert(
     fc.property(states, fc.integer({ min: 1, max: 4 }), (world, every) => {
       for (let round = 1; round < 40; round++) {
@@ -140,7 +140,7 @@ for (const [what, told] of [
     assert.ok(leads() > 0);
   });
 
-test('a cluster is born with every partition placed and led, and not before enough nodes live', () => {
+test('a new cluster gets replicas and leaders for all partitions, once enough nodes are live', () => {
   const world = new World();
   world.live('n1');
   assert.equal(world.round(), []);
@@ -163,7 +163,7 @@ test('when every node has a new session, as after an outage of the coordinator, 
   assert.equal(leaders(), before);
 });
 
-test('several nodes share what one that is gone has led', () => {
+test('the partitions of a failed leader are spread over several nodes', () => {
   const world = new World({ ...cluster, partitions: 29 });
   for (const name of names.slice(0, 3)) world.live(name);
   world.settle();
@@ -257,7 +257,7 @@ test('where fewer than minInSync copies live, new ones are made soon, but not wh
   assert.ok(world.records.get(partition)!.record.target?.includes(first!), 'it moves');
 });
 
-test('where new copies are needed soon, those of all who are gone are made', () => {
+test('an urgent repair replaces the replicas of all nodes that are down', () => {
   const world = bornWorld(['n1', 'n2', 'n3', 'n4', 'n5']);
   const partition = 0;
   const [first, second, third] = world.records.get(partition)!.record.replicas;
@@ -275,7 +275,7 @@ test('where new copies are needed soon, those of all who are gone are made', () 
   );
 });
 
-test('a new controller does not take those for long gone that it has never seen', () => {
+test('a new controller counts the downtime of missing nodes from its own start', () => {
   const world = bornWorld(['n1', 'n2', 'n3', 'n4']);
   world.now += 600 * minute;
   world.nodes.delete('n1');
@@ -289,7 +289,7 @@ test('a new controller does not take those for long gone that it has never seen'
   assert.equal(world.reasons(minute), []);
 });
 
-test('a node that drains gives up what it leads, asked for its leases, and later its replicas', () => {
+test('a draining node hands over its leases and leadership first, and its replicas later', () => {
   const world = bornWorld(['n1', 'n2', 'n3', 'n4']);
   world.live('n1', { isDraining: true });
   const decisions = world.round(1_000);
@@ -340,7 +340,7 @@ test('a move to a node that is gone for good ends without it where there is no o
   assert.equal([...replicas].sort(), ['n1', 'n2']);
 });
 
-test('records want what the cluster wants, and never less than they did', () => {
+test("the wanted minInSync of a record rises to the cluster's setting and never falls", () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   const change = (id: number, changes: Partial<PartitionRecord>) => {
     const { version, record } = world.records.get(id)!;
@@ -364,7 +364,7 @@ test('a leader that its members cannot reach is replaced, and is in sync no more
   assert.not(world.records.get(led[0]!)!.record.inSync.some(({ node }) => node === 'n1'));
 });
 
-test('a new controller suspects nobody on the word of one, but hears enough members to know whose log goes furthest', () => {
+test('a new controller waits for enough reports before it elects on suspicion', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.now += minute;
   world.newController();
@@ -376,7 +376,7 @@ test('a new controller suspects nobody on the word of one, but hears enough memb
   assert.ok(world.reasons(100).length > 0);
 });
 
-test('what is suspected by some and reached by others stays; so does what was suspected long ago', () => {
+test('a leader stays if some members reach it, or if the reports against it are old', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.report('n2', { unreachable: new Set(['n1']) });
   world.report('n3', {});
@@ -385,13 +385,13 @@ test('what is suspected by some and reached by others stays; so does what was su
   assert.equal(world.reasons(3_000), []);
 });
 
-test('who reaches nobody accuses nobody', () => {
+test('the reports of an isolated node cause no suspicion', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.report('n2', { unreachable: new Set(['n1', 'n3']) });
   assert.equal(world.reasons(), []);
 });
 
-test('a leader that can commit nothing is replaced when it says so, ever more rarely', () => {
+test('a leader that reports that it cannot commit is replaced, with backoff', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.now += 2 * minute;
   const leader = () => world.records.get(0)!.record.leader!;
@@ -406,7 +406,7 @@ test('a leader that can commit nothing is replaced when it says so, ever more ra
   for (let index = 1; index < waits.length; index++) assert.ok(waits[index]! > waits[index - 1]!, `${waits}`);
 });
 
-test('among those who may lead, the one whose log goes furthest does', () => {
+test('the candidate with the longest log is elected', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   const [partition, { record }] = [...world.records][0]!;
   const [, second, third] = record.replicas;
@@ -417,11 +417,11 @@ test('among those who may lead, the one whose log goes furthest does', () => {
   assert.is(world.records.get(partition)!.record.leader, third);
 });
 
-test('a new controller hears enough members to know who has everything before it elects, or waits for that in vain', () => {
+test('a new controller elects after enough members have reported their logs, or after a timeout', () => {
   const tell = (heard: number) => {
     const world = bornWorld(['n1', 'n2', 'n3']);
     const [partition, { record }] = [...world.records][0]!;
-    // The leader has come back with an older disk, and nobody knows it.
+    // The leader has returned with an older disk, unnoticed.
     world.live(record.leader!, { incarnation: 'back' });
     world.newController();
     const led = () => world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
@@ -438,7 +438,7 @@ test('a new controller hears enough members to know who has everything before it
   assert.is(tell(0), 0);
 });
 
-test('when all were away the first to be back waits for another, but not where nobody else can be', () => {
+test('after a full outage the first node waits for a second member, unless it is the only one', () => {
   const back = (inSync: number) => {
     const world = bornWorld(['n1', 'n2', 'n3']);
     const [partition, { version, record }] = [...world.records][0]!;
@@ -458,7 +458,7 @@ test('when all were away the first to be back waits for another, but not where n
   assert.equal(back(1), [true, true, true]);
 });
 
-test('what the process before said of its log does not count for a node that has come back', () => {
+test("the log report of a node's earlier process does not count", () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   const [partition, { record }] = [...world.records][0]!;
   const [first, second] = record.replicas;

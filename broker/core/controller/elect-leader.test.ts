@@ -34,7 +34,7 @@ test('a leader that lives stays', () => {
   assert.is(elect(record(), live('a', 'b', 'c')), undefined);
 });
 
-test('when the leader is gone a member leads in the next leader epoch, and who is gone is in sync no more', () => {
+test('a failed leader is replaced by a member in the next epoch, and leaves the in-sync set', () => {
   const elected = elect(record(), live('b', 'c'))!;
   assert.is(elected.leader, 'b');
   assert.is(elected.leaderIncarnation, 'b-1');
@@ -56,7 +56,7 @@ test('the in-sync set never becomes smaller than it must be', () => {
   assert.equal(elected.inSync, [member('c'), member('a')]);
 });
 
-test('nobody leads rather than one that is not in sync, or has another store than it had', () => {
+test('a replica that is out of sync or has a new store is never elected', () => {
   const nodes = live('b', 'd');
   nodes.set('b', { ...nodes.get('b')!, storageId: 'another' });
   const elected = elect(record(), nodes)!;
@@ -114,7 +114,7 @@ test('a move does not end while a new member is suspected', () => {
   assert.is(endMove(versioned, nodes, 'n'), undefined);
 });
 
-test('a move that goes elsewhere keeps who is in sync, and lets go who only copies', () => {
+test('a redirected move keeps in-sync replicas and drops those that are still copying', () => {
   const moving = beginMove({ version: 7, record: record() }, ['a', 'd', 'e'], 'm').record;
   const inSync = ['a', 'b', 'd'].map(member);
   const again = beginMove({ version: 8, record: { ...moving, inSync } }, ['a', 'd', 'f'], 'n').record;

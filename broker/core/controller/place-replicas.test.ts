@@ -5,7 +5,7 @@ import { type Placement, placeReplicas } from './place-replicas.ts';
 
 const nodeNames = (count: number) => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-/** Any state of things: partitions with replicas on nodes that are there, or not any more. */
+/** Random placements, with replicas on live and on removed nodes. */
 const placements = fc
   .record({ nodes: fc.integer({ min: 1, max: 7 }), gone: fc.nat(2), copies: fc.integer({ min: 1, max: 4 }) })
   .chain(({ nodes, gone, copies }) => {
@@ -42,12 +42,12 @@ test('every partition has its copies on different nodes that are there, and no n
   );
 });
 
-test('where there is no node nothing is placed, and nothing breaks', () => {
+test('without nodes no replica is placed', () => {
   assert.equal(placeReplicas({ nodes: [], copies: 3, partitions: new Map() }), new Map());
   assert.equal(placeReplicas({ nodes: [], copies: 3, partitions: new Map([[1, ['gone']]]) }), new Map([[1, []]]));
 });
 
-test('what is placed stays where it is', () => {
+test('placing a second time moves nothing', () => {
   fc.assert(
     fc.property(placements, (placement) => {
       const placed = placeReplicas(placement);
@@ -73,7 +73,7 @@ test('where no replica is missing no more of them move than a level placement ne
   );
 });
 
-test('a node that joins three takes a quarter of what is led and of what is kept', () => {
+test('a fourth node gets a quarter of the leaders and replicas', () => {
   const born = placeReplicas({ nodes: nodeNames(3), copies: 2, partitions: new Map(ids(24).map((id) => [id, []])) });
   assert.equal(leadsOf(nodeNames(3), born), [8, 8, 8]);
   const grown = placeReplicas({ nodes: nodeNames(4), copies: 2, partitions: born });
@@ -90,7 +90,7 @@ function movedOf({ partitions }: Placement, placed: ReadonlyMap<number, readonly
   return moved;
 }
 
-/** What a node has beyond its share must leave it. Shares differ by one; those who have most keep the larger ones. */
+/** Counts the replicas above each node's share. Shares differ by one, and the fullest nodes keep the larger shares. */
 function fewestMoves({ nodes, copies, partitions }: Placement): number {
   const total = partitions.size * Math.min(copies, nodes.length);
   const loads = loadsOf(nodes, partitions).sort((a, b) => b - a);

@@ -9,13 +9,13 @@ import type { TravellingReply } from '../../runtime/membership/travelling-reply.
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
-/** What nodes say to each other, of every kind. */
+/** Random offsets and counts, small and large. */
 export const natural = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const uint32 = fc.nat(0xffffffff);
 const text = fc.string({ unit: 'grapheme', maxLength: 20 });
 const bytes = fc.uint8Array({ maxLength: 64 });
 const partition = fc.nat(1_000);
-/** Of objects like any other; those without a prototype do not travel. */
+/** Like `fc.record`, but always with a prototype, as decoded objects have. */
 const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> =>
   fc.record(model, { noNullPrototype: true }) as fc.Arbitrary<T>;
 const maybe = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined });
@@ -75,7 +75,7 @@ const action: fc.Arbitrary<SettleAction> = fc.oneof(
   record({ kind: of('release') }),
 );
 
-/** As a message is once it was encoded: what was left out is there, as its default. */
+/** Random messages as they are after decoding: absent fields have their defaults. */
 const message = record({
   stream: natural,
   payload: bytes,
@@ -107,7 +107,7 @@ export const plain = fc.letrec((tie) => ({
       tie('value'),
       { maxKeys: 4, noNullPrototype: true },
     ),
-    // The comparison of a test takes keys that look alike for one.
+    // The test's comparison would confuse keys that are deeply equal.
     fc.array(fc.tuple(key, tie('value')), { maxLength: 3 }).map((entries) => new Map(entries)),
     fc.array(key, { maxLength: 3 }).map((items) => new Set(items)),
   ),

@@ -15,15 +15,15 @@ export interface ContractNode {
 export interface ContractCluster {
   readonly a: ContractNode;
   readonly b: ContractNode;
-  /** Gives time to the network until something is so. */
+  /** Lets the network run until the condition holds. */
   until(what: string, isSo: () => boolean): Promise<void>;
-  /** The process of b is gone, and everybody who is connected to it hears so. */
+  /** Kills node b in a way that its peers notice. */
   kill(): Promise<void>;
 }
 
 export interface PeerNetworkUnderTest {
   readonly name: string;
-  /** Nodes a and b, which know each other. */
+  /** Runs `body` with the connected nodes a and b. */
   with(body: (cluster: ContractCluster) => Promise<void>): Promise<void>;
 }
 
@@ -35,7 +35,7 @@ interface Outcome {
   isSettled: boolean;
 }
 
-/** The value, or what it was rejected with. */
+/** Resolves with the promise's value or its error. */
 function outcomeOf(promise: Promise<unknown>): Outcome {
   const outcome: Outcome = { value: undefined, isSettled: false };
   const settle = (value: unknown) => Object.assign(outcome, { value, isSettled: true });
@@ -66,7 +66,7 @@ async function taken(chunks: AsyncIterable<SnapshotChunk>, max = Number.POSITIVE
   return count;
 }
 
-/** A snapshot of b that says when it is over; without end unless `count` says so. */
+/** Makes the node serve a snapshot of `count` chunks, endless by default, and notes when it ends. */
 function countingSnapshot(node: ContractNode, count = Number.POSITIVE_INFINITY): { isOver: boolean } {
   const state = { isOver: false };
   node.snapshot = async function* () {
@@ -82,7 +82,7 @@ function countingSnapshot(node: ContractNode, count = Number.POSITIVE_INFINITY):
   return state;
 }
 
-/** What every network between nodes promises. */
+/** Defines the tests that every peer network must pass. */
 export function testPeerNetwork({ name, with: withCluster }: PeerNetworkUnderTest): void {
   const promise = (sentence: string, body: (cluster: ContractCluster) => Promise<void>) =>
     test(`${name}: ${sentence}`, () => withCluster(body));
@@ -269,7 +269,7 @@ function testSnapshots(promise: PromiseTest): void {
   });
 }
 
-/** A message of a client, with this text. */
+/** Creates a message with this text as its payload. */
 function messageOf(text: string): IMessage {
   return { stream: 1, payload: new TextEncoder().encode(text) };
 }

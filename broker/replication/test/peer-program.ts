@@ -1,4 +1,4 @@
-// Runs node b, which knows node a at the address it is given, and says where it is. Ends when its parent does.
+// Runs node b and prints its address. Node a is at the address given as argument. Exits with its parent.
 import { startPeer } from './with-peers.ts';
 
 const [address = ''] = process.argv.slice(2);

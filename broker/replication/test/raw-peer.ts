@@ -4,10 +4,10 @@ import { introduce } from '../peer-identity.ts';
 import { asBuffer, clientOptions, peerService } from '../peer-service.ts';
 import { peerSettings } from '../peer-settings.ts';
 
-/** Somebody who speaks to a node as he likes. */
+/** A hand-driven peer that can send any bytes to a node. */
 export interface RawPeer {
   readonly introduction: Metadata;
-  /** Undefined: it was welcomed, and the stream is still there. */
+  /** Returns the error that ended the stream; undefined while it is open. */
   readonly ended: () => ServiceError | undefined;
   readonly isWelcome: () => boolean;
   write(bytes: Uint8Array): void;
@@ -19,11 +19,11 @@ interface RawPeerOptions {
   readonly address: string;
   readonly clusterId?: string;
   readonly tls?: PeerTls;
-  /** Changes what it says of itself. */
+  /** Changes the metadata with which the peer introduces itself. */
   readonly alter?: (introduction: Metadata) => void;
 }
 
-/** Calls `target` as if it were `node`, with a stream. */
+/** Opens a stream to `target` under the name `node`. */
 export async function withRawPeer(
   target: { readonly node: string; readonly address: string },
   { node, address, clusterId = 'test', tls, alter = () => {} }: RawPeerOptions,

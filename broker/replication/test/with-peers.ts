@@ -4,13 +4,13 @@ import type { After } from '../../runtime/time/within-time.ts';
 import { FaultProxy } from '../../test/rig/with-proxy.ts';
 import { GrpcPeerNetwork, type GrpcPeerOptions } from '../grpc-peer-network.ts';
 
-/** A node of a test: its network, what that told it, and what it does for others. */
+/** A test node: its network, the events that it received, and its handlers. */
 export interface TestPeer {
   readonly network: GrpcPeerNetwork;
-  /** `connected b`, `disconnected b`, `b 3 fenced`. */
+  /** Received events, such as `connected b`, `disconnected b` and `b 3 fenced`. */
   readonly heard: string[];
   readonly logged: { readonly level: string; readonly message: string; readonly fields: Record<string, unknown> }[];
-  /** Between all others and this node. */
+  /** The proxy through which other nodes reach this one. */
   readonly proxy: FaultProxy;
   receive: PeerEnd['receive'];
   answer: PeerEnd['answer'];
@@ -22,7 +22,7 @@ export const after: After = (delayMs, callback) => {
   return () => clearTimeout(timer);
 };
 
-/** One node with a proxy in front of it. It is told of nobody yet. */
+/** Starts a node behind a proxy. It knows no peers yet. */
 export async function startPeer(node: string, options: Partial<GrpcPeerOptions> = {}): Promise<TestPeer> {
   const proxy = new FaultProxy('http://127.0.0.1:1');
   await proxy.listen();
@@ -71,13 +71,13 @@ export async function stopPeer({ network, proxy }: TestPeer): Promise<void> {
 
 export type Peers = Readonly<Record<string, TestPeer>>;
 
-/** All of them know each other. */
+/** Gives every node the addresses of all others. */
 export function introduceAll(peers: Peers): void {
   const addresses = new Map(Object.entries(peers).map(([node, { network }]) => [node, network.address]));
   for (const { network } of Object.values(peers)) network.know(addresses);
 }
 
-/** Nodes `a` and `b`, which know each other. `optionsOf`: what is special about one of them. */
+/** Runs `body` with the nodes a and b, which know each other. `optionsOf` changes the options of a node. */
 export async function withPeers(
   body: (peers: { readonly a: TestPeer; readonly b: TestPeer }) => Promise<void>,
   optionsOf: (node: string) => Partial<GrpcPeerOptions> = () => ({}),

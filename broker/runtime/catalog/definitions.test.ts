@@ -10,7 +10,7 @@ import type { QueueRunner } from '../partition/partition-runner.ts';
 import { TestClock } from '../test/with-runtime.ts';
 import { Definitions } from './definitions.ts';
 
-/** One partition that is led here, which answers when it is told to, and a copy of the catalog that moves when it is told to. */
+/** A led partition and a local catalog. The test decides when the partition answers and the catalog advances. */
 class Rig {
   readonly clock = new TestClock();
   readonly definitions: Definitions;
@@ -40,7 +40,7 @@ class Rig {
     this.#runner.log.fold.catalogApplied = upTo;
   }
 
-  /** The next entry of the catalog. */
+  /** Appends a new queue to the catalog. */
   create(): void {
     const groupDefined = { name: `q${this.#catalog.highWatermark}`, options: defaultGroupOptions };
     this.#catalog.fold.apply(
@@ -71,7 +71,7 @@ class Rig {
   }
 }
 
-/** Whatever can go on has gone on. */
+/** Resolves after all pending promise callbacks have run. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 const outcomeOf = (work: Promise<unknown>) => {
   const outcome = { said: 'nothing' };
@@ -82,7 +82,7 @@ const outcomeOf = (work: Promise<unknown>) => {
   return outcome;
 };
 
-test('whoever asks while the partition is being told waits for the next round, which tells it everything', async () => {
+test('callers during a running copy share the next one, which includes all changes', async () => {
   const rig = new Rig();
   rig.create();
   const first = outcomeOf(rig.definitions.obey(rig.runner, 1));
@@ -104,7 +104,7 @@ test('whoever asks while the partition is being told waits for the next round, w
   await rig.definitions.obey(rig.runner, 3);
 });
 
-test('a copy of the catalog that lags is waited for, and not for ever', async () => {
+test('a call waits for a lagging local catalog, up to a timeout', async () => {
   const rig = new Rig();
   const early = outcomeOf(rig.definitions.obey(rig.runner, 1));
   rig.create();
@@ -118,7 +118,7 @@ test('a copy of the catalog that lags is waited for, and not for ever', async ()
   assert.is(await never, 'catalog_unavailable');
 });
 
-test('a partition that has followed the catalog further than the copy here goes is told nothing of it', async () => {
+test('a local catalog that is behind the partition changes nothing in it', async () => {
   const rig = new Rig();
   rig.create();
   rig.catalogApplied = 5;
@@ -129,7 +129,7 @@ test('a partition that has followed the catalog further than the copy here goes 
   assert.equal([caughtUp.said, obeyed.said], ['done', 'done']);
 });
 
-test('what was refused is asked for again by itself', async () => {
+test('a refused copy is retried automatically', async () => {
   const rig = new Rig();
   rig.create();
   const refused = refusalOf(rig.definitions.obey(rig.runner, 1));
@@ -141,7 +141,7 @@ test('what was refused is asked for again by itself', async () => {
   await rig.definitions.obey(rig.runner, 1);
 });
 
-test('a partition that is not led here obeys nothing', async () => {
+test('definitions are not copied to a partition that another node leads', async () => {
   const rig = new Rig();
   rig.create();
   rig.stepDown();

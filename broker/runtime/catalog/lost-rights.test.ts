@@ -65,7 +65,7 @@ test('leases end once when their holder has lost the right, and not before', () 
     assert.is(changes(), 2, 'once at the start, once for the grant');
   }));
 
-test('leases stay when the node has only not heard yet of the right that let their holder in', () =>
+test("leases stay when their holder's grant has only not reached this node yet", () =>
   withHolder(async ({ apply, look, ended }) => {
     apply(grant());
     await look(grant('consume'));

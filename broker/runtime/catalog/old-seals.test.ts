@@ -11,7 +11,7 @@ const queue = 1;
 const sealedAt = 1_000_000;
 const options = { ...defaultGroupOptions, leaseMs: 7_000 };
 
-/** A partition with a queue that is sealed, led here, and a copy of the catalog; what is appended there waits for an answer. */
+/** A led partition with a sealed queue, and a local catalog. Appends wait until the test answers them. */
 class Rig {
   readonly appended: IEntry[] = [];
   readonly catalog = new CatalogFold();
@@ -35,7 +35,7 @@ class Rig {
     fold.apply(1, { timestamp: sealedAt, groupSealed: { group: queue, definedAt: 1 } });
   }
 
-  /** The next entry of the catalog, as this node's copy has it. */
+  /** Applies an entry to the local catalog. */
   inCatalog(entry: IEntry): void {
     this.catalog.apply(this.#offset++, entry);
   }
@@ -67,7 +67,7 @@ test('a queue whose removal has not come for ten seconds is defined once more, a
   assert.ok(rig.catalog.queues.get('orders'), 'a removal that comes later is void');
 });
 
-test('what is on its way is not asked for twice, and what was refused is', async () => {
+test('a running append is not repeated, but a refused one is', async () => {
   const rig = new Rig();
   assert.is(rig.after(10_000), 1);
   assert.is(rig.after(20_000), 1);
@@ -78,7 +78,7 @@ test('what is on its way is not asked for twice, and what was refused is', async
   assert.is(rig.after(22_000), 3, 'the partition does not obey it yet, and a second one is void');
 });
 
-test('of a queue that the catalog has removed or altered nothing is said', () => {
+test('a sealed queue that the catalog has removed or changed is left alone', () => {
   const removed = new Rig();
   removed.inCatalog({ groupRemoved: { id: queue, ifDefinedAt: 1 } });
   assert.is(removed.after(10_000), 0);

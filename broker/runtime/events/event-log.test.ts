@@ -38,7 +38,7 @@ test('a reader gets each event once, and all of them after a restart of the node
   assert.is(log.since({ run: 'earlier', next: 70 }).events.length, 2);
 });
 
-test('the newest thousand are kept', () => {
+test('the newest thousand events are kept', () => {
   const log = new EventLog('n1', clock);
   for (let seconds = 0; seconds < 3_500; seconds++) log.note('store_back', { seconds });
   const { events } = log.since();

@@ -31,7 +31,7 @@ function ledBy(leader: string, inSync: readonly string[], replicas = ['n1', 'n2'
 
 const evenlyLed = () => new Map([1, 2, 3].map((id) => [id, ledBy(`n${id}`, ['n1', 'n2', 'n3'])]));
 
-/** What node n1 reports, which is the controller of three nodes and sees them in one state after the other. */
+/** Collects the events of n1, the controller of three nodes, while the test changes their state. */
 class Story {
   own = quiet;
   state: ClusterState = {
@@ -54,7 +54,7 @@ class Story {
     this.#now += ms;
   }
 
-  /** Gives the texts of what was reported meanwhile. */
+  /** Lets time pass, and returns the texts of the new events. */
   pass(ms: number): string[] {
     for (const until = this.#now + ms; this.#now < until; this.#now += 250) {
       this.#watch.tick(

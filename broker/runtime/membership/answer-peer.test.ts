@@ -8,7 +8,7 @@ import { answerPeer } from './answer-peer.ts';
 
 const done = { type: 'done', count: 1 } as const;
 
-/** A leader that takes whatever reaches it. */
+/** A leader that accepts every request. */
 const leader = (inFlightBytes: number) =>
   ({ inFlightBytes, runner: () => ({ isServing: true, request: async () => done }) }) as unknown as NodeRuntime;
 
@@ -18,7 +18,7 @@ const ask = (runtime: NodeRuntime, input: object) =>
 const send = { type: 'publish', messages: [], producer: undefined };
 const settle = { type: 'settle', group: 1 };
 
-test('messages that come by way of another node are refused, too, while too much waits for the disk; settlements are not', async () => {
+test('forwarded sends are refused while too much waits for the disk, but settlements are accepted', async () => {
   const slow = leader(limits.inFlightBytesMax + 1);
   assert.is(await refusalOf(ask(slow, send)), 'too_many_requests');
   await ask(slow, settle);

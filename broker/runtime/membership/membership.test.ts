@@ -13,11 +13,11 @@ import { settled } from '../test/runner-rig.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
 import { Membership, type MembershipOptions } from './membership.ts';
 
-/** What outlives a node and its store: which one was registered. */
+/** Remembers the registered store across restarts, as ZooKeeper does. */
 class Registry {
   registered: RegisteredStore | undefined;
 
-  /** Undefined: it is registered now. */
+  /** Registers the store, or returns why it needs a new id. */
   register(store: StoreIdentity): string | undefined {
     const reason = reasonForNewStorageId(store, this.registered);
     if (reason !== undefined) return reason;
@@ -59,7 +59,7 @@ async function openOnly(storage: StorageAdapter): Promise<StorageIdentity> {
   return identity;
 }
 
-test('an older copy of a store is another one, also when it was opened again and again before it could register', () =>
+test('an older copy of a store gets a new id, however often it was opened', () =>
   withTemporaryFolder(async (folder) => {
     const path = join(folder, 'store.db');
     const backup = join(folder, 'backup.db');
@@ -76,7 +76,7 @@ test('an older copy of a store is another one, also when it was opened again and
     assert.is((await openOnly(storage)).storageId, registry.registered!.storageId);
   }));
 
-test('a store whose process ended before it heard that it had registered goes on as who it was', async () => {
+test('a store keeps its id if its process died before the answer to its registration', async () => {
   const storage = new MemoryStorageAdapter();
   const registry = new Registry();
   await register(storage, registry);
@@ -87,7 +87,7 @@ test('a store whose process ended before it heard that it had registered goes on
   assert.is(registry.registered!.storageId, unheard.storageId);
 });
 
-test('once a node has registered its store knows no process before it', async () => {
+test('a store forgets earlier processes once the node has registered', async () => {
   const storage = new MemoryStorageAdapter();
   const registry = new Registry();
   for (let i = 0; i < 3; i++) await openOnly(storage);
@@ -95,7 +95,7 @@ test('once a node has registered its store knows no process before it', async ()
   assert.equal((await openOnly(storage)).boots.slice(0, -1), [registry.registered!.boot]);
 });
 
-/** Has no room for what is written when it registers, as long as it is told so. */
+/** A store whose disk can be full at the write that follows registration. */
 class CrampedStorage extends MemoryStorageAdapter {
   isCramped = true;
 
@@ -105,7 +105,7 @@ class CrampedStorage extends MemoryStorageAdapter {
   }
 }
 
-test('a node that has no room to forget earlier processes serves, and does it when it starts again', async () => {
+test('a node with a full disk serves, and forgets earlier processes at its next start', async () => {
   const storage = new CrampedStorage();
   const registry = new Registry();
   for (let i = 0; i < 3; i++) await register(storage, registry);
@@ -117,7 +117,7 @@ test('a node that has no room to forget earlier processes serves, and does it wh
   assert.is(registry.registered!.storageId, storageId);
 });
 
-test('a copy is looked at once, however many want it hosted at the same time', async () => {
+test('a replica is opened once, even for concurrent callers', async () => {
   const reads: PromiseWithResolvers<undefined>[] = [];
   const storage = {
     readState: () => {

@@ -24,14 +24,17 @@ const live = (node: string, changes: Partial<RegisteredNode> = {}): [string, Reg
   { incarnation: `${node}-1`, storageId: `${node}-store`, address: '', isDraining: false, ...changes },
 ];
 
-/** A partition that `a` leads with `b` in sync; `c` lags, `d` has no copy, `e` drains. What was done, in order. */
+/**
+ * A partition that `a` leads with `b` in sync. `c` lags, `d` has no replica and `e` drains. Actions are recorded in
+ * order.
+ */
 class World implements LeaderChange {
   readonly done: string[] = [];
   readonly proposals: Proposal[] = [];
   readonly #outcomes: ProposalOutcome[];
   versioned: VersionedRecord | undefined = { version: 7, record };
 
-  /** What is proposed ends so, one after the other; then it is done. */
+  /** `outcomes` are the results of the first proposals. Later proposals succeed. */
   constructor(...outcomes: ProposalOutcome[]) {
     this.#outcomes = outcomes;
   }
@@ -71,14 +74,14 @@ test('the leader hands its leases over, then the other one leads in the next lea
   ]);
 });
 
-test('of a partition that moves it is preferred where that goes, too', async () => {
+test('during a move the new leader is also preferred in the target', async () => {
   const world = new World();
   world.versioned = { version: 7, record: { ...record, target: ['a', 'd', 'b'] } };
   await moveLeader('b', world);
   assert.equal(world.proposals[0]!.record.target, ['b', 'a', 'd']);
 });
 
-test('nothing happens when it leads already', async () => {
+test('nothing happens if the node already leads', async () => {
   const world = new World();
   await moveLeader('a', world);
   assert.equal(world.done, []);
@@ -97,7 +100,7 @@ test('where the leader is gone the election is left to the controller', async ()
   assert.equal(world.done, []);
 });
 
-test('who is unknown, lags, has no copy, drains or has another store than the one in sync does not lead', async () => {
+test('a node that is unknown, lagging, draining, without a replica or on a new store cannot lead', async () => {
   const world = new World();
   assert.is(await refusalOf(moveLeader('x', world)), 'node_not_found');
   for (const node of ['c', 'd', 'e']) assert.is(await refusalOf(moveLeader(node, world)), 'not_in_sync', node);
@@ -106,7 +109,7 @@ test('who is unknown, lags, has no copy, drains or has another store than the on
   assert.equal(world.done, [], 'nobody was asked for leases');
 });
 
-test('a record that changes meanwhile is looked at anew, but not for ever', async () => {
+test('a refused proposal is retried a limited number of times', async () => {
   const world = new World('refused', 'refused');
   await moveLeader('b', world);
   assert.is(world.proposals.length, 3);

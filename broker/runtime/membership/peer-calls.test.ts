@@ -7,7 +7,7 @@ import { PeerCalls } from './peer-calls.ts';
 
 const call: PeerCall = { type: 'catalogEnd' };
 
-/** Of node `a`, which has no others: what it is asked itself it answers with 7. */
+/** The calls of the single node `a`, which answers its own calls with 7. */
 function callsOfOneNode() {
   const leaders = new Leaders({ read: () => {} }, () => 0);
   const node = { isServing: false, looks: 0, giveUp: () => {} };
@@ -36,7 +36,7 @@ test('a node that was just elected answers as soon as it serves', async () => {
   assert.is(await answer, 7);
 });
 
-test('a change while a thousand wait for a leader costs no look for each of them', async () => {
+test('a change costs one check, even while a thousand calls wait for a leader', async () => {
   const { calls, leaders, node, elect, isServing } = callsOfOneNode();
   const answers = Array.from({ length: 1_000 }, () => calls.askLeader(1, call));
   elect('a');

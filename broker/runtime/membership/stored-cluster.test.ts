@@ -22,7 +22,7 @@ test('a store tells which cluster it belongs to, with a checkpoint and without o
   );
 });
 
-test('a node that was a cluster by itself has the only copy of everything, and no member less than it has counts as enough', async () => {
+test('a single node that becomes a cluster starts as the only replica, with minInSync 1', async () => {
   const state = { partition: 2, floor: 0, end: 5, currentEpoch: 4, epochs: [] };
   const identity = { storageId: 's', bootSequence: 1, boots: ['b'], partitions: [state] };
   const records = adoptedRecords({ id: 'c', partitions: 2, copies: 3, minInSync: 2 }, 'n1', identity);

@@ -27,7 +27,7 @@ test('a node leads on while the others follow a new time a little later than it'
   assert.is(doubt.isOff(fine, 11_300), false);
 });
 
-test('a node that comes with a time that nobody has is told by how much', () => {
+test('a starting node with a wrong clock is told the difference', () => {
   const hour = 3_600_000;
   assert.is(reasonAgainstClock([]), undefined);
   assert.is(reasonAgainstClock([50_000, 59_000]), undefined);

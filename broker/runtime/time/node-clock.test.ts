@@ -6,7 +6,7 @@ import { NodeClock } from './node-clock.ts';
 const hour = 3_600_000;
 const start = 1_700_000_000_000;
 
-/** A machine whose clock anybody may set, and the node on it. */
+/** A node on a machine whose clock the test can set. */
 class Machine {
   steadyNow = start;
   aheadMs = 0;
@@ -16,7 +16,7 @@ class Machine {
     every: () => () => {},
   });
 
-  /** What the node noticed within so many seconds, and how far its date was set since the beginning. */
+  /** Lets seconds pass. Returns the clock's news, and how far the node's date has been set in total. */
   pass(seconds: number, peers: () => readonly PeerClock[] = () => []): [string[], number] {
     const news: string[] = [];
     for (let second = 0; second < seconds; second++) {
@@ -27,7 +27,7 @@ class Machine {
     return [news, this.clock.now() - this.steadyNow];
   }
 
-  /** Nodes whose machines are so far ahead. They date messages by the time at the start, or by what their machines say. */
+  /** Peers whose machine clocks are ahead. Each uses either its original date or its machine's. */
   peers(...machines: readonly { readonly aheadMs: number; readonly hasFollowed?: boolean }[]) {
     return () =>
       machines.map(({ aheadMs, hasFollowed }) => ({

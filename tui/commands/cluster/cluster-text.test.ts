@@ -35,7 +35,7 @@ const cluster: Cluster = {
   storage: { kind: 'sqlite', bytes: 1024, full: false, durability: { synchronous: 'FULL' } },
 };
 
-test('the map names what lacks something or moves, and counts the rest', () => {
+test('the status lists unhealthy and moving partitions, and counts the rest', () => {
   const lines = clusterText(cluster, isWorthALine).split('\n');
   assert.equal(lines, [
     'cluster      c',
@@ -52,7 +52,7 @@ test('the map names what lacks something or moves, and counts the rest', () => {
   ]);
 });
 
-test('every partition is listed when that is asked for, and a coordinator that is away is said', () => {
+test('the status can list every partition, and shows an unreachable coordinator', () => {
   const shown = clusterText({ ...cluster, coordinatorReachable: false }, () => true);
   assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2$/m);
   assert.match(shown, /^coordinator {2}zookeeper, not reachable: /m);

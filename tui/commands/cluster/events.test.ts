@@ -20,7 +20,7 @@ const event = (id: string): ClusterEvents['events'][number] => {
   };
 };
 
-/** A node that tells these events page by page; the number of a page is the cursor. `undefined`: it does not answer. */
+/** Runs a node that serves these pages of events, with the page number as cursor. An undefined page gets no answer. */
 async function withTellingNode(
   pages: readonly (readonly string[] | undefined)[],
   body: (command: string, asked: () => number) => Promise<void>,

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { runCommandLine, type Started, startCommandLine } from '../test/with-commands.ts';
 
-/** One that says of its cluster what it was given last, and counts how often it was asked. */
+/** The status that a fake node serves, and the number of calls to it. */
 interface Told {
   readonly command: string;
   lacking: number;
@@ -60,7 +60,7 @@ test('with --wait a node that does not answer in time is asked again', () =>
     assert.ok(node.asked > 2);
   }));
 
-test('without it the cluster is shown as it is', () =>
+test('without --wait the status is shown at once', () =>
   withToldNode(async (node) => {
     const { rows } = await runCommandLine(node.command);
     assert.is(rows[0].underReplicated, 1);

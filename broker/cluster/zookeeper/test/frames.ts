@@ -1,4 +1,4 @@
-/** A request as it was sent; the first one of a connection has no number and no type. */
+/** A request on the wire. The handshake has no number and no type. */
 export interface SentFrame {
   readonly bytes: Buffer;
   readonly xid: number;
@@ -24,19 +24,19 @@ export function framesOf(sent: readonly Buffer[]): readonly SentFrame[] {
   return frames;
 }
 
-/** Those that are numbered. */
+/** Returns the numbered requests of a connection. */
 export function requestsOf(sent: readonly Buffer[]): readonly SentFrame[] {
   return framesOf(sent)
     .slice(1)
     .filter(({ xid }) => xid !== pingXid && xid !== authXid);
 }
 
-/** What a connection has seen before it began, as it says itself. */
+/** Returns the last seen transaction id from a connection's handshake. */
 export function zxidOfConnect(sent: readonly Buffer[]): bigint {
   return framesOf(sent)[0]!.bytes.readBigInt64BE(4);
 }
 
-/** An answer to a request, with another error code; undefined for anything else. */
+/** Replaces the error code of an answer; undefined for other frames. */
 export function withErrorCode(answer: Buffer, code: number): Buffer | undefined {
   if (answer.length < 20 || answer.readInt32BE(4) <= 0) return undefined;
   const changed = Buffer.from(answer);
@@ -44,7 +44,7 @@ export function withErrorCode(answer: Buffer, code: number): Buffer | undefined 
   return changed;
 }
 
-/** An event of a watch, with another type; undefined for anything else. */
+/** Replaces the type of a watch event; undefined for other frames. */
 export function withEventType(answer: Buffer, type: number): Buffer | undefined {
   if (answer.length < 24 || answer.readInt32BE(4) !== -1) return undefined;
   const changed = Buffer.from(answer);

@@ -7,7 +7,7 @@ import { ZooKeeperCoordinator } from '../zookeeper-coordinator.ts';
 
 export const secret = 'a secret of this test';
 
-/** Short, so that tests need not wait, and long enough for a machine that is busy with something else. */
+/** Session timeout: short enough for tests to wait for, and long enough for a busy machine. */
 export const timeoutMs = 2_000;
 
 interface Connected {
@@ -18,11 +18,11 @@ interface Connected {
 /** Coordinators of one cluster, each behind links of its own to every server. */
 export class Coordinators {
   readonly ensemble: ZooKeeperEnsemble;
-  /** What a coordinator could not work with; a test that expects some takes them away. */
+  /** Permanent errors of the coordinators. A test that expects some must remove them. */
   readonly failures: Error[] = [];
   readonly #connected: Connected[] = [];
   readonly #links: readonly UnreliableLink[];
-  /** Of this cluster; others may have theirs beside it. */
+  /** Root znode of this cluster. */
   readonly path: string;
   #taken = 0;
 
@@ -61,7 +61,7 @@ export class Coordinators {
     for (const link of this.linksOf(coordinator)) link.state = state;
   }
 
-  /** It reaches no server until the servers have given its session up. */
+  /** Cuts a coordinator off until the servers have expired its session. */
   readonly expire = async (coordinator: Coordinator, between?: () => Promise<void>): Promise<void> => {
     const living = await this.#living();
     this.setLinks(coordinator, 'refuse');
@@ -84,11 +84,11 @@ export class Coordinators {
 
 interface CoordinatorsOptions {
   readonly servers?: number;
-  /** So many may be connected. */
+  /** Limit of coordinators that the test may connect. */
   readonly processes?: number;
 }
 
-/** One server, unless there are to be more. */
+/** Runs `body` with a new ensemble, of one server by default. */
 export function withCoordinators(
   { servers = 1, processes = 4 }: CoordinatorsOptions,
   body: (coordinators: Coordinators) => Promise<void>,

@@ -13,7 +13,7 @@ export const zookeeper = new SharedServer<ZooKeeperEnsemble>((body) => withZooKe
 export class SessionRig {
   readonly ensemble: ZooKeeperEnsemble;
   readonly links: readonly UnreliableLink[];
-  /** What the newest session has told. */
+  /** State changes of the newest session. */
   news: SessionNews[] = [];
   /** Timeout of new sessions. Tests that wait for it set a shorter one. */
   timeoutMs = 10_000;
@@ -38,7 +38,7 @@ export class SessionRig {
     return session;
   }
 
-  /** With `/test` in it. */
+  /** Starts a session, and creates the znode `/test`. */
   async reachable(): Promise<ZooKeeperSession> {
     const session = this.start();
     await this.until('it is reachable', () => session.isReachable);
@@ -47,7 +47,7 @@ export class SessionRig {
     return session;
   }
 
-  /** Does what costs the connection, and waits until the session has another one. */
+  /** Breaks the connection with `by`, and waits until the session has reconnected. */
   async loseConnection(by: () => Promise<void> | void): Promise<void> {
     const told = this.news.length;
     await by();
@@ -55,7 +55,7 @@ export class SessionRig {
     assert.equal(this.news.slice(told), ['suspended', 'reachable']);
   }
 
-  /** Another client goes on with the session and closes it: the server takes the one that was there for dead. */
+  /** Resumes the session from a second client and closes it there. */
   async endElsewhere({ id, password }: ZooKeeperSession): Promise<void> {
     const zxid = Buffer.alloc(8);
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -94,7 +94,7 @@ export class SessionRig {
   }
 }
 
-/** Fails also when something was thrown to nobody, as the client does. */
+/** Runs `body` with a rig. Also fails at an uncaught exception, which the ZooKeeper client can cause. */
 export async function withSessionRig(body: (rig: SessionRig) => Promise<void>): Promise<void> {
   const thrown: Error[] = [];
   const remember = (error: Error) => thrown.push(error);

@@ -10,7 +10,7 @@ export type Node = Omit<LiveNode, 'isSuspected'>;
 export const minute = 60_000;
 export const cluster = { partitions: 5, copies: 3, minInSync: 2 };
 
-/** Nodes and records as they are; members do what leaders have them do. */
+/** A model of nodes and records to which a controller's decisions are applied. */
 export class World {
   readonly nodes = new Map<string, Node>();
   readonly records = new Map<number, VersionedRecord>();
@@ -19,7 +19,7 @@ export class World {
   #controller: Controller;
   readonly #cluster: typeof cluster;
 
-  /** Nobody is waited for who does not report: most tests have no reports. */
+  /** By default elections do not wait for reports, because most tests send none. */
   constructor(of = cluster, settings = { ...controllerSettings, logsWithinMs: 0 }) {
     this.#cluster = of;
     this.#controller = new Controller('seat', of, settings);
@@ -29,7 +29,7 @@ export class World {
     this.nodes.set(name, { incarnation: `${name}-1`, storageId: `${name}-store`, isDraining: false, ...changes });
   }
 
-  /** Another node takes the seat, and knows nothing. */
+  /** Replaces the controller with one that remembers nothing. */
   newController(): void {
     this.#controller = new Controller(`seat at ${this.now}`, this.#cluster);
   }
@@ -45,7 +45,7 @@ export class World {
     return this.#controller.decide(this.now);
   }
 
-  /** Decides and does it. */
+  /** Runs one round of decisions and applies them. */
   round(passMs = 0): Decision[] {
     this.now += passMs;
     const decisions = this.decide();
@@ -59,7 +59,7 @@ export class World {
     return this.round(passMs).map(({ partition, reason }) => `${reason} ${partition}`);
   }
 
-  /** Rounds, in each of which members catch up, until nothing is left to be decided. */
+  /** Runs rounds until nothing is left to decide. Replicas catch up before each round. */
   settle(passMs = 20 * minute): void {
     for (let quiet = 0, rounds = 0; quiet < 3; rounds++) {
       assert.ok(rounds < 400, `no end: ${JSON.stringify(this.decided.slice(-3))}`);
@@ -68,7 +68,7 @@ export class World {
     }
   }
 
-  /** What a leader does to its in-sync set when nothing hinders it. */
+  /** Updates the in-sync sets as healthy leaders would. */
   catchUp(): void {
     for (const [partition, { version, record }] of this.records) {
       if (record.leader === undefined || this.nodes.get(record.leader)?.incarnation !== record.leaderIncarnation)
@@ -84,7 +84,7 @@ export class World {
     }
   }
 
-  /** As an operator wishes. */
+  /** Moves a leader as `cluster lead` does. */
   choose(partition: number, node: string): void {
     const { version, record } = chooseLeader(this.records.get(partition)!, node, this.nodes.get(node)!, 'wish')!;
     this.records.set(partition, { version: version + 1, record });

@@ -1,5 +1,5 @@
+import protobuf from 'protobufjs/minimal.js';
 import { Entry, type IEntry } from './log-messages.ts';
-import { encodeEach } from './reused-writer.ts';
 
 const slabBytes = 64 * 1024;
 let slab = Buffer.alloc(0);
@@ -22,4 +22,41 @@ function allocate(size: number): Buffer {
   }
   used += size;
   return slab.subarray(used - size, used);
+}
+
+/** The writer's buffer is reused unless it has grown beyond this size. */
+const keptBytesMax = 1024 * 1024;
+
+type Allocate = (size: number) => Uint8Array;
+
+let writer = protobuf.Writer.create();
+
+/** Runs `write` on the shared writer and returns a copy, with one allocation. `write` must not call this function. */
+export function encodeReusing(
+  write: (writer: protobuf.Writer) => void,
+  allocate: Allocate = Buffer.allocUnsafe,
+): Uint8Array {
+  writer.reset();
+  write(writer);
+  const written = writer.finish(true);
+  const bytes = allocate(written.length);
+  bytes.set(written);
+  if (bytes.length > keptBytesMax) writer = protobuf.Writer.create();
+  return bytes;
+}
+
+/** Encodes items into one buffer: one allocation per batch instead of three per item, which took a third of the time. */
+export function encodeEach<T>(
+  items: readonly T[],
+  encode: (item: T, writer: protobuf.Writer) => unknown,
+  allocate?: Allocate,
+): Uint8Array[] {
+  const ends: number[] = [];
+  const bytes = encodeReusing((writer) => {
+    for (const item of items) {
+      encode(item, writer);
+      ends.push(writer.len);
+    }
+  }, allocate);
+  return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
 }

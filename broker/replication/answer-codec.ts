@@ -1,3 +1,4 @@
+import { encodeReusing } from '../../proto/encode-entries.ts';
 import { isErrorCode } from '../../proto/error-catalogue.ts';
 import {
   CallAnswer,
@@ -8,7 +9,6 @@ import {
   type IRefused,
   type ISettleOutcome,
 } from '../../proto/peer-messages.ts';
-import { encodeReusing } from '../../proto/reused-writer.ts';
 import type { PeerAnswer } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PublishOutcome, Refused, SettleOutcome } from '../core/partition/partition-input.ts';

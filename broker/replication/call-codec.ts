@@ -1,3 +1,4 @@
+import { encodeEach, encodeReusing } from '../../proto/encode-entries.ts';
 import { Entry, Message } from '../../proto/log-messages.ts';
 import {
   CallRequest,
@@ -9,7 +10,6 @@ import {
   type ISettle,
   type ISettleItem,
 } from '../../proto/peer-messages.ts';
-import { encodeEach, encodeReusing } from '../../proto/reused-writer.ts';
 import type { PeerCall } from '../cluster/peer-network.ts';
 import type { LeaseClaim } from '../core/dispatch/lease-token.ts';
 import type { PublishMessage, SettleAction, SettleItem } from '../core/partition/partition-input.ts';

@@ -1,4 +1,5 @@
 import protobuf from 'protobufjs/minimal.js';
+import { encodeReusing } from '../../proto/encode-entries.ts';
 import {
   Frame,
   type IHeartbeat,
@@ -6,7 +7,6 @@ import {
   type IPartitionMessage,
   type IRowBatch,
 } from '../../proto/peer-messages.ts';
-import { encodeReusing } from '../../proto/reused-writer.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { decoded, Malformed, numberOf, numbersOf, scalarsOf } from './malformed.ts';

@@ -3,7 +3,7 @@ import { Entry, type IMessage } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';
-import type { MatchRun } from '../group/recent-matches.ts';
+import type { MatchRun } from '../group/known-matches.ts';
 import type { LeaseClaim } from './lease-token.ts';
 import { type Candidate, MatchWindow } from './match-window.ts';
 

@@ -1,4 +1,4 @@
-import type { MatchRun } from '../group/recent-matches.ts';
+import type { MatchRun } from '../group/known-matches.ts';
 
 /** A match, with the start of its interval: the previous match plus one. */
 export interface Candidate {

@@ -49,7 +49,7 @@ export interface EndObserver {
   deadLetters(entryOffset: number, change: number): void;
 }
 
-type Readable<S> = Omit<S, 'add' | 'remove' | 'clear' | 'trim'>;
+type Readable<S> = Omit<S, 'add' | 'remove' | 'trim'>;
 
 const noExceptions = new ExceptionSet();
 const noEnded = new EndedIntervals();

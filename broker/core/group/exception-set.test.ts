@@ -111,7 +111,7 @@ test('look-ups by offset and by place agree with the array', () => {
         assert.is(set.get(offset)?.offset, offsets.includes(offset) ? offset : undefined);
         assert.is(set.indexFrom(offset), sorted.length - above.length);
         assert.equal(
-          [...set.from(offset)].map((one) => one.offset),
+          [...set].slice(set.indexFrom(offset)).map((one) => one.offset),
           above,
         );
       }
@@ -133,15 +133,6 @@ test('encoding and decoding gives an equal set, whatever the order of insertion'
       assert.equal(reversed.encode(), set.encode());
     }),
   );
-});
-
-test('clearing returns the count and size of the removed messages', () => {
-  const set = new ExceptionSet();
-  for (let offset = 0; offset < 100; offset++) set.add(offset, { attempts: 2, size: 10, at: 0 });
-  assert.equal(set.clear(), { count: 100, bytes: 1000 });
-  assert.equal(set.clear(), { count: 0, bytes: 0 });
-  set.add(3, { attempts: 0, size: 1, at: 0 });
-  assert.equal([...set], [{ offset: 3, attempts: 0, size: 1, at: 0 }]);
 });
 
 test('numbers that do not fit their column are refused', () => {

@@ -103,21 +103,9 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.rows === 0 ? undefined : this.columns[0][this.head]!;
   }
 
-  /** Iterates over the messages from `offset` on. The set must not change meanwhile. */
-  *from(offset: number): Generator<Exception> {
-    for (let index = this.indexFrom(offset); index < this.rows; index++) yield this.at(index);
-  }
-
-  [Symbol.iterator](): Generator<Exception> {
-    return this.from(0);
-  }
-
-  /** Empties the set and says how much was in it. */
-  clear(): { readonly count: number; readonly bytes: number } {
-    const cleared = { count: this.rows, bytes: this.#bytes };
-    this.removeAllRows(EMPTY);
-    this.#bytes = 0;
-    return cleared;
+  /** The set must not change during the iteration. */
+  *[Symbol.iterator](): Generator<Exception> {
+    for (let index = 0; index < this.rows; index++) yield this.at(index);
   }
 
   /** Equal sets give equal bytes. */

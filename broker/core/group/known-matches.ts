@@ -1,5 +1,15 @@
 import { packOffsets } from './offset-pack.ts';
-import { type MatchRun, RecentMatches } from './recent-matches.ts';
+
+/** Consecutive matches of one group, ascending. `from` is the match before the first one, plus one. */
+export interface MatchRun {
+  readonly from: number;
+  readonly offsets: readonly number[];
+}
+
+interface OwnRun {
+  readonly from: number;
+  readonly offsets: number[];
+}
 
 /** Matches per index block. Small, because a scan unpacks whole blocks and needs only a thousand matches. */
 const blockMatchesMax = 2_048;
@@ -19,19 +29,24 @@ export interface MatchBlock {
  * offsets are in memory, and each checkpoint stores them as index blocks.
  */
 export class KnownMatches {
-  readonly #recent = new RecentMatches();
+  /** Each group's matches since the last checkpoint. A restart rebuilds them by replay. */
+  readonly #newest = new Map<number, OwnRun>();
+  /** The matches that a checkpoint is writing. They stay readable here until the store has them. */
+  readonly #flushing = new Map<number, OwnRun>();
   /** For each group with stored index blocks, the offset at which they end. */
   readonly #storedUntil = new Map<number, number>();
 
   /** Adds a match. `from` is the previous match plus one. */
   add(group: number, from: number, offset: number): void {
-    this.#recent.add(group, from, offset);
+    const run = this.#newest.get(group);
+    if (run === undefined) this.#newest.set(group, { from, offsets: [offset] });
+    else run.offsets.push(offset);
   }
 
   /** Up to `limit` matches ≥ `from`; 'stored' when the next ones are in the store's index blocks. */
   after(group: number, from: number, limit: number): MatchRun | 'stored' | undefined {
     if (from < this.storedUntil(group)) return 'stored';
-    return this.#recent.after(group, from, limit);
+    return slice(this.#flushing.get(group), from, limit) ?? slice(this.#newest.get(group), from, limit);
   }
 
   storedUntil(group: number): number {
@@ -52,14 +67,21 @@ export class KnownMatches {
   }
 
   remove(group: number): void {
-    this.#recent.remove(group);
+    this.#newest.delete(group);
+    this.#flushing.delete(group);
     this.#storedUntil.delete(group);
   }
 
   /** Packs the matches added since the last flush. Skips matches below `firstNeeded`, or all if that is undefined. */
   beginFlush(firstNeeded: (group: number) => number | undefined): MatchBlock[] {
+    for (const [group, run] of this.#newest) {
+      const older = this.#flushing.get(group);
+      if (older === undefined) this.#flushing.set(group, run);
+      else for (const offset of run.offsets) older.offsets.push(offset);
+    }
+    this.#newest.clear();
     const blocks: MatchBlock[] = [];
-    for (const [group, run] of this.#recent.beginFlush()) {
+    for (const [group, run] of this.#flushing) {
       const needed = firstNeeded(group);
       if (needed === undefined) continue;
       const first = run.offsets.findIndex((offset) => offset >= needed);
@@ -73,7 +95,7 @@ export class KnownMatches {
 
   endFlush(blocks: readonly MatchBlock[]): void {
     for (const { group, lastOffset } of blocks) this.#storedUntil.set(group, lastOffset + 1);
-    this.#recent.endFlush();
+    this.#flushing.clear();
   }
 }
 
@@ -88,4 +110,23 @@ function blockOf(group: number, run: MatchRun, start: number, end: number): Matc
     lastOffset: offsets.at(-1)!,
     offsets: packOffsets(offsets),
   };
+}
+
+function slice(run: OwnRun | undefined, from: number, limit: number): MatchRun | undefined {
+  if (run === undefined) return undefined;
+  const { offsets } = run;
+  if (offsets[offsets.length - 1]! < from) return undefined;
+  const start = firstAtLeast(offsets, from);
+  return { from: start === 0 ? run.from : offsets[start - 1]! + 1, offsets: offsets.slice(start, start + limit) };
+}
+
+function firstAtLeast(sorted: readonly number[], value: number): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! < value) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

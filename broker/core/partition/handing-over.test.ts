@@ -74,13 +74,13 @@ test('during a hand-over the leader still settles leases, but does not grant or 
 });
 
 test('after a cancelled hand-over the leader grants again, and a later leader adopts nothing', () => {
-  const leader = new OneQueueLeader();
+  const leader = new OneQueueLeader({ leaseMs: 60_000 });
   const grants = leader.lease(1);
   leader.send({});
   leader.ask({ type: 'handOver' });
-  leader.ask({ type: 'receive', group: 1, max: 1, waitMs: 10_000, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.ask({ type: 'receive', group: 1, max: 1, waitMs: 20_000, leaseMs: undefined, consumer: 'c', user: 'u' });
   assert.is(leader.answer, undefined);
-  leader.tell({ type: 'callOffHandOver' });
+  leader.pass(10_000);
   assert.is(leader.answer?.type, 'received');
   leader.settle(grants, release);
   const [again] = leader.receive(1);
@@ -168,7 +168,7 @@ const deeds: readonly Deed[] = [
   (leader) => leader.settle(leader.leased.slice(-2, -1), nack),
   (leader) => leader.settle(leader.leased.slice(-1), release),
   (leader) => leader.ask({ type: 'handOver' }),
-  (leader) => leader.tell({ type: 'callOffHandOver' }),
+  (leader) => leader.pass(10_000),
   (leader) => leader.failOver(),
   (leader) => leader.reject(leader.leased.slice(-1)),
   (leader) => leader.redrive(),

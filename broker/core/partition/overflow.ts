@@ -2,7 +2,7 @@ import { Entry, Outcome } from '../../../proto/log-messages.ts';
 import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { Candidate } from '../dispatch/match-window.ts';
 import { messageSize } from '../group/group-fold.ts';
-import type { MatchRun } from '../group/recent-matches.ts';
+import type { MatchRun } from '../group/known-matches.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { LimitedGroup } from './limited-groups.ts';
 import type { Amount } from './oldest-first.ts';

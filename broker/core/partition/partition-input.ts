@@ -3,7 +3,7 @@ import type { IEntry, IMessage } from '../../../proto/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { Grant, LeaseHolder, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
-import type { MatchRun } from '../group/recent-matches.ts';
+import type { MatchRun } from '../group/known-matches.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
 
 export interface Producer {
@@ -87,7 +87,6 @@ interface Requests {
 interface Notices {
   /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
   endLeases: LeaseHolder;
-  callOffHandOver: unknown;
   /** The result of a `scan` effect. */
   scanned: { group: number; run: MatchRun | undefined; reader: Reader };
   /** The result of a `rows` effect. */

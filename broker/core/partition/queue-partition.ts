@@ -166,7 +166,6 @@ export class QueuePartition {
     settle: (input) => settle(this.#leader, input),
     endLeases: (input) => endLeases(this.#leader, input),
     handOver: (input) => this.#handOver.begin(input),
-    callOffHandOver: () => this.#cancelHandOver(),
     obey: (input) => applyDefinitions(this.#leader, input),
     seal: (input) => sealQueue(this.#leader, input),
     purgeTopic: (input) => this.#topics.purge(input),
@@ -197,11 +196,6 @@ export class QueuePartition {
 
   #retry(kind: keyof LeaderState['deferred']): void {
     for (const input of this.#leader.deferred[kind].splice(0)) this.#handle(input);
-  }
-
-  #cancelHandOver(): void {
-    this.#handOver.cancel();
-    this.#continue();
   }
 
   #read(input: InputOf<'scanned' | 'rowsRead'>): void {
@@ -362,7 +356,9 @@ export class QueuePartition {
     this.#receiving.endWaits();
     this.#topics.trim();
     for (const part of [this.#filling, this.#seeking]) if (this.#leader.now >= part.next) part.restore();
-    if (this.#leader.now >= this.#handOver.next) this.#cancelHandOver();
+    if (this.#leader.now < this.#handOver.next) return;
+    this.#handOver.cancel();
+    this.#continue();
   }
 
   /**

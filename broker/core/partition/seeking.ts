@@ -102,7 +102,7 @@ export class Seeking {
       this.#answer(id, false);
       return;
     }
-    if (hasMovedMuch(group, group.seek) || this.#leader.dispatchers.get(id)?.held) {
+    if (mustWaitForConsumers(group, group.seek) || this.#leader.dispatchers.get(id)?.held) {
       this.#waiting.add(id);
       if (!this.#leader.dispatchers.get(id)?.held) this.#answer(id, true);
       return;
@@ -252,7 +252,7 @@ export class Seeking {
  * Whether the seek must wait for consumers, because each redelivered message takes memory until it is settled. Only
  * messages that the seek has processed count, since consumers cannot receive the others.
  */
-export function hasMovedMuch({ returned }: DeliveryGroup, { next }: Seek): boolean {
+export function mustWaitForConsumers({ returned }: DeliveryGroup, { next }: Seek): boolean {
   return returned.indexFrom(next) >= limits.returnedMax / 2;
 }
 

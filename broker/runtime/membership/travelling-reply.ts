@@ -1,5 +1,5 @@
+import { encodeEach } from '../../../proto/encode-entries.ts';
 import { Message } from '../../../proto/log-messages.ts';
-import { encodeEach } from '../../../proto/reused-writer.ts';
 import type { Grant } from '../../core/dispatch/group-dispatcher.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 

@@ -1,5 +1,5 @@
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
-import type { MatchRun } from '../../core/group/recent-matches.ts';
+import type { MatchRun } from '../../core/group/known-matches.ts';
 import { storedMatches } from '../store/stored-matches.ts';
 import type { QuerySource } from './query-source.ts';
 

@@ -1,6 +1,6 @@
 import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type { MatchRun } from '../../core/group/known-matches.ts';
 import { unpackOffsets } from '../../core/group/offset-pack.ts';
-import type { MatchRun } from '../../core/group/recent-matches.ts';
 
 /** The size of the first read. It is enough for a queue that has its partition to itself. */
 const firstBlocks = 2;

@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import pino, { type Logger } from 'pino';
+import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
 import { openStorage } from '../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
@@ -53,6 +54,8 @@ export interface NodeSettings {
   readonly rateLimit?: number | undefined;
   /** How many of the busiest queues and subscriptions have metrics of their own; 0: no queue has any. Default 300. */
   readonly queueMetrics?: number | undefined;
+  /** The feature level does not rise above this, so that an upgrade can be undone. */
+  readonly maxFeatureLevel?: number | undefined;
   /** A file with the password for the user `admin`, used only if no admin exists yet. */
   readonly adminPasswordFile?: string | undefined;
   readonly logLevel: string;
@@ -117,7 +120,7 @@ export async function startNode(
     (query) => queueFigures({ runtime, after: afterOn(clock), max }, query),
   );
   const events = new EventLog(settings.node, clock, ({ level, code, text, facts }) =>
-    log[level]({ event: code, ...facts }, text),
+    log[level]({ event: code, ...facts, help: `docs/${eventHelp(code)}` }, text),
   );
   const certificates = new CertificateRenewal(log, (code, facts) => events.note(code, facts));
   const runtime: NodeRuntime = new NodeRuntime({
@@ -128,6 +131,7 @@ export async function startNode(
     ...(await openCoordination(settings, { log, clock, onFailure, about, certificates })),
     storage: usedStorage,
     clock,
+    maxFeatureLevel: settings.maxFeatureLevel,
     maintenance: settings.maintenance ?? maintenanceDefaults,
     birth: () => ({ id: randomUUID(), partitions: initialPartitions(settings), leaseSecret: randomBytes(16) }),
     onFailure,

@@ -12,7 +12,7 @@ import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import { type After, withinTime } from '../runtime/time/within-time.ts';
+import type { After } from '../runtime/time/within-time.ts';
 import { ConnectionGate } from './connection-gate.ts';
 import { IncomingCalls } from './incoming-calls.ts';
 import { decoded } from './malformed.ts';
@@ -98,7 +98,10 @@ export class PeerServer {
     this.#end = undefined;
     this.#gate?.close();
     const { after, settings } = this.#tools;
-    await withinTime(after, settings.partingMs, (done) => this.#server.tryShutdown(done));
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const stopTimer = after(settings.partingMs, resolve);
+    this.#server.tryShutdown(() => resolve());
+    await promise.finally(stopTimer);
     this.#server.forceShutdown();
   }
 

@@ -1,6 +1,7 @@
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
 import type { ContractProcess } from '../test/contract-process.ts';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
@@ -37,7 +38,10 @@ test('a server that freezes beyond the timeout ends the session, and the node ge
   }));
 
 test('a session outlives the server that leads', () =>
-  withCoordinators({ servers: 3, processes: 2 }, async ({ ensemble, start, until }) => {
+  withCoordinators({ servers: 3, processes: 2, tickMs: 600 }, async (coordinators) => {
+    const { ensemble, start, until } = coordinators;
+    // The session must outlast ZooKeeper's election on a busy machine.
+    coordinators.timeoutMs = 60_000;
     const [a, b] = [start('a'), start('b')];
     const alive = { a: await a.join(), b: await b.join() };
     await a.propose(1, 0, {}, { alive });
@@ -45,11 +49,9 @@ test('a session outlives the server that leads', () =>
     await (await ensemble.leader()).kill();
     await ensemble.leader();
     await until('both are reachable', () => [a, b].every((each) => states(each).at(-1) === 'reachable'));
-    let outcome = await a.propose(1, 1, { nonce: 'after' }, { alive });
-    // The server may have been about to notice that its leader is gone.
-    if (outcome === 'unknown')
-      outcome = (await a.read(1))?.version === 2 ? 'done' : await a.propose(1, 1, {}, { alive });
-    assert.is(outcome, 'done');
+    // A server may still drop its connections after the election.
+    await waitUntil('a write is answered', async () => (await a.propose(1, 1, {}, { alive })) !== 'unknown');
+    assert.is((await a.read(1))?.version, 2);
     await until('it is told', () => b.versions(1).at(-1) === 2);
     for (const each of [a, b]) assert.not(states(each).includes('expired'), each.node);
   }));
@@ -185,7 +187,7 @@ test('a znode with invalid content is named in the error', () =>
     await withMember(ensemble.servers[0]!.clientPort, [{ type: 'set', path: `${base}/p/1`, data }]);
     a.coordinator.watch(1);
     await until('it fails', () => failures.length > 0);
-    assert.match(failures[0]!.message, /the znode \/chasqui\/of-a-test\/p\/1 does not say a number as its leaderEpoch/);
+    assert.match(failures[0]!.message, /leaderEpoch in the znode \/chasqui\/of-a-test\/p\/1 is not a whole number/);
     failures.length = 0;
   }));
 

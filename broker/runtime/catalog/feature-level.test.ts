@@ -31,7 +31,7 @@ function leaderAmong(offers: Record<string, number | undefined>) {
 
 test('the level rises once, to the lowest offer, after older nodes are fenced out', async () => {
   const { level, done } = leaderAmong({ n1: 2, n2: 3 });
-  await Promise.all([level.tick(0), level.require(2)]);
+  await Promise.all([level.tick(0), level.ensure(2)]);
   await level.tick(5_000);
   assert.equal(done, ['fence 2', 'append 2', 'feature_level_raised']);
 });
@@ -43,7 +43,7 @@ for (const [offer, obstacle] of [
   test(`while ${obstacle}, the level stays and a refusal says so`, async () => {
     const { level, offers, done } = leaderAmong({ n1: 2, n2: offer });
     await level.tick(0);
-    const refusal = await level.require(2).catch((error) => error);
+    const refusal = await level.ensure(2).catch((error) => error);
     assert.is(refusal?.code, 'upgrade_needed');
     assert.match(refusal.detail, `at level 1: ${obstacle}.`);
     assert.equal(done, []);
@@ -63,7 +63,7 @@ test('the level stays while the fence cannot be written', async () => {
 test('a node whose catalog is behind catches up before it refuses a feature', async () => {
   const { level, node, fold, done } = leaderAmong({ n1: 2, n2: undefined });
   node.sharedCatalog.catchUp = async () => fold.apply(2, { featureLevelRaised: { level: 2 } });
-  await level.require(2);
+  await level.ensure(2);
   assert.equal(done, []);
 });
 

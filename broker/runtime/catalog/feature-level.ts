@@ -37,7 +37,7 @@ export class FeatureLevel {
   }
 
   /** Resolves if the cluster is at `level` or can rise to it now. Otherwise rejects with `upgrade_needed`. */
-  async require(level: number): Promise<void> {
+  async ensure(level: number): Promise<void> {
     if (this.current < level) await this.#node.sharedCatalog.catchUp();
     if (this.current >= level) return;
     const offers = await this.#raising.run();

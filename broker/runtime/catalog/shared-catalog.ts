@@ -39,7 +39,7 @@ export class SharedCatalog {
   async append(entry: IEntry): Promise<number> {
     const { catalog, membership, featureLevel } = this.#runtime;
     const level = levelNeededBy(entry);
-    if (level > featureLevel.current) await featureLevel.require(level);
+    if (level > featureLevel.current) await featureLevel.ensure(level);
     if (catalog.isServing || membership.isAlone) return countOf(await catalog.request({ type: 'append', entry }));
     const offset = await this.#askLeader({ type: 'appendToCatalog', entry });
     await this.#copyReaches(offset + 1, 'outcome_unknown');

@@ -34,12 +34,12 @@ async function withTellingNode(
     const ids = pages[asked++];
     if (asked <= pages.length && ids === undefined) return;
     response.setHeader('content-type', 'application/json');
-    response.end(JSON.stringify({ events: (ids ?? []).map(event), cursor: `${asked}` }));
+    response.end(JSON.stringify({ events: (ids ?? pages.at(-1)!).map(event), cursor: `${asked}` }));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   try {
-    await body(`cluster events --url ${url} --token x --timeout 200ms`, () => asked);
+    await body(`cluster events --url ${url} --token x`, () => asked);
   } finally {
     server.closeAllConnections();
     server.close();

@@ -48,6 +48,7 @@ export const nodeOptions = {
     0,
     limits.queueMetricsMax,
   ),
+  maxFeatureLevel: integer('Do not raise the feature level above this, so that an upgrade can be undone'),
   adminPasswordFile: text('file', 'The password of the user admin, who is made at the first start'),
   logLevel: choice('level', logLevels, 'What the log tells; default info'),
   tlsCert: text(
@@ -113,6 +114,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     ...(given.trustedProxies.length === 0 ? {} : { trustedProxies: trustedProxies(given.trustedProxies) }),
     ...(given.rateLimit === undefined ? {} : { rateLimit: given.rateLimit }),
     ...(given.queueMetrics === undefined ? {} : { queueMetrics: given.queueMetrics }),
+    ...(given.maxFeatureLevel === undefined ? {} : { maxFeatureLevel: given.maxFeatureLevel }),
     ...(given.adminPasswordFile === undefined ? {} : { adminPasswordFile: given.adminPasswordFile }),
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,

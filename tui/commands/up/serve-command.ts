@@ -19,6 +19,7 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
     ...{ 'tls-cert': tls?.cert, 'tls-key': tls?.key, 'tls-ca': tls?.ca, 'local-admin': localAdmin },
     ...{
       'rate-limit': rateLimit,
+      'max-feature-level': settings.maxFeatureLevel,
       'queue-metrics': queueMetrics,
       'trusted-proxies': trustedProxies,
       'admin-password-file': adminPasswordFile,

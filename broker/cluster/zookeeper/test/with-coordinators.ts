@@ -24,6 +24,8 @@ export class Coordinators {
   readonly #links: readonly UnreliableLink[];
   /** Root znode of this cluster. */
   readonly path: string;
+  /** Session timeout of the coordinators that are connected from now on. */
+  timeoutMs = timeoutMs;
   #taken = 0;
 
   constructor(ensemble: ZooKeeperEnsemble, path: string, links: readonly UnreliableLink[]) {
@@ -45,7 +47,7 @@ export class Coordinators {
       path: this.path,
       node,
       secret: secretOfNode,
-      sessionTimeoutMs: timeoutMs,
+      sessionTimeoutMs: this.timeoutMs,
       onFailure: (error) => this.failures.push(error),
     });
     this.#connected.push({ coordinator, links });
@@ -84,16 +86,20 @@ export class Coordinators {
 
 interface CoordinatorsOptions {
   readonly servers?: number;
+  /** ZooKeeper's unit of time. A session lasts at most 100 of them. */
+  readonly tickMs?: number;
   /** Limit of coordinators that the test may connect. */
   readonly processes?: number;
 }
 
 /** Runs `body` with a new ensemble, of one server by default. */
 export function withCoordinators(
-  { servers = 1, processes = 4 }: CoordinatorsOptions,
+  { servers = 1, processes = 4, tickMs = 100 }: CoordinatorsOptions,
   body: (coordinators: Coordinators) => Promise<void>,
 ): Promise<void> {
-  return withZooKeeper({ servers }, (ensemble) => withCoordinatorsOf(ensemble, '/chasqui/of-a-test', processes, body));
+  return withZooKeeper({ servers, tickMs }, (ensemble) =>
+    withCoordinatorsOf(ensemble, '/chasqui/of-a-test', processes, body),
+  );
 }
 
 export async function withCoordinatorsOf(

@@ -55,7 +55,7 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/cluster/zookeeper/'],
-    ours: ['broker/core/', 'broker/cluster/coordinator.ts'],
+    ours: ['broker/core/', 'broker/cluster/coordinator.ts', 'proto/feature-level.ts'],
     packages: ['node-zookeeper-client', 'type:pino'],
     node: true,
   },

@@ -31,7 +31,7 @@ export const accessTable = {
   manageTokens: { title: 'make, list and delete your own tokens', who: 'everyone' },
   changePassword: { title: 'change your own password', who: 'everyone' },
   manageGrants: { title: 'see, give and take all other rights', who: 'admin' },
-  manageUsers: { title: 'list and change users', who: 'admin' },
+  manageUsers: { title: 'list and change users, hand over what they own', who: 'admin' },
   manageNodes: { title: 'read the events of the cluster, drain nodes, move leaders', who: 'admin' },
 } as const satisfies Record<string, AccessRule>;
 

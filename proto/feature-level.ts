@@ -13,6 +13,7 @@ export const firstFeatureLevel = 1;
 
 /** The feature level that the cluster needs before this entry may be appended to the catalog. */
 export function levelNeededBy(entry: IEntry): number {
+  if (entry.ownerChanged) return 2;
   if (entry.groupDefined?.options) return levelOfOptions(groupOptions, entry.groupDefined.options);
   if (entry.topicDefined?.options) return levelOfOptions(topicOptions, entry.topicDefined.options);
   return firstFeatureLevel;

@@ -118,7 +118,7 @@ export class Accounts {
     const { catalog } = this.#deps.env;
     await catalog.catchUp();
     const user = catalog.fold.users.find(name);
-    if (user === undefined) throw new BrokerError('user_not_found');
+    if (user === undefined) throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
     return user;
   }
 

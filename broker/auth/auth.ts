@@ -1,3 +1,4 @@
+import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { UserChange } from './accounts.ts';
 import type { Grants } from './grants.ts';
@@ -58,6 +59,8 @@ export interface Auth {
    * resetting the password ends that user's sessions and tokens.
    */
   alterUser(by: Actor, username: string, change: UserChange): Promise<AlteredUser>;
+  /** Gives a user's queues, topics and subscriptions to another user. Only admins may call it. */
+  handOver(by: Actor, username: string, handover: Handover): Promise<HandoverCounts>;
   /** Calls `listener` once when the session ends, or soon if it has ended. Returns a function that unsubscribes. */
   onSessionEnd(sessionId: string, listener: () => void): () => void;
 }

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
-import { may, mustBeAllowed } from '../core/catalog/may.ts';
+import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { Clock } from '../runtime/time/clock.ts';
@@ -18,6 +19,9 @@ import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { ensureSigningKey } from './signing-keys.ts';
 import { type Allowance, Throttle } from './throttle.ts';
+
+/** A handover appends this many entries at a time, so that other writers do not wait for all of them. */
+const handoverBatchSize = 200;
 
 export interface AuthOptions {
   readonly catalog: CatalogWriter;
@@ -230,6 +234,27 @@ class CatalogAuth implements NodeAuth {
     });
     this.catalogChanged();
     return { ...viewOf(altered), endedTokens: tokens - this.#tokensOf(name) };
+  }
+
+  async handOver(by: Actor, username: string, { to, pattern = '*' }: Handover): Promise<HandoverCounts> {
+    mustBeAllowed(by, 'manageUsers');
+    const { catalog } = this.#env;
+    const [from, successor] = [await this.#accounts.find(username), await this.#accounts.find(to)];
+    if (successor.disabled) {
+      throw new BrokerError('forbidden', {
+        detail: `${successor.name} is disabled: choose an enabled user as the new owner.`,
+      });
+    }
+    const owned = [...catalog.fold.definitions()].filter(
+      ({ owner, name }) => owner === from.name && isNamedBy(pattern, name),
+    );
+    const counts = { queues: 0, topics: 0, subscriptions: 0 };
+    for (const { kind } of owned) counts[`${kind}s`] += 1;
+    while (owned.length > 0) {
+      const batch = owned.splice(0, handoverBatchSize);
+      await Promise.all(batch.map(({ id }) => catalog.append({ ownerChanged: { id, owner: successor.name } })));
+    }
+    return counts;
   }
 
   onSessionEnd(sessionId: string, listener: () => void): () => void {

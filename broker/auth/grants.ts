@@ -2,7 +2,7 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { mayShare } from '../core/catalog/allowed.ts';
 import { type GrantRecord, grantName } from '../core/catalog/catalog-record.ts';
-import { type Grant, isNamedBy, mustBeAllowed, type Right } from '../core/catalog/may.ts';
+import { type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
 import type { Actor, ListNames, Page } from '../router/router.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
@@ -28,8 +28,10 @@ export class Grants {
   /** Users see their own grants, owners see the grants for their names, and admins see all grants. */
   list(by: Actor, username: string | undefined, { name, ...query }: ListGrants): Page<GrantView> {
     const { fold } = this.#env.catalog;
-    if (username !== by.user) this.#mustBeAllowed(by, name);
-    const prefix = username === undefined ? '' : grantName(fold.users.find(username)?.name ?? username, '');
+    const user = username && (fold.users.find(username)?.name ?? username);
+    // The first owner of a name keeps seeing its grants when somebody else creates a namesake.
+    if (user !== by.user) this.#mustBeAllowed(by, name, Math.min(...fold.named(name ?? '').map(({ id }) => id)));
+    const prefix = user === undefined ? '' : grantName(user, '');
     const isWanted = ({ pattern }: GrantRecord) => name === undefined || isNamedBy(pattern, name);
     const { items, cursor } = pageOfNames<GrantRecord>(fold.grants, { ...query, prefix }, isWanted);
     return { items: items.map(viewOf), cursor };
@@ -59,14 +61,20 @@ export class Grants {
   async remove(by: Actor, username: string, pattern: string): Promise<void> {
     const { catalog } = this.#env;
     await catalog.catchUp();
-    this.#mustBeAllowed(by, pattern);
     const user = catalog.fold.users.find(username)?.name ?? username;
+    // A namesake that is newer than the grant does not stop the owner from revoking it.
+    this.#mustBeAllowed(by, pattern, catalog.fold.grants.get(grantName(user, pattern))?.id);
     await catalog.append({ grantDefined: { user, grant: { pattern, rights: [] } } });
   }
 
-  /** Owners deal with the rights to exactly the name of what they own; an admin with all rights. */
-  #mustBeAllowed(by: Actor, name: string | undefined): void {
-    if (name === undefined || !mayShare(this.#env.catalog.fold, by, name)) mustBeAllowed(by, 'manageGrants');
+  /** Allows admins, and the owner of everything with this name, now or at the catalog offset `upTo`. */
+  #mustBeAllowed(by: Actor, name = '', upTo?: number): void {
+    const { fold } = this.#env.catalog;
+    if (may(by, 'manageGrants') || mayShare(fold, by, name) || mayShare(fold, by, name, upTo)) return;
+    if (name === '' || by.scope !== undefined) throw refusalOf(by, 'manageGrants');
+    const detail =
+      'Ask an admin. You manage grants only for an exact name whose queue, topic and subscription are all yours.';
+    throw new BrokerError('forbidden', { detail });
   }
 }
 

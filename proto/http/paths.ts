@@ -4,6 +4,7 @@ const segment = encodeURIComponent;
 export const userPaths = {
   users: '/v1/users',
   user: (username: string) => `/v1/users/${segment(username)}`,
+  handover: (username: string) => `/v1/users/${segment(username)}/handover`,
   sessions: '/v1/sessions',
   refresh: '/v1/sessions/refresh',
   me: '/v1/me',

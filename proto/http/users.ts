@@ -69,3 +69,20 @@ export const UserPatch = exact(
   { $id: 'UserPatch', description: 'Only the given fields change' },
 );
 export type UserPatch = Static<typeof UserPatch>;
+
+export const Handover = Type.Object(
+  {
+    to: { ...Username, description: 'The new owner' },
+    pattern: Type.Optional(
+      Type.String({ pattern: limits.grantPattern, description: 'A name, or a prefix and `*`. Default: all' }),
+    ),
+  },
+  { additionalProperties: false, examples: [{ to: 'bob', pattern: 'bills*' }] },
+);
+export type Handover = Static<typeof Handover>;
+
+export const HandoverCounts = Type.Object(
+  { queues: Type.Integer(), topics: Type.Integer(), subscriptions: Type.Integer() },
+  { additionalProperties: false, examples: [{ queues: 2, topics: 0, subscriptions: 1 }] },
+);
+export type HandoverCounts = Static<typeof HandoverCounts>;

@@ -2,6 +2,8 @@ import { userPaths } from '../../proto/http/paths.ts';
 import type {
   AlteredUser,
   Credentials,
+  Handover,
+  HandoverCounts,
   ListUsersQuery,
   PasswordChange,
   Tokens,
@@ -46,6 +48,12 @@ export class Users {
   /** Returns one page of users. For admins. */
   list(query: ListUsersQuery = {}, options: CallOptions = {}): Promise<UserPage> {
     return this.#calls.ask({ ...options, method: 'GET', path: userPaths.users, query, repeatable: true });
+  }
+
+  /** Gives a user's queues, topics and subscriptions to another user. For admins. */
+  handOver(username: string, handover: Handover, options: CallOptions = {}): Promise<HandoverCounts> {
+    const path = userPaths.handover(username);
+    return this.#calls.ask({ ...options, method: 'POST', path, body: encodeJson(handover), repeatable: false });
   }
 
   /** Changes a user; for admins. A new password ends the user's sessions and tokens. @throws ChasquiError `user_not_found`, `weak_password`, `forbidden` */

@@ -84,6 +84,7 @@ const registry: Readonly<Record<string, Load>> = {
   'user ls': async () => (await import('./user/user-commands.ts')).ls,
   'user disable': async () => (await import('./user/user-commands.ts')).disable,
   'user enable': async () => (await import('./user/user-commands.ts')).enable,
+  'user handover': async () => (await import('./user/user-commands.ts')).handover,
   'user promote': async () => (await import('./user/user-commands.ts')).promote,
   'user demote': async () => (await import('./user/user-commands.ts')).demote,
   'user passwd': async () => (await import('./user/user-commands.ts')).passwd,

@@ -8,7 +8,7 @@ import { type Action, type Actor, may, mustBeAllowed, refusalOf, type Thing } fr
 type Catalog = Pick<CatalogFold, 'topics' | 'user' | 'grants'>;
 type AnyRecord = GroupRecord | TopicRecord;
 
-/** The record, if the actor may do this to it. @throws BrokerError `forbidden` */
+/** Returns the record if the actor may do this action to it. @throws BrokerError `forbidden` */
 export function allowed<R extends AnyRecord>(catalog: Catalog, actor: Actor, action: Action, record: R): R {
   const known = withTopicPrivacy(catalog, record);
   if (!may(actor, action, known as Thing)) throw refusalOf(actor, action);
@@ -26,7 +26,10 @@ function isAllowed(catalog: Catalog, actor: Actor, action: Action, record: AnyRe
   return may(actor, action, withTopicPrivacy(catalog, record) as Thing);
 }
 
-/** The record as it counts: a subscription to a private topic is private, even if an older definition says otherwise. */
+/**
+ * Returns the record with its effective privacy: a subscription to a private topic is private, whatever its options
+ * say.
+ */
 export function withTopicPrivacy<R extends AnyRecord>(catalog: Catalog, record: R): R {
   if (record.kind !== 'subscription' || record.options.private) return record;
   if (privateTopicOf(catalog, record.filter) === undefined) return record;
@@ -39,7 +42,7 @@ export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord
   return topic?.options.private ? topic : undefined;
 }
 
-/** Messages of a private topic are read from a subscription only while its owner, or the actor, may read the topic. */
+/** Refuses to read a subscription to a private topic unless its owner or the actor may read that topic. */
 function mustStillReadTopic(catalog: Catalog, actor: Actor, { filter, owner }: GroupRecord): void {
   const topic = privateTopicOf(catalog, filter);
   if (topic === undefined || may(actor, 'browse', topic)) return;
@@ -49,17 +52,20 @@ function mustStillReadTopic(catalog: Catalog, actor: Actor, { filter, owner }: G
 }
 
 /**
- * Whether the actor may see, give and take rights to exactly this name. Such a right holds for a queue, a topic and a
- * subscription alike, so all that have the name must be the actor's, and a private topic that the subscription reads.
+ * Whether the actor may manage the grants for exactly this name. A grant covers the queue, the topic and the
+ * subscription of that name, so the actor must own all of them, and any private topic that the subscription reads.
+ * Records created after the catalog offset `upTo` are ignored.
  */
-export function mayShare(catalog: CatalogFold, actor: Actor, name: string): boolean {
-  const subscription = catalog.subscriptions.get(name);
-  const topic = subscription && privateTopicOf(catalog, subscription.filter);
-  const things = [...catalog.named(name), topic].filter((thing) => thing !== undefined);
+export function mayShare(catalog: CatalogFold, actor: Actor, name: string, upTo = Number.POSITIVE_INFINITY): boolean {
+  const records = catalog.named(name).filter(({ id }) => id <= upTo);
+  const topics = records.map((record) =>
+    record.kind === 'subscription' ? privateTopicOf(catalog, record.filter) : undefined,
+  );
+  const things = [...records, ...topics].filter((thing) => thing !== undefined);
   return things.length > 0 && things.every((thing) => isAllowed(catalog, actor, 'share', thing));
 }
 
-/** Throws when the actor is a token that may not read every open topic: for a filter that begins with a wildcard. */
+/** Checks a filter that begins with a wildcard. Refuses a token that may not read every public topic. */
 export function mayReadAll(actor: Actor): void {
   if (may(actor, 'browse', { name: '*', owner: '', options: { private: false } })) return;
   throw new BrokerError('forbidden', { detail: 'This token reads only what its pattern names.' });

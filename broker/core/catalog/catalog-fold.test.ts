@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { levelNeededBy } from '../../../proto/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { defaultGroupOptions } from '../group/group-options.ts';
 import { CatalogFold } from './catalog-fold.ts';
@@ -404,6 +405,19 @@ test('a feature level of a later release stops the fold, in the log and in a che
   assert.throws(() => foldOf(raised(99)), advice);
   assert.throws(() => new CatalogFold().restore(new Uint8Array(), [part]), advice);
   assert.not(CatalogFold.takes(raised(99)));
+});
+
+test('a new owner needs feature level 2, and survives an update that was written before the change', () => {
+  const fold = new CatalogFold();
+  const changed = { ownerChanged: { id: 1, owner: 'bob' } };
+  assert.is(levelNeededBy(changed), 2);
+  fold.apply(1, { groupDefined: { name: 'bills', owner: 'ada' } });
+  fold.apply(2, changed);
+  fold.apply(3, { groupDefined: { id: 1, name: 'bills', owner: 'ada' } });
+  assert.is(fold.queues.get('bills')?.owner, 'bob');
+  fold.apply(4, { groupRemoved: { id: 1 } });
+  fold.apply(5, changed);
+  assert.is(fold.queues.size, 0);
 });
 
 test.run();

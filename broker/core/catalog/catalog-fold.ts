@@ -9,13 +9,11 @@ import {
   decodeRecord,
   encodeRecord,
   type FeatureLevelRecord,
-  type GrantRecord,
   type GroupRecord,
   grantOf,
   groupOf,
   partOf,
   type QueueRecord,
-  type SessionRecord,
   type SigningKeyRecord,
   type SubscriptionRecord,
   sessionOf,
@@ -25,57 +23,66 @@ import {
   type UserRecord,
   userOf,
 } from './catalog-record.ts';
-import { GrantRecords } from './grant-records.ts';
-import { NamedRecords } from './named-records.ts';
+import { GrantRecords, IndexedRecords, NamedRecords, SessionRecords, UserRecords } from './named-records.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
-import { SessionRecords } from './session-records.ts';
-import { UserRecords } from './user-records.ts';
 
-/** Remembered changes of definitions. */
+/** Number of recent definition changes that the fold remembers. */
 const recentChangesMax = 8_192;
 
 export interface ClusterRecord {
   readonly id: string;
-  /** Data partitions. */
+  /** Number of data partitions. */
   readonly partitions: number;
-  /** 16 bytes: authenticates lease tokens. */
+  /** The 16-byte key that authenticates lease tokens. */
   readonly leaseSecret: Uint8Array;
 }
 
 /**
- * What the catalog's log says: users, sessions, signing keys, queues and the cluster's birth.
+ * The state of the catalog: queues, topics, subscriptions, users, sessions, grants, signing keys and the cluster's
+ * identity.
  *
- * Writers check before they append. Where two of them raced, the log's order decides and the later entry is void: a
- * creation whose name is taken, a subscription of a topic that is gone, the removal of a topic that has subscriptions, a
- * change of what is gone, was created anew, or is not defined any more as its writer knew it (`if_defined_at`), a refresh of
- * a session that ended or was refreshed meanwhile. A writer sees that its creation stands by the id: it is the offset of its
- * entry. An alteration carries the whole new options or state; name, owner and time of creation stay as they were created.
+ * Writers check before they append, so two writers can race. The order of the log decides, and the fold ignores the
+ * loser. It ignores a creation whose name is taken, a subscription to a deleted topic, and the removal of a topic with
+ * subscriptions. It also ignores changes to a record that was deleted, recreated or redefined (`if_defined_at`), and
+ * the refresh of a session that has ended or was refreshed already.
+ *
+ * A record's id is the offset of its creation, which tells a writer whether it won. An update carries all options. It
+ * never changes the name, the owner or the creation time.
  */
 export class CatalogFold implements Fold {
   readonly queues = new NamedRecords<QueueRecord>();
   readonly topics = new NamedRecords<TopicRecord>();
-  readonly subscriptions = new NamedRecords<SubscriptionRecord>();
+  /** Subscriptions by name, and by the topic that their filter names. */
+  readonly subscriptions = new IndexedRecords<SubscriptionRecord>(
+    ({ filter }) => topicOfFilter(filter.split('/')) ?? '#',
+  );
   readonly users = new UserRecords();
   readonly sessions = new SessionRecords();
   readonly grants = new GrantRecords();
-  /** Those whose filter begins with the topic's name. */
-  readonly #subscriptionsByTopic = new Map<string, Set<SubscriptionRecord>>();
-  /** By part, which is by order of creation. */
+  readonly #byKind = {
+    queue: this.queues,
+    topic: this.topics,
+    subscription: this.subscriptions,
+    user: this.users,
+    session: this.sessions,
+    grant: this.grants,
+  };
+  /** All records by checkpoint part number, in order of creation. */
   readonly #records = new Map<number, CatalogRecord>();
   readonly #signingKeys = new Map<string, SigningKeyRecord>();
   readonly #dirty = new Set<number>();
   readonly #recent: RecentChanges;
-  /** Another object after each entry that may take a right away. No part of the state. */
+  /** A marker that is replaced after each entry that may revoke a right. It is not part of the stored state. */
   rightsMark: object = {};
   #cluster: ClusterRecord | undefined;
   #featureLevel: FeatureLevelRecord | undefined;
 
-  /** `recentMax`: changes of definitions that are remembered; a test has fewer. */
+  /** `recentMax` is the number of definition changes to remember. Tests lower it. */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
     this.#recent = new RecentChanges(recentMax);
   }
 
-  /** `undefined` before the cluster is born. */
+  /** The cluster's identity, or undefined before the cluster is created. */
   get cluster(): ClusterRecord | undefined {
     return this.#cluster;
   }
@@ -84,7 +91,7 @@ export class CatalogFold implements Fold {
     return this.#featureLevel?.level ?? firstFeatureLevel;
   }
 
-  /** A queue or a subscription. */
+  /** Finds a queue or a subscription. */
   groupById(id: number): GroupRecord | undefined {
     const record = this.#records.get(id);
     return record?.kind === 'queue' || record?.kind === 'subscription' ? record : undefined;
@@ -100,7 +107,7 @@ export class CatalogFold implements Fold {
     return record?.kind === 'topic' ? record : undefined;
   }
 
-  /** The queue, the topic and the subscription of this name, as far as they exist. */
+  /** Lists the queue, the topic and the subscription of this name, if they exist. */
   named(name: string): (GroupRecord | TopicRecord)[] {
     const all = [this.queues.get(name), this.topics.get(name), this.subscriptions.get(name)];
     return all.filter((record) => record !== undefined);
@@ -113,7 +120,9 @@ export class CatalogFold implements Fold {
     yield* this.subscriptions.values();
   }
 
-  /** Of definitions, after the entry at `offset`, the oldest first; undefined when that is too long ago. */
+  /**
+   * Lists the definition changes after `offset`, oldest first. Undefined if the fold no longer remembers all of them.
+   */
   changesSince(offset: number): readonly RecentChange[] | undefined {
     return this.#recent.since(offset);
   }
@@ -122,32 +131,33 @@ export class CatalogFold implements Fold {
     return this.users.get(name);
   }
 
-  /** Oldest first. */
+  /** Lists the signing keys, oldest first. */
   signingKeys(): readonly SigningKeyRecord[] {
     return [...this.#signingKeys.values()];
   }
 
-  /** A subscription that is about this topic alone. */
+  /** Finds a subscription whose filter names this topic. */
   subscriptionOf(topic: string): SubscriptionRecord | undefined {
-    return this.#subscriptionsByTopic.get(topic)?.values().next().value;
+    return this.subscriptions.withKey(topic)[0];
   }
 
-  /** Whether `apply` takes it; another node may be of a newer version, and of what it sends nothing is left that is known here. */
+  /** Whether `apply` understands this entry. An entry of a newer release may decode to no known field. */
   static takes(entry: IEntry): boolean {
     if (entry.featureLevelRaised) return (entry.featureLevelRaised.level ?? 0) <= supportedFeatureLevel;
     return kinds.some((kind) => entry[kind] != null);
   }
 
   apply(offset: number, entry: IEntry): void {
-    this.#recent.passing(offset);
+    this.#recent.noteOffset(offset);
     if (mayTakeRights(entry)) this.rightsMark = {};
     if (entry.groupDefined) this.#applyGroup(offset, entry.groupDefined);
     else if (entry.groupRemoved) this.#removeGroup(offset, entry.groupRemoved);
     else if (entry.topicDefined) this.#applyTopic(offset, entry.topicDefined);
     else if (entry.topicRemoved) this.#removeTopic(offset, entry.topicRemoved);
+    else if (entry.ownerChanged) this.#changeOwner(offset, entry.ownerChanged);
     else if (entry.userDefined) this.#applyUser(offset, entry.userDefined);
     else if (entry.sessionDefined) this.#applySession(offset, entry.sessionDefined);
-    else if (entry.sessionRemoved) this.#remove(this.sessions.get(entry.sessionRemoved.id ?? ''));
+    else if (entry.sessionRemoved) this.#remove(this.sessions.get(entry.sessionRemoved.id!));
     else if (entry.grantDefined) this.#applyGrant(offset, entry.grantDefined);
     else if (entry.signingKeyDefined) this.#applySigningKey(offset, entry.signingKeyDefined);
     else if (entry.clusterDefined) this.#applyCluster(entry.clusterDefined);
@@ -191,11 +201,11 @@ export class CatalogFold implements Fold {
 
   #applyGroup(offset: number, definition: NonNullable<IEntry['groupDefined']>): void {
     const group = groupOf(definition, definition.id || offset, offset);
-    const standing = (group.kind === 'queue' ? this.queues : this.subscriptions).get(group.name);
-    if (standing === undefined && group.id === offset) {
+    const existing = (group.kind === 'queue' ? this.queues : this.subscriptions).get(group.name);
+    if (existing === undefined && group.id === offset) {
       if (this.#hasItsTopic(group)) this.#define(group);
-    } else if (standing?.id === group.id && isAsExpected(standing, definition)) {
-      const { owner, createdAt, filter, start } = standing;
+    } else if (existing?.id === group.id && isAsExpected(existing, definition)) {
+      const { owner, createdAt, filter, start } = existing;
       this.#define({ ...group, owner, createdAt, filter, start });
     }
   }
@@ -222,40 +232,45 @@ export class CatalogFold implements Fold {
 
   #applyTopic(offset: number, definition: NonNullable<IEntry['topicDefined']>): void {
     const topic = topicOf(definition, definition.id || offset, offset);
-    const standing = this.topics.get(topic.name);
-    if (standing === undefined && topic.id === offset) this.#define(topic);
-    else if (standing?.id === topic.id) {
-      const { owner, createdAt, partitions } = standing;
+    const existing = this.topics.get(topic.name);
+    if (existing === undefined && topic.id === offset) this.#define(topic);
+    else if (existing?.id === topic.id) {
+      const { owner, createdAt, partitions } = existing;
       this.#define({ ...topic, owner, createdAt, partitions });
     }
   }
 
+  #changeOwner(offset: number, { id, owner }: NonNullable<IEntry['ownerChanged']>): void {
+    const record = this.groupById(id ?? 0) ?? this.topicById(id ?? 0);
+    if (record !== undefined && owner) this.#define({ ...record, owner, catalogOffset: offset });
+  }
+
   #applyUser(offset: number, definition: NonNullable<IEntry['userDefined']>): void {
-    const standing = this.users.get(definition.name ?? '');
+    const existing = this.users.get(definition.name ?? '');
     const id = definition.id || offset;
     if (id === offset) {
-      if (standing === undefined) this.#put(userOf(definition, id));
-    } else if (standing?.id === id) {
-      this.#put({ ...userOf(definition, id), createdAt: standing.createdAt });
+      if (existing === undefined) this.#put(userOf(definition, id));
+    } else if (existing?.id === id) {
+      this.#put({ ...userOf(definition, id), createdAt: existing.createdAt });
     }
   }
 
   #applySession(offset: number, definition: NonNullable<IEntry['sessionDefined']>): void {
-    const standing = this.sessions.get(definition.id ?? '');
-    const session = sessionOf(definition, standing?.offset ?? offset);
+    const existing = this.sessions.get(definition.id ?? '');
+    const session = sessionOf(definition, existing?.offset ?? offset);
     const opens = session.previousHash.length === 0;
-    const counts = opens
-      ? standing === undefined && this.users.get(session.user) !== undefined
-      : standing?.user === session.user && equalBytes(standing.refreshHash, session.previousHash);
-    if (counts) this.#put(session);
+    const isValid = opens
+      ? existing === undefined && this.users.get(session.user) !== undefined
+      : existing?.user === session.user && equalBytes(existing.refreshHash, session.previousHash);
+    if (isValid) this.#put(session);
   }
 
   #applyGrant(offset: number, definition: NonNullable<IEntry['grantDefined']>): void {
     const { name } = grantOf(definition, offset);
-    const standing = this.grants.get(name);
-    const grant = grantOf(definition, standing?.id ?? offset);
+    const existing = this.grants.get(name);
+    const grant = grantOf(definition, existing?.id ?? offset);
     if (grant.rights.length > 0) this.#put(grant);
-    else this.#remove(standing);
+    else this.#remove(existing);
   }
 
   #applySigningKey(offset: number, definition: NonNullable<IEntry['signingKeyDefined']>): void {
@@ -287,67 +302,22 @@ export class CatalogFold implements Fold {
 
   #index(record: CatalogRecord): void {
     this.#records.set(partOf(record), record);
-    switch (record.kind) {
-      case 'queue':
-        this.queues.set(record as QueueRecord);
-        break;
-      case 'subscription':
-        this.#indexSubscription(record as SubscriptionRecord);
-        break;
-      case 'topic':
-        this.topics.set(record);
-        break;
-      case 'user':
-        this.users.set(record);
-        break;
-      case 'session':
-        this.sessions.set(record);
-        break;
-      case 'grant':
-        this.grants.set(record);
-        break;
-      case 'feature-level':
-        assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
-        this.#featureLevel = record;
-        break;
-      case 'signing-key':
-        this.#signingKeys.set(record.id, record);
-    }
+    if (record.kind === 'feature-level') {
+      assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
+      this.#featureLevel = record;
+    } else if (record.kind === 'signing-key') this.#signingKeys.set(record.id, record);
+    else this.#byKind[record.kind].set(record as never);
   }
 
-  #indexSubscription(record: SubscriptionRecord): void {
-    const before = this.subscriptions.get(record.name);
-    this.subscriptions.set(record);
-    const topic = topicOfFilter(record.filter.split('/'));
-    if (topic === undefined) return;
-    const subscriptions = this.#subscriptionsByTopic.get(topic) ?? new Set();
-    if (before) subscriptions.delete(before);
-    this.#subscriptionsByTopic.set(topic, subscriptions.add(record));
-  }
-
-  #removeSubscription(record: SubscriptionRecord): void {
-    this.subscriptions.delete(record);
-    const topic = topicOfFilter(record.filter.split('/')) ?? '';
-    const subscriptions = this.#subscriptionsByTopic.get(topic);
-    subscriptions?.delete(record);
-    if (subscriptions?.size === 0) this.#subscriptionsByTopic.delete(topic);
-  }
-
-  #remove(record: GroupRecord | TopicRecord | SessionRecord | GrantRecord | undefined): void {
+  #remove(record: Exclude<CatalogRecord, FeatureLevelRecord | SigningKeyRecord> | undefined): void {
     if (record === undefined) return;
     this.#dirty.add(partOf(record));
     this.#records.delete(partOf(record));
-    if (record.kind === 'queue') this.queues.delete(record as QueueRecord);
-    else if (record.kind === 'subscription') this.#removeSubscription(record as SubscriptionRecord);
-    else if (record.kind === 'topic') this.topics.delete(record);
-    else if (record.kind === 'grant') this.grants.delete(record);
-    else this.sessions.delete(record as SessionRecord);
+    this.#byKind[record.kind].delete(record as never);
   }
 
   #clear(): void {
-    const named = [this.queues, this.topics, this.subscriptions, this.users, this.grants, this.#subscriptionsByTopic];
-    const indexes = [this.#records, this.sessions, this.#signingKeys];
-    for (const index of [...named, ...indexes]) index.clear();
+    for (const index of [...Object.values(this.#byKind), this.#records, this.#signingKeys]) index.clear();
     this.#dirty.clear();
     this.#recent.forget();
     this.rightsMark = {};
@@ -356,21 +326,22 @@ export class CatalogFold implements Fold {
   }
 }
 
-function mayTakeRights({ userDefined, sessionRemoved, grantDefined, groupDefined }: IEntry): boolean {
-  return Boolean(userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id);
+function mayTakeRights({ userDefined, sessionRemoved, grantDefined, groupDefined, ownerChanged }: IEntry): boolean {
+  return Boolean(userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged);
 }
 
-/** What was decided about a group as it was defined then is void when it is defined otherwise by now. */
+/** Whether a conditional entry still applies: the group must not have changed since its writer read it. */
 function isAsExpected({ catalogOffset }: GroupRecord, { ifDefinedAt }: { ifDefinedAt?: number | null }): boolean {
   return !ifDefinedAt || ifDefinedAt === catalogOffset;
 }
 
-/** Of entries that change the catalog: an entry of another kind that was committed would stop every node, for ever. */
+/** The entry kinds that writers may append. A committed entry of an unknown kind would stop every node permanently. */
 const kinds = [
   'groupDefined',
   'groupRemoved',
   'topicDefined',
   'topicRemoved',
+  'ownerChanged',
   'userDefined',
   'sessionDefined',
   'sessionRemoved',

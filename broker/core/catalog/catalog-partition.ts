@@ -4,7 +4,7 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { ClockSet, PartitionEffect } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';
 import { CatalogFold } from './catalog-fold.ts';
-import { completeEntry } from './complete-entry.ts';
+import { completeEntry, type EntryRefusal } from './complete-entry.ts';
 
 export type CatalogInput =
   | { readonly type: 'append'; readonly id: number; readonly entry: IEntry }
@@ -15,7 +15,7 @@ export type CatalogInput =
   | ClockSet
   | { readonly type: 'tick' };
 
-/** The leader of the catalog: orders what writers hand in. A reply says at which offset the entry was committed and folded. */
+/** The state machine of the catalog's leader. It appends entries in order and replies with each committed offset. */
 export class CatalogPartition {
   readonly log: PartitionLog<CatalogFold>;
   /** This leader's own epoch. At step-down the log already has a higher one. */
@@ -48,22 +48,13 @@ export class CatalogPartition {
     return this.#takeEffects();
   }
 
-  /** Another one leads from now on: what was appended may still commit. */
+  /** Gives up leadership. Entries that are already appended may still commit. */
   stepDown(): PartitionEffect[] {
     return this.#pending.stepDown(this.#leaderEpoch);
   }
 
   #append(id: number, entry: IEntry, now: number): void {
-    if (!this.#hasEnoughReplicas) {
-      this.#effects.push({ type: 'reply', id, value: { type: 'refused', refused: 'not_enough_replicas' } });
-      return;
-    }
-    if (!CatalogFold.takes(entry)) {
-      const detail = 'The node that leads the catalog is of an older version.';
-      this.#effects.push({ type: 'reply', id, value: { type: 'refused', refused: 'catalog_unavailable', detail } });
-      return;
-    }
-    const more = completeEntry(this.log, entry);
+    const more = this.#refusalOf(entry) ?? completeEntry(this.log, entry);
     if ('refused' in more) {
       this.#effects.push({ type: 'reply', id, value: { type: 'refused', ...more } });
       return;
@@ -75,6 +66,12 @@ export class CatalogPartition {
       committed: () => ({ type: 'done', count: offset }),
       refused: (refused) => ({ type: 'refused', refused }),
     });
+  }
+
+  #refusalOf(entry: IEntry): EntryRefusal | undefined {
+    if (!this.#hasEnoughReplicas) return { refused: 'not_enough_replicas' };
+    if (CatalogFold.takes(entry)) return undefined;
+    return { refused: 'catalog_unavailable', detail: 'The node that leads the catalog is of an older version.' };
   }
 
   #advance(end: number): void {

@@ -4,7 +4,7 @@ import { assert } from '../assert.ts';
 import { decodeGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { type Grant, isRight } from './may.ts';
 
-/** What the catalog knows. Every record has the catalog offset of its creation as its identity. */
+/** The definition of a queue or subscription. Its id is the catalog offset of its creation. */
 export interface GroupRecord {
   readonly kind: 'queue' | 'subscription';
   readonly id: number;
@@ -12,20 +12,20 @@ export interface GroupRecord {
   readonly owner: string;
   readonly options: GroupOptions;
   readonly createdAt: number;
-  /** The entry that created or altered it last: what a partition has applied up to there, it need not copy again. */
+  /** Offset of the entry that last changed the record. A partition that has this version need not copy it again. */
   readonly catalogOffset: number;
-  /** Of a subscription, canonical; empty for a queue. */
+  /** A subscription's filter in canonical form. Empty for a queue. */
   readonly filter: string;
-  /** Of a subscription that gets messages from before it was made. */
+  /** The start position of a subscription that also gets messages from before its creation. */
   readonly start: SubscriptionStart | undefined;
 }
 
-/** One of the three. */
+/** The start position of a subscription. Only one of the three fields is set. */
 export interface SubscriptionStart {
   readonly earliest: boolean;
-  /** Published at or after, ms; 0 = none. */
+  /** The earliest publish time, in ms since 1970. 0 if unset. */
   readonly time: number;
-  /** Pairs: partition, first offset. In a partition that is not named it begins with what comes. */
+  /** Pairs of partition and first offset. Other partitions deliver only new messages. */
   readonly offsets: readonly number[];
 }
 
@@ -38,7 +38,7 @@ export interface TopicRecord {
   readonly name: string;
   readonly owner: string;
   readonly options: TopicOptions;
-  /** Over how many its messages are spread; fixed. */
+  /** Number of partitions that hold the topic's messages. It never changes. */
   readonly partitions: number;
   readonly createdAt: number;
   readonly catalogOffset: number;
@@ -48,7 +48,7 @@ export interface UserRecord {
   readonly kind: 'user';
   readonly id: number;
   readonly name: string;
-  /** PHC string. */
+  /** The argon2id hash as a PHC string. */
   readonly passwordHash: string;
   readonly admin: boolean;
   readonly disabled: boolean;
@@ -62,20 +62,20 @@ export interface SessionRecord {
   readonly user: string;
   /** sha-256 of the refresh token's secret. */
   readonly refreshHash: Uint8Array;
-  /** Of the generation before; empty before the first refresh. */
+  /** Hash of the previous refresh token. Empty before the first refresh. */
   readonly previousHash: Uint8Array;
   readonly rotatedAt: number;
   readonly expiresAt: number;
   readonly createdAt: number;
-  /** Of a service token: it lives as long as its session, has no refresh token, and does no more than this. */
+  /** Name and scope, if the session belongs to a service token. Such a session has no refresh token. */
   readonly token: { readonly name: string; readonly scope: Grant } | undefined;
 }
 
-/** What a user may do beside what everybody may. */
+/** A user's extra rights to the names that match a pattern. */
 export interface GrantRecord extends Grant {
   readonly kind: 'grant';
   readonly id: number;
-  /** User and pattern. */
+  /** The grant's key: `user/pattern`. */
   readonly name: string;
   readonly user: string;
   readonly createdAt: number;
@@ -112,7 +112,7 @@ export type CatalogRecord =
   | GrantRecord
   | SigningKeyRecord;
 
-/** A decoded field is a view of the whole log row: a copy keeps the row from staying in memory. */
+/** Copies decoded bytes. They are a view of the whole log row, and would keep that row in memory. */
 const copyOf = (bytes: Uint8Array | null | undefined) => new Uint8Array(bytes ?? []);
 
 type Definition<K extends keyof IEntry> = NonNullable<IEntry[K]>;
@@ -137,7 +137,10 @@ function startOf(start: Definition<'groupDefined'>['start']): SubscriptionStart 
   return { earliest: start.earliest ?? false, time: start.time ?? 0, offsets: start.offsets ?? [] };
 }
 
-/** Defines it once more, as it is: what was to happen to it as it was defined before does not happen any more. */
+/**
+ * An entry that redefines the group without a change. It cancels pending conditional entries, such as a
+ * delete-if-empty.
+ */
 export function definedAnew({ id, name, owner, createdAt, filter, options, catalogOffset }: GroupRecord): IEntry {
   return { groupDefined: { id, name, owner, createdAt, filter, options, ifDefinedAt: catalogOffset } };
 }
@@ -188,7 +191,7 @@ export function grantOf({ user, grant, createdAt }: Definition<'grantDefined'>, 
   return { kind: 'grant', id, name, user: user ?? '', pattern, rights, createdAt: createdAt ?? 0 };
 }
 
-/** No name of a user has a `/`. */
+/** The key of a grant. It is unambiguous because user names contain no `/`. */
 export function grantName(user: string, pattern: string): string {
   return `${user}/${pattern}`;
 }
@@ -214,7 +217,7 @@ export function partOf(record: CatalogRecord): number {
   return record.kind === 'session' || record.kind === 'signing-key' ? record.offset : record.id;
 }
 
-/** A record's part is the log entry that would define it: one format for both. */
+/** Encodes a record for a checkpoint as the log entry that would define it, so that both share one format. */
 export function encodeRecord(record: CatalogRecord): Uint8Array {
   return Entry.encode(entryOf(record)).finish();
 }

@@ -3,15 +3,16 @@ import type { IEntry } from '../../../proto/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 
-/** Why the catalog's leader does not append an entry. The fold would take it, on old nodes too. */
+/** The leader's reason for refusing an entry. */
 export interface EntryRefusal {
   readonly refused: ErrorCode;
-  readonly detail: string;
+  readonly detail?: string;
 }
 
 /**
- * What the catalog's leader appends together with a writer's entry, or why it refuses the entry. It looks at the committed
- * catalog and at what was appended since, so that writers at other nodes cannot get in between.
+ * Returns the entries that the leader appends together with a writer's entry, or a refusal. It also reads uncommitted
+ * entries, so that writers at other nodes cannot race. These rules are not in the fold, because nodes of every release
+ * must fold the same log alike.
  */
 export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | EntryRefusal {
   const { userDefined, groupRemoved, topicRemoved } = entry;
@@ -21,21 +22,21 @@ export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): re
 }
 
 /**
- * Owners give rights to exactly one name, and these hold for a queue, a topic and a subscription alike. So nothing becomes
- * private under a name to which somebody else may have given rights.
+ * Refuses to make something private under a name that another owner shares and that has grants. A grant covers the
+ * queue, the topic and the subscription of a name, so the other owner's grants would open it.
  */
 function refuseSharedName(fold: CatalogFold, definition: IEntry['groupDefined'] | IEntry['topicDefined']) {
   const { id, name = '', options } = definition ?? {};
-  if (!options?.private || !name || fold.grants.withPattern(name).length === 0) return undefined;
-  const standing = id ? (fold.groupById(id) ?? fold.topicById(id)) : undefined;
-  const owner = standing?.owner ?? definition?.owner;
+  if (!options?.private || !name || fold.grants.withKey(name).length === 0) return undefined;
+  const existing = id ? (fold.groupById(id) ?? fold.topicById(id)) : undefined;
+  const owner = existing?.owner ?? definition?.owner;
   const other = fold.named(name).find((record) => record.owner !== owner);
-  if (other === undefined || standing?.options.private) return undefined;
-  const detail = `${other.owner} has a ${other.kind} with this name, and people have rights to it. They would hold here too: choose another name.`;
+  if (other === undefined || existing?.options.private) return undefined;
+  const detail = `${other.owner} has a ${other.kind} with this name, and people have rights to it. They would apply here too: choose another name.`;
   return { refused: 'forbidden', detail } as const;
 }
 
-/** Names that differ only by case are one name for new users. */
+/** Refuses a new user whose name differs from an existing one only by case. */
 function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): EntryRefusal | undefined {
   const isSame = ({ entry }: { entry: IEntry }) =>
     entry.userDefined?.name?.toLowerCase() === name.toLowerCase() && !entry.userDefined.id;
@@ -43,25 +44,32 @@ function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): EntryRef
   return taken ? { refused: 'user_exists', detail: `There is a user named ${taken}.` } : undefined;
 }
 
-/** A grant for exactly one name ends with the thing of this name: what is created there later belongs to somebody else. */
+/** The entries that revoke the grants for a deleted name. Otherwise they would apply to the next owner of that name. */
 function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly IEntry[] {
   const { fold } = log;
   const id = removal.groupRemoved?.id ?? removal.topicRemoved?.id ?? 0;
   const record = removal.groupRemoved ? fold.groupById(id) : fold.topicById(id);
   const appended = log.suffix().map(({ entry }) => entry);
   if (record === undefined || isVoid(fold, appended, removal)) return [];
-  const users = new Set(fold.grants.withPattern(record.name).map(({ user }) => user));
+  // A grant that is older than the record was given for an older namesake. Otherwise any user could end the grants for a
+  // queue by creating and deleting a topic of the same name.
+  const hasOlderNamesake = fold.named(record.name).some((other) => other.id < id && !isRemoved(appended, other.id));
+  const ended = fold.grants.withKey(record.name).filter((grant) => !hasOlderNamesake || grant.id > id);
+  const users = new Set(ended.map(({ user }) => user));
   for (const { grantDefined } of appended) {
     if (grantDefined?.grant?.pattern === record.name) users.add(grantDefined.user ?? '');
   }
   return [...users].map((user) => ({ grantDefined: { user, grant: { pattern: record.name, rights: [] } } }));
 }
 
-/** The fold will not take this removal: the group was altered since it was decided, or a subscription needs the topic. */
+/** Whether the fold will ignore this removal, because the group has changed or a subscription needs the topic. */
 function isVoid(fold: CatalogFold, appended: readonly IEntry[], { groupRemoved, topicRemoved }: IEntry): boolean {
   if (topicRemoved) return fold.subscriptionOf(fold.topicById(topicRemoved.id ?? 0)?.name ?? '') !== undefined;
   const { id, ifDefinedAt } = groupRemoved!;
   if (!ifDefinedAt) return false;
-  const isAltered = appended.some(({ groupDefined }) => groupDefined?.id === id);
+  const isAltered = appended.some(({ groupDefined, ownerChanged }) => (groupDefined ?? ownerChanged)?.id === id);
   return isAltered || fold.groupById(id ?? 0)?.catalogOffset !== ifDefinedAt;
 }
+
+const isRemoved = (appended: readonly IEntry[], id: number): boolean =>
+  appended.some(({ groupRemoved, topicRemoved }) => (groupRemoved ?? topicRemoved)?.id === id);

@@ -8,20 +8,20 @@ import type { RecentChange } from './recent-changes.ts';
 
 type Record = GroupRecord | TopicRecord;
 
-/** What a partition copies from the catalog into its own log. */
+/** One change that a partition copies from the catalog into its own log. */
 export type DefinitionChange =
   | { readonly type: 'define'; readonly definition: GroupDefinition }
   | { readonly type: 'defineTopic'; readonly definition: TopicDefinition }
   | { readonly type: 'remove'; readonly group: number; readonly catalogOffset: number; readonly by: string }
   | { readonly type: 'removeTopic'; readonly topic: number; readonly catalogOffset: number; readonly by: string };
 
-/** With these all is applied that the catalog says at `upTo` and before, and concerns the partition. */
+/** A batch of changes that brings a partition up to date with the catalog offset `upTo`. */
 export interface DefinitionChanges {
   readonly changes: readonly DefinitionChange[];
   readonly upTo: number;
 }
 
-/** A node's copy of the catalog, as far as it goes. */
+/** A node's copy of the catalog. It may lag behind. */
 export interface CatalogCopy {
   readonly fold: CatalogFold;
   readonly highWatermark: number;
@@ -29,24 +29,24 @@ export interface CatalogCopy {
 
 export interface DefinitionTarget {
   readonly partition: number;
-  /** Data partitions of the cluster. */
+  /** Number of data partitions in the cluster. */
   readonly partitions: number;
-  /** What the partition obeys. */
+  /** The partition's state, with the definitions that it has applied. */
   readonly fold: GroupFold;
-  /** It obeys the catalog up to this offset; the copy must go beyond it. */
+  /** The catalog offset up to which the partition is current. The catalog copy must be newer. */
   readonly since: number;
 }
 
-/** Changes handed to a partition at once: a step must not take long. */
+/** The size limit of a batch, which keeps each step of the partition short. */
 const changesMax = 1_000;
 
 /**
- * What a partition must apply to follow the catalog, in the catalog's order, a slice at a time: `upTo` says how far it then is,
- * and the next slice begins there. Nothing to change: everything is applied already.
+ * Computes the next batch of changes that a partition needs to follow the catalog. Only a complete batch advances the
+ * partition to `upTo`. A leader that takes over in the middle repeats the batch.
  *
- * A definition comes in its newest form, where it was created (or altered first): what is applied may be newer than `upTo`
- * says, never older. So an id that is not there and was created at `upTo` or before has been removed, whatever an older copy
- * of the catalog may say: the next leader may have one.
+ * Each definition is sent in its newest form, at the position of its first change. A partition may therefore be ahead
+ * of `upTo`, but never behind it. If the partition lacks an id at or below `upTo`, that id was removed. This stops a
+ * new leader with an older catalog copy from bringing it back.
  */
 export function definitionChanges(
   catalog: CatalogCopy,
@@ -79,8 +79,8 @@ function compareRecent(
 }
 
 /**
- * When something was removed nobody remembers: removals come first and say nothing of how far the partition is, then what is
- * there in another form, then what is new, by its creation.
+ * Compares all definitions, when the recent changes do not reach back far enough. Removals come first and do not
+ * advance `upTo`, because their offsets are unknown. Updates follow, then new definitions in order of creation.
  */
 function compareAll(
   { fold: catalog, highWatermark }: CatalogCopy,
@@ -88,7 +88,7 @@ function compareAll(
   max: number,
 ): DefinitionChanges {
   const { fold, since, partition } = target;
-  // What was created later than this copy goes may be here: a newer one was followed halfway.
+  // The partition may have ids that are newer than this copy, from an earlier leader's unfinished batch.
   const isGone = (id: number) => id < highWatermark && (catalog.groupById(id) ?? catalog.topicById(id)) === undefined;
   const gone = [...fold.groups.keys(), ...fold.topics.keys()].filter(isGone).sort((a, b) => a - b);
   const positionOf = (record: Record) => (appliedOffset(fold, record) < 0 ? record.id : since);
@@ -102,7 +102,7 @@ function compareAll(
   return { changes: changes.slice(0, max), upTo };
 }
 
-/** Those of these ids that the partition has. */
+/** Builds a removal for each of these ids that the partition has. */
 function removalsOf(ids: readonly number[], fold: GroupFold, catalogOffset: number, by: string): DefinitionChange[] {
   return ids.flatMap((id): DefinitionChange[] => {
     if (fold.groups.has(id)) return [{ type: 'remove', group: id, catalogOffset, by }];
@@ -110,13 +110,13 @@ function removalsOf(ids: readonly number[], fold: GroupFold, catalogOffset: numb
   });
 }
 
-/** It lives in this partition, which does not know it, or only an older form. */
+/** Whether the record belongs to this partition and is missing or outdated there. */
 function isMissing(record: Record, catalog: CatalogFold, { fold, partition, partitions }: DefinitionTarget): boolean {
   if (appliedOffset(fold, record) >= record.catalogOffset) return false;
   return placesOf(record, (name) => catalog.topics.get(name), partitions).includes(partition);
 }
 
-/** The catalog offset of the definition that a partition obeys; -1 when it has none. */
+/** The catalog offset of the partition's version of a definition, or -1 if it has none. */
 export function appliedOffset(fold: GroupFold, { kind, id }: Record): number {
   return (kind === 'topic' ? fold.topics : fold.groups).get(id)?.definition.catalogOffset ?? -1;
 }
@@ -133,7 +133,7 @@ function definitionOf(record: Record, partition: number): DefinitionChange {
   return { type: 'define', definition };
 }
 
-/** What a subscription gets of this partition's log from before its definition there. */
+/** The position from which this partition backfills a new subscription. Undefined: only new messages. */
 export function fillOf({ earliest, time, offsets }: SubscriptionStart, partition: number): GroupDefinition['fill'] {
   if (earliest || time > 0) return { from: 0, time };
   for (let pair = 0; pair < offsets.length; pair += 2) {

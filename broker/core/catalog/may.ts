@@ -5,20 +5,20 @@ export type { Action, Right } from '../../../proto/access-table.ts';
 
 export const isRight = (text: string): text is Right => (rights as readonly string[]).includes(text);
 
-/** Rights to everything with this name or, when the pattern ends with `*`, whose name begins like it. */
+/** Rights to one name or, if the pattern ends with `*`, to all names with that prefix. */
 export interface Grant {
   readonly pattern: string;
   readonly rights: readonly Right[];
 }
 
-/** The caller. What its properties say is looked up at each decision, so a right that is taken away ends at once. */
+/** The caller. Its properties are read at each decision, so a revoked right ends at once. */
 export interface Actor {
   readonly user: string;
   readonly admin: boolean;
   readonly grants?: readonly Grant[] | undefined;
-  /** Set when the caller is a token for a program: it can do no more than this. */
+  /** The limit of a service token's rights. Undefined for a logged-in user. */
   readonly scope?: Grant | undefined;
-  /** The token itself, with `scope`. */
+  /** Id and name of the service token. Set together with `scope`. */
   readonly token?: { readonly id: string; readonly name: string } | undefined;
 }
 
@@ -33,7 +33,7 @@ export interface Thing {
 /** Stands for the cluster in actions on users, tokens, grants and nodes. */
 const cluster: Thing = { name: '', owner: '', options: { private: false } };
 
-/** Decides by the access table. Everything that asks for a right, asks here. */
+/** Decides by the access table whether the actor may do the action. Every check of rights ends here. */
 export function may(actor: Actor, action: Action, { name, owner, options }: Thing = cluster): boolean {
   const { who, right }: AccessRule = accessTable[action];
   if (actor.scope !== undefined && !gives(actor.scope, right, name)) return false;
@@ -58,7 +58,7 @@ function gives({ pattern, rights }: Grant, right: AccessRule['right'], name: str
   return right !== undefined && (right === 'any' || rights.includes(right)) && isNamedBy(pattern, name);
 }
 
-/** Whether a grant for this pattern holds for things with this name. */
+/** Whether a grant's pattern matches this name. */
 export function isNamedBy(pattern: string, name: string): boolean {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 }

@@ -1,9 +1,10 @@
-import { SortedRecords } from './sorted-records.ts';
+import { type GrantRecord, grantName, type SessionRecord, type UserRecord } from './catalog-record.ts';
 
-/** The records of one kind, by name. */
+/** The catalog's records of one kind, by name. */
 export class NamedRecords<Record extends { readonly name: string }> {
   readonly #records = new Map<string, Record>();
-  readonly #sorted = new SortedRecords(() => this.#records.values());
+  /** Built at the first listing, so a replay sorts nothing. A later change shifts the array: about 20 µs for 100,000 records. */
+  #sorted: Record[] | undefined;
 
   get size(): number {
     return this.#records.size;
@@ -13,33 +14,155 @@ export class NamedRecords<Record extends { readonly name: string }> {
     return this.#records.get(name);
   }
 
-  /** In order of creation. */
+  /** The records in order of creation. */
   values(): IterableIterator<Record> {
     return this.#records.values();
   }
 
-  /** In the code-unit order of their names; valid until the next change. */
+  /** The records by name, in code-unit order, which is the same in every locale. The array is valid until the next change. */
   sorted(): readonly Record[] {
-    return this.#sorted.all();
+    this.#sorted ??= [...this.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+    return this.#sorted;
   }
 
-  /** Where the names ≥ `name` begin in `sorted()`: for a page that starts at a cursor or a prefix. */
+  /** The index in `sorted()` of the first name that is not less than `name`. */
   indexFrom(name: string): number {
-    return this.#sorted.indexFrom(name);
+    const records = this.sorted();
+    let low = 0;
+    let high = records.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (records[middle]!.name < name) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   set(record: Record): void {
-    if (this.#records.has(record.name)) this.#sorted.replace(record);
-    else this.#sorted.add(record);
+    this.#sorted?.splice(this.indexFrom(record.name), this.#records.has(record.name) ? 1 : 0, record);
     this.#records.set(record.name, record);
   }
 
   delete({ name }: Record): void {
-    if (this.#records.delete(name)) this.#sorted.remove(name);
+    if (this.#records.delete(name)) this.#sorted?.splice(this.indexFrom(name), 1);
   }
 
   clear(): void {
     this.#records.clear();
-    this.#sorted.clear();
+    this.#sorted = undefined;
+  }
+}
+
+/** A secondary index: for each key, the records that have it, in order of creation. */
+class RecordIndex<Record extends { readonly id: number | string }> extends Map<string, Map<Record['id'], Record>> {
+  add(key: string, record: Record): void {
+    this.set(key, (this.get(key) ?? new Map()).set(record.id, record));
+  }
+
+  remove(key: string, { id }: Record): void {
+    this.get(key)?.delete(id);
+    if (this.get(key)?.size === 0) this.delete(key);
+  }
+
+  list(key: string): Record[] {
+    return [...(this.get(key)?.values() ?? [])];
+  }
+}
+
+/** Named records that can also be found by a second key. A record's key must never change. */
+export class IndexedRecords<
+  Record extends { readonly id: number; readonly name: string },
+> extends NamedRecords<Record> {
+  readonly #index = new RecordIndex<Record>();
+  readonly #keyOf: (record: Record) => string;
+
+  constructor(keyOf: (record: Record) => string) {
+    super();
+    this.#keyOf = keyOf;
+  }
+
+  withKey(key: string): readonly Record[] {
+    return this.#index.list(key);
+  }
+
+  override set(record: Record): void {
+    super.set(record);
+    this.#index.add(this.#keyOf(record), record);
+  }
+
+  override delete(record: Record): void {
+    super.delete(record);
+    this.#index.remove(this.#keyOf(record), record);
+  }
+
+  override clear(): void {
+    super.clear();
+    this.#index.clear();
+  }
+}
+
+/** Users. The second key is the name in lower case: an old catalog may have users whose names differ only by case. */
+export class UserRecords extends IndexedRecords<UserRecord> {
+  constructor() {
+    super(({ name }) => name.toLowerCase());
+  }
+
+  /** The user with exactly this name, otherwise the only user whose name differs by case. */
+  find(name: string): UserRecord | undefined {
+    const similar = this.withKey(name.toLowerCase());
+    return similar.length === 1 ? similar[0] : this.get(name);
+  }
+
+  /** The name of an existing user that conflicts with this new name, ignoring case. */
+  taken(name: string): string | undefined {
+    return this.withKey(name.toLowerCase())[0]?.name;
+  }
+}
+
+/** Grants, named by user and pattern. The second key is the pattern. */
+export class GrantRecords extends IndexedRecords<GrantRecord> {
+  constructor() {
+    super(({ pattern }) => pattern);
+  }
+
+  of(user: string): readonly GrantRecord[] {
+    return this.sorted().slice(this.indexFrom(grantName(user, '')), this.indexFrom(grantName(user, '\uffff')));
+  }
+}
+
+/** Sessions by id and by user, oldest first. */
+export class SessionRecords {
+  readonly #byId = new Map<string, SessionRecord>();
+  readonly #byUser = new RecordIndex<SessionRecord>();
+
+  get(id: string): SessionRecord | undefined {
+    return this.#byId.get(id);
+  }
+
+  values(): IterableIterator<SessionRecord> {
+    return this.#byId.values();
+  }
+
+  of(user: string): readonly SessionRecord[] {
+    return this.#byUser.list(user);
+  }
+
+  countOf(user: string): number {
+    return this.#byUser.get(user)?.size ?? 0;
+  }
+
+  set(session: SessionRecord): void {
+    this.#byId.set(session.id, session);
+    this.#byUser.add(session.user, session);
+  }
+
+  delete(session: SessionRecord): void {
+    this.#byId.delete(session.id);
+    this.#byUser.remove(session.user, session);
+  }
+
+  clear(): void {
+    this.#byId.clear();
+    this.#byUser.clear();
   }
 }

@@ -2,38 +2,38 @@
 export interface RecentChange {
   readonly offset: number;
   readonly id: number;
-  /** Who removed it; undefined: it was defined or altered. */
+  /** The user who removed the record. Undefined for a creation or an update. */
   readonly removedBy: string | undefined;
 }
 
 /**
- * The newest changes of definitions, so that whoever has followed the catalog to some offset need not look at all of it. A
- * memory, not part of the state: after a restore, and further back than it reaches, everything must be compared.
+ * A cache of the newest definition changes, so that a partition can catch up without comparing the whole catalog. It is
+ * not part of the stored state, and is empty after a restore.
  */
 export class RecentChanges {
   readonly #max: number;
   readonly #changes: RecentChange[] = [];
-  /** All later ones are here; undefined: not known before the next entry. */
+  /** The offset after which the cache is complete. Undefined between a restore and the next entry. */
   #after: number | undefined = -1;
 
   constructor(max: number) {
     this.#max = max;
   }
 
-  /** The catalog's entry at `offset` is being applied, whatever it is. */
-  passing(offset: number): void {
+  /** Must be called for every catalog entry. The first call after a restore sets where the cache begins. */
+  noteOffset(offset: number): void {
     this.#after ??= offset - 1;
   }
 
   add(change: RecentChange): void {
     this.#changes.push(change);
     if (this.#changes.length <= this.#max) return;
-    // Half of them at once: one by one each would move all the others.
+    // Drops half at once, because each removal from the front shifts the whole array.
     const dropped = this.#changes.splice(0, this.#max >>> 1 || 1);
     this.#after = dropped.at(-1)!.offset;
   }
 
-  /** Those after `offset`, the oldest first; undefined: it cannot tell. */
+  /** Lists the changes after `offset`, oldest first. Undefined if the cache does not reach back that far. */
   since(offset: number): readonly RecentChange[] | undefined {
     if (this.#after === undefined || offset < this.#after) return undefined;
     const last = this.#changes.findLastIndex((change) => change.offset <= offset);

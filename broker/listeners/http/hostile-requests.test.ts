@@ -128,6 +128,7 @@ const easyAuth: EdgeScript['auth'] = {
   changePassword: async () => ({ keptTokens: 0 }),
   user: () => user,
   listUsers: () => ({ items: [user], cursor: undefined }),
+  handOver: async () => ({ queues: 0, topics: 0, subscriptions: 0 }),
   alterUser: async () => ({ ...user, endedTokens: 0 }),
   grants: {
     list: () => ({ items: [grant], cursor: undefined }),

@@ -83,6 +83,7 @@ const table: Readonly<Record<string, Row>> = {
   },
   listUsers: { needs: 'to be an admin' },
   updateUser: { needs: 'to be an admin', json: () => ({ disabled: true }), answer: 'user_not_found' },
+  handOver: { needs: 'to be an admin', json: () => ({ to: 'admin' }), answer: 'user_not_found' },
   listGrants: { needs: 'to be an admin' },
   grant: { needs: 'to be an admin', json: () => ({ rights: ['admin'] }), answer: 'user_not_found' },
   revoke: { needs: 'to be an admin' },

@@ -1,3 +1,4 @@
+import type { HandoverCounts } from '../../../proto/http/users.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
@@ -59,7 +60,7 @@ export const disable = patchCommand({
   verb: 'disable',
   summary: 'Lock a user out; for admins',
   details:
-    'The sessions and tokens of the user end at once, and messages that the user holds are ready again. Queues, topics and subscriptions stay.',
+    'The sessions and tokens of the user end at once, and messages that the user holds are ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
   patch: { disabled: true },
   done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} have ended`,
 });
@@ -69,6 +70,28 @@ export const enable = patchCommand({
   summary: 'Let a disabled user in again; for admins',
   patch: { disabled: false },
   done: 'may log in',
+});
+
+export const handover = defineCommand({
+  name: 'user handover',
+  summary: 'Give what a user owns to another user; for admins',
+  details: 'Changes the owner of queues, topics and subscriptions. Their messages, options and grants stay.',
+  arguments: {
+    username: one('The current owner', 'user'),
+    to: one('The new owner', 'user'),
+    pattern: optional('A name, or a prefix and *; default all'),
+  },
+  options: {},
+  examples: ['chasqui user handover ana bob', "chasqui user handover ana bob 'bills*'"],
+  client: true,
+  view: () =>
+    text(
+      ({ queues, topics, subscriptions }: HandoverCounts) =>
+        `Handed over ${countText(queues, 'queue')}, ${countText(topics, 'topic')} and ${countText(subscriptions, 'subscription')}.`,
+    ),
+  async run({ args: { username, to, pattern = '*' }, context: { client, call } }) {
+    return (await client()).users.handOver(username, { to, pattern }, call);
+  },
 });
 
 export const promote = patchCommand({

@@ -1,6 +1,8 @@
 import {
   AlteredUser,
   Credentials,
+  Handover,
+  HandoverCounts,
   ListUsersQuery,
   PasswordChange,
   RefreshRequest,
@@ -102,6 +104,18 @@ const listUsersSchema = describeRoute({
   errors: ['forbidden', 'invalid_cursor', ...brokerErrors],
 });
 
+const handOverSchema = describeRoute({
+  operationId: 'handOver',
+  tag: 'users',
+  summary: "Give a user's queues, topics and subscriptions to another user",
+  description: 'Messages, options and grants stay. After a failure, repeat the call to hand over the rest.',
+  permission: 'an admin',
+  params: UserParams,
+  body: Handover,
+  answers: { 200: { description: 'How many changed their owner', schema: HandoverCounts } },
+  errors: ['forbidden', 'user_not_found', ...writeErrors],
+});
+
 const updateUserSchema = describeRoute({
   operationId: 'updateUser',
   tag: 'users',
@@ -156,6 +170,10 @@ export function userRoutes(app: HttpApp, { auth }: HttpEdge): void {
     const { items, ...page } = auth.listUsers(identity, toListNames(request.query, identity));
     return { users: items.map(toUserJson), ...toListPlace(page) };
   });
+
+  app.post('/v1/users/:name/handover', { bodyLimit, schema: handOverSchema }, (request) =>
+    auth.handOver(identityOf(request), request.params.name, request.body),
+  );
 
   app.patch('/v1/users/:name', { bodyLimit, schema: updateUserSchema }, async (request) =>
     toUserJson(await auth.alterUser(identityOf(request), request.params.name, request.body)),

@@ -13,7 +13,7 @@ const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('b
 const decode = (segment: string | undefined) => JSON.parse(Buffer.from(segment ?? '', 'base64url').toString());
 const otherKey = generateKeyPairSync('ed25519').privateKey;
 
-/** Ada is logged in; `forge` makes a token as she has it, but for what is named, signed by the cluster's key or another. */
+/** Logs Ada in. `forge` copies her token with some changes, and signs it with the cluster's key or another key. */
 async function withForge(
   body: (rig: AuthRig & { token: string; forge: (forgery?: Forgery) => string }) => Promise<void>,
 ): Promise<void> {
@@ -31,7 +31,7 @@ async function withForge(
   });
 }
 
-test('a token says who, in which session, until when, and nothing of rights', () =>
+test('a token holds the user, the session and the expiry, but no rights', () =>
   withForge(async ({ auth, clock, catalog, token, forge }) => {
     const [session] = catalog.fold.sessions.of('ada');
     assert.equal(decode(token.split('.')[1]), {

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { BoundedWork } from './bounded-work.ts';
 import { refusal } from './test/with-auth.ts';
 
-/** Work that is begun and ended by hand. */
+/** Jobs that the test starts and finishes. */
 function handWork() {
   const begun: number[] = [];
   const ends = new Map<number, PromiseWithResolvers<number>>();
@@ -23,7 +23,7 @@ function handWork() {
 
 const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
 
-test('as many run as may at once, the next wait in order, the rest is refused at once', async () => {
+test('jobs above the limit wait in order, and a full queue refuses more', async () => {
   const { begun, piece, end } = handWork();
   const work = new BoundedWork({ atOnce: 2, waitingMax: 2, waitingPerCallerMax: 2 });
   const results = [1, 2, 3, 4].map((id) => work.run('one', piece(id)));
@@ -40,7 +40,7 @@ test('as many run as may at once, the next wait in order, the rest is refused at
   assert.equal(await Promise.all(results), [1, 2, 3, 4]);
 });
 
-test('work that fails gives its place on, and a later piece finds it free', async () => {
+test('a failed job frees its slot', async () => {
   const { begun, piece, end, fail } = handWork();
   const work = new BoundedWork({ atOnce: 1, waitingMax: 1, waitingPerCallerMax: 1 });
   const first = work.run('one', piece(1));
@@ -76,7 +76,7 @@ test('a newcomer does not overtake one that waits', async () => {
   assert.equal(begun, [1, 2, 3]);
 });
 
-test('who asks for much leaves room for others', async () => {
+test('one caller cannot fill the queue', async () => {
   const { begun, piece, end } = handWork();
   const work = new BoundedWork({ atOnce: 1, waitingMax: 3, waitingPerCallerMax: 2 });
   const running = [1, 2, 3].map((id) => work.run('greedy', piece(id)));

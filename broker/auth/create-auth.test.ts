@@ -8,7 +8,7 @@ import { refusal, refusalOf, withAuth } from './test/with-auth.ts';
 
 const password = 'correct horse';
 
-test('who registers can log in and see who they are; the first is no admin', () =>
+test('a registered user can log in, and the first user is not an admin', () =>
   withAuth(async ({ auth, clock }) => {
     const view = { username: 'ada', admin: false, disabled: false, createdAt: clock.time };
     assert.equal(await auth.register('ada', password), view);
@@ -18,7 +18,7 @@ test('who registers can log in and see who they are; the first is no admin', () 
     assert.is(identity.admin, false);
   }));
 
-test('where calls are limited a user is refused for a moment, and others are not', async () => {
+test('the rate limit refuses one user for a moment, and no other user', async () => {
   const clock = { time: 1_000_000, now: () => clock.time, steady: () => clock.time };
   const auth = createAuth({ catalog: new MemoryCatalog(), clock, registration: 'open', rateLimit: 3 });
   await auth.ensureSigningKey();
@@ -36,7 +36,7 @@ test('where calls are limited a user is refused for a moment, and others are not
   auth.verify(ada);
 });
 
-test('a password is kept with argon2id, a salt of its own, and fits nobody else', async () => {
+test('a password is stored as an argon2id hash with its own salt', async () => {
   const catalog = new MemoryCatalog();
   const auth = createAuth({ catalog, clock: { now: () => 0, steady: () => 0 }, registration: 'open' });
   await auth.ensureSigningKey();
@@ -87,7 +87,7 @@ test('a password beyond 1024 bytes is refused before any hash', () =>
     await auth.logIn('ada', 'x'.repeat(1024));
   }));
 
-test('a name that is not one, is reserved or taken, and a short password are refused before any hash', () =>
+test('invalid, reserved and taken names and short passwords are refused before any hash', () =>
   withAuth(async ({ auth, hashed }) => {
     await auth.register('ada', password);
     hashed.length = 0;
@@ -181,7 +181,7 @@ test('after ten wrong passwords a name waits, known or not, and the right passwo
     assert.is(await refusalOf(() => auth.logIn('ada', 'wrong')), 'invalid_credentials');
   }));
 
-test('a right password wipes out the wrong ones before it, but not that of a user who is disabled', () =>
+test('a right password resets the throttle, unless the user is disabled', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.register('ada', password);
     for (let round = 0; round < 3; round++) {
@@ -194,7 +194,7 @@ test('a right password wipes out the wrong ones before it, but not that of a use
     assert.is(await refusalOf(() => auth.logIn('ada', password)), 'too_many_requests');
   }));
 
-test('wrong passwords slow down who tries them, and keep the user out nowhere else', () =>
+test('wrong passwords slow down only their own address', () =>
   withAuth(async ({ auth }) => {
     await auth.register('ada', password);
     const { accessToken } = await auth.logIn('ada', password, '192.0.2.1');
@@ -209,7 +209,7 @@ test('wrong passwords slow down who tries them, and keep the user out nowhere el
     await auth.changePassword(auth.verify(accessToken), password, 'another horse');
   }));
 
-test('a flood of log-ins from one address leaves others room', async () => {
+test('a flood of log-ins from one address does not block other addresses', async () => {
   const gate = Promise.withResolvers<Uint8Array>();
   await withAuth(
     async ({ auth }) => {
@@ -268,7 +268,7 @@ test('a new password counts from now on, and ends every session but the one that
     await auth.logIn('ada', 'another horse');
   }));
 
-test('a change of password wants the current one and a good new one, and counts as a try', () =>
+test('a password change needs the current password and a valid new one, and counts as an attempt', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.register('ada', password);
     const identity = auth.verify((await auth.logIn('ada', password)).accessToken);
@@ -340,7 +340,7 @@ test('an admin of another name serves as the local admin; a disabled one does no
     assert.is(await auth.ensureAdmin(), 'admin');
   }));
 
-test('there is no session for nobody', () =>
+test('an unknown user gets no machine session', () =>
   withAuth(async ({ auth }) => {
     assert.is(await refusalOf(() => auth.openSessionFor('nobody')), 'invalid_credentials');
   }));

@@ -23,7 +23,7 @@ const withPeople = (body: (people: People) => Promise<void>) =>
     await body({ ...rig, logIn, program: token });
   });
 
-test('a user who changes the password keeps the tokens of programs and hears how many; other sessions end', () =>
+test('a password change keeps and counts service tokens, and ends other sessions', () =>
   withPeople(async ({ auth, logIn, program }) => {
     const [own, other] = [await logIn('ada'), await logIn('ada')];
     assert.equal(await auth.changePassword(auth.verify(own), password, 'another horse'), { keptTokens: 1 });

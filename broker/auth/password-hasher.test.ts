@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { argon2id, type DeriveKey, fitsPasswordLimits, PasswordHasher } from './password-hasher.ts';
 import { refusalOf } from './test/with-auth.ts';
 
-/** Stands in for argon2id where its strength is not the question. */
+/** A fast replacement for argon2id. */
 const cheap: DeriveKey = async (password, salt) =>
   Uint8Array.from({ length: 32 }, (_, index) => (password[index] ?? 0) ^ (salt[index % salt.length] ?? 0));
 
@@ -18,7 +18,7 @@ test('a password is kept as a PHC string of argon2id, and only that password fit
   assert.is(await hasher.matches('correct horsf', phc, attempt), false);
 });
 
-test('it is argon2id as others compute it, with the cost that the PHC string names', async () => {
+test('the hash matches the reference implementation and uses the cost in the PHC string', async () => {
   // From the tests of the reference implementation.
   const reference = '$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4';
   const hasher = new PasswordHasher(randomBytes, argon2id);

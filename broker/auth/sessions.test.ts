@@ -10,7 +10,7 @@ const minute = 60_000;
 
 interface SessionRig extends AuthRig {
   readonly tokens: IssuedTokens;
-  /** Refreshes with a refresh token; the answer's refresh token. */
+  /** Refreshes and returns the new refresh token. */
   readonly rotate: (refreshToken: string | undefined) => Promise<string>;
 }
 
@@ -48,7 +48,7 @@ test('the secret of a refresh token is nowhere in the catalog, only its sha-256'
     assert.is(catalog.fold.sessions.get(id)?.refreshHash.length, 32);
   }));
 
-test('within 60 seconds the generation before gives the same successor again, as often as asked', () =>
+test('for 60 seconds the previous refresh token gives the same successor', () =>
   withSession(async ({ clock, tokens, rotate }) => {
     const second = await rotate(tokens.refreshToken);
     clock.time += limits.refreshGraceMs - 1;
@@ -84,7 +84,7 @@ test('an older generation ends the session at once, even within 60 seconds, and 
     assert.equal(warnings, ['an old refresh token was used again: its session is ended {"user":"ada"}']);
   }));
 
-test('what looks like no refresh token, or names no session, ends nothing', () =>
+test('a malformed or unknown refresh token ends no session', () =>
   withSession(async ({ auth, tokens, rotate }) => {
     const [id, secret] = (tokens.refreshToken ?? '').split('.') as [string, string];
     const wrong = ['', '.', id, `${id}.`, `${id}.x`, `${id}.${secret}x`, `${secret}.${id}`, ` ${tokens.refreshToken}`];
@@ -128,7 +128,7 @@ test('a session ends 30 days after its last refresh, and housekeeping then remov
     assert.equal(catalog.fold.sessions.of('ada'), []);
   }));
 
-test('log-out bites at once: access and refresh token are dead, other sessions are not', () =>
+test('a log-out invalidates both tokens at once, and no other session', () =>
   withSession(async ({ auth, tokens }) => {
     const other = await auth.logIn('ada', password);
     await auth.logOut(auth.verify(tokens.accessToken));
@@ -137,14 +137,14 @@ test('log-out bites at once: access and refresh token are dead, other sessions a
     auth.verify(other.accessToken);
   }));
 
-test('logging out twice with what was known before is no error', () =>
+test('logging out twice is not an error', () =>
   withSession(async ({ auth, tokens }) => {
     const identity = auth.verify(tokens.accessToken);
     await auth.logOut(identity);
     await auth.logOut(identity);
   }));
 
-test('a disabled user cannot refresh, with the token before the current one or with that', () =>
+test('a disabled user cannot refresh with the current or the previous token', () =>
   withSession(async ({ auth, catalog, tokens, rotate }) => {
     const second = await rotate(tokens.refreshToken);
     const { id, passwordHash } = catalog.fold.user('ada') ?? { id: 0, passwordHash: '' };
@@ -270,7 +270,7 @@ test('one listener passed twice is two listeners', () =>
     assert.is(calls, 1);
   }));
 
-test('what another node ended is heard of when the catalog moved', () =>
+test('a listener is called when another node ends the session', () =>
   withSession(async ({ auth, catalog, tokens }) => {
     let ended = 0;
     const { sessionId } = auth.verify(tokens.accessToken);
@@ -307,7 +307,7 @@ test('a node that is stopping gives no session', () =>
     }
   }));
 
-/** A log-in while the catalog could not commit; now it can again. */
+/** Logs in while the catalog cannot commit, then lets it commit again. */
 async function unrecordedToken({ auth, catalog }: AuthRig): Promise<string> {
   catalog.failWith(new BrokerError('partition_unavailable'));
   const { accessToken } = await auth.logIn('ada', password);
@@ -382,7 +382,7 @@ test('a log-out that cannot be recorded is an error, and can be tried again', ()
     assert.is(await refusalOf(() => auth.verify(tokens.accessToken)), 'invalid_token');
   }));
 
-test('a token that another node gave out a moment ago is taken, and refreshed, by one that has not heard of it', () =>
+test('a lagging node accepts and refreshes a token that another node just issued', () =>
   withAuth(async ({ auth, laggingNode }) => {
     const { auth: other, catalog } = laggingNode();
     await auth.register('ann', password);
@@ -395,7 +395,7 @@ test('a token that another node gave out a moment ago is taken, and refreshed, b
     assert.is(catalog.catchUps, 1);
   }));
 
-test('a refresh token of which a node does not know the newest generation is not taken for stolen', () =>
+test('a lagging node does not treat a newer refresh token as stolen', () =>
   withAuth(async ({ auth, laggingNode, warnings }) => {
     await auth.register('ann', password);
     const { refreshToken } = await auth.logIn('ann', password);
@@ -408,7 +408,7 @@ test('a refresh token of which a node does not know the newest generation is not
     assert.equal(warnings, []);
   }));
 
-test('a node that has not heard of a user, or of a new password, asks before it refuses; away from all it goes by what it knows', () =>
+test('a lagging node catches up before it refuses a password, and uses its own copy if it cannot', () =>
   withAuth(async ({ auth, laggingNode }) => {
     const { auth: other, catalog } = laggingNode();
     await auth.register('ann', password);
@@ -417,7 +417,7 @@ test('a node that has not heard of a user, or of a new password, asks before it 
     assert.is((await other.logIn('ann', password)).refreshToken, undefined);
   }));
 
-test('nobody is asked about a token that is no good anywhere', () =>
+test('a token that no node would accept causes no catch-up', () =>
   withAuth(async ({ auth, laggingNode }) => {
     await auth.register('ann', password);
     const { auth: other, catalog } = laggingNode();

@@ -33,7 +33,7 @@ test('after ten wrong passwords the next try waits, and one try comes back every
   throttle.check('ada');
 });
 
-test('a right password wipes the slate', async () => {
+test('a right password resets the count', async () => {
   const { throttle, fail } = throttleAt(0);
   fail('ada', 10);
   throttle.forget('ada');

@@ -15,7 +15,7 @@ interface Rig {
   readonly taken: string[];
 }
 
-/** A certificate that is taken whenever its key is not called rubbish. */
+/** Watches a certificate whose reload fails when its key file says "rubbish". */
 function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): Promise<void> {
   return withTemporaryFolder(async (folder) => {
     const { cert, key } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() }).nodes.get('n1')!;
@@ -37,7 +37,7 @@ function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): 
   });
 }
 
-test('a certificate is taken anew when a file of it changes, and what is of no use is told', () =>
+test('a certificate is reloaded when a file changes, and an invalid one is reported', () =>
   withRenewal(20, async ({ key, logged, taken }) => {
     writeFileSync(key, 'rubbish');
     await waitUntil('it is told', () => logged.length > 0);
@@ -48,7 +48,7 @@ test('a certificate is taken anew when a file of it changes, and what is of no u
     assert.is(logged.at(-1), 'certificate_renewed');
   }));
 
-test('all are taken at once when that is asked for, changed or not', () =>
+test('renewAll reloads every certificate, changed or not', () =>
   withRenewal(3_600_000, ({ renewal, logged, taken }) => {
     renewal.renewAll();
     assert.is(taken.length, 1);

@@ -16,7 +16,7 @@ process.once('SIGTERM', () => stop.abort());
 await using chasqui = await connect();
 
 let received = 0;
-// Leaving the loop, by the signal or by `break`, gives back what was fetched ahead: other consumers get it at once.
+// Leaving the loop releases prefetched messages, so other consumers get them at once.
 for await (const message of chasqui.queue(queue).receive({ signal: stop.signal })) {
   const { order, amount } = message.json<{ order: number; amount: number }>();
   console.log(`order ${order} of ${amount}, message ${message.id}, attempt ${message.attempt}`);

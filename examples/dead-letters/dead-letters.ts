@@ -1,6 +1,6 @@
 /**
- * Looks through the dead letters of a queue and repairs what it can. An amount that is text is sent again as a number, and
- * its dead letter dropped. What was only unlucky is made ready again. The rest stays, and is told.
+ * Repairs the dead letters of a queue. If the amount is text, it resends the order with a number and deletes the dead
+ * letter. It redrives orders that failed for a temporary reason, and lists the rest.
  *
  *     node dist/examples/dead-letters/dead-letters.js [QUEUE]        default: orders
  *
@@ -27,7 +27,7 @@ console.log(`${letters.length} dead letters seen`);
 async function repair({ id, key, payload, reason, error }: BrowsedMessage): Promise<string> {
   const { amount, ...rest } = payload as { amount: unknown };
   if (typeof amount === 'string' && Number.isFinite(Number(amount))) {
-    // Should this program die before the letter is dropped, the next run sends it under the same id: it is taken once.
+    // If this program dies before the delete, the next run sends the same dedup id, so the message is stored once.
     await queue.send({ payload: { ...rest, amount: Number(amount) }, key, dedupId: `repaired-${id}` });
     await queue.removeMessage(id);
     return 'repaired';

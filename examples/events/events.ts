@@ -1,6 +1,6 @@
 /**
- * Has the orders of a queue sent as they come, without the SDK: what any language needs is HTTP and lines of text. When the
- * connection breaks it comes again and says how far it has come. Until Ctrl-C.
+ * Receives orders as server-sent events, without the SDK, until Ctrl-C. Any language with HTTP can do the same. After a
+ * lost connection it reconnects with `Last-Event-ID`.
  *
  *     node dist/examples/events/events.js [QUEUE]                    default: orders
  *
@@ -31,7 +31,7 @@ async function handle({ id, lease, attempt, payload }: Message): Promise<void> {
 
 let lastEventId = '';
 
-/** Until the stream ends. An event is some lines and an empty one; a line that begins with a colon is there to be ignored. */
+/** Reads events until the stream ends. An empty line ends an event. A line that begins with a colon is a comment. */
 async function follow(): Promise<void> {
   const headers = { authorization, ...(lastEventId === '' ? {} : { 'last-event-id': lastEventId }) };
   const answer = await fetch(`${url}/events`, { headers, signal: stop.signal });

@@ -1,6 +1,6 @@
 /**
- * Sends orders to a queue, which it creates when there is none. All are sent at once: the client gathers them into few
- * requests, and an order is confirmed when it is on disk.
+ * Sends orders to a queue, and creates the queue if needed. The client batches the concurrent sends into a few
+ * requests. An order is confirmed when it is on disk.
  *
  *     node dist/examples/producer/producer.js [QUEUE] [COUNT]        default: orders 10
  *

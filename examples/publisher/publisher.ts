@@ -1,6 +1,6 @@
 /**
- * Publishes what happens to orders, in Europe and in America, to a topic, which it creates when there is none. Nobody need
- * listen: the topic keeps it, and every subscription whose filter matches gets it. What happens to one order stays in order.
+ * Publishes order events to a topic, and creates the topic if needed. The topic keeps them even without subscribers.
+ * Every subscription with a matching filter gets them. The events of one order stay in order.
  *
  *     node dist/examples/publisher/publisher.js [TOPIC] [COUNT]      default: orders 10
  *

@@ -1,6 +1,6 @@
 /**
- * Subscribes to the addresses that match a filter, from the oldest that their topics keep on, and acks what it gets, until
- * Ctrl-C. The subscription stays: started again, under the same name, it goes on where it was. Several under one name share.
+ * Subscribes to a filter, starting at the oldest message, and acks each message until Ctrl-C. After a restart with the
+ * same name it continues where it stopped. Programs that use the same name share the messages.
  *
  *     node dist/examples/subscriber/subscriber.js [NAME] [FILTER]    default: eu-orders 'orders/eu/#'
  *

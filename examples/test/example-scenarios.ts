@@ -42,7 +42,7 @@ class RunningExample {
   }
 }
 
-/** Where the compiled example of a name is. */
+/** Returns the path of a compiled example. */
 type FileOf = (name: string) => string;
 
 /** Runs examples on a real node, each in its own process, as a user does. */

@@ -1,7 +1,6 @@
 /**
- * Works on orders, four at a time, until Ctrl-C. The bank it asks fails sometimes: such an order comes again after a growing
- * pause, and after the last attempt that the queue allows it is a dead letter. An order above the limit is a dead letter at
- * once, because no retry would help.
+ * Handles four orders at a time until Ctrl-C. When the bank fails, the order is retried after a growing delay, and
+ * becomes a dead letter after its last attempt. An order above the limit becomes a dead letter at once.
  *
  *     node dist/examples/worker/worker.js [QUEUE] [FAILURES]         default: orders 0.3 (of 1)
  *

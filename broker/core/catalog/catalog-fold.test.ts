@@ -71,7 +71,7 @@ test('altering a queue changes its options and nothing of its origin', () => {
   assert.is(fold.groupById(1), fold.queues.get('orders'));
 });
 
-test('a removal on condition of a definition is void when the queue is defined otherwise by then', () => {
+test('a conditional removal is ignored after the queue has changed', () => {
   const altered = foldOf({ epochStart: {} }, queue('orders'), queue('orders', { id: 1 }), {
     groupRemoved: { id: 1, ifDefinedAt: 1 },
   });
@@ -85,7 +85,7 @@ test('a removal on condition of a definition is void when the queue is defined o
   assert.is(altered.queues.get('orders'), undefined);
 });
 
-test('a definition on condition of another one neither undoes a newer one nor brings back what is gone', () => {
+test('a conditional definition neither undoes a newer one nor restores a deleted queue', () => {
   const again = queue('orders', { id: 1, ifDefinedAt: 1 });
   const altered = { ...options, leaseMs: 7_000 };
   const update = queue('orders', { id: 1, options: altered });
@@ -114,7 +114,7 @@ test('a queue removed and created again is another queue, and late changes of th
   assert.is(fold.queues.size, 1);
 });
 
-test('of two creations of one name the first stands, and the second writer sees it by the id', () => {
+test('the first of two creations of a name wins, and the id tells the second writer', () => {
   const fold = foldOf(
     { epochStart: {} },
     queue('orders', { owner: 'ada' }),
@@ -141,7 +141,7 @@ test('queues are iterated in order of creation and their names in code-unit orde
   assert.is(fold.queues.indexFrom('aa'), 3);
 });
 
-test('a topic stays while a subscription is about it alone, and a subscription needs its topic', () => {
+test('a topic with a subscription cannot be removed, and a subscription needs its topic', () => {
   const topic: IEntry = { topicDefined: { name: 'orders', owner: 'ada', options: {}, createdAt: 1, partitions: 2 } };
   const removed: IEntry = { topicRemoved: { id: 0 } };
   const fold = foldOf(topic, queue('audit', { filter: 'orders/#' }), queue('all', { filter: '*/new' }), removed);
@@ -214,7 +214,7 @@ test('a refresh does not revive a session that has ended', () => {
   assert.equal(fold.sessions.of('ada'), []);
 });
 
-test('of two refreshes from one generation the first stands', () => {
+test('the first of two refreshes with the same token wins', () => {
   const fold = foldOf(
     user('ada'),
     opened('s', 'ada', 1),
@@ -232,7 +232,7 @@ test('nobody has a session without being a user', () => {
   assert.is(foldOf(opened('s', 'ghost', 1)).sessions.get('s'), undefined);
 });
 
-test('the cluster is born once, and signing keys are kept oldest first', () => {
+test('the cluster is defined once, and signing keys are kept oldest first', () => {
   const key = (id: string, first: number): IEntry => ({
     signingKeyDefined: { id, algorithm: 'EdDSA', privateKey: bytes(first), publicKey: bytes(first), createdAt: 1 },
   });
@@ -259,7 +259,7 @@ test('an entry of a data partition has no place in the catalog', () => {
   foldOf({ epochStart: {} }, { trimmed: { below: 1 } });
 });
 
-test('what a record holds of a log row is a copy', () => {
+test('a record copies its bytes from the log row', () => {
   const row = Buffer.from(Entry.encode(opened('s', 'ada', 7)).finish());
   const fold = foldOf(user('ada'));
   fold.apply(1, Entry.decode(row));
@@ -283,7 +283,7 @@ test('only changed parts are taken, once, and what was removed has no state', ()
   );
 });
 
-// Few names, ids and hashes, so that entries meet: creations of a taken name, changes of what is gone, late refreshes.
+// Uses few names, ids and hashes, so that entries conflict: taken names, changes to deleted records, late refreshes.
 const names = fc.constantFrom('a', 'b', 'Z');
 const small = fc.nat(12);
 const sessions = fc.constantFrom('s1', 's2', 's3');
@@ -305,7 +305,7 @@ const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
   fc.constant<IEntry>({ epochStart: {} }),
 );
 
-/** All that can be asked of a fold. */
+/** Returns the results of all queries of a fold. */
 function everythingOf(fold: CatalogFold) {
   return {
     cluster: fold.cluster,

@@ -64,7 +64,7 @@ test('a removal ends the grants for exactly the name, also those that were appen
   assert.equal(leader.replyTo(removal), { type: 'done', count: 5 }, 'the answer names the removal');
 });
 
-test('a removal that will not hold leaves the grants as they are', () => {
+test('a removal that the fold will ignore ends no grants', () => {
   const leader = new Leader();
   for (const entry of [queue(), grant('bob')]) leader.append(entry);
   leader.commit();

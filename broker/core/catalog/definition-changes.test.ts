@@ -11,14 +11,14 @@ import { appliedOffset, type DefinitionChanges, definitionChanges } from './defi
 
 const [partition, partitions] = [1, 2];
 
-/** What a leader knows. */
+/** A leader's copy of the catalog, and how far the leader has compared it. */
 interface Leader {
   readonly catalog: CatalogFold;
   catalogEnd: number;
   compared: number;
 }
 
-/** One partition, its leaders one after the other, and the catalog: each leader has a copy of its own, older or newer. */
+/** One partition with changing leaders. Each leader has its own copy of the catalog, which may be older or newer. */
 class Rig {
   readonly entries: IEntry[] = [{ epochStart: {} }];
   readonly #partition = new TestLeader({ isManual: true });
@@ -26,7 +26,7 @@ class Rig {
   readonly #slice: number;
   #leader: Leader;
 
-  /** `recentMax`: changes that a copy of the catalog remembers; `slice`: those handed over at once. */
+  /** `recentMax` is the number of changes that a catalog copy remembers. `slice` is the batch size. */
   constructor(recentMax: number, slice: number) {
     this.#recentMax = recentMax;
     this.#slice = slice;
@@ -54,7 +54,7 @@ class Rig {
     this.check();
   }
 
-  /** The leader's copy of the catalog goes on. */
+  /** Advances the leader's copy of the catalog. */
   learn(count: number): void {
     const leader = this.#leader;
     for (const entry of this.entries.slice(leader.catalogEnd, leader.catalogEnd + count)) {
@@ -62,7 +62,7 @@ class Rig {
     }
   }
 
-  /** One slice; false: there was nothing to hand over. One at a time: not before the last one is committed. */
+  /** Passes one batch to the partition. Returns false if there is none, or the previous batch is uncommitted. */
   follow(): boolean {
     const since = Math.max(this.#leader.compared, this.fold.catalogApplied);
     if (this.#leader.catalogEnd <= since + 1 || this.#partition.writes.length > 0) return false;
@@ -90,7 +90,7 @@ class Rig {
     return [...catalog.definitions()].filter(isHere);
   }
 
-  /** What is known to be applied is applied, and what was removed never comes back. */
+  /** Asserts that definitions reported as applied are present, and that no removed definition returns. */
   check(): void {
     const { fold } = this;
     const applied = this.catalogAt(fold.catalogApplied + 1);
@@ -146,7 +146,7 @@ const topic = (name: string, more: IEntry['topicDefined'] = {}): IEntry => ({
   topicDefined: { name, owner: 'o', createdAt: 1, partitions: 1, options: {}, ...more },
 });
 
-/** Creates or alters what has this name, or removes it. */
+/** Creates, alters or removes the record with this name. */
 function change({ entries, newest }: Rig, kind: string, name: string): void {
   const [queue, reader] = [newest.queues.get(name)?.id ?? 0, newest.subscriptions.get(name)?.id ?? 0];
   const stream = newest.topics.get(name)?.id ?? 0;
@@ -173,13 +173,13 @@ const begin = [
   { kind: 'watcher', name: 'a' },
   { kind: 'queue', name: 'b' },
 ];
-/** What a newer copy has defined an older one does not know yet. */
+/** A case in which an older catalog copy lacks a definition from a newer copy. */
 const laterThanTheCopy: Example = [
   2,
   100,
   [...begin, { learn: 2 }, 'follow', failOver(0, 2), failOver(2, 0, true), 'follow', failOver(0, 1)],
 ];
-/** Definition and removal are kept, and the ends of their slices are lost. */
+/** A case in which a definition and a removal survive, but the ends of their batches are lost. */
 const removedHalfway: Example = [
   2,
   2,
@@ -197,7 +197,7 @@ const removedHalfway: Example = [
   ],
 ];
 
-test('whichever leaders follow whichever copies of the catalog, the partition ends where the catalog does, and what was removed stays so', () => {
+test('with any sequence of leaders and catalog copies, the partition ends up matching the catalog', () => {
   const steps = fc.array(step, { maxLength: 80, size: 'max' });
   fc.assert(
     fc.property(fc.constantFrom(2, 5, 100), fc.constantFrom(1, 2, 100), steps, (recentMax, slice, chosen) => {
@@ -215,7 +215,7 @@ test('whichever leaders follow whichever copies of the catalog, the partition en
   );
 });
 
-test('what a leader with an older catalog says of something that was removed is not heard', () => {
+test('a leader with an older catalog cannot restore a removed definition', () => {
   const rig = new Rig(100, 100);
   const here = names.find(
     (name) => placesOf({ kind: 'queue', name } as GroupRecord, () => undefined, partitions)[0] === 1,

@@ -25,7 +25,7 @@ const callers: Readonly<Record<string, Actor>> = {
   u: { ...other, scope: all },
 };
 
-/** Who may do it to an open thing, and to a private one. */
+/** The permitted callers for a public record, then for a private one. */
 const consume = ['AOUPCMcau', 'AOCca'];
 const change = ['AOMma', 'AOMma'];
 const owned = ['AO', 'AO'];

@@ -14,7 +14,7 @@ const inherited = [
   '__defineGetter__',
 ];
 
-test('names that every object has are names like others, for whatever can have one', () =>
+test('names of Object.prototype properties work like any other name', () =>
   withBrokerEdge(async ({ as }) => {
     const ann = await as('ann');
     const before = Object.getOwnPropertyNames(Object.prototype).sort();
@@ -84,7 +84,7 @@ test('a name that is a path, a statement or another one in disguise names nothin
     );
   }));
 
-/** As long as each other. */
+/** These bodies all have the same length. */
 const bodyBytes = limits.batchBytesMax / 4;
 const filled = (count: (bytes: number) => string): string => count(bodyBytes);
 const ordinary = filled((bytes) => `{"messages":[{"payload":[${'"0123456",'.repeat(bytes / 10)}0]}]}`);

@@ -20,7 +20,7 @@ const algorithms = [
   ['EdDSA'],
 ];
 
-/** What a header may say of where the key is; `undefined` leaves the cluster's own key id. */
+/** Header fields that point to a key. `undefined` keeps the cluster's own key id. */
 const keyHints: readonly (object | undefined)[] = [
   undefined,
   { kid: undefined },
@@ -37,7 +37,7 @@ const keyHints: readonly (object | undefined)[] = [
   { zip: 'DEF' },
 ];
 
-/** Made from a good token and what everybody can know: tokens that name another user, none of which was signed by the cluster. */
+/** Builds tokens for another user from a valid token and public data. The cluster signed none of them. */
 export function* forgedTokens(
   good: string,
   publicKey: Uint8Array,

@@ -22,7 +22,7 @@ function asking(address: string, token: string | null): Ask {
   };
 }
 
-test('who has no right to something is refused by every node, wherever the thing is', () =>
+test('every node refuses a caller without the right, whichever node leads the partition', () =>
   withCluster(async ({ nodes }) => {
     const places = [...nodes.values()];
     const [first] = places as [(typeof places)[0]];
@@ -70,7 +70,7 @@ test('a token that is deleted at one node gets nothing more at the others, and i
     await rightsEndEverywhere([second, third], asking(first, token), token);
   }));
 
-/** Something is taken away at the first node while calls are open at the others. */
+/** Revokes a right at the first node while calls are open at the other nodes. */
 async function rightsEndEverywhere(
   [second, third]: readonly [string, string],
   owner: Ask,

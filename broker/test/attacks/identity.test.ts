@@ -33,7 +33,7 @@ test('no token that the cluster has not signed makes somebody an admin', () =>
     );
   }));
 
-test('no call that needs a token is open to nobody, to who has logged out, to a disabled user or with an old token', () =>
+test('every protected route refuses a missing, logged-out or expired token and a disabled user', () =>
   withBrokerEdge(async (edge) => {
     const admin = await edge.as('admin');
     const [loggedOut, disabled, expired] = [
@@ -64,7 +64,7 @@ test('no call that needs a token is open to nobody, to who has logged out, to a 
     );
   }));
 
-test('who guesses names learns nothing from a log-in: status, headers and text are the same for names that nobody has', () =>
+test('a failed log-in has the same status, headers and text for known and unknown names', () =>
   withBrokerEdge(async (edge) => {
     const admin = await edge.as('admin');
     for (const user of ['ann', 'bob']) await logIn(edge, user);

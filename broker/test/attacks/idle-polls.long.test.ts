@@ -12,10 +12,10 @@ const count = limits.waitingPerUserMax;
 const openFiles = Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]);
 const test = testUnless(openFiles < count + 1_000 ? `${openFiles} files may be open, which are too few` : undefined);
 
-/** What a node may need for each of them. */
+/** The memory that a node may use for each waiting consumer. */
 const bytesEach = 48 * 1024;
 
-/** Somebody who waits for a message, and again when the time is over; the last answer is empty when the node stops. */
+/** A consumer that long-polls repeatedly. Its last answer is empty when the node stops. */
 class IdlePoll {
   lastAnswer = '';
   #socket!: Socket;
@@ -41,7 +41,7 @@ class IdlePoll {
       this.#isAnswered = true;
       if (!/^connection: close/im.test(this.lastAnswer)) this.#socket.write(this.#request);
     });
-    // So many at once are too many for some systems: who was not let in comes again.
+    // Some systems refuse so many connections at once, so a refused consumer retries.
     this.#socket.on('error', () => {});
     this.#socket.on('close', () => {
       if (!this.#isAnswered) this.#begin();

@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 
 export interface Attack {
   readonly name: string;
-  /** Whether the broker fell for it. */
+  /** Resolves to true if the broker accepted the attack. */
   readonly isAccepted: () => Promise<boolean>;
 }
 

@@ -14,7 +14,7 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { noneAccepted } from './none-accepted.ts';
 import { rawExchange } from './raw-exchange.ts';
 
-/** A machine that has much else to do is not taken for one that an attack has silenced. */
+/** Generous timeouts, so that a busy machine does not look like a node that the attack has stopped. */
 const patient = { heartbeatMs: 1_000, missedHeartbeatsMax: 40, connectMs: 30_000 };
 const newestEpoch = encodeMessage(1, { type: 'fenced', leaderEpoch: Number.MAX_SAFE_INTEGER });
 const claimed = { node: 'a', address: '127.0.0.1:9' };
@@ -28,7 +28,7 @@ function certificates(folder: string, nodes: readonly string[]): (node: string) 
   };
 }
 
-test('nobody but a node of the cluster is heard: no epoch of his deposes a leader, no question of his is answered', () =>
+test('a peer outside the cluster can neither depose a leader nor get an answer', () =>
   withTemporaryFolder((ours) =>
     withTemporaryFolder(async (theirs) => {
       const tlsOf = certificates(ours, ['a', 'b', 'c']);
@@ -95,7 +95,7 @@ test('strangers who only connect are cut off, and disturb neither the nodes that
       introduceAll({ a, b });
       await waitUntil('a is connected', () => b.heard.includes('connected a'));
       const port = Number(b.network.listening.split(':')[1]);
-      // The beginning of a greeting in TLS, and nothing.
+      // Sends either the start of a TLS handshake or nothing.
       const strangers = ['', '\x16\x03\x01'].flatMap((greeting) =>
         Array.from({ length: 200 }, () => {
           const socket = connect({ host: '127.0.0.1', port }).on('error', () => {});
@@ -122,7 +122,7 @@ test('strangers who only connect are cut off, and disturb neither the nodes that
     }
   }));
 
-/** Opens and drops as many streams as fast as they go. */
+/** Opens and resets streams as fast as possible. */
 function resetRapidly(address: string, count: number): Promise<void> {
   const session = connectHttp2(`http://${address}`);
   return new Promise((resolve) => {
@@ -138,7 +138,7 @@ function resetRapidly(address: string, count: number): Promise<void> {
 }
 
 const http2Preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
-/** Length, type, flags and stream of a frame, without what it promises. */
+/** Builds an HTTP/2 frame header without its payload. */
 const frameHead = (length: number, type: number, flags = 0, stream = 0): Buffer =>
   Buffer.from([length >> 16, length >> 8, length, type, flags, 0, 0, 0, stream]);
 const settingsFrame = frameHead(0, 4);
@@ -154,7 +154,7 @@ const floods: Readonly<Record<string, Buffer>> = {
   'pings again and again': http2(tenThousand(frameHead(8, 6), Buffer.alloc(8))),
 };
 
-test('floods and frames that lie disturb nobody else who talks to the node', () =>
+test('floods and malformed frames do not disturb other peers', () =>
   withPeers(
     async ({ a, b }) => {
       await waitUntil('both are connected', () => a.heard.includes('connected b') && b.heard.includes('connected a'));

@@ -1,18 +1,18 @@
 type Right = 'publish' | 'consume' | 'admin';
-/** What a caller needs for an operation. */
+/** The permission that an operation requires. */
 type Need =
   | 'nothing'
   | 'an account'
-  /** Not the token of a program. */
+  /** A logged-in user, not a service token. */
   | 'a session'
   | 'to be an admin'
   | 'to create'
   | 'to subscribe'
-  /** Any right to the thing, or this one. */
+  /** `see` needs any right to the record. Otherwise the named right is needed. */
   | 'see'
   | Right;
 
-/** What the OpenAPI document says that each of them is, as a part of its sentence. */
+/** The words by which the OpenAPI document describes each permission. */
 const sentences: Readonly<Record<Need, RegExp>> = {
   nothing: /^anyone\b/,
   'an account': /^any signed-in user\b/,
@@ -26,7 +26,7 @@ const sentences: Readonly<Record<Need, RegExp>> = {
   admin: /^the owner of the \w+ or an admin$/,
 };
 
-/** Names of what is asked about; the ids of a message in the queue and of one that the subscription has. */
+/** The names under test, and the ids of one message in the queue and one in the subscription. */
 export interface Things {
   readonly queue: string;
   readonly topic: string;
@@ -37,15 +37,15 @@ export interface Things {
 
 interface Row {
   readonly needs: Need;
-  /** In place of the thing's. */
+  /** Overrides the name in the path. */
   readonly name?: (things: Things, caller: string) => string;
   readonly query?: (things: Things) => string;
   readonly json?: (things: Things) => unknown;
-  /** The code for who may, where there is nothing to do; in a cluster another one perhaps. */
+  /** The error code that a permitted caller gets. A list allows another code in a cluster. */
   readonly answer?: string | readonly string[];
-  /** The code of who may not, where that tells less than `forbidden`. */
+  /** The error code for a refused caller, if it reveals less than `forbidden`. */
   readonly refusal?: string;
-  /** Its answer has no end. */
+  /** The answer is an endless stream. */
   readonly isEndless?: true;
 }
 
@@ -68,7 +68,7 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`delete${noun}`]: { needs: 'admin' },
 });
 
-/** By the operations of the OpenAPI document. */
+/** One row for each operation id of the OpenAPI document. */
 const table: Readonly<Record<string, Row>> = {
   ...{ healthz: { needs: 'nothing' }, readyz: { needs: 'nothing' }, metrics: { needs: 'nothing' } },
   openapi: { needs: 'nothing' },
@@ -115,7 +115,7 @@ const table: Readonly<Record<string, Row>> = {
   seekSubscription: { needs: 'admin', json: () => ({ to: 'latest' }) },
   ...groupRows('Queue'),
   ...groupRows('Subscription'),
-  // Last: a subscription is about it.
+  // Comes last, because a subscription needs the topic.
   deleteTopic: { needs: 'admin', answer: 'topic_in_use' },
   logOut: { needs: 'an account' },
 };
@@ -125,7 +125,7 @@ export interface Caller {
   readonly name: string;
   readonly ask: Ask;
   readonly is?: 'admin' | 'owner';
-  /** What was granted to them, or what the token is for. */
+  /** The right of the caller's grant or token. */
   readonly right?: Right | 'all';
   readonly isToken?: boolean;
 }
@@ -147,14 +147,14 @@ export interface PermissionCase {
   readonly name: string;
   readonly isPrivate: boolean;
   isPermitted(caller: Caller): boolean;
-  /** Asks; `refused`: for want of a right. */
+  /** Calls the operation. `refused` means that the caller lacks a right. */
   ask(
     caller: Caller,
     things: Things,
   ): Promise<{ readonly refused: boolean; readonly isGood: boolean; readonly code: string }>;
 }
 
-/** All operations of the document. Throws when the table lacks one, or has another idea of it than the document. */
+/** Lists all operations of the document. Throws if the table lacks one or disagrees with the document. */
 export function permissionCases(document: object): PermissionCase[] {
   const { paths } = document as { paths: Record<string, Record<string, Operation>> };
   const operations = new Map(
@@ -186,7 +186,7 @@ export function permissionCases(document: object): PermissionCase[] {
   });
 }
 
-/** Written from what is promised, not from the table that the broker decides by. */
+/** The expected decision. It follows the documentation and does not use the broker's access table. */
 function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
   const { name, is, right, isToken } = caller;
   if (needs === 'nothing') return true;
@@ -217,7 +217,7 @@ function placeOf(path: string, things: Things, name: string | undefined): string
   return path.replaceAll(/\{(\w+)\}/g, (_, key: string) => values[key]!);
 }
 
-/** Makes them as their owner. Tokens and grants are for all whose names begin with `thing`. */
+/** Creates the queue, topic and subscription. Tokens and grants cover all names that begin with `thing`. */
 export async function makeThings(owner: Ask, name: string, isPrivate: boolean): Promise<Things> {
   const [queue, topic, subscription] = [`thing-${name}`, `thing-${name}`, `thing-${name}`];
   const made = async (method: string, path: string, json: unknown): Promise<Answer['body']> => {
@@ -236,7 +236,7 @@ export async function makeThings(owner: Ask, name: string, isPrivate: boolean): 
   };
 }
 
-/** Everyone whom it makes a difference to be. `as` logs in, `withToken` calls with this one; `null`: without any. */
+/** Creates one caller of each kind. `as` logs a user in. `withToken` calls with a token, or without one for `null`. */
 export async function makeCallers(
   as: (username: string) => Promise<Ask>,
   withToken: (token: string | null) => Ask,

@@ -12,7 +12,7 @@ interface Tried {
   readonly code: string;
 }
 
-/** Those who may come last, for they change things. */
+/** Permitted callers go last, because their calls change the state. */
 async function tryCase(one: PermissionCase, callers: readonly Caller[], index: number): Promise<Tried[]> {
   const things = await makeThings(callers.find(({ is }) => is === 'owner')!.ask, `${index}`, one.isPrivate);
   const tried: Tried[] = [];
@@ -24,7 +24,7 @@ async function tryCase(one: PermissionCase, callers: readonly Caller[], index: n
   return tried;
 }
 
-test('every route refuses whoever has no right to what it does, and nobody who has it', () =>
+test('every route refuses exactly the callers that lack the right', () =>
   withBrokerEdge(async ({ app, as, call }) => {
     const callers = await makeCallers(
       as,

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 
-/** Writes bytes to a node as they are, and gives back all that it says until it closes the connection or is silent for a while. */
+/** Sends raw bytes to a node. Returns its answer once it closes the connection or stops sending. */
 export function rawExchange(address: string, bytes: string | Buffer, silenceMs = 300): Promise<string> {
   const { hostname, port } = new URL(address);
   return new Promise((resolve) => {

@@ -19,7 +19,7 @@ interface SlowClient {
   isCutOff: boolean;
 }
 
-/** Begins a request and goes on with it for as long as it is let, a little at a time. */
+/** Sends a request a few bytes at a time, until the node closes the connection. */
 function begin({ address }: NodeProcess, head: string, more: string): SlowClient {
   const { hostname, port } = new URL(address);
   const socket = connect({ host: hostname, port: Number(port) });
@@ -55,7 +55,7 @@ async function medianMs(node: NodeProcess): Promise<number> {
   return times.sort((a, b) => a - b)[25]!;
 }
 
-/** Sends chunks for as long as they are taken; the status of the answer. */
+/** Sends chunks until the node refuses more. Returns the status of the answer. */
 function pour(node: NodeProcess, chunk: string): Promise<number> {
   const head = [...requestHead(node), 'Transfer-Encoding: chunked', '', ''].join('\r\n');
   const { hostname, port } = new URL(node.address);
@@ -76,7 +76,7 @@ function pour(node: NodeProcess, chunk: string): Promise<number> {
   });
 }
 
-/** Bodies that are larger than they say, or than any may be. */
+/** Sends bodies that exceed their declared length or the limit. */
 async function refusesTooMuch(node: NodeProcess): Promise<void> {
   const headers = { authorization: `Bearer ${node.token}`, 'content-type': 'application/json' };
   await fetch(`${node.address}/v1/queues`, { method: 'POST', headers, body: '{"name":"q"}' });
@@ -106,7 +106,7 @@ async function refusesTooMuch(node: NodeProcess): Promise<void> {
   );
 }
 
-test('who never ends a request, or sends too much, is cut off, and others are served meanwhile', () =>
+test('an endless or oversized request is cut off while other clients are served', () =>
   withNodeProcess({}, async (node) => {
     const usual = await medianMs(node);
     const post = `${requestHead(node).join('\r\n')}\r\n`;
@@ -133,7 +133,7 @@ test('who never ends a request, or sends too much, is cut off, and others are se
     );
   }));
 
-test('who connects and never begins, or never ends, the greeting of TLS is cut off', () =>
+test('a client that never starts or never finishes the TLS handshake is cut off', () =>
   withTemporaryFolder((folder) => {
     const made = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
     const tls = { ca: made.ca, ...made.nodes.get('n1')! };

@@ -11,7 +11,7 @@ import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-/** What `cert dev` makes, as a node takes it. */
+/** The node settings for the files that `cert dev` creates. */
 async function certificates(out: string, ...nodes: readonly string[]): Promise<Map<string, ClusterSettings['tls']>> {
   const { exitCode, rows, err } = await runCommandLine(['cert', 'dev', '--nodes', nodes.join(','), '--out', out]);
   assert.is(exitCode, 0, err);

@@ -11,7 +11,7 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 const queue = '/v1/queues/orders';
 const passing = ['partition_unavailable', 'outcome_unknown', 'not_enough_replicas', 'catalog_unavailable'];
 
-/** Until it is confirmed, under the same key each time: once, whatever became of the tries. */
+/** Retries a send with the same key until it is confirmed, so the message is stored once. */
 async function send(rig: ClusterRig, node: string, text: string): Promise<{ copies: number }> {
   const { address } = rig.nodes.get(node)!;
   return waitUntil(`${text} is confirmed`, async () => {
@@ -28,7 +28,7 @@ async function send(rig: ClusterRig, node: string, text: string): Promise<{ copi
   });
 }
 
-/** Takes and acknowledges until nothing comes any more; what it got, each as often as it came. */
+/** Receives and acks until the queue is empty. Returns all payloads, including duplicates. */
 async function drain(rig: ClusterRig, node: string): Promise<string[]> {
   const got: string[] = [];
   for (;;) {
@@ -43,7 +43,7 @@ async function drain(rig: ClusterRig, node: string): Promise<string[]> {
 
 const numbered = (count: number, word: string) => Array.from({ length: count }, (_, index) => `${word}-${index}`);
 
-test('what one node has created every node serves at once', () =>
+test('every node serves a queue as soon as one node has created it', () =>
   withCluster(async (rig) => {
     assert.is((await rig.call('n1', 'POST', '/v1/queues', { name: 'orders' })).status, 201);
     assert.is((await send(rig, 'n2', 'hello')).copies, 3);
@@ -61,7 +61,7 @@ test('what one node has created every node serves at once', () =>
     assert.is(status[0]!.body.counts.acked, 2);
   }));
 
-test('a leader that is killed takes nothing with it, and has its copies again when it is back', () =>
+test('a killed leader loses no message, and its copies catch up after the restart', () =>
   withCluster(async (rig) => {
     const created = await rig.call('n1', 'POST', '/v1/queues', { name: 'orders' });
     const { leader } = (await rig.map('n1')).partitions[created.body.partition]!;

@@ -12,7 +12,7 @@ import { hastyPostgres, postgresPackages, withPostgres } from '../rig/with-postg
 
 const test = testUnless(missingPackage(...postgresPackages, ...mariadbPackages));
 
-/** What a node says that does not start. */
+/** Returns the error of a node that refuses to start. */
 async function refusal(data: string, store: string): Promise<string> {
   const node = spawnChasqui(['serve', `--data=${data}`, '--listen=http://127.0.0.1:0', `--store=${store}`]);
   assert.is(await node.ended, 1, node.err());
@@ -24,7 +24,7 @@ async function refusal(data: string, store: string): Promise<string> {
   return lines[0]!;
 }
 
-/** Those that may lose what they have confirmed. */
+/** Servers whose settings may lose confirmed writes. */
 const weakServers = {
   postgres: (body: Parameters<typeof withPostgres<void>>[0]) => withPostgres(body, hastyPostgres),
   mysql: (body: Parameters<typeof withMariadb<void>>[0]) => withMariadb(body, hastyMysql),
@@ -48,7 +48,7 @@ for (const [name, withServer] of Object.entries(weakServers)) {
     ));
 }
 
-/** What the map of the cluster says of a store whose weak durability was accepted. */
+/** Reads the cluster status of a node that accepted weak durability. */
 async function acceptedBy(data: string, store: string): Promise<string> {
   const { address, process } = await serveAt(data, store, '--accept-weak-durability');
   const token = await registerUser(address);

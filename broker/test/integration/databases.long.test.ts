@@ -17,9 +17,9 @@ const test = testUnless(missingPackage(...postgresPackages, ...mysqlPackages));
 
 const servers = { postgres: withPostgres, mysql: withMysql } as const;
 
-/** Sends until the node is killed in the middle of it; what was confirmed. */
+/** Sends messages and kills the node meanwhile. Returns the confirmed messages. */
 async function sendUntilKilled({ address, process }: Serving, token: string): Promise<string[]> {
-  // So long it asks a node that is gone.
+  // Limits how long the client retries the killed node.
   await using chasqui = await connect({ nodes: address, token, timeoutMs: 5_000 });
   await chasqui.queues.create({ name: 'orders' });
   const orders = chasqui.queue('orders');

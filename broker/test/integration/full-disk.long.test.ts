@@ -14,7 +14,7 @@ const test = testUnless(await missingSmallDisk());
 const mebibyte = 1024 * 1024;
 const diskBytes = limits.freeBytesReserve + 32 * mebibyte;
 
-/** What a full disk must not hinder. */
+/** Checks the calls that must work on a full disk. */
 async function lookAround(asker: QueueAsker, waiting: number): Promise<void> {
   assert.is((await asker.ask('GET', clusterPaths.readyz)).status, 200);
   assert.is((await asker.ask('GET', queuePaths.all)).body.queues[0].counts.ready, waiting);
@@ -22,13 +22,13 @@ async function lookAround(asker: QueueAsker, waiting: number): Promise<void> {
   assert.is((await asker.ask('GET', clusterPaths.cluster)).body.storage.full, true);
 }
 
-/** Something else fills the disk, up to what is left of it. */
+/** Fills the disk with another file. */
 function fillDisk(disk: string, leftBytes: number): void {
   const { bavail, bsize } = statfsSync(disk);
   writeFileSync(join(disk, 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - leftBytes)), { flag: 'a' });
 }
 
-/** Acks what it can until not even the smallest entry finds room; gives the delivery whose ack was refused. */
+/** Acks until the disk has no space for the smallest entry. Returns the delivery whose ack was refused. */
 async function exhaust(asker: QueueAsker, disk: string, held: Delivery[], acked: Set<string>): Promise<Delivery> {
   fillDisk(disk, 0);
   for (let next = held.shift(); next !== undefined; next = held.shift()) {
@@ -42,7 +42,7 @@ async function exhaust(asker: QueueAsker, disk: string, held: Delivery[], acked:
   throw new Error('the disk never became full');
 }
 
-test('on a full disk sends are refused, what is there is received and settled, and with room sends work again', () =>
+test('a full disk refuses sends but allows receiving and settling, and sends work again once there is space', () =>
   withSmallDisk(`${diskBytes}`, (disk) =>
     withNodeProcess({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (node) => {
       const asker = new QueueAsker(node, 'orders');

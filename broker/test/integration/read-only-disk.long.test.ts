@@ -11,13 +11,13 @@ import { withNodeProcess } from '../rig/with-node-process.ts';
 
 const test = testUnless(await missingGuardedDisk());
 
-/** No write but those that are asked for: a checkpoint would find out first. */
+/** Disables background writes. Otherwise a checkpoint would hit the read-only disk before the test does. */
 const maintenance = { ...maintenanceDefaults, checkpointMs: 3_600_000 };
 const refusals = ['outcome_unknown', 'storage_failed', 'shutting_down'];
 const advice =
   /chasqui\.db cannot be written: its disk can only be read; mount it for writing, then start the node again/;
 
-test('a node whose disk can only be read by now confirms nothing, says why and ends; once it is mended all is there', () =>
+test('a node whose disk turns read-only confirms nothing, logs why and stops without losing data', () =>
   withGuardedDisk(({ folder, meetError, repair }) =>
     withNodeProcess(
       { data: folder, store: `sqlite:${join(folder, 'chasqui.db')}`, logLevel: 'info', maintenance },
@@ -33,7 +33,7 @@ test('a node whose disk can only be read by now confirms nothing, says why and e
         assert.is((await queue.browse()).body.messages.length, 20, 'who reads is not hindered');
         assert.is((await queue.receive(5)).length, 5);
         assert.is((await queue.ask('GET', clusterPaths.readyz)).status, 200);
-        // Who comes second may find the node closing, or gone.
+        // The second call may find the node closing or gone.
         const answers = await Promise.allSettled([queue.send(), queue.settle(held)]);
         const codes = answers.flatMap((one) => (one.status === 'fulfilled' ? [one.value.body.code] : []));
         assert.ok(codes.length > 0 && codes.every((code) => refusals.includes(code)), `${codes}`);

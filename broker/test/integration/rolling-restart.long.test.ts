@@ -10,7 +10,7 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 
 const queues = ['orders', 'invoices', 'parcels', 'letters'];
 
-/** Each queue gets another leader than it has, which serves then. */
+/** Moves each queue to another leader and waits until it serves. */
 async function moveLeaders(rig: ClusterRig): Promise<void> {
   const { address, data } = rig.nodes.get('n1')!;
   await using admin = await connect({ nodes: address, token: await adminToken(address, data) });
@@ -23,7 +23,7 @@ async function moveLeaders(rig: ClusterRig): Promise<void> {
   }
 }
 
-/** One node after the other, each when all copies are whole again. */
+/** Restarts the nodes one by one, each once all copies are in sync. */
 async function restartAll(rig: ClusterRig): Promise<void> {
   for (const name of ['n1', 'n2', 'n3']) {
     assert.is((await rig.nodes.get(name)!.kill('SIGTERM')).code, 0);

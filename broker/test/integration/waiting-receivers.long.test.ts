@@ -63,7 +63,7 @@ test('a node with a hundred waiting receivers stops about as fast as an idle one
       assert.is(answer.status, 200);
       assert.equal(await answer.json(), { messages: [] });
     }
-    // They would have waited for a minute: the second is room for a busy machine, not what it takes.
+    // The polls would last a minute. The extra second is a margin for a busy machine.
     assert.ok(busyMs < 4 * idleMs + 1_000, `${busyMs.toFixed()} ms with receivers, ${idleMs.toFixed()} ms idle`);
   }));
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import { parseScenario, runScenario } from '../../replication/scenario.ts';
 import { ClusterScenario } from './cluster-scenario.ts';
@@ -6,10 +6,17 @@ import { ClusterScenario } from './cluster-scenario.ts';
 /** Scenario files are read from the source folder, because the build does not copy them. */
 const folder = new URL('../../../../../broker/test/simulation/scenarios/', import.meta.url);
 const files = readdirSync(folder).filter((name) => name.endsWith('.scenario'));
+/** A change in timing may reorder node events. UPDATE_TRACES=1 rewrites the expected traces; review the diff afterwards. */
+const updatesTraces = process.env.UPDATE_TRACES === '1';
 
 for (const file of files.sort()) {
   test(`cluster scenario: ${file.replace('.scenario', '').replaceAll('-', ' ')}`, async () => {
-    await runScenario(parseScenario(readFileSync(new URL(file, folder), 'utf8')), new ClusterScenario());
+    const path = new URL(file, folder);
+    const text = readFileSync(path, 'utf8');
+    const scenario = parseScenario(text);
+    const world = new ClusterScenario();
+    await runScenario(updatesTraces ? { ...scenario, trace: world.trace } : scenario, world);
+    if (updatesTraces) writeFileSync(path, `${text.split(/^trace:$/m)[0]}trace:\n${world.trace.join('\n')}\n`);
   });
 }
 

@@ -1,0 +1,109 @@
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
+import { join } from 'node:path';
+import { listTestFiles } from '../runner/list-test-files.ts';
+import { runTestFile } from '../runner/run-test-file.ts';
+import { ships } from '../tidy/house-rules.ts';
+import { applyMutant, findMutant, type Killer, type Mutant, type SimulatorRun, type Sources } from './mutant.ts';
+
+/** The first failure that a killer reported. */
+export interface Kill {
+  readonly detail: string;
+  readonly seed?: number;
+}
+
+const limitMs = 1_200_000;
+
+const simulators = {
+  standalone: { command: ['dist/broker/test/simulation/simulate.js'], seeds: 200 },
+  cluster: { command: ['dist/broker/test/simulation/simulate.js', '--cluster'], seeds: 300 },
+  replicas: { command: ['dist/broker/test/replication/simulate-replicas.js'], seeds: 2_000 },
+};
+
+/** Applies mutants to a built copy of the repository and runs their killers there. */
+export class Laboratory {
+  readonly #folder: string;
+  readonly #compileCache: string;
+  readonly #sources: Sources;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#compileCache = join(folder, 'dist/.compile-cache');
+    const paths = globSync('{broker,storage-adapters}/**/*.ts', { cwd: folder }).filter(ships);
+    this.#sources = new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
+  }
+
+  /**
+   * Returns the compiler's errors. A mutant that uses a stale name would crash, and look killed. One compiler run checks all
+   * mutants that do not overlap.
+   */
+  typeErrors(mutants: readonly Mutant[]): string {
+    const mutated = new Map(this.#sources);
+    const overlapping: Mutant[] = [];
+    for (const mutant of mutants) {
+      if (findMutant(mutant, mutated).length === 1) {
+        const { path, text } = applyMutant(mutant, mutated);
+        mutated.set(path, text);
+      } else if (findMutant(mutant, this.#sources).length === 1) overlapping.push(mutant);
+    }
+    for (const [path, text] of mutated) writeFileSync(join(this.#folder, path), text);
+    const options = ['--noEmit', '--noUnusedLocals', 'false', '--noUnusedParameters', 'false'];
+    const { status, output } = this.#node(['node_modules/typescript/bin/tsc', ...options]);
+    if (status !== 0) return `The compiler refuses the mutants:\n${output}`;
+    return overlapping.length === 0 ? '' : this.typeErrors(overlapping);
+  }
+
+  /** Runs the killer against the mutant. Resolves with undefined if the mutant survives. */
+  async kill(mutant: Mutant): Promise<Kill | undefined> {
+    const { path, text } = applyMutant(mutant, this.#sources);
+    const compiled = join(this.#folder, 'dist', path.replace(/\.ts$/, '.js'));
+    const original = readFileSync(compiled);
+    writeFileSync(compiled, stripTypeScriptTypes(text).replace(/('\.\.?\/[^']+)\.ts'/g, "$1.js'"));
+    try {
+      return await this.run(mutant.killer);
+    } finally {
+      writeFileSync(compiled, original);
+    }
+  }
+
+  async run(killer: Killer): Promise<Kill | undefined> {
+    return 'test' in killer ? this.#test(killer.test) : this.#simulate(killer);
+  }
+
+  #simulate({ simulator, profile, seeds = simulators[simulator].seeds }: SimulatorRun): Kill | undefined {
+    const options = ['--seeds', `${seeds}`, '--until-anomaly', ...(profile ? ['--profile', profile] : [])];
+    const { status, output } = this.#node([...simulators[simulator].command, ...options]);
+    const found = /^seed (\d+): .*/m.exec(output);
+    if (found) return { detail: `${simulator}, ${found[0]}`, seed: Number(found[1]) };
+    if (status === 0) return undefined;
+    throw new Error(`The simulator exited with ${status} and reported no anomaly:\n${output.slice(-2_000)}`);
+  }
+
+  async #test(fragment: string): Promise<Kill | undefined> {
+    const files = listTestFiles(this.#folder).filter(({ source }) => source.includes(fragment));
+    if (files.length === 0) throw new Error(`No test file matches ${fragment}. Update \`killer\` in the table.`);
+    for (const { source, program } of files) {
+      const { failure, output } = await runTestFile(join(this.#folder, program), {
+        limitMs,
+        compileCache: this.#compileCache,
+      });
+      if (failure === undefined) continue;
+      const title = /FAIL\s+(.*)/.exec(output)?.[1];
+      if (title === undefined) throw new Error(`${source} ${failure}:\n${output.slice(-2_000)}`);
+      return { detail: `${source}: ${title}` };
+    }
+    return undefined;
+  }
+
+  #node(args: readonly string[]): { readonly status: number | null; readonly output: string } {
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+      cwd: this.#folder,
+      env: { ...process.env, NODE_COMPILE_CACHE: this.#compileCache },
+      encoding: 'utf8',
+      timeout: limitMs,
+      killSignal: 'SIGKILL',
+    });
+    return { status, output: stdout + stderr };
+  }
+}

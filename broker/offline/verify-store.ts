@@ -6,7 +6,8 @@ import type { Fold } from '../core/log/fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { noteOf } from '../runtime/store/store-guard.ts';
 import { addRows, noRows, storedLog, storedRows } from '../runtime/store/stored-rows.ts';
-import { withExistingStore } from './with-existing-store.ts';
+import { withExistingStore } from './stopped-store.ts';
+
 
 export interface VerifiedPartition {
   readonly partition: number;

@@ -5,7 +5,8 @@ import type { GroupDefinition } from '../../core/group/group-definition.ts';
 import { consumerNames } from './partition-counts.ts';
 import type { AnswerOf, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
-import { toHundredths } from './to-hundredths.ts';
+
+
 
 /** Finds the queues on both sides of a position in one pass. Only they are sorted, so every page costs the same. */
 export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): RankedPart {
@@ -113,4 +114,9 @@ function measureOf({ leader, now }: QuerySource, by: QueueMeasure): (group: Deli
         return toHundredths(inPerSecond + outPerSecond);
       };
   }
+}
+
+/** Rounds a rate to two decimals, so that a decaying average finally reaches 0. */
+function toHundredths(perSecond: number): number {
+  return Math.round(perSecond * 100) / 100;
 }

@@ -25,7 +25,7 @@ async function codeOfRefusal(node: NodeProcess): Promise<string> {
   assert.is(await verified.ended, 0, verified.err());
   assert.match(
     verified.err(),
-    `All that it holds is sound. If its disk is to be trusted, start the node once with --accept-storage ${code}.`,
+    `The data is intact. If you trust the disk, start the node once with --accept-storage ${code}.`,
   );
   return code;
 }

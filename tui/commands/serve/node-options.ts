@@ -9,7 +9,10 @@ import { clusterOptions, clusterSettings, secretVariable } from './cluster-optio
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
 import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
 import { refusalToStart } from './run-node.ts';
-import { trustedProxies } from './trusted-proxies.ts';
+import { isIP } from 'node:net';
+
+
+
 
 const registrations = ['open', 'closed'] as const;
 const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
@@ -24,7 +27,7 @@ export const storeOptions = {
   ),
 } satisfies OptionSet;
 
-export const acceptWeakDurability = flag('Store in a database server whose settings may lose what was confirmed');
+export const acceptWeakDurability = flag('Accept a database server whose settings may lose confirmed messages');
 
 /** The options of a node. Each has a variable: `CHASQUI_NODE_LOG_LEVEL` for --log-level, `CHASQUI_NODE_NAME` for --node. */
 export const nodeOptions = {
@@ -33,34 +36,34 @@ export const nodeOptions = {
   listen: repeated('url', `Address to listen on, repeatable; default ${defaultUrl}`),
   node: text('name', 'Name of the node; default node1, and none in a cluster'),
   partitions: integer(
-    `Number of partitions, fixed when the first node is born; default ${limits.partitionsDefault}`,
+    `Number of partitions, fixed at the first start; default ${limits.partitionsDefault}`,
     1,
     limits.partitionsMax,
   ),
   registration: choice('who', registrations, 'Whether anyone may register; default open on loopback, closed elsewhere'),
   trustedProxies: repeated(
     'address',
-    'A reverse proxy that tells who calls in X-Forwarded-For: its IP address or range, repeatable',
+    'IP address or range of a reverse proxy whose X-Forwarded-For is trusted, repeatable',
   ),
-  rateLimit: integer('Calls a second that one user may make; default any number'),
+  rateLimit: integer('Calls per second that one user may make; default no limit'),
   queueMetrics: integer(
     `How many of the busiest queues and subscriptions have metrics of their own; default ${limits.queueMetricsDefault}, 0: no queue has any`,
     0,
     limits.queueMetricsMax,
   ),
   maxFeatureLevel: integer('Do not raise the feature level above this, so that an upgrade can be undone'),
-  adminPasswordFile: text('file', 'The password of the user admin, who is made at the first start'),
-  logLevel: choice('level', logLevels, 'What the log tells; default info'),
+  adminPasswordFile: text('file', 'The password of the user admin, who is created at the first start'),
+  logLevel: choice('level', logLevels, 'Log level; default info'),
   tlsCert: text(
     'file',
-    'Certificate for --listen https://…, with --tls-key; one that is renewed is taken over while it runs',
+    'Certificate for --listen https://…, with --tls-key; a renewed one is loaded automatically',
   ),
-  tlsKey: text('file', 'Its key'),
-  tlsCa: text('file', 'Its authority, for commands on this machine, when it is none that everybody trusts'),
+  tlsKey: text('file', 'Private key for --tls-cert'),
+  tlsCa: text('file', 'Private CA of --tls-cert, for commands on this machine'),
   acceptWeakDurability,
   acceptStorage: text(
     'code',
-    'Begin once with a store that failed or is empty; the node that refuses it names the code',
+    'Start once on a store that failed or is empty; the refusal prints the code',
   ),
   insecure: flag('Listen without TLS on an address that others can reach'),
   ...clusterOptions,
@@ -74,7 +77,7 @@ export type ServeSettings = NodeSettings;
 
 const variables: ReadonlySet<string> = new Set([...Object.keys(nodeOptions).map(variableName), secretVariable]);
 
-/** @throws CommandError `usage` */
+/** Reads the node's settings file, if it has one. @throws CommandError `usage` */
 export const configFile = ({ config }: Pick<NodeOptions, 'config'>, env: Env): ConfigFile | undefined =>
   readConfigFile(config, env, variables);
 
@@ -96,7 +99,7 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   return merged;
 }
 
-/** Options win over `CHASQUI_NODE_…` variables, and those over defaults. @throws CommandError `usage` */
+/** Builds a node's settings. Options override variables, which override defaults. @throws CommandError `usage` */
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
   const given = withFilesFromHome({ ...typed, ...fromVariables(nodeOptions, typed, env) }, env);
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;
@@ -129,7 +132,7 @@ function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<Nod
   throw usageError('--tls-cert and --tls-key belong together.');
 }
 
-/** As a node finds it that gets the same options. */
+/** The data folder and store that a node would use with these options. */
 export const storePlace = (typed: StoreOptions, env: Env): StorePlace => placeOf(typed, env, fromHome);
 
 /** Finds the store as a node would, and loads the plugins that it or the `otherStores` need. */
@@ -145,7 +148,7 @@ export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shel
 
 function placeOf(typed: StoreOptions, env: Env, expand: (path: string, env: Env) => string): StorePlace {
   const given = { ...typed, ...fromVariables(storeOptions, typed, env) };
-  // Of a variable of the shell that is not set; it would mean the folder that somebody happens to be in.
+  // Usually an unset shell variable. An empty path would mean the current directory.
   if (given.data === '') throw usageError('--data is empty: name a folder, or leave it out.');
   const data = resolve(given.data === undefined ? defaultData(env) : expand(given.data, env));
   const [, file] = /^sqlite:(.+)$/s.exec(given.store ?? '') ?? [];
@@ -208,3 +211,19 @@ function listenUrl(address: string): URL {
 function isLoopback(hostname: string): boolean {
   return hostname === 'localhost' || hostname === '[::1]' || /^127(\.\d+){3}$/.test(hostname);
 }
+
+
+/** Parses the reverse proxies whose `X-Forwarded-For` header the node trusts. @throws CommandError `usage` */
+function trustedProxies(typed: readonly string[]): readonly string[] {
+  const addresses = typed.flatMap((list) => list.split(',')).map((address) => address.trim());
+  const wrong = addresses.find((address) => !isAddressOrRange(address));
+  if (wrong === undefined) return addresses;
+  throw usageError(`--trusted-proxies: "${wrong}" is not an IP address or range; write 10.0.0.7 or 10.0.0.0/8.`);
+}
+
+function isAddressOrRange(text: string): boolean {
+  const [address = '', bits, ...more] = text.split('/');
+  const family = isIP(address);
+  if (family === 0 || more.length > 0) return false;
+  if (bits === undefined) return true;
+  return /^\d{1,3}$/.test(bits) && Number(bits) <= (family === 4 ? 32 : 128); }

@@ -1,19 +1,20 @@
+import * as assert from 'uvu/assert';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import * as assert from 'uvu/assert';
 import { CatalogFold } from '../../../broker/core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../../broker/core/group/group-fold.ts';
 import type { Fold } from '../../../broker/core/log/fold.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import { startNode } from '../../../broker/main.ts';
-import { withExistingStore } from '../../../broker/offline/with-existing-store.ts';
+import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { connect } from '../../client/client.ts';
 import { runCommandLine } from '../test/with-commands.ts';
+
 
 const senders = 20;
 const messages = 1_000;

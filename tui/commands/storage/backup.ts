@@ -8,6 +8,7 @@ import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.t
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
+
 interface BackedUp {
   readonly store: string;
   readonly file: string;
@@ -36,7 +37,7 @@ export const backup = defineCommand({
   async run({ args, options, context }): Promise<BackedUp> {
     const { store } = storePlace(options, nodeVariables(options, context.shell.env));
     const file = resolve(args.file);
-    const { backUpStore } = await import('../../../broker/offline/back-up-store.ts');
+    const { backUpStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
     const bytes = await unlessRefused(backUpStore(store, file, { signal: context.signal, onProgress }));

@@ -1,3 +1,4 @@
+import { decodeText } from '../parse/decode-text.ts';
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
 import { defineCommand } from '../command.ts';
@@ -10,20 +11,21 @@ import { acceptWeakDurability, anyStoreOptions, prepareStore } from '../serve/no
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
+
 type Copied = CopiedStore & { readonly from: string; readonly to: string };
 
 export const copy = defineCommand({
   name: 'storage copy',
   summary: 'Copy the data of a stopped node into an empty store, of any kind',
   details: [
-    'It is read there again and compared. Then start the node with --store and the new URL; the old store stays as it was.',
-    'Interrupted, it leaves a store that no node begins with; the next try starts over.',
+    'The copy is read back and compared. Then start the node with --store and the new URL; the old store stays as it was.',
+    'No node starts on an interrupted copy. Run the command again to start over.',
   ].join('\n'),
   arguments: {},
   options: {
     ...anyStoreOptions,
     to: textOption('url', 'The store to copy to'),
-    toFile: textOption('file', 'A file with its URL: a password in --to is seen by all users of this machine'),
+    toFile: textOption('file', 'A file with the URL to copy to; a password in --to is visible to all users of this machine'),
     acceptWeakDurability,
   },
   examples: ['chasqui storage copy --to-file new-store.url', 'chasqui storage copy --to sqlite:/mnt/new/chasqui.db'],
@@ -46,7 +48,7 @@ export const copy = defineCommand({
 
 function readUrl(file: string): string {
   try {
-    return readFileSync(file, 'utf8').trim();
+    return decodeText(readFileSync(file)).toString().trim();
   } catch (error) {
     throw usageError(`--to-file: ${(error as Error).message}`);
   }

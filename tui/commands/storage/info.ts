@@ -1,4 +1,4 @@
-import type { StoreDescription } from '../../../broker/offline/describe-store.ts';
+import type { StoreDescription } from '../../../broker/offline/stopped-store.ts';
 import { defineCommand } from '../command.ts';
 import { bytesText, countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
@@ -6,13 +6,14 @@ import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
+
 type Info = StoreDescription & { readonly store: string };
 
 export const info = defineCommand({
   name: 'storage info',
-  summary: 'Show what the store of a stopped node is, how big, and how safe',
+  summary: 'Show the id, size and durability of the store of a stopped node',
   details:
-    'A store of an older version is brought up to date by it, as when a node starts. Of a node that runs ask chasqui cluster status.',
+    'It migrates a store of an older version, as a starting node does. For a running node use chasqui cluster status.',
   arguments: {},
   options: anyStoreOptions,
   examples: ['chasqui storage info', 'chasqui storage info --store sqlite:/var/lib/chasqui/chasqui.db'],
@@ -20,7 +21,7 @@ export const info = defineCommand({
   view: () => text(infoText),
   async run({ options, context }): Promise<Info> {
     const { store } = await prepareStore(options, context.shell.env);
-    const { describeStore } = await import('../../../broker/offline/describe-store.ts');
+    const { describeStore } = await import('../../../broker/offline/stopped-store.ts');
     return { store: withoutPassword(store), ...(await unlessRefused(describeStore(store))) };
   },
 });

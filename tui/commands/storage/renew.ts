@@ -1,22 +1,20 @@
+import type { RenewedStore } from '../../../broker/offline/stopped-store.ts';
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
-interface Renewed {
-  readonly store: string;
-  readonly storageId: string;
-  readonly before: string;
-  readonly copies: number;
-}
+
+
+type Renewed = RenewedStore & { readonly store: string };
 
 export const renew = defineCommand({
   name: 'storage renew',
-  summary: 'Tell a cluster that the store of a stopped node was put back from a copy',
+  summary: 'Tell a cluster that the store of a stopped node was restored from a copy',
   details: [
-    'A copy may lack what its node has confirmed since. With another id no node relies on it: what others have it fetches from them, and what nobody else has it keeps.',
-    'A node alone needs none of this.',
+    'A copy may lack messages that the node confirmed later. The store gets a new id, so no other node relies on it. The node fetches its partitions again, and keeps any that no other node has.',
+    'A single node does not need this.',
   ].join('\n'),
   arguments: {},
   options: anyStoreOptions,
@@ -25,7 +23,7 @@ export const renew = defineCommand({
   view: () => text(renewedText),
   async run({ options, context }): Promise<Renewed> {
     const { store } = await prepareStore(options, context.shell.env);
-    const { renewStore } = await import('../../../broker/offline/renew-store.ts');
+    const { renewStore } = await import('../../../broker/offline/stopped-store.ts');
     return { store: withoutPassword(store), ...(await unlessRefused(renewStore(store))) };
   },
 });
@@ -34,6 +32,6 @@ function renewedText({ storageId, before, copies }: Renewed): string {
   return details([
     ['storage id', storageId],
     ['before', before],
-    ['copies', `${copies}, which the node fetches anew where others have them`],
+    ['copies', `${copies}, which the node fetches again where others have them`],
   ]);
 }

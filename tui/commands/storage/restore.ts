@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { RestoredStore } from '../../../broker/offline/restore-store.ts';
+import type { RestoredStore } from '../../../broker/offline/backups.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
@@ -7,6 +7,7 @@ import { bytesText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
+
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
 
@@ -28,7 +29,7 @@ export const restore = defineCommand({
   async run({ args, options, context }): Promise<Restored> {
     const { data, store } = storePlace(options, nodeVariables(options, context.shell.env));
     const file = resolve(args.file);
-    const { restoreStore } = await import('../../../broker/offline/restore-store.ts');
+    const { restoreStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
     const work = restoreStore(file, store, { data, now: new Date(), signal: context.signal, onProgress });

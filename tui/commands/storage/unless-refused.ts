@@ -1,6 +1,6 @@
 import { refusalToStart } from '../serve/run-node.ts';
 
-/** A store that cannot be used is refused in the words in which a node refuses it. */
+/** Reports errors of a store with the same codes and words as a starting node. */
 export async function unlessRefused<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;

@@ -15,7 +15,7 @@ export const verify = defineCommand({
   name: 'storage verify',
   summary: 'Check every row of a stopped node or a backup, and its state against its log',
   details:
-    'Exit code 0: all is well; 3: some partitions are damaged. A node of a cluster fetches damaged copies anew when it starts.',
+    'Exit code 0: no damage. Exit code 3: some partitions are damaged. A node of a cluster fetches damaged copies again when it starts.',
   arguments: { file: optional('A backup; default the store of the node') },
   options: anyStoreOptions,
   examples: ['chasqui storage verify --data /var/lib/chasqui', 'chasqui storage verify today.db'],
@@ -53,7 +53,7 @@ async function verified(store: string, context: CommandContext): Promise<(Verifi
   return found;
 }
 
-/** What that means for a node which does not start because its store failed. */
+/** Tells the operator what to do next, if a recorded store failure keeps the node from starting. */
 async function noteFailure(
   { store, data }: { readonly store: string; readonly data: string },
   isDamaged: boolean,
@@ -62,10 +62,10 @@ async function noteFailure(
   const { failureOf } = await import('../../../broker/offline/verify-store.ts');
   const failure = await failureOf(store, data);
   if (failure === undefined) return;
-  note(`The node does not start by itself, for its store failed: ${failure.reason}`);
+  note(`The node refuses to start because its store failed: ${failure.reason}`);
   note(
     isDamaged
-      ? 'What is damaged is lost here: put back a backup with chasqui storage restore.'
-      : `All that it holds is sound. If its disk is to be trusted, start the node once with --accept-storage ${failure.code}.`,
+      ? 'The damaged data is lost: restore a backup with chasqui storage restore.'
+      : `The data is intact. If you trust the disk, start the node once with --accept-storage ${failure.code}.`,
   );
 }

@@ -1,0 +1,77 @@
+import { openStorage } from '../../storage-adapters/open-storage.ts';
+import type { StorageAdapter, StorageIdentity, StorageStats } from '../../storage-adapters/storage-adapter.ts';
+import { storedCluster } from '../runtime/membership/stored-cluster.ts';
+
+
+
+
+
+
+
+
+/**
+ * Opens the existing store of a stopped node while `body` runs. Weak durability is accepted: only a node refuses that.
+ * Rejects with `StorageError`, for example `in_use` while a node runs.
+ */
+export async function withExistingStore<T>(
+  url: string,
+  body: (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>,
+): Promise<T> {
+  const storage = openStorage(url, { mustExist: true, acceptWeakDurability: true });
+  const identity = await storage.open();
+  try {
+    return await body(storage, identity);
+  } finally {
+    await storage.close();
+  }
+}
+
+
+
+export interface StoreDescription extends StorageStats {
+  readonly storageId: string;
+  /** The id of the store's cluster. A single node has one too. Undefined if no node has served from the store. */
+  readonly cluster: string | undefined;
+  /** The cluster's number of partitions. `copies` counts the replicas in this store. */
+  readonly partitions: number;
+  readonly copies: number;
+  /** The number of entries from floor to end, summed over all partitions. */
+  readonly entries: number;
+}
+
+/** Describes the store of a stopped node. Rejects with `StorageError`. */
+export function describeStore(url: string): Promise<StoreDescription> {
+  return withExistingStore(url, async (storage, identity) => {
+    const cluster = await storedCluster(storage, identity);
+    return {
+      storageId: identity.storageId,
+      cluster: cluster?.id,
+      partitions: cluster?.partitions ?? 0,
+      copies: identity.partitions.length,
+      entries: identity.partitions.reduce((sum, { floor, end }) => sum + end - floor, 0),
+      ...(await storage.stats()),
+    };
+  });
+}
+
+
+
+export interface RenewedStore {
+  readonly storageId: string;
+  /** The previous storage id. */
+  readonly before: string;
+  /** The number of partition replicas in the store. */
+  readonly copies: number;
+}
+
+/**
+ * Gives a restored store a new id, so that other nodes no longer rely on writes that it may lack. The node must be
+ * stopped. Rejects with `StorageError`.
+ */
+export function renewStore(url: string): Promise<RenewedStore> {
+  return withExistingStore(url, async (storage, { storageId: before, partitions }) => ({
+    storageId: await storage.renewStorageId(),
+    before,
+    copies: partitions.length,
+  }));
+}

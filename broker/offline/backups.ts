@@ -1,15 +1,10 @@
-import { statSync, chownSync, existsSync, renameSync, rmSync } from 'node:fs';
-import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialects/back-up-sqlite.ts';
-import { StorageError } from '../../storage-adapters/storage-adapter.ts';
+import { chownSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialects/back-up-sqlite.ts';
 import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
+import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
 import { forgetStore } from '../runtime/store/store-note.ts';
-
-
-
-
-
 
 /**
  * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the
@@ -23,7 +18,6 @@ export async function backUpStore(store: string, to: string, options: BackupOpti
   await backUpSqlite(file, to, options);
   return statSync(to).size;
 }
-
 
 export interface RestoredStore {
   readonly bytes: number;

@@ -1,8 +1,8 @@
-import Database from 'better-sqlite3';
-import * as assert from 'uvu/assert';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import Database from 'better-sqlite3';
 import { test } from 'uvu';
+import * as assert from 'uvu/assert';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { contents, maintenance, makeHistory } from '../runtime/test/pruned-history.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
@@ -10,7 +10,6 @@ import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
 import { type CopyOptions, copyStore } from './copy-store.ts';
 import { describeStore } from './stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';
-
 
 const patient: CopyOptions = { signal: new AbortController().signal, onProgress: () => {} };
 

@@ -1,13 +1,18 @@
 import { ReplicaState } from '../../proto/log-messages.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
-import { type Checkpoint, type IndexBlock, type PartitionState, type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
+import {
+  type Checkpoint,
+  type IndexBlock,
+  type PartitionState,
+  type StorageAdapter,
+  StorageError,
+} from '../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../core/group/group-fold.ts';
 import { toBatches } from '../core/log/row-batch.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { addRows, noRows, type RowSum, storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './stopped-store.ts';
-
 
 export interface CopiedStore {
   readonly partitions: number;

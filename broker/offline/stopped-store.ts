@@ -2,13 +2,6 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter, StorageIdentity, StorageStats } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
 
-
-
-
-
-
-
-
 /**
  * Opens the existing store of a stopped node while `body` runs. Weak durability is accepted: only a node refuses that.
  * Rejects with `StorageError`, for example `in_use` while a node runs.
@@ -25,8 +18,6 @@ export async function withExistingStore<T>(
     await storage.close();
   }
 }
-
-
 
 export interface StoreDescription extends StorageStats {
   readonly storageId: string;
@@ -53,8 +44,6 @@ export function describeStore(url: string): Promise<StoreDescription> {
     };
   });
 }
-
-
 
 export interface RenewedStore {
   readonly storageId: string;

@@ -8,7 +8,6 @@ import { noteOf } from '../runtime/store/store-guard.ts';
 import { addRows, noRows, storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './stopped-store.ts';
 
-
 export interface VerifiedPartition {
   readonly partition: number;
   readonly rows: number;

@@ -8,7 +8,7 @@ import type { ReadRow } from '../core/dispatch/group-dispatcher.ts';
 import { parseFilter, withoutMark } from '../core/routing/filter.ts';
 import { formatMessageId } from '../core/routing/message-id.ts';
 import { parseSearch } from '../core/search/parse-search.ts';
-import type { BrowsedRow, PageLimits, PageOf, TopicWish } from '../runtime/queries/partition-query.ts';
+import type { BrowsedRow, PageLimits, PageOf, TopicSelection } from '../runtime/queries/partition-query.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import type { Directory, Target } from './directory.ts';
 import { checkFields } from './input-checks.ts';
@@ -95,7 +95,7 @@ export async function readTopic(target: Target<TopicRecord>, query: ReadTopic): 
 /**
  * Reads the newest messages of a topic, newest first. Partitions are asked one at a time, because answers may be large.
  */
-async function readNewest(target: Target, selection: TopicWish, limit: number): Promise<TopicMessage[]> {
+async function readNewest(target: Target, selection: TopicSelection, limit: number): Promise<TopicMessage[]> {
   let newest: TopicMessage[] = [];
   let isKnown = false;
   for (const port of target.ports) {
@@ -110,7 +110,7 @@ async function readNewest(target: Target, selection: TopicWish, limit: number): 
   return newest;
 }
 
-function selectionOf({ id: topic }: TopicRecord, { from, filter, search }: ReadTopic): TopicWish {
+function selectionOf({ id: topic }: TopicRecord, { from, filter, search }: ReadTopic): TopicSelection {
   if (filter !== undefined && parseFilter(filter) === undefined) throw new BrokerError('invalid_filter');
   if (search !== undefined) parseSearch(search, 0);
   return { topic, since: 'time' in from ? from.time : 0, filter, search };

@@ -7,7 +7,7 @@ import { topicRefusal } from '../core/partition/admission.ts';
 import type { Producer, PublishMessage, PublishOutcome } from '../core/partition/partition-input.ts';
 import { markPrivate, parseAddress } from '../core/routing/filter.ts';
 import { formatMessageId } from '../core/routing/message-id.ts';
-import { requireRoomInJournal } from '../runtime/store/require-room-in-journal.ts';
+import { requireJournalCapacity } from '../runtime/store/journal.ts';
 import { type Directory, isUnknownName } from './directory.ts';
 import type { PartitionPort } from './partition-ports.ts';
 import type { Actor, OutgoingMessage, Refusal, SendIdentity, SendResult } from './router.ts';
@@ -31,7 +31,7 @@ export async function sendMessages(
   messages: readonly OutgoingMessage[],
   identity: SendIdentity,
 ): Promise<readonly SendResult[]> {
-  requireRoomInJournal(directory.runtime);
+  requireJournalCapacity(directory.runtime);
   const results = new Array<SendResult>(messages.length);
   const producer = producerOf(actor, messages, identity);
   let hasPublished = false;

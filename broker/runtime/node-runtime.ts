@@ -19,8 +19,7 @@ import { EventLog } from './events/event-log.ts';
 import { EventWatch } from './events/event-watch.ts';
 import type { OwnState } from './events/own-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
-import { type NodeFigures, partitionFigures } from './figures/node-figures.ts';
-import { refusingSends } from './figures/refusing-sends.ts';
+import { type NodeFigures, partitionFigures, refusingSends } from './figures/node-figures.ts';
 import { answerPeer } from './membership/answer-peer.ts';
 import type { ClusterOptions } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
@@ -31,11 +30,10 @@ import { ReplicaTrouble } from './partition/replica-trouble.ts';
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
-import { ignoreFullDisk } from './store/ignore-full-disk.ts';
-import { Journal } from './store/journal.ts';
+import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
-import { RoomWatch } from './store/room-watch.ts';
 import { exportSnapshot, type SnapshotChunk } from './store/snapshot.ts';
+import { SpaceWatch } from './store/space-watch.ts';
 import type { Clock } from './time/clock.ts';
 import { type After, afterOn, withinTime } from './time/within-time.ts';
 
@@ -88,7 +86,7 @@ export class NodeRuntime {
   readonly #hosted: HostedPartitions;
   readonly #journal: Journal;
   readonly #maintenance: Maintenance;
-  readonly #roomWatch: RoomWatch;
+  readonly #spaceWatch: SpaceWatch;
   readonly #eventWatch: EventWatch;
   readonly #oldSeals: OldSeals;
   readonly #watchers = new Set<() => void>();
@@ -116,7 +114,7 @@ export class NodeRuntime {
     this.#maintenance = new Maintenance(storage, clock, options.maintenance);
     const onFailure = (error: Error) => this.#fail(error);
     this.#journal = new Journal(storage, onFailure, options.onJournalWritten);
-    this.#roomWatch = new RoomWatch(storage, this.#journal);
+    this.#spaceWatch = new SpaceWatch(storage, this.#journal);
     this.#hosted = new HostedPartitions({
       storage,
       clock,
@@ -210,17 +208,17 @@ export class NodeRuntime {
 
   /** Last known figures of the store, so callers never wait for it. */
   get storageStats(): StorageStats {
-    return this.#roomWatch.stats;
+    return this.#spaceWatch.stats;
   }
 
   /** Whether the store has stopped answering. Sends and settlements wait for it. */
   get isStoreAway(): boolean {
-    return this.#roomWatch.isAway(this.steadyNow);
+    return this.#spaceWatch.isAway(this.steadyNow);
   }
 
   /** The store's free disk space, or undefined if unknown. */
   get freeBytes(): number | undefined {
-    return this.#roomWatch.freeBytes;
+    return this.#spaceWatch.freeBytes;
   }
 
   /** The date, ms since 1970. */
@@ -356,7 +354,7 @@ export class NodeRuntime {
     return {
       isCoordinatorReachable: this.membership.isReachable,
       isStoreAway: this.isStoreAway,
-      isDiskFull: this.#roomWatch.isFull,
+      isDiskFull: this.#spaceWatch.isFull,
       freeBytes: this.freeBytes,
       isClockOff: this.membership.isClockOff,
       refusing: this.#state === 'serving' ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies : 0,
@@ -409,7 +407,7 @@ export class NodeRuntime {
   #tick(): void {
     const { steadyNow } = this;
     this.#hosted.tick(steadyNow);
-    this.membership.tick(steadyNow, this.#roomWatch.isFull);
+    this.membership.tick(steadyNow, this.#spaceWatch.isFull);
     this.#eventWatch.tick(
       steadyNow,
       () => this.ownState,
@@ -442,9 +440,9 @@ export class NodeRuntime {
   }
 
   async #checkDiskSpace(): Promise<void> {
-    const freeBytes = await this.#roomWatch.measure(this.steadyNow);
+    const freeBytes = await this.#spaceWatch.measure(this.steadyNow);
     if (freeBytes === undefined) return;
-    this.#maintenance.isShortOfRoom = freeBytes < 2 * limits.freeBytesReserve;
+    this.#maintenance.isLowOnSpace = freeBytes < 2 * limits.freeBytesReserve;
     for (const runner of this.#hosted.data) {
       runner.tell({ type: 'room', freeBytes: this.membership.roomFor(runner.partition, freeBytes) });
     }

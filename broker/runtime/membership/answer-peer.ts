@@ -7,7 +7,7 @@ import type { EventLog } from '../events/event-log.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
 import type { PartitionQuery } from '../queries/partition-query.ts';
-import { requireRoomInJournal } from '../store/require-room-in-journal.ts';
+import { requireJournalCapacity } from '../store/journal.ts';
 import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
 import { packReply, type TravellingReply } from './travelling-reply.ts';
@@ -36,7 +36,7 @@ export async function answerPeer(
   switch (call.type) {
     case 'request':
       // The forwarding node has only checked its own journal.
-      if (call.input.type === 'publish') requireRoomInJournal(runtime);
+      if (call.input.type === 'publish') requireJournalCapacity(runtime);
       return request(ledHere(runtime, call.partition), call.input, signal);
     case 'query':
       return runtime.query(ledHere(runtime, call.partition), call.query);

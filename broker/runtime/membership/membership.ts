@@ -24,15 +24,14 @@ import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import type { ClusterState } from '../events/event-watch.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import { ignoreFullDisk } from '../store/ignore-full-disk.ts';
+import { ignoreFullDisk } from '../store/journal.ts';
 import type { Clock } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
 import { type After, withinTime } from '../time/within-time.ts';
 import { type ClusterOptions, enterCluster, refuseUnfinishedCopy, registerNode } from './enter-cluster.ts';
 import { Leaders } from './leaders.ts';
 import { moveLeader } from './move-leader.ts';
-import type { NodeDescription } from './node-description.ts';
-import { nodeReport } from './node-description.ts';
+import { type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
 
 export interface MembershipOptions {

@@ -36,7 +36,7 @@ export interface Ranking {
 }
 
 /** Selects messages of a topic. */
-export interface TopicWish {
+export interface TopicSelection {
   readonly topic: number;
   /** The earliest publish time, in ms. */
   readonly since: number;
@@ -78,9 +78,9 @@ export type PartitionQuery =
   /** Gets the facts that an entry needs to delete one message of a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
   /** Lists a page of a topic's retained messages, from offset `from` on. */
-  | (TopicWish & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
+  | (TopicSelection & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
   /** Lists the latest messages of a topic, newest first. */
-  | (TopicWish & { readonly type: 'newest'; readonly limit: number });
+  | (TopicSelection & { readonly type: 'newest'; readonly limit: number });
 
 export type QueryOf<T extends PartitionQuery['type']> = Extract<PartitionQuery, { type: T }>;
 

@@ -6,8 +6,6 @@ import { consumerNames } from './partition-counts.ts';
 import type { AnswerOf, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-
-
 /** Finds the queues on both sides of a position in one pass. Only they are sorted, so every page costs the same. */
 export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): RankedPart {
   const { order, from } = query;

@@ -4,7 +4,7 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
 import { matchesFrom } from './find-matches.ts';
-import type { AnswerOf, QueryOf, TopicWish } from './partition-query.ts';
+import type { AnswerOf, QueryOf, TopicSelection } from './partition-query.ts';
 import { type QuerySource, topicIn } from './query-source.ts';
 import { buildPage, isFull, readAtOnce, searchedRow } from './read-entries.ts';
 
@@ -83,7 +83,7 @@ async function lastBetween(source: QuerySource, topic: number, from: number, bel
 
 /** Builds the test for a topic's messages. @throws BrokerError `invalid_filter` or `invalid_search` */
 function wantedBy(
-  { since, filter, search }: Omit<TopicWish, 'topic'>,
+  { since, filter, search }: Omit<TopicSelection, 'topic'>,
   { now, partition }: Pick<QuerySource, 'now' | 'partition'>,
 ): (row: ReadRow) => boolean {
   if (since === 0 && filter === undefined && search === undefined) return () => true;

@@ -1,6 +1,7 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { AppendBatch, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import { limits } from '../../../proto/limits.ts';
+import { type AppendBatch, type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import { BrokerError } from '../../core/broker-error.ts';
 
 /** A partition that writes through the journal. It is told the result of each write, in order. */
 export interface JournalOwner {
@@ -148,4 +149,18 @@ function bytesOf(write: JournalWrite): number {
   let bytes = 0;
   for (const { entries } of write.batches) for (const entry of entries) bytes += entry.length;
   return bytes;
+}
+
+/**
+ * Refuses sends while the journal is backed up. Settlements skip this check, because they free disk space. @throws
+ * BrokerError `too_many_requests`
+ */
+export function requireJournalCapacity({ inFlightBytes }: { readonly inFlightBytes: number }): void {
+  if (inFlightBytes <= limits.inFlightBytesMax) return;
+  throw new BrokerError('too_many_requests', { detail: 'Too many bytes wait for the disk.', retryAfterMs: 250 });
+}
+
+/** Swallows a full-disk error and rethrows all others. For writes that can be repeated later. */
+export function ignoreFullDisk(error: unknown): void {
+  if (!(error instanceof StorageError && error.code === 'full')) throw error;
 }

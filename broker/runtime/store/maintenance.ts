@@ -74,7 +74,7 @@ export class Maintenance {
    * Set when disk space is low: settled messages are then deleted at once. Otherwise pruning would wait for new
    * entries, which a full node refuses.
    */
-  isShortOfRoom = false;
+  isLowOnSpace = false;
   readonly #storage: StorageAdapter;
   /** The store as pruning sees it. It refuses to delete once the node is stopping. */
   readonly #pruned: PrunedStorage;
@@ -183,7 +183,7 @@ export class Maintenance {
     const entries = log.highWatermark - progress.checkpointOffset;
     if (entries === 0) return false;
     const { checkpointMs } = this.#settings;
-    const checkpointEntries = this.isShortOfRoom ? 1 : this.#settings.checkpointEntries;
+    const checkpointEntries = this.isLowOnSpace ? 1 : this.#settings.checkpointEntries;
     if (entries >= checkpointEntries * 8) return true;
     const age = this.#clock.steady() - progress.checkpointAt;
     const isLong = entries >= checkpointEntries || log.span.totalBytes - progress.checkpointBytes >= checkpointBytesMax;
@@ -204,7 +204,7 @@ export class Maintenance {
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
     if (!partition.isServing) return;
     const { bytes, ms } = this.#settings.history;
-    const history = { bytes: this.isShortOfRoom ? bytes / shortHistory : bytes, ms };
+    const history = { bytes: this.isLowOnSpace ? bytes / shortHistory : bytes, ms };
     const below = partition.log.span.trimBelow(history, this.#clock.now());
     if (below === undefined || below <= progress.trimRequested) return;
     progress.trimRequested = below;

@@ -40,7 +40,10 @@ test('one machine becomes a node with TLS, accounts by its admin alone, and a ba
 
 test('a node that was alone becomes the first of three as the guide says, and brings its messages along', () =>
   withMachines(async ({ shell, here }) => {
-    const alone = ['chasqui up --listen http://127.0.0.1:0 &', ['…', 'stop     Ctrl-C', '…']] as const;
+    const alone = [
+      'chasqui up --listen http://127.0.0.1:0 &',
+      ['…', 'stop     Ctrl-C, or chasqui down --data …', '…'],
+    ] as const;
     assert.ok((await shell.start(...alone)).fits);
     await shell.run(`chasqui queue create orders && chasqui queue send orders '{"n":0}'`);
     await shell.run('kill %1; wait');

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeSettings } from '../../../broker/main.ts';
@@ -9,10 +10,6 @@ import { clusterOptions, clusterSettings, secretVariable } from './cluster-optio
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
 import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
 import { refusalToStart } from './run-node.ts';
-import { isIP } from 'node:net';
-
-
-
 
 const registrations = ['open', 'closed'] as const;
 const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
@@ -54,17 +51,11 @@ export const nodeOptions = {
   maxFeatureLevel: integer('Do not raise the feature level above this, so that an upgrade can be undone'),
   adminPasswordFile: text('file', 'The password of the user admin, who is created at the first start'),
   logLevel: choice('level', logLevels, 'Log level; default info'),
-  tlsCert: text(
-    'file',
-    'Certificate for --listen https://…, with --tls-key; a renewed one is loaded automatically',
-  ),
+  tlsCert: text('file', 'Certificate for --listen https://…, with --tls-key; a renewed one is loaded automatically'),
   tlsKey: text('file', 'Private key for --tls-cert'),
   tlsCa: text('file', 'Private CA of --tls-cert, for commands on this machine'),
   acceptWeakDurability,
-  acceptStorage: text(
-    'code',
-    'Start once on a store that failed or is empty; the refusal prints the code',
-  ),
+  acceptStorage: text('code', 'Start once on a store that failed or is empty; the refusal prints the code'),
   insecure: flag('Listen without TLS on an address that others can reach'),
   ...clusterOptions,
 } satisfies OptionSet;
@@ -212,7 +203,6 @@ function isLoopback(hostname: string): boolean {
   return hostname === 'localhost' || hostname === '[::1]' || /^127(\.\d+){3}$/.test(hostname);
 }
 
-
 /** Parses the reverse proxies whose `X-Forwarded-For` header the node trusts. @throws CommandError `usage` */
 function trustedProxies(typed: readonly string[]): readonly string[] {
   const addresses = typed.flatMap((list) => list.split(',')).map((address) => address.trim());
@@ -226,4 +216,5 @@ function isAddressOrRange(text: string): boolean {
   const family = isIP(address);
   if (family === 0 || more.length > 0) return false;
   if (bits === undefined) return true;
-  return /^\d{1,3}$/.test(bits) && Number(bits) <= (family === 4 ? 32 : 128); }
+  return /^\d{1,3}$/.test(bits) && Number(bits) <= (family === 4 ? 32 : 128);
+}

@@ -1,5 +1,6 @@
 import type { CommandContext } from '../command.ts';
 import { details } from '../print/view.ts';
+import { shellWord } from '../up/serve-command.ts';
 import type { Serving } from './run-node.ts';
 
 /** Where a node listens and how to reach it. */
@@ -14,7 +15,7 @@ export function servingText({ addresses, data, registration, context, attached }
           ['log in', `chasqui login USER ${at}`],
         ] as const)
       : ([['context', `chasqui context use ${context}`]] as const)),
-    ['stop', attached === true ? undefined : 'Ctrl-C'],
+    ['stop', attached === true ? undefined : `Ctrl-C, or chasqui down --data ${shellWord(data)}`],
   ]);
 }
 

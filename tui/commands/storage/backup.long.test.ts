@@ -1,7 +1,7 @@
-import * as assert from 'uvu/assert';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
+import * as assert from 'uvu/assert';
 import { CatalogFold } from '../../../broker/core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../../broker/core/group/group-fold.ts';
 import type { Fold } from '../../../broker/core/log/fold.ts';
@@ -14,7 +14,6 @@ import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.t
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { connect } from '../../client/client.ts';
 import { runCommandLine } from '../test/with-commands.ts';
-
 
 const senders = 20;
 const messages = 1_000;

@@ -8,7 +8,6 @@ import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.t
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
-
 interface BackedUp {
   readonly store: string;
   readonly file: string;

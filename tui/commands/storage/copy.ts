@@ -1,16 +1,15 @@
-import { decodeText } from '../parse/decode-text.ts';
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { text as textOption } from '../option.ts';
+import { decodeText } from '../parse/decode-text.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText, countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { acceptWeakDurability, anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
-
 
 type Copied = CopiedStore & { readonly from: string; readonly to: string };
 
@@ -25,7 +24,10 @@ export const copy = defineCommand({
   options: {
     ...anyStoreOptions,
     to: textOption('url', 'The store to copy to'),
-    toFile: textOption('file', 'A file with the URL to copy to; a password in --to is visible to all users of this machine'),
+    toFile: textOption(
+      'file',
+      'A file with the URL to copy to; a password in --to is visible to all users of this machine',
+    ),
     acceptWeakDurability,
   },
   examples: ['chasqui storage copy --to-file new-store.url', 'chasqui storage copy --to sqlite:/mnt/new/chasqui.db'],

@@ -6,7 +6,6 @@ import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
-
 type Info = StoreDescription & { readonly store: string };
 
 export const info = defineCommand({

@@ -5,8 +5,6 @@ import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 import { withoutPassword } from './without-password.ts';
 
-
-
 type Renewed = RenewedStore & { readonly store: string };
 
 export const renew = defineCommand({

@@ -8,7 +8,6 @@ import { details, text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
 
 export const restore = defineCommand({

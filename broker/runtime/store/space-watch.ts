@@ -11,7 +11,7 @@ const remeasureFraction = 1 / 64;
 const awayMs = 2_000;
 
 /** Polls the store's size and free space. The less space is left, the more often it asks. */
-export class RoomWatch {
+export class SpaceWatch {
   readonly #storage: StorageAdapter;
   readonly #journal: Journal;
   #isMeasuring = false;
@@ -51,21 +51,21 @@ export class RoomWatch {
   async measure(now: number): Promise<number | undefined> {
     const { handedInBytes } = this.#journal;
     const appended = handedInBytes - this.#measuredBytes;
-    const isDue = appended > this.#room * remeasureFraction || now - this.#measuredAt >= idleMs;
+    const isDue = appended > this.#space * remeasureFraction || now - this.#measuredAt >= idleMs;
     if (!isDue || this.#isMeasuring) return undefined;
     this.#isMeasuring = true;
     this.#measuredAt = now;
     this.#measuredBytes = handedInBytes;
     try {
       this.#stats = await this.#storage.stats();
-      this.#isFull = lacksRoom(this.#isFull ? this.#room / 2 : this.#room);
-      return this.#room;
+      this.#isFull = lacksRoom(this.#isFull ? this.#space / 2 : this.#space);
+      return this.#space;
     } finally {
       this.#isMeasuring = false;
     }
   }
 
-  get #room(): number {
+  get #space(): number {
     return this.freeBytes ?? Number.POSITIVE_INFINITY;
   }
 }

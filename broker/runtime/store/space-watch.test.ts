@@ -2,24 +2,24 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
-import { RoomWatch } from './room-watch.ts';
+import { SpaceWatch } from './space-watch.ts';
 
 const mebibyte = 1024 * 1024;
 
 /** A store with this much free space, which counts how often it is measured. */
-function withRoom(freeBytes: number | undefined) {
+function withSpace(freeBytes: number | undefined) {
   const journal = { handedInBytes: 0 };
   const asked = { times: 0 };
   const stats = () => {
     asked.times += 1;
     return Promise.resolve({ bytes: 0, freeBytes, durability: {} });
   };
-  const watch = new RoomWatch({ stats } as unknown as StorageAdapter, journal as Journal);
+  const watch = new SpaceWatch({ stats } as unknown as StorageAdapter, journal as Journal);
   return { journal, asked, watch };
 }
 
 test('the store is asked at first, and then once a second while little is appended', async () => {
-  const { journal, asked, watch } = withRoom(640 * mebibyte);
+  const { journal, asked, watch } = withSpace(640 * mebibyte);
   assert.is(await watch.measure(1_000), 640 * mebibyte);
   journal.handedInBytes = 9 * mebibyte;
   assert.is(await watch.measure(1_050), undefined);
@@ -28,7 +28,7 @@ test('the store is asked at first, and then once a second while little is append
 });
 
 test('free space is measured sooner after large appends', async () => {
-  const { journal, watch } = withRoom(64 * mebibyte);
+  const { journal, watch } = withSpace(64 * mebibyte);
   await watch.measure(1_000);
   journal.handedInBytes = 0.9 * mebibyte;
   assert.is(await watch.measure(1_050), undefined);
@@ -37,7 +37,7 @@ test('free space is measured sooner after large appends', async () => {
 });
 
 test('a store that cannot tell its free space is never full, and is still polled every second', async () => {
-  const { journal, watch } = withRoom(undefined);
+  const { journal, watch } = withSpace(undefined);
   assert.is(await watch.measure(1_000), Number.POSITIVE_INFINITY);
   journal.handedInBytes = 10_000 * mebibyte;
   assert.is(await watch.measure(1_100), undefined);
@@ -47,7 +47,7 @@ test('a store that cannot tell its free space is never full, and is still polled
 test('a disk counts as full until clearly more space is free', async () => {
   const room = { freeBytes: 0 };
   const stats = () => Promise.resolve({ bytes: 0, ...room, durability: {} });
-  const watch = new RoomWatch({ stats } as unknown as StorageAdapter, { handedInBytes: 0 } as Journal);
+  const watch = new SpaceWatch({ stats } as unknown as StorageAdapter, { handedInBytes: 0 } as Journal);
   const isFullWith = async (mebibytes: number, now: number) => {
     room.freeBytes = mebibytes * mebibyte;
     await watch.measure(now);
@@ -63,7 +63,7 @@ test('a database is away when it does not answer, a local store when it takes no
   const silent = (freeBytes: boolean, writingMs: number) => {
     const storage = { supports: { freeBytes }, stats: () => new Promise(() => {}) };
     const journal = { handedInBytes: 0, writingMs };
-    const watch = new RoomWatch(storage as unknown as StorageAdapter, journal as Journal);
+    const watch = new SpaceWatch(storage as unknown as StorageAdapter, journal as Journal);
     watch.measure(1_000);
     return [2_000, 4_000].map((now) => watch.isAway(now));
   };

@@ -14,7 +14,6 @@ import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import { GrpcPeerNetwork, type GrpcPeerOptions } from './replication/grpc-peer-network.ts';
-import { NodeParts } from './router/node-parts.ts';
 import { NodeRouter } from './router/node-router.ts';
 import type { Router } from './router/router.ts';
 import { EventLog } from './runtime/events/event-log.ts';
@@ -273,7 +272,7 @@ async function serve(node: OpenNode): Promise<RunningNode> {
   const { settings, clock, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
   const auth = await openAuth({ ...settings, adminPassword: node.files.adminPassword }, { runtime, clock, log });
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
-  const router = new NodeRouter(new NodeParts(runtime), storageKind);
+  const router = new NodeRouter(runtime, storageKind);
   const { insecure, tls, trustedProxies } = settings;
   const time = { now: () => clock.now(), steady: () => clock.steady() };
   const context = { router, auth, log, ...time, version, metrics, insecure, tls, trustedProxies };

@@ -1,76 +1,69 @@
-interface Metric {
+export interface Metric {
   readonly type: 'counter' | 'gauge' | 'histogram';
-  /** One sentence; the reference page and Prometheus show it. */
+  /** The description that Prometheus and `docs/metrics.md` show. */
   readonly help: string;
   readonly labels?: readonly string[];
-  /** Upper bounds, of a histogram. */
+  /** The upper bounds of a histogram's buckets. */
   readonly buckets?: readonly number[];
 }
 
 /**
- * The metrics of a node as a whole. Each node counts only the partitions that it leads, so a sum over all nodes is that of the
- * cluster. Labels hold no names of queues or users: no token is needed to read them.
+ * The metrics of a whole node. Each node counts only the partitions that it leads, so the sum over all nodes covers the
+ * cluster. Labels contain no queue or user names, because reading them needs no token.
  */
 export const nodeMetricTable = {
-  chasqui_ready: { type: 'gauge', help: '1 while the node serves.' },
+  chasqui_ready: { type: 'gauge', help: '1 while the node is ready.' },
   chasqui_coordinator_reachable: { type: 'gauge', help: '1 while ZooKeeper answers, or the node is alone.' },
   chasqui_partitions: {
     type: 'gauge',
-    help: 'Partitions of which the node has a copy, with the catalog.',
+    help: 'Partitions with a replica on this node, including the catalog.',
     labels: ['role'],
   },
   chasqui_partitions_lacking_copies: {
     type: 'gauge',
-    help: 'Partitions led here of which a copy is missing or behind.',
+    help: 'Partitions led by this node that have a missing or lagging replica.',
   },
   chasqui_partitions_refusing_sends: {
     type: 'gauge',
-    help: 'Partitions that take no messages now, by what they lack: copies that answer, room, or (told by the controller) a leader.',
+    help: 'Partitions that refuse sends, by cause: too few live replicas (copies), no disk space (room) or no leader (reported by the controller).',
     labels: ['lack'],
   },
-  chasqui_messages: {
-    type: 'gauge',
-    help: 'Messages that have not ended, and dead letters.',
-    labels: ['state'],
-  },
+  chasqui_messages: { type: 'gauge', help: 'Unsettled messages and dead letters.', labels: ['state'] },
   chasqui_messages_accepted_total: {
     type: 'counter',
-    help: 'Messages that came; one to a topic counts once, however many subscriptions it reaches.',
+    help: 'Accepted messages. A topic message counts once, however many subscriptions it reaches.',
   },
-  chasqui_messages_delivered_total: {
-    type: 'counter',
-    help: 'Messages that were handed to receivers, each time counted.',
-  },
-  chasqui_messages_redelivered_total: { type: 'counter', help: 'Of these, messages that had been handed out before.' },
+  chasqui_messages_delivered_total: { type: 'counter', help: 'Deliveries to consumers, including redeliveries.' },
+  chasqui_messages_redelivered_total: { type: 'counter', help: 'Deliveries of messages that were delivered before.' },
   chasqui_messages_acked_total: { type: 'counter', help: 'Messages that were acked.' },
   chasqui_messages_failed_total: {
     type: 'counter',
-    help: 'Messages that ended otherwise: dead, expired or dropped; without those of a purge or a deletion.',
+    help: 'Messages that became dead letters, expired or were dropped. Purges and deletions do not count.',
     labels: ['outcome'],
   },
   chasqui_fold_entries: {
     type: 'gauge',
-    help: 'What a node remembers beside the log, of all its copies: groups, exceptions (returned, scheduled and dead messages), intervals (of ended ones), deadlines, senders.',
+    help: 'Records in memory for all replicas on this node: groups, exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.',
     labels: ['kind'],
   },
-  chasqui_fold_bytes: { type: 'gauge', help: 'Memory of the exceptions, intervals and deadlines among these.' },
+  chasqui_fold_bytes: { type: 'gauge', help: 'Memory used by exceptions, intervals and deadlines.' },
   chasqui_journal_write_seconds: {
     type: 'histogram',
-    help: 'Time of a transaction of the store with its fsync; all that waits goes into one.',
+    help: 'Duration of a store transaction, including fsync. One transaction takes all waiting writes.',
     buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5],
   },
   chasqui_journal_write_bytes: {
     type: 'histogram',
-    help: 'Size of such a transaction.',
+    help: 'Size of a store transaction.',
     buckets: [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 8_388_608],
   },
-  chasqui_journal_bytes_total: { type: 'counter', help: 'Bytes of log entries handed to the store.' },
-  chasqui_journal_waiting_bytes: { type: 'gauge', help: 'Of these, bytes that are not on the disk yet.' },
+  chasqui_journal_bytes_total: { type: 'counter', help: 'Bytes of log entries submitted to the store.' },
+  chasqui_journal_waiting_bytes: { type: 'gauge', help: 'Bytes of log entries that are not on disk yet.' },
   chasqui_storage_bytes: { type: 'gauge', help: 'Size of the store.' },
-  chasqui_storage_free_bytes: { type: 'gauge', help: 'What the store can still take, where it knows.' },
+  chasqui_storage_free_bytes: { type: 'gauge', help: 'Free space in the store, if known.' },
   chasqui_http_request_seconds: {
     type: 'histogram',
-    help: 'Time of a request until its answer was written; a long-poll waits on purpose.',
+    help: 'Request duration until the response was written. It includes the wait of long-polls.',
     labels: ['method', 'route', 'status'],
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5, 60],
   },
@@ -81,55 +74,48 @@ export const nodeMetricTable = {
   },
   chasqui_items_refused_total: {
     type: 'counter',
-    help: 'Messages of sends, and leases of settlements, that were refused one by one, by error code; others of the same call may have been taken.',
+    help: 'Messages and leases that were refused individually within a batch, by error code.',
     labels: ['code'],
   },
   chasqui_event_loop_delay_seconds: {
     type: 'gauge',
-    help: 'How late the node was to turn to what had happened, since it was asked last.',
+    help: 'Event loop delay since the last scrape.',
     labels: ['quantile'],
   },
-  process_resident_memory_bytes: { type: 'gauge', help: 'Memory of the process.' },
-  process_cpu_seconds_total: { type: 'counter', help: 'CPU time of the process, of all its threads.' },
-  process_start_time_seconds: { type: 'gauge', help: 'When it began, since 1970.' },
+  process_resident_memory_bytes: { type: 'gauge', help: 'Resident memory of the process.' },
+  process_cpu_seconds_total: { type: 'counter', help: 'CPU time of all threads of the process.' },
+  process_start_time_seconds: { type: 'gauge', help: 'Start time of the process, in seconds since 1970.' },
 } as const satisfies Readonly<Record<string, Metric>>;
 
-const ofGroup = ['kind', 'name'] as const;
+const groupLabels = ['kind', 'name'] as const;
 
-/**
- * The metrics of each queue (`kind="queue"`) and subscription (`kind="subscription"`). Those that the caller may not see are added
- * up with `kind="private"`.
- */
+/** The metrics of each queue and subscription. Groups that the caller may not see are summed under `kind="private"`. */
 export const queueMetricTable = {
   chasqui_queue_messages: {
     type: 'gauge',
     help: 'Messages in the queue or subscription, by state: ready, leased, scheduled or dead.',
-    labels: [...ofGroup, 'state'],
+    labels: [...groupLabels, 'state'],
   },
   chasqui_queue_oldest_message_age_seconds: {
     type: 'gauge',
-    help: 'Age of the oldest message that is ready, leased or scheduled; 0 when there is none. Not for private.',
-    labels: ofGroup,
+    help: 'Age of the oldest message that is ready, leased or scheduled; 0 when there is none. Absent from the private sum.',
+    labels: groupLabels,
   },
   chasqui_queue_consumers: {
     type: 'gauge',
     help: 'Consumers that wait for messages or hold leases. A subscription may have the same consumer on several nodes.',
-    labels: ofGroup,
+    labels: groupLabels,
   },
   chasqui_queue_messages_accepted_total: {
     type: 'counter',
-    help: 'Messages that the queue or subscription received. Not for private.',
-    labels: ofGroup,
+    help: 'Messages that the queue or subscription received. Absent from the private sum.',
+    labels: groupLabels,
   },
   chasqui_queue_messages_acked_total: {
     type: 'counter',
-    help: 'Messages that consumers acked. Not for private.',
-    labels: ofGroup,
+    help: 'Messages that consumers acked. Absent from the private sum.',
+    labels: groupLabels,
   },
 } as const satisfies Readonly<Record<string, Metric>>;
 
 export const metricTable = { ...nodeMetricTable, ...queueMetricTable };
-
-export type NodeMetricName = keyof typeof nodeMetricTable;
-export type QueueMetricName = keyof typeof queueMetricTable;
-export type { Metric };

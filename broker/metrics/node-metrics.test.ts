@@ -5,7 +5,7 @@ import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
 import { metricTable } from './metric-table.ts';
 
-/** Name with labels → value. */
+/** Reads the metrics into a map from the name with its labels to the value. */
 async function scrape(address: string): Promise<Map<string, number>> {
   const answer = await fetch(`${address}/metrics`);
   assert.match(answer.headers.get('content-type')!, /^text\/plain/);
@@ -15,7 +15,7 @@ async function scrape(address: string): Promise<Map<string, number>> {
   );
 }
 
-test('a node counts what came, what was acked and what died, and tells nobody the name of a private queue', () =>
+test('a node counts accepted, acked and dead messages, and hides the name of a private queue', () =>
   withNode({}, async ({ address, token }) => {
     const call = async (method: string, path: string, body: object): Promise<Record<string, never[]>> => {
       const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
@@ -70,7 +70,7 @@ test('a node counts what came, what was acked and what died, and tells nobody th
     assert.not([...found.keys()].some((name) => name.includes('secret')));
   }));
 
-test('dashboard and alerts ask for nothing that no node tells', () => {
+test('the dashboard and the alerts use only metrics that exist', () => {
   const known = new Set(Object.keys(metricTable));
   for (const file of ['deploy/grafana.json', 'deploy/alerts.yaml']) {
     const asked = readFileSync(file, 'utf8').match(/\b(?:chasqui|process)_\w+/g)!;

@@ -1,58 +1,62 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { type Counter, type Gauge, type Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { NodeFigures } from '../runtime/figures/node-figures.ts';
 import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
-import { makeMetric } from './make-metric.ts';
-import { type Metric, type NodeMetricName, nodeMetricTable } from './metric-table.ts';
-import { queueMetricsText } from './queue-metrics.ts';
+import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 
-type Made = Readonly<Record<NodeMetricName, Counter | Gauge | Histogram>>;
-type Labels = Readonly<Record<string, string | number>>;
+const metricClasses = { counter: Counter, gauge: Gauge, histogram: Histogram };
+
+type Table = Readonly<Record<string, Metric>>;
+type Metrics<T extends Table> = { readonly [Name in keyof T]: InstanceType<(typeof metricClasses)[T[Name]['type']]> };
+
+/** Creates and registers the metrics that a table describes. */
+function createMetrics<T extends Table>(table: T, registry: Registry): Metrics<T> {
+  const entries = Object.entries(table).map(([name, { type, help, labels = [], buckets = [] }]) => {
+    const configuration = { name, help, labelNames: labels, buckets: [...buckets], registers: [registry] };
+    return [name, new metricClasses[type](configuration)];
+  });
+  return Object.fromEntries(entries);
+}
 
 const delayResolutionMs = 20;
 
-/** The figures of one node in the words of `metric-table.ts`, as Prometheus reads them. */
+/** The Prometheus metrics of one node, as `metric-table.ts` declares them. */
 export class NodeMetrics {
   readonly #registry = new Registry();
-  readonly #metrics: Made;
+  readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
   readonly #figures: () => NodeFigures;
   readonly #queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>;
-  /** From the first question on: to measure it wakes the process. */
+  /** Measures the event loop's delay. It starts with the first scrape, because measuring keeps waking an idle process. */
   #delay: ReturnType<typeof monitorEventLoopDelay> | undefined;
 
   constructor(figures: () => NodeFigures, queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>) {
     this.#figures = figures;
     this.#queues = queues;
-    const made = Object.entries<Metric>(nodeMetricTable).map(([name, metric]) => [
-      name,
-      makeMetric(name, metric, this.#registry),
-    ]);
-    this.#metrics = Object.fromEntries(made) as Made;
   }
 
   readonly journalWrote = (seconds: number, bytes: number): void => {
-    (this.#metrics.chasqui_journal_write_seconds as Histogram).observe(seconds);
-    (this.#metrics.chasqui_journal_write_bytes as Histogram).observe(bytes);
+    this.#metrics.chasqui_journal_write_seconds.observe(seconds);
+    this.#metrics.chasqui_journal_write_bytes.observe(bytes);
   };
 
   answered(method: string, route: string, status: number, seconds: number): void {
-    (this.#metrics.chasqui_http_request_seconds as Histogram).observe({ method, route, status }, seconds);
+    this.#metrics.chasqui_http_request_seconds.observe({ method, route, status }, seconds);
   }
 
   refused(code: string): void {
-    (this.#metrics.chasqui_http_refusals_total as Counter).inc({ code });
+    this.#metrics.chasqui_http_refusals_total.inc({ code });
   }
 
-  /** Messages or leases, in a call of several. */
+  /** Counts messages or leases that were refused individually within a batch. */
   refusedItems(code: string, count: number): void {
-    (this.#metrics.chasqui_items_refused_total as Counter).inc({ code }, count);
+    this.#metrics.chasqui_items_refused_total.inc({ code }, count);
   }
 
-  /** In the text format of Prometheus. */
+  /** Renders all metrics in the Prometheus text format. */
   async page(query: QueueMetricsQuery = {}): Promise<{ readonly contentType: string; readonly text: string }> {
     const queues = await queueMetricsText(await this.#queues(query));
-    this.#showNode(this.#figures());
-    this.#showProcess();
+    this.#updateNode(this.#figures());
+    this.#updateProcess();
     return { contentType: this.#registry.contentType, text: `${await this.#registry.metrics()}${queues}` };
   }
 
@@ -60,39 +64,35 @@ export class NodeMetrics {
     this.#delay?.disable();
   }
 
-  #showNode(figures: NodeFigures): void {
+  #updateNode(figures: NodeFigures): void {
+    const metrics = this.#metrics;
     const { messages, journal, storage } = figures;
-    this.#show('chasqui_ready', Number(figures.isReady));
-    this.#show('chasqui_coordinator_reachable', Number(figures.isCoordinatorReachable));
-    this.#show('chasqui_partitions', figures.led, { role: 'leader' });
-    this.#show('chasqui_partitions', figures.followed, { role: 'follower' });
-    this.#show('chasqui_partitions_lacking_copies', figures.lackingCopies);
-    for (const [lack, count] of Object.entries(figures.refusingSends)) {
-      this.#show('chasqui_partitions_refusing_sends', count, { lack });
-    }
-    for (const [state, count] of Object.entries(messages)) this.#show('chasqui_messages', count, { state });
-    this.#count('chasqui_messages_accepted_total', figures.accepted);
-    this.#count('chasqui_messages_delivered_total', figures.delivered);
-    this.#count('chasqui_messages_redelivered_total', figures.redelivered);
-    this.#count('chasqui_messages_acked_total', figures.acked);
-    (this.#metrics.chasqui_messages_failed_total as Counter).reset();
-    for (const [outcome, count] of Object.entries(figures.failures)) {
-      (this.#metrics.chasqui_messages_failed_total as Counter).inc({ outcome }, count);
-    }
+    metrics.chasqui_ready.set(Number(figures.isReady));
+    metrics.chasqui_coordinator_reachable.set(Number(figures.isCoordinatorReachable));
+    setByLabel(metrics.chasqui_partitions, 'role', { leader: figures.led, follower: figures.followed });
+    metrics.chasqui_partitions_lacking_copies.set(figures.lackingCopies);
+    setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', figures.refusingSends);
+    setByLabel(metrics.chasqui_messages, 'state', messages);
+    setTotal(metrics.chasqui_messages_accepted_total, figures.accepted);
+    setTotal(metrics.chasqui_messages_delivered_total, figures.delivered);
+    setTotal(metrics.chasqui_messages_redelivered_total, figures.redelivered);
+    setTotal(metrics.chasqui_messages_acked_total, figures.acked);
+    setByLabel(metrics.chasqui_messages_failed_total, 'outcome', figures.failures);
     const { packedBytes, ...entries } = figures.fold;
-    for (const [kind, count] of Object.entries(entries)) this.#show('chasqui_fold_entries', count, { kind });
-    this.#show('chasqui_fold_bytes', packedBytes);
-    this.#count('chasqui_journal_bytes_total', journal.handedInBytes);
-    this.#show('chasqui_journal_waiting_bytes', journal.inFlightBytes);
-    this.#show('chasqui_storage_bytes', storage.bytes);
-    if (storage.freeBytes !== undefined) this.#show('chasqui_storage_free_bytes', storage.freeBytes);
+    setByLabel(metrics.chasqui_fold_entries, 'kind', entries);
+    metrics.chasqui_fold_bytes.set(packedBytes);
+    setTotal(metrics.chasqui_journal_bytes_total, journal.handedInBytes);
+    metrics.chasqui_journal_waiting_bytes.set(journal.inFlightBytes);
+    metrics.chasqui_storage_bytes.set(storage.bytes);
+    if (storage.freeBytes !== undefined) metrics.chasqui_storage_free_bytes.set(storage.freeBytes);
   }
 
-  #showProcess(): void {
+  #updateProcess(): void {
+    const metrics = this.#metrics;
     const { user, system } = process.cpuUsage();
-    this.#show('process_resident_memory_bytes', process.memoryUsage.rss());
-    this.#count('process_cpu_seconds_total', (user + system) / 1e6);
-    this.#show('process_start_time_seconds', performance.timeOrigin / 1000);
+    metrics.process_resident_memory_bytes.set(process.memoryUsage.rss());
+    setTotal(metrics.process_cpu_seconds_total, (user + system) / 1e6);
+    metrics.process_start_time_seconds.set(performance.timeOrigin / 1000);
     if (this.#delay === undefined) {
       this.#delay = monitorEventLoopDelay({ resolution: delayResolutionMs });
       this.#delay.enable();
@@ -100,19 +100,38 @@ export class NodeMetrics {
     }
     for (const quantile of [0.5, 0.99, 1]) {
       const late = this.#delay.percentile(quantile * 100) / 1e9 - delayResolutionMs / 1000;
-      if (this.#delay.count > 0) this.#show('chasqui_event_loop_delay_seconds', Math.max(0, late), { quantile });
+      if (this.#delay.count > 0) metrics.chasqui_event_loop_delay_seconds.set({ quantile }, Math.max(0, late));
     }
     this.#delay.reset();
   }
+}
 
-  #show(name: NodeMetricName, value: number, labels: Labels = {}): void {
-    (this.#metrics[name] as Gauge).set(labels, value);
-  }
+/** Sets a counter to a total that is counted elsewhere. */
+function setTotal(counter: Counter, total: number): void {
+  counter.reset();
+  counter.inc(total);
+}
 
-  /** What is counted elsewhere. */
-  #count(name: NodeMetricName, total: number): void {
-    const counter = this.#metrics[name] as Counter;
-    counter.reset();
-    counter.inc(total);
+/** Sets one series per entry of `values`, with the entry's key as the value of `label`. */
+function setByLabel(metric: Counter | Gauge, label: string, values: object): void {
+  metric.reset();
+  for (const [key, value] of Object.entries(values)) metric.inc({ [label]: key }, value);
+}
+
+/** Renders the metrics of single queues. Each scrape gets a new registry, because callers may see different queues. */
+export async function queueMetricsText(queues: readonly QueueFigures[]): Promise<string> {
+  if (queues.length === 0) return '';
+  const registry = new Registry();
+  const metrics = createMetrics(queueMetricTable, registry);
+  for (const { kind, name, messages, consumers, oldestAgeSeconds, totals } of queues) {
+    const labels = { kind, name };
+    for (const [state, count] of Object.entries(messages))
+      metrics.chasqui_queue_messages.set({ ...labels, state }, count);
+    metrics.chasqui_queue_consumers.set(labels, consumers);
+    if (oldestAgeSeconds !== undefined) metrics.chasqui_queue_oldest_message_age_seconds.set(labels, oldestAgeSeconds);
+    if (totals === undefined) continue;
+    metrics.chasqui_queue_messages_accepted_total.inc(labels, totals.accepted);
+    metrics.chasqui_queue_messages_acked_total.inc(labels, totals.acked);
   }
+  return registry.metrics();
 }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withNode } from '../test/rig/with-node.ts';
-import { queueMetricsText } from './queue-metrics.ts';
+import { queueMetricsText } from './node-metrics.ts';
 
 type Answer = Readonly<Record<string, never>>;
 
@@ -100,7 +100,7 @@ test('beyond the busiest queues, only unconsumed and wanted ones have metrics', 
     assert.is((await fetch(`${node.address}/metrics?match=(a%2B)%2B`)).status, 400);
   }));
 
-test('a node that is to show no queues shows none', () =>
+test('with a limit of 0 no queue has metrics', () =>
   withNode({ queueMetrics: 0 }, async (node) => {
     await call(node, '/queues', { name: 'bills' });
     await send(node, 'bills', 1);

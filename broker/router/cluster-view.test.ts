@@ -5,7 +5,10 @@ import { clusterView } from './cluster-view.ts';
 
 const gibibyte = 2 ** 30;
 
-/** The partitions that refuse sends, of three led by n1 with copies at `inSync`. `free`: nodes that answer, and their room. */
+/**
+ * Which of three partitions, led by n1 with replicas on `inSync`, refuse sends. `free` has the free bytes of live
+ * nodes.
+ */
 function refusing(free: Readonly<Record<string, number | undefined>>, inSync: readonly string[]): number[] {
   const place = { leaderEpoch: 1, replicas: ['n1', 'n2', 'n3'], target: undefined, inSync, minInSync: 2 };
   const led = [0, 1, 2].map((partition) => {
@@ -24,7 +27,7 @@ function refusing(free: Readonly<Record<string, number | undefined>>, inSync: re
   return partitions.filter(({ refusesSends }) => refusesSends).map(({ partition }) => partition);
 }
 
-test('with one of three copies away sends are taken, with two away they are refused', () => {
+test('sends are accepted with one of three replicas down, and refused with two', () => {
   const room = gibibyte;
   assert.equal(refusing({ n1: room, n2: room, n3: room }, ['n1', 'n2', 'n3']), [3], 'the third has no leader');
   assert.equal(refusing({ n1: room, n2: room }, ['n1', 'n2']), [3]);

@@ -16,7 +16,7 @@ function sources(...names: string[]) {
   return { time, logs, silent, all };
 }
 
-test('events of all nodes come in the order of their time, and what several nodes saw comes once', async () => {
+test('events of all nodes are sorted by time, without duplicates', async () => {
   const { time, logs, all } = sources('n1', 'n2');
   time.now = 2;
   logs.get('n1')!.note('node_down', { peer: 'n3' }, 'x:1');
@@ -33,7 +33,7 @@ test('events of all nodes come in the order of their time, and what several node
   );
 });
 
-test('a cursor goes on behind what was read, also for a node that did not answer meanwhile', async () => {
+test('a cursor continues after the events that were read, also for a node that was down meanwhile', async () => {
   const { logs, silent, all } = sources('n1', 'n2');
   logs.get('n1')!.note('coordinator_away', {});
   logs.get('n2')!.note('coordinator_away', {});

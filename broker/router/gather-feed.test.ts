@@ -7,13 +7,13 @@ import { formatCursor } from './cursor.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
 import type { FeedMessage, FeedQuery, FeedView } from './router.ts';
 
-/** A node with what came in there, which waits for the signal while it has nothing new. */
+/** A node with a list of feed messages. Without new ones, a call waits for its abort signal. */
 class FakeNode {
   readonly came: number[] = [];
-  /** Another one after each restart. */
+  /** Increases with each restart. */
   life = 1;
   isAway = false;
-  /** It hears what it is asked, and says nothing. */
+  /** The node accepts calls but never answers. */
   isSilent = false;
   readonly asked: FeedQuery[] = [];
 
@@ -34,7 +34,7 @@ class FakeNode {
   }
 }
 
-/** Less than a second is over at once, more never. */
+/** A fake timer: delays under a second fire at once, longer ones never. */
 const after: FeedNodes['after'] = (delayMs, callback) => {
   const timer = delayMs < 1_000 ? setImmediate(callback) : undefined;
   return () => clearImmediate(timer);
@@ -55,7 +55,7 @@ const noAbort = new AbortController().signal;
 
 const times = ({ messages }: FeedView): number[] => messages.map(({ publishedAt }) => publishedAt);
 
-test('what came in anywhere is shown in order, and any node goes on from there', async () => {
+test('messages of all nodes are merged in order, and any node continues from the cursor', async () => {
   const { nodes, poll } = cluster();
   const opened = await poll('n1');
   nodes.n2.came.push(2, 4);
@@ -67,7 +67,7 @@ test('what came in anywhere is shown in order, and any node goes on from there',
   assert.equal(times(await poll('n3', page.cursor)), [5]);
 });
 
-test('a node that does not answer holds nobody up, and one that comes back without what it held is a gap', async () => {
+test('an unreachable node does not block the feed, and causes a gap if it returns without its messages', async () => {
   const { nodes, poll } = cluster();
   const opened = await poll('n1');
   nodes.n3.isAway = true;
@@ -78,7 +78,7 @@ test('a node that does not answer holds nobody up, and one that comes back witho
   assert.is((await poll('n1', page.cursor)).gap, true);
 });
 
-test('a node that says nothing holds up neither what others have nor a reader who goes', async () => {
+test('a frozen node delays neither the messages of others nor a disconnect', async () => {
   const { nodes, poll } = cluster();
   const opened = await poll('n1');
   nodes.n3.isSilent = true;
@@ -93,7 +93,7 @@ test('a node that says nothing holds up neither what others have nor a reader wh
   assert.equal(times(await poll('n1', page.cursor)), [2], 'its place is kept');
 });
 
-test('a node that has come since is asked from then on, and nobody waits long without looking for one', async () => {
+test('a node that joins is asked by the next call, and no call waits long', async () => {
   const { nodes, poll } = cluster();
   nodes.n3.isAway = true;
   const opened = await poll('n1');
@@ -105,7 +105,7 @@ test('a node that has come since is asked from then on, and nobody waits long wi
   assert.ok(nodes.n1.asked.every(({ waitMs }) => waitMs <= 2_000));
 });
 
-test('what another node refuses is refused; and a cursor of nothing is', async () => {
+test('the refusal of another node is passed on, and an invalid cursor is refused', async () => {
   const { nodes, poll } = cluster();
   const { cursor } = await poll('n1');
   nodes.n2.ask = () => Promise.reject(new BrokerError('queue_not_found'));
@@ -113,7 +113,7 @@ test('what another node refuses is refused; and a cursor of nothing is', async (
   assert.is(await refusalOf(poll('n1', formatCursor('g', 'n1'))), 'invalid_cursor');
 });
 
-test('a node that is asked for too much already holds nobody up', async () => {
+test('an overloaded node does not block the feed', async () => {
   const { nodes, poll } = cluster();
   const { cursor } = await poll('n1');
   nodes.n2.ask = () => Promise.reject(new BrokerError('too_many_requests'));
@@ -121,7 +121,7 @@ test('a node that is asked for too much already holds nobody up', async () => {
   assert.equal(times(await poll('n1', cursor)), [1]);
 });
 
-test('of a subscription that was deleted the rest is shown, whichever node still has some', async () => {
+test('the feed of a deleted subscription delivers the remaining messages of every node', async () => {
   const { nodes, poll } = cluster();
   const { cursor } = await poll('n1');
   nodes.n1.ask = () => Promise.reject(new BrokerError('subscription_not_found'));
@@ -148,7 +148,7 @@ test('the cursor of a cluster whose nodes have been replaced again and again is 
   }
 });
 
-test('alone, a node is asked as it is, whatever was there before', async () => {
+test('a standalone node gets the query unchanged, whatever cluster the cursor came from', async () => {
   const { nodes, poll } = cluster();
   const alone: FeedNodes = {
     ...{ own: 'n1', others: undefined, after },

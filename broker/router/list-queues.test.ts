@@ -12,7 +12,7 @@ const bob = { user: 'bob', admin: false };
 const wish: ListQueues = { sort: 'name', order: 'asc', limit: 7 };
 const namesOf = (items: readonly QueueView[]): string[] => items.map(({ name }) => name);
 
-/** Thirty queues with none to four messages, in several partitions; every fifth is Ann's alone. */
+/** Creates thirty queues with up to four messages, in several partitions. Every fifth is private to Ann. */
 async function withQueues(body: (rig: RuntimeRig) => Promise<void>): Promise<void> {
   await withRuntime(async (rig) => {
     for (let index = 0; index < 30; index += 1) {
@@ -59,7 +59,7 @@ const orders = [
   { ...wish, sort: 'depth', order: 'desc' },
 ] as const;
 
-test('a part of the list is the rows around a name, and says where it stands', () =>
+test('a page can be centred on a name, and reports its position', () =>
   withQueues(async (rig) => {
     for (const query of orders) {
       const all = await walk(rig, query);
@@ -71,7 +71,7 @@ test('a part of the list is the rows around a name, and says where it stands', (
     }
   }));
 
-test('a part of the list is one of its ends, and what follows it has a cursor', () =>
+test('the first and the last page can be requested, with a cursor if more follows', () =>
   withQueues(async (rig) => {
     for (const query of orders) {
       const all = await walk(rig, query);
@@ -85,7 +85,7 @@ test('a part of the list is one of its ends, and what follows it has a cursor', 
     }
   }));
 
-test('what is not shown to someone has no place in their list', () =>
+test('hidden queues do not count in the positions of a list', () =>
   withQueues(async ({ router }) => {
     for (const sort of ['name', 'depth'] as const) {
       const { items, place } = await router.listQueues(bob, { ...wish, sort, limit: 50, part: 'last' });
@@ -103,7 +103,7 @@ test('a list is narrowed to names with a text in them', () =>
     }
   }));
 
-test('queues are ordered by what is leased and scheduled, by who receives and by bytes', () =>
+test('queues are sorted by leased and scheduled messages, consumers and bytes', () =>
   withQueues(async (rig) => {
     const more = { contentType: 'text/plain', headers: [], key: '', sequence: undefined };
     const at = (queue: string, size: number, dueAt: number) =>
@@ -121,7 +121,7 @@ test('queues are ordered by what is leased and scheduled, by who receives and by
     );
   }));
 
-test('a name that is not there stands for the place where it would be', () =>
+test('a page around an unknown name is centred where the name would be', () =>
   withQueues(async (rig) => {
     const all = await walk(rig, wish);
     const { items } = await rig.router.listQueues(ann, { ...wish, part: { around: `${all[15]}0` } });

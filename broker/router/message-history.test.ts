@@ -16,7 +16,7 @@ const message = {
   dueAt: 0,
 };
 
-/** Everything that was begun without anybody waiting for it. */
+/** Waits for pending promise callbacks. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 async function send({ router }: RuntimeRig, count = 1): Promise<string> {
@@ -29,7 +29,7 @@ async function receive({ router }: RuntimeRig): Promise<Delivery> {
   return (await router.queues.receive(bob, 'orders', request, never))[0]!;
 }
 
-/** Each event as its type, its time from the first message on, and what else is said of it. */
+/** The events of a message, each as its type, its time since the first message, and its other fields. */
 async function told({ router }: RuntimeRig, id: string, since: number) {
   const [place] = (await router.messageStatus(ann, id, { history: true })).groups;
   const events = place!.events!.map(({ at, type, ...rest }) => {
@@ -39,7 +39,7 @@ async function told({ router }: RuntimeRig, id: string, since: number) {
   return { events, isShort: place!.eventsMissing === true, state: place!.state };
 }
 
-test('the life of a message is told delivery by delivery, with who ended each and why', () =>
+test('the history of a message lists each delivery with its user and reason', () =>
   withRuntime(async (rig) => {
     const { clock, router } = rig;
     await router.createQueue(ann, 'orders', { maxAttempts: 3 });
@@ -71,7 +71,7 @@ test('the life of a message is told delivery by delivery, with who ended each an
     assert.equal(await told(rig, id, since), { events: [first, due, dead, ...rest], isShort: false, state: 'acked' });
   }));
 
-test('who has a message leased, and until when, is told with it', () =>
+test('the status of a leased message has its consumer and lease end', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     const id = await send(rig);
@@ -81,7 +81,7 @@ test('who has a message leased, and until when, is told with it', () =>
     assert.is(place!.events, undefined, 'nobody asked');
   }));
 
-test('what is purged was dropped by somebody, and what was acked before was not', () =>
+test('a purge appears in the history of dropped messages, not of messages acked before', () =>
   withRuntime(async (rig) => {
     const { clock, router } = rig;
     await router.createQueue(ann, 'orders', {});
@@ -93,7 +93,7 @@ test('what is purged was dropped by somebody, and what was acked before was not'
     assert.equal((await told(rig, acked, since)).events, [['acked', 0, { by: 'bob' }]]);
   }));
 
-test('a subscription that is moved back delivers again, and both lives are told', () =>
+test('after a seek back, the history has both deliveries', () =>
   withRuntime(async (rig) => {
     const { clock, router } = rig;
     await router.topics.create(ann, 'news', { partitions: 1 });
@@ -124,7 +124,7 @@ test('a subscription that is moved back delivers again, and both lives are told'
     ]);
   }));
 
-test('a dead letter whose first history is pruned is not told to be purged by who purged the others', () => {
+test('a dead letter with pruned history is not reported as dropped by a purge of other messages', () => {
   const maintenance = { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 256, ms: 2_000 } };
   return withRuntime(
     async (rig) => {
@@ -150,7 +150,7 @@ test('a dead letter whose first history is pruned is not told to be purged by wh
   );
 });
 
-test('where the log is too long to look through, it is said that something may be missing, but not why a letter is dead', () =>
+test('a history that is too long to scan is marked incomplete, and still has the reason of a dead letter', () =>
   withRuntime(async (rig) => {
     const { clock, router } = rig;
     await router.createQueue(ann, 'orders', {});

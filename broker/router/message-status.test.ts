@@ -6,12 +6,12 @@ import { refusalOf } from '../test/rig/refusal-of.ts';
 
 const ann = { user: 'ann', admin: false };
 
-test('a message that its topic had trimmed is none of a subscription that was filled later, whatever stands around it', () => {
+test('a message that its topic had trimmed does not belong to a subscription that was filled later', () => {
   const maintenance = { history: { bytes: 1e6, ms: 1e9 } };
   return withRuntime(
     async (rig) => {
       const { router, clock } = rig;
-      // All in one partition, so that what one topic keeps stands around what another one does not.
+      // All topics share a partition, so retained messages of one surround trimmed messages of another.
       const names = Array.from({ length: 30 }, (_, index) => `t${index}`);
       const [short, long] = names.filter(
         (name) =>
@@ -53,7 +53,7 @@ test('a message that its topic had trimmed is none of a subscription that was fi
   );
 });
 
-/** Everything that follows without time passing has happened. */
+/** Waits for pending promise callbacks. */
 function settled(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

@@ -41,7 +41,7 @@ async function send({ router }: RuntimeRig, queue: string, ...texts: string[]): 
 const receive = ({ router }: RuntimeRig, queue: string, max = 1, waitMs = 0): Promise<readonly Delivery[]> =>
   router.queues.receive(bob, queue, { max, waitMs, leaseMs: undefined, consumer: 'c' }, forever);
 
-test('a creation is answered when the partition obeys it, and messages are taken at once', () =>
+test('a creation is answered when the partition has the queue, which accepts messages at once', () =>
   withRuntime(async (rig) => {
     const { pending } = await rig.router.createQueue(ann, 'orders', {});
     assert.is(pending, false);
@@ -49,7 +49,7 @@ test('a creation is answered when the partition obeys it, and messages are taken
     assert.not('error' in result!);
   }));
 
-test('what is sent is received in order and gone once it is acked', () =>
+test('messages are received in order and gone once they are acked', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     await send(rig, 'orders', 'a', 'b', 'c');
@@ -67,7 +67,7 @@ test('what is sent is received in order and gone once it is acked', () =>
     ]);
   }));
 
-test('a waiting receiver gets what is sent later', () =>
+test('a waiting consumer gets a later message', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     const waiting = receive(rig, 'orders', 10, 1_000);
@@ -75,7 +75,7 @@ test('a waiting receiver gets what is sent later', () =>
     assert.equal((await waiting).map(textOf), ['late']);
   }));
 
-test('a receiver that waited in vain gets nothing when its time is over', () =>
+test('a wait on an empty queue ends with no messages', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     const waiting = receive(rig, 'orders', 10, 1_000);
@@ -83,7 +83,7 @@ test('a receiver that waited in vain gets nothing when its time is over', () =>
     assert.equal(await waiting, []);
   }));
 
-test('a receiver that does not wait still gets what must first be read from the store', () =>
+test('a receive without a wait still gets messages that must be read from the store', () =>
   withRuntime(
     async (rig) => {
       await rig.router.createQueue(ann, 'orders', {});
@@ -94,7 +94,7 @@ test('a receiver that does not wait still gets what must first be read from the 
       for (let turn = 0; log.fold.matches.storedUntil(id) === 0 && turn < 1_000; turn++) await Promise.resolve();
       assert.ok(log.fold.matches.storedUntil(id) > 0, 'the backlog is in index blocks');
       const received = receive(rig, 'orders', 1);
-      rig.clock.tick(100); // its time is over before the read is
+      rig.clock.tick(100); // The wait ends before the read does.
       assert.equal((await received).map(textOf), ['m0']);
     },
     { maintenance: { checkpointEntries: 5, checkpointMs: 0 } },
@@ -110,7 +110,7 @@ test('a lease that runs out returns the message with one more attempt, and the l
     rig.clock.tick(1_300);
     assert.is((await waiting)[0]?.attempt, 2);
     rig.clock.tick(1_300);
-    await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: '' } }); // whatever was appended before is committed now
+    await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: '' } }); // All earlier entries are committed now.
     const dead = await rig.router.queues.browse(ann, 'orders', { state: 'dead', limit: 10 });
     assert.equal(
       dead.items.map(({ id, attempts, reason }) => ({ id, attempts, reason })),
@@ -230,7 +230,7 @@ test('everything that was answered is there after a restart, through checkpoints
   }, options);
 });
 
-test('a node whose store failed says so, and that what was under way may have taken effect', async () => {
+test('a node whose store failed says so, and answers open calls with an unknown outcome', async () => {
   const storage = new MemoryStorageAdapter();
   const code = await withRuntime(
     async (rig) => {
@@ -245,7 +245,7 @@ test('a node whose store failed says so, and that what was under way may have ta
   assert.is(code, 'storage_failed');
 });
 
-test('a message tells where it is in its life, from its id', () =>
+test('the state of a message can be looked up by its id', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     const receipts = await send(rig, 'orders', 'a', 'b', 'c', 'd');
@@ -291,7 +291,7 @@ test('with an Idempotency-Key every message keeps its place, also one whose queu
     assert.equal(same, { ...first[1]!, duplicate: true });
   }));
 
-test('with an Idempotency-Key no topic that comes or goes between two tries moves the place of a message of another', () =>
+test('with an Idempotency-Key, creating or deleting a topic between tries does not renumber other messages', () =>
   withRuntime(async (rig) => {
     const { topics } = rig.router;
     const all = { partitions: rig.runtime.cluster.partitions };

@@ -14,7 +14,7 @@ const bob = { user: 'bob', admin: false };
 const forever = new AbortController().signal;
 const start = { from: { offset: 0 }, order: 'oldest', filter: undefined, limit: 10 } as const;
 
-/** What a catalog says now, for good. */
+/** A frozen copy of the catalog. */
 function copyOf(catalog: CatalogFold): CatalogFold {
   const copied = <R extends { readonly name: string }>(records: NamedRecords<R>) => {
     const copy = new NamedRecords<R>();
@@ -31,7 +31,7 @@ function copyOf(catalog: CatalogFold): CatalogFold {
   return { queues, subscriptions, topics, groupById, topicById } as unknown as CatalogFold;
 }
 
-/** A second node before the same partitions: it hears nothing of the catalog until it catches up. */
+/** A second router on the same partitions. Its catalog stays frozen until it catches up. */
 function secondNode({ runtime }: RuntimeRig) {
   const log = { fold: copyOf(runtime.catalog.log.fold) };
   const catchUp = async () => {
@@ -53,7 +53,7 @@ const news = { queue: '', topic: { name: 'news', path: '' } };
 const textsOf = ({ items }: { readonly items: readonly { readonly payload: Uint8Array }[] }) =>
   items.map(({ payload }) => Buffer.from(payload).toString()).sort();
 
-/** Topic `news`, made anew in three partitions; the second node knows the one of before. */
+/** Deletes the topic `news` and creates it again with three partitions. The second node knows only the old one. */
 function withRenewedTopic(use: (rig: RuntimeRig, second: NodeRouter) => Promise<void>): Promise<void> {
   return withRuntime(async (rig) => {
     const { topics } = rig.router;
@@ -67,7 +67,7 @@ function withRenewedTopic(use: (rig: RuntimeRig, second: NodeRouter) => Promise<
   });
 }
 
-test('a node with an old catalog reads the topic of today', async () => {
+test('a node with an old catalog reads the current topic', async () => {
   const all = ['a', 'b', 'c', 'd', 'e'];
   await withRenewedTopic(async (_, second) => assert.equal(textsOf(await second.topics.read(ann, 'news', start)), all));
   await withRenewedTopic(async (_, second) => {
@@ -80,7 +80,7 @@ test('a node with an old catalog reads the topic of today', async () => {
   });
 });
 
-test('a node with an old catalog purges the topic of today, and asks whether its owner may', async () => {
+test('a node with an old catalog purges the current topic, and checks the current owner', async () => {
   await withRenewedTopic(async ({ router }, second) => {
     assert.equal(await second.topics.purge(bob, 'news'), { dropped: 5 });
     assert.equal(textsOf(await router.topics.read(ann, 'news', start)), []);
@@ -108,7 +108,7 @@ test('a topic that was removed is not found by a node with an old catalog', () =
   });
 });
 
-test('a topic that is being created is not called missing, and what some of its partitions have is read and purged', () =>
+test('a topic that is being created is not reported missing, and its ready partitions can be read and purged', () =>
   withRuntime(async (rig) => {
     const { topics } = rig.router;
     const { definitions, queueRunners } = rig.runtime;
@@ -124,7 +124,10 @@ test('a topic that is being created is not called missing, and what some of its 
     assert.equal(await topics.purge(ann, 'news'), { dropped: 0 });
   }));
 
-/** Queue `orders` and subscription `all`, made anew with a dead letter each; the second node knows those of before. */
+/**
+ * Deletes the queue `orders` and the subscription `all` and creates them again. The second node knows only the old
+ * ones.
+ */
 function withRenewedGroups(
   use: (rig: RuntimeRig, second: NodeRouter, ids: Record<'orders' | 'all', string>) => Promise<void>,
 ): Promise<void> {
@@ -147,7 +150,7 @@ function withRenewedGroups(
   });
 }
 
-test('what is done with a group through a node with an old catalog is done with the one of today', async () => {
+test('calls through a node with an old catalog reach the current group', async () => {
   const ready = { state: 'ready', limit: 10 } as const;
   const begin = { offsets: { 1: 0, 2: 0, 3: 0 } };
   const calls: [string, (second: NodeRouter, ids: Record<'orders' | 'all', string>) => Promise<unknown>, unknown][] = [
@@ -175,7 +178,7 @@ test('what is done with a group through a node with an old catalog is done with 
   }
 });
 
-test('a node with an old catalog shows what has the name now', () =>
+test('a node with an old catalog shows the current group of a name', () =>
   withRenewedGroups(async (rig) => {
     const { router } = rig;
     const old = secondNode(rig);
@@ -190,7 +193,7 @@ test('a node with an old catalog shows what has the name now', () =>
     assert.equal([view.filter, view.pending], ['news/a', false]);
   }));
 
-test('who pauses through a node with an old catalog takes no other option back', () =>
+test('pausing through a node with an old catalog undoes no other change', () =>
   withRenewedGroups(async (rig) => {
     const { router } = rig;
     const second = secondNode(rig);
@@ -200,7 +203,7 @@ test('who pauses through a node with an old catalog takes no other option back',
     assert.equal([options.maxAttempts, paused], [5, true]);
   }));
 
-test('a feed that is opened at a node with an old catalog shows the queue of today', () =>
+test('a feed opened at a node with an old catalog shows the current queue', () =>
   withRenewedGroups(async (rig, second) => {
     const query = { queue: 'orders', waitMs: 0 };
     const { cursor } = await second.feed(ann, { ...query, cursor: undefined }, forever);

@@ -7,7 +7,7 @@ import { PartitionPort } from './partition-ports.ts';
 
 const ann = { user: 'ann', admin: false };
 
-test('whatever is asked about a partition is answered with plain data, which can travel', () =>
+test('every partition query is answered with plain data that can be sent to another node', () =>
   withRuntime(async ({ router, runtime }) => {
     const { id: topic, partitions } = await router.topics.create(ann, 'news', { partitions: 1 });
     const { view } = await router.subscriptions.put(ann, 'all', { filter: 'news/#' }, {});

@@ -40,7 +40,7 @@ function withQueue(use: (rig: RuntimeRig) => Promise<void>): Promise<void> {
   });
 }
 
-test('a feed shows what comes after its first poll, nothing of before, and consumes nothing', () =>
+test('a feed shows only messages after its first poll, and consumes none', () =>
   withQueue(async (rig) => {
     await send(rig, 'orders', 'before');
     const opened = await poll(rig, {});
@@ -58,7 +58,7 @@ test('a feed shows what comes after its first poll, nothing of before, and consu
     assert.is((await rig.router.getQueue(ann, 'orders')).counts.ready, 3);
   }));
 
-test('all who wait get what comes, at once', () =>
+test('all waiting polls get a new message at once', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     const waiting = Array.from({ length: 50 }, () => poll(rig, { cursor, waitMs: 60_000 }));
@@ -67,7 +67,7 @@ test('all who wait get what comes, at once', () =>
     for (const page of await Promise.all(waiting)) assert.equal(texts(page), ['a', 'b']);
   }));
 
-test('a poll that waited in vain is answered when its time is over', () =>
+test('a poll without messages ends at its timeout', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     const waiting = poll(rig, { cursor, waitMs: 1_000 });
@@ -75,7 +75,7 @@ test('a poll that waited in vain is answered when its time is over', () =>
     assert.equal(await waiting, { messages: [], cursor, dropped: 0, gap: false });
   }));
 
-test('what comes faster than it is fetched is dropped and counted', () =>
+test('messages that arrive faster than they are fetched are dropped and counted', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     const batch = Array.from({ length: 500 }, (_, n) => `${n}`);
@@ -87,7 +87,7 @@ test('what comes faster than it is fetched is dropped and counted', () =>
     assert.equal([seen, page.dropped], [limits.feedMessagesMax, 0]);
   }));
 
-test('a poll that comes too late begins anew, and says so', () =>
+test('a poll that comes too late starts a new feed and reports a gap', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     rig.clock.tick(limits.feedKeepMs + 50);
@@ -114,7 +114,7 @@ test('a queue that is deleted while it is watched ends its feed, when the rest w
     assert.equal(texts(await poll(rig, {})), []);
   }));
 
-test('a node that stops ends those who wait with an empty answer', () =>
+test('a node that stops ends waiting polls with an empty answer', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     const waiting = poll(rig, { cursor, waitMs: 60_000 });
@@ -123,7 +123,7 @@ test('a node that stops ends those who wait with an empty answer', () =>
     assert.is(await refusalOf(poll(rig, { cursor })), 'shutting_down');
   }));
 
-test('who may not have an answer any more gets none, and misses nothing', () =>
+test('an aborted poll gets no messages and keeps its cursor', () =>
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     const call = new AbortController();
@@ -135,7 +135,7 @@ test('who may not have an answer any more gets none, and misses nothing', () =>
     assert.equal(texts(await poll(rig, { cursor })), ['a']);
   }));
 
-test('cursors of other feeds, of nothing and of the future are refused', () =>
+test('foreign, malformed and future cursors are refused', () =>
   withQueue(async (rig) => {
     await rig.router.createQueue(ann, 'other', {});
     const { cursor } = await poll(rig, {});

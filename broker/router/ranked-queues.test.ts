@@ -8,7 +8,7 @@ import { rankQueues } from '../runtime/queries/rank-queues.ts';
 import type { Directory } from './directory.ts';
 import { rankedQueues } from './list-queues.ts';
 
-/** As somebody who is logged in: what they may is looked up each time. */
+/** An actor like a logged-in user: a class whose grants come from a getter. */
 class LoggedIn implements Actor {
   readonly user = 'ann';
   readonly admin = false;
@@ -45,7 +45,7 @@ function directoryWith(queues: readonly Placed[]): Directory {
   return { ports: { all }, catalog: { queues: byName } } as unknown as Directory;
 }
 
-test('what is asked of other nodes for somebody who is logged in is plain data', async () => {
+test('a ranking query for a logged-in user is plain data', async () => {
   const asked: { readonly shownTo: Actor }[] = [];
   const port = {
     query: async (query: { readonly shownTo: Actor }) => {
@@ -61,7 +61,7 @@ test('what is asked of other nodes for somebody who is logged in is plain data',
   assert.equal(shownTo, { user: 'ann', admin: false, grants: [], scope: undefined });
 });
 
-test('the queues next to a place are found wherever they are, be they all in one partition', async () => {
+test('the queues next to a position are found even if one partition has them all', async () => {
   const places = fc.constantFrom<RankPlace>('first', 'last', { value: 0, name: 'q-050' }, { value: 1, name: 'q-020' });
   const spread = fc.array(fc.nat(3), { minLength: 100, maxLength: 100 });
   const oneSided = fc.nat(3).map((port) => Array<number>(100).fill(port));

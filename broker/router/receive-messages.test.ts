@@ -13,7 +13,7 @@ import { type Granted, receiveMessages } from './receive-messages.ts';
 const never = new AbortController().signal;
 const request = { max: 5, leaseMs: undefined, consumer: 'c', user: 'u' };
 
-/** A partition where a group has one message, or refuses. Who waits is answered at once. */
+/** A fake partition that answers at once with a message, a refusal or nothing. */
 function portTo(partition: number, answer: 'message' | 'refusal' | 'nothing', isReady = true): PartitionPort {
   const values: Record<typeof answer, ReplyValue> = {
     message: { type: 'received', grants: [{ lease: { offset: partition } }] as never },
@@ -24,7 +24,7 @@ function portTo(partition: number, answer: 'message' | 'refusal' | 'nothing', is
   return port as never;
 }
 
-/** Its answer comes when it is told to. */
+/** A fake partition that answers only when the test calls `answer`. */
 function silentPort(partition: number, isReady: boolean) {
   const { promise, resolve } = Promise.withResolvers<ReplyValue>();
   const answer = () => resolve({ type: 'received', grants: [{ lease: { offset: partition } }] as never });
@@ -49,13 +49,13 @@ const receive = async (ports: PartitionPort[], waitMs: number, turn = 0, isDefin
   return granted.map(({ grant }) => grant.lease.offset);
 };
 
-test('what some partitions have given is kept though another one refuses', async () => {
+test('messages from some partitions are delivered although another one refuses', async () => {
   assert.equal(await receive([portTo(1, 'message'), portTo(2, 'refusal'), portTo(3, 'message')], 0), [1]);
   const late = [portTo(1, 'refusal', false), portTo(2, 'message', false), portTo(3, 'nothing', false)];
   assert.equal(await receive(late, 1_000), [2]);
 });
 
-test('a refusal is told when no partition has given anything', async () => {
+test('a refusal is reported if no partition delivered a message', async () => {
   assert.is(await refusalOf(receive([portTo(1, 'refusal'), portTo(2, 'message')], 0)), 'queue_not_found');
   assert.is(
     await refusalOf(receive([portTo(1, 'nothing', false), portTo(2, 'refusal', false)], 1_000)),
@@ -63,7 +63,7 @@ test('a refusal is told when no partition has given anything', async () => {
   );
 });
 
-test('a partition that does not know the group yet has nothing of it, until the group is gone from the catalog', async () => {
+test('a partition that does not know the group counts as empty while the catalog has the group', async () => {
   const ports = () => [portTo(1, 'refusal'), portTo(2, 'message')];
   assert.equal(await receive(ports(), 0, 0, true), [2]);
   assert.is(await refusalOf(receive(ports(), 0, 0, false)), 'queue_not_found');
@@ -78,7 +78,7 @@ test('a group that no partition knows is unknown: its name may be that of a newe
   }
 });
 
-test('what is there is handed out without waiting for a partition that is silent; what that gives later is given back', async () => {
+test('ready messages do not wait for a slow partition, and its late messages are released', async () => {
   const silent = silentPort(2, true);
   const receiving = receive([portTo(1, 'message'), silent.port, portTo(3, 'message')], 0);
   await settled();
@@ -89,7 +89,7 @@ test('what is there is handed out without waiting for a partition that is silent
   assert.equal(givenBack.splice(0), [2]);
 });
 
-test('who has waited in vain leaves nothing behind in memory', async () => {
+test('a wait that ends without messages leaks no memory', async () => {
   const waitInVain = async () => {
     const ports = [portTo(1, 'nothing', false), portTo(2, 'nothing', false)];
     const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => false);
@@ -104,7 +104,7 @@ test('who has waited in vain leaves nothing behind in memory', async () => {
   assert.is(known.deref(), undefined);
 });
 
-test('whoever waited for any partition does not wait for a silent one when another has given something', async () => {
+test('a waiting consumer does not wait for a slow partition once another has delivered', async () => {
   const silent = silentPort(2, false);
   const receiving = receive([portTo(1, 'message', false), silent.port], 1_000);
   await settled();
@@ -115,7 +115,7 @@ test('whoever waited for any partition does not wait for a silent one when anoth
   assert.equal(givenBack.splice(0), [2]);
 });
 
-test('whoever comes next begins at another partition', async () => {
+test('each receive starts at another partition', async () => {
   const all = [1, 2, 3].map((partition) => portTo(partition, 'message'));
   assert.equal(
     [await receive(all, 0, 1), await receive(all, 0, 5)],
@@ -126,7 +126,7 @@ test('whoever comes next begins at another partition', async () => {
   );
 });
 
-/** Everything that follows without time passing has happened. */
+/** Waits for pending promise callbacks. */
 function settled(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

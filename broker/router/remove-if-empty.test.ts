@@ -20,7 +20,7 @@ const message: OutgoingMessage = {
   sequence: undefined,
 };
 
-/** Why it was not taken; `none` when it was. */
+/** Sends a message. Returns its error code, or `none`. */
 async function send({ router }: RuntimeRig): Promise<string> {
   const [sent] = await router.send(ann, [message], {});
   return sent && 'error' in sent ? sent.error.code : 'none';
@@ -30,10 +30,10 @@ const remove = (router: NodeRouter) => refusalOf(router.deleteQueue(ann, 'orders
 const readyIn = async ({ router }: RuntimeRig) => (await router.getQueue(ann, 'orders')).counts.ready;
 const leaseMsOf = async ({ router }: RuntimeRig) => (await router.getQueue(ann, 'orders')).options.leaseMs;
 
-/** Whatever can go on has gone on. */
+/** Waits for pending promise callbacks. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-/** A second is over, so often. */
+/** Advances the clock second by second. */
 async function pass({ clock }: RuntimeRig, seconds: number): Promise<void> {
   for (let passed = 0; passed < seconds; passed++) {
     clock.tick(1_000);
@@ -41,7 +41,7 @@ async function pass({ clock }: RuntimeRig, seconds: number): Promise<void> {
   }
 }
 
-/** A router that does this when a removal is about to be appended to the catalog, and in its place. */
+/** A router that calls `removal` instead of appending a removal to the catalog. */
 function withRemovals(
   { runtime }: RuntimeRig,
   removal: (append: () => Promise<number>) => Promise<number>,
@@ -79,7 +79,7 @@ test('a queue is not deleted as empty while a send is under way, nor does it tak
   );
 });
 
-test('of a send that races with a deletion if empty at most one succeeds', () =>
+test('a send and a concurrent delete-if-empty never both succeed', () =>
   withRuntime(async (rig) => {
     const seen = new Set<string>();
     for (let lead = -20; lead <= 20; lead++) {
@@ -100,7 +100,7 @@ async function microtasks(count: number): Promise<void> {
   for (let done = 0; done < count; done++) await Promise.resolve();
 }
 
-test('a queue of which the removal was refused for certain takes messages again at once, as it was', () =>
+test('a queue whose removal was refused accepts messages again at once', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', { leaseMs: 7_000 });
     assert.is(await remove(withRemovals(rig, refusedWith('catalog_unavailable'))), 'catalog_unavailable');
@@ -109,7 +109,7 @@ test('a queue of which the removal was refused for certain takes messages again 
     assert.is(await leaseMsOf(rig), 7_000);
   }));
 
-test('where the catalog takes nothing at all, it takes messages again some time after that is over', () => {
+test('after a catalog outage, a sealed queue accepts messages again', () => {
   const storage = new CapriciousStorage();
   return withRuntime(
     async (rig) => {
@@ -127,7 +127,7 @@ test('where the catalog takes nothing at all, it takes messages again some time 
   );
 });
 
-test('where nobody knows whether the removal will come the queue takes nothing for ten seconds, and then it comes too late', () =>
+test('a removal with an unknown outcome seals the queue for ten seconds, and has no effect after that', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     let appendLate: () => Promise<number> = () => Promise.reject();
@@ -145,7 +145,7 @@ test('where nobody knows whether the removal will come the queue takes nothing f
     assert.is(await readyIn(rig), 1);
   }));
 
-test('whoever deletes it once more, because no answer came, need not wait', () =>
+test('repeating an unanswered deletion does not wait for the seal to end', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     assert.is(await remove(withRemovals(rig, refusedWith('outcome_unknown'))), 'outcome_unknown');
@@ -153,7 +153,7 @@ test('whoever deletes it once more, because no answer came, need not wait', () =
     assert.is(await refusalOf(rig.router.getQueue(ann, 'orders')), 'queue_not_found');
   }));
 
-test('a queue that is altered while it is deleted as empty stays, and whoever deletes it is told to try again', () =>
+test('a queue that is altered during a delete-if-empty stays, and the caller is told to retry', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     const overtaken = withRemovals(rig, async (append) => {

@@ -23,7 +23,7 @@ async function sendMany({ router }: RuntimeRig, count: number, text: (index: num
 
 interface Found {
   readonly texts: readonly string[];
-  /** What each call looked at. */
+  /** The number of messages that each call scanned. */
   readonly looked: readonly number[];
 }
 
@@ -46,7 +46,7 @@ async function searchAll(
   return { texts, looked };
 }
 
-test('few among many are found by calls that each look at a bounded number, and go on where the last one ended', () =>
+test('a search scans a bounded number of messages per call and continues from its cursor', () =>
   withRuntime(async (rig) => {
     await sendMany(rig, 25_000, (index) => (index % 12_499 === 0 ? `needle ${index}` : `straw ${index}`));
     const { texts, looked } = await searchAll(rig, 'needle');
@@ -70,7 +70,7 @@ test('a page that is full ends behind its last message, so the next one misses a
     }
   }));
 
-test('large messages end a page sooner: what is looked at is bounded in bytes, too', () =>
+test('a search page is also bounded by the bytes that it scans', () =>
   withRuntime(async (rig) => {
     await sendMany(rig, 24, (index) => `${'x'.repeat(1_000_000)} ${index}`);
     const { texts, looked } = await searchAll(rig, '"x 17"');
@@ -78,7 +78,7 @@ test('large messages end a page sooner: what is looked at is bounded in bytes, t
     assert.ok(looked.length >= 3, `${looked}`);
   }));
 
-test('dead letters are found by why they died, those that died together and those that died alone', () =>
+test('dead letters are found by their reason, whether rejected together or singly', () =>
   withRuntime(async (rig) => {
     await sendMany(rig, 6, (index) => `order ${index}`);
     const { router } = rig;
@@ -117,7 +117,7 @@ test('a topic is searched as a queue is, from the first message that it keeps', 
     assert.is(await refusalOf(router.topics.read(ann, 'news', { ...query, search: 'x:y' })), 'invalid_search');
   }));
 
-test('what is wrong with a search is said also where there is nothing to look at', () =>
+test('an invalid search is refused even on an empty queue', () =>
   withRuntime(async ({ router }) => {
     await router.createQueue(ann, 'orders', {});
     const browsing = router.queues.browse(ann, 'orders', { state: 'leased', search: 'colour:red', limit: 1 });

@@ -9,7 +9,7 @@ import { sendMessages } from './send-messages.ts';
 
 const recordOf = (name: string, id: number) => ({ id, name, owner: 'ann', options: { private: false } });
 
-/** One partition that has these queues, seen from a node that believes in others until it catches up. */
+/** One partition with the queue ids `there`, behind a node whose catalog is `believed` until it catches up. */
 function staleNode(
   there: readonly number[],
   believed: Record<string, number>,
@@ -52,7 +52,7 @@ async function sendTo(node: ReturnType<typeof staleNode>, ...queues: string[]) {
   return (await sendMessages(node.directory, { user: 'ann', admin: false }, messages, { producerId: 'p' })).map(said);
 }
 
-test('what was made anew elsewhere takes messages at once, and those with it keep their numbers', async () => {
+test('a queue recreated through another node accepts messages at once, and the batch keeps its numbers', async () => {
   const node = staleNode([3, 7], { kept: 3, renewed: 4 }, { kept: 3, renewed: 7 });
   assert.equal(await sendTo(node, 'kept', 'renewed', 'kept'), [0, 1, 2]);
   assert.equal(
@@ -65,12 +65,12 @@ test('what was made anew elsewhere takes messages at once, and those with it kee
   );
 });
 
-test('what was removed elsewhere is not found, and the messages beside it are taken', async () => {
+test('a queue deleted through another node is not found, and the rest of the batch is accepted', async () => {
   const node = staleNode([3], { kept: 3, removed: 4 }, { kept: 3 });
   assert.equal(await sendTo(node, 'kept', 'removed', 'kept'), [0, 'queue_not_found', 1]);
 });
 
-test('nothing is called missing by a node that cannot catch up, or whose partition has not', async () => {
+test('no queue is reported missing while the node or its partition is behind', async () => {
   const cutOff = staleNode([3], { kept: 3, removed: 4 }, 'catalog_unavailable');
   assert.equal(await sendTo(cutOff, 'kept', 'removed'), ['catalog_unavailable', 'catalog_unavailable']);
   const early = staleNode([3], { kept: 3, fresh: 9 }, { kept: 3, fresh: 9 });

@@ -9,13 +9,13 @@ import { override } from './test/override.ts';
 const ann = { user: 'ann', admin: false };
 const filter = 'shop/#';
 
-/** A router whose partitions cannot obey now, as where they lack copies. */
+/** A router whose partitions cannot apply definitions, as when they lack replicas. */
 function withDeafPartitions({ runtime }: RuntimeRig): NodeRouter {
   const refuse = () => Promise.reject(new BrokerError('not_enough_replicas'));
   return new NodeRouter(override(runtime, { definitions: { obey: refuse } }), 'memory');
 }
 
-test('what is created while its partitions cannot obey is there, pending, and is not refused: a repeat would find that it exists', () =>
+test('a queue or topic created while its partitions are unavailable is pending, not refused', () =>
   withRuntime(async (rig) => {
     const deaf = withDeafPartitions(rig);
     assert.ok((await deaf.createQueue(ann, 'orders', {})).pending);
@@ -27,7 +27,7 @@ test('what is created while its partitions cannot obey is there, pending, and is
     assert.not.ok((await rig.router.topics.get(ann, 'shop')).pending);
   }));
 
-test('a subscription is there when its partitions know it: until then it misses what is published, and is asked for again', () =>
+test('creating a subscription fails while its partitions are unavailable, and can be repeated', () =>
   withRuntime(async (rig) => {
     await rig.router.topics.create(ann, 'shop', {});
     const deaf = withDeafPartitions(rig);
@@ -35,7 +35,7 @@ test('a subscription is there when its partitions know it: until then it misses 
     assert.not.ok((await rig.router.subscriptions.put(ann, 'all', { filter }, {})).isNew);
   }));
 
-test('what is removed while its partitions cannot obey is not said to be still there', () =>
+test('a deletion while partitions are unavailable is not reported as refused', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     await rig.router.topics.create(ann, 'shop', {});

@@ -25,14 +25,14 @@ const steps = fc.array(
   { minLength: 10, maxLength: 40 },
 );
 
-/** What the lists say of the queue and of the subscription. */
+/** The `oldestAt` that lists report for the queue and the subscription. */
 async function told({ router }: RuntimeRig): Promise<(number | undefined)[]> {
   const { items: queues } = await router.listQueues(ann, wish);
   const { items: subscriptions } = await router.subscriptions.list(ann, wish);
   return [...queues, ...subscriptions].map(({ oldestAt }) => oldestAt);
 }
 
-/** The first of all that wait, looked at one by one. */
+/** Finds the oldest unsettled message by browsing all of them. */
 async function oldestOf(calls: GroupCalls, name: string): Promise<number | undefined> {
   const pages = await Promise.all(
     (['ready', 'leased', 'scheduled'] as const).map((state) => calls.browse(ann, name, { state, limit: 500 })),
@@ -88,7 +88,7 @@ async function take(rig: RuntimeRig, step: Step, leases: Map<GroupCalls, string[
   clock.tick(10);
 }
 
-test('a list that is asked for it tells the age of the oldest message, whatever became of those before', () =>
+test('a list with `oldest` reports the oldest message, however earlier ones ended', () =>
   fc.assert(
     fc.asyncProperty(steps, (taken) =>
       withRuntime(async (rig) => {
@@ -107,7 +107,7 @@ test('a list that is asked for it tells the age of the oldest message, whatever 
     { numRuns: 30 },
   ));
 
-test('a list that is not asked for it reads no message', () =>
+test('a list without `oldest` reads no message', () =>
   withRuntime(async ({ router }) => {
     await router.createQueue(ann, 'orders', {});
     const { items } = await router.listQueues(ann, { ...wish, oldest: false });

@@ -123,7 +123,7 @@ test('every route that Fastify knows is in the document, or hidden on purpose', 
   });
 });
 
-test('a call that needs a token says so, and the others that they need none', () =>
+test('each call states whether it needs a token', () =>
   withDocument(({ paths }) => {
     const open = operationsOf(paths)
       .filter(([, , { security }]) => security?.length === 0)
@@ -180,7 +180,7 @@ test('a body whose fields are all optional may be left out', () =>
     assert.is(paths['/v1/queues']?.post?.requestBody?.required, true);
   }));
 
-test('every reference of the document leads somewhere', () =>
+test('every reference in the document resolves', () =>
   withDocument((document) => {
     const references = [...JSON.stringify(document).matchAll(/"\$ref":"#\/components\/schemas\/(\w+)"/g)].map(
       ([, name]) => name ?? '',
@@ -189,7 +189,7 @@ test('every reference of the document leads somewhere', () =>
     for (const name of references) assert.ok(name in document.components.schemas, name);
   }));
 
-test('the reference page is served whole, by the node alone', () =>
+test('the node serves the whole reference page itself', () =>
   withHttpEdge({}, async ({ app }) => {
     assert.is((await app.inject('/docs')).headers.location, 'docs/');
     const browser = { accept: 'text/html,application/xhtml+xml,*/*;q=0.8' };

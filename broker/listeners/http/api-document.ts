@@ -2,36 +2,44 @@ import swagger from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
+import * as access from '../../../proto/http/access.ts';
+import * as cluster from '../../../proto/http/cluster.ts';
+import * as feeds from '../../../proto/http/feeds.ts';
+import * as messages from '../../../proto/http/messages.ts';
+import * as queues from '../../../proto/http/queues.ts';
+import * as shared from '../../../proto/http/shared.ts';
+import * as subscriptions from '../../../proto/http/subscriptions.ts';
+import * as topics from '../../../proto/http/topics.ts';
+import * as users from '../../../proto/http/users.ts';
 import { limits } from '../../../proto/limits.ts';
 import { apiExamples } from './api-examples.ts';
 import { describeRoute, exampleOf } from './describe-route.ts';
-import { toProblem } from './problem.ts';
+import { toProblem } from './error-responses.ts';
 
 const mebibyte = 1024 * 1024;
-const description = `A durable message broker. Log in with \`POST /v1/sessions\` and send the \`accessToken\` as \`Authorization: Bearer …\`; it lasts some minutes, then \`POST /v1/sessions/refresh\` gives another. Below each call stands who may make it.
+const description = `A durable message broker. Log in with \`POST /v1/sessions\` and send the \`accessToken\` as \`Authorization: Bearer …\`. The token expires after ${limits.accessTokenMs / 60_000} minutes; \`POST /v1/sessions/refresh\` gives another. Each call states the permission that it needs.
 
-Errors are \`application/problem+json\` with a stable \`code\`. \`X-Request-Id\` is echoed. Fields that are not named here are refused.
+Errors are \`application/problem+json\` with a stable \`code\`. \`X-Request-Id\` is echoed. Unknown fields are refused.
 
-| of | at most |
+| item | limit |
 | --- | --- |
 | message | ${limits.payloadBytesMax / mebibyte} MiB |
 | batch | ${limits.batchMessagesMax} messages, ${limits.batchBytesMax / mebibyte} MiB |
 | headers of a message | ${limits.headersMax}, ${limits.headerBytesMax / 1024} KiB |
 | key | ${limits.keyBytesMax} bytes |
 | long-poll | ${limits.waitMsMax / 1000} s |
-| lease | ${limits.leaseMsMax / 3_600_000} h; ${limits.leaseMsDefault / 1000} s unless told |
+| lease | ${limits.leaseMsMax / 3_600_000} h; ${limits.leaseMsDefault / 1000} s by default |
 | attempts | ${limits.maxAttemptsDefault} unless the queue says otherwise |`;
 
-/** In the order of the page. */
+/** The sections of the reference page, in order. */
 const tags = {
   users: 'Accounts and sessions.',
-  access: 'Who may do more than everybody, and programs that may do less than who runs them.',
-  queues: 'Each message of a queue goes to one receiver, which settles it.',
-  topics: 'A topic keeps what is published to it, each message under an address: the topic and a path.',
-  subscriptions:
-    'A subscription gets what is published under addresses that match its filter, and is otherwise a queue.',
-  messages: 'Sending, publishing and watching, wherever a message goes.',
-  cluster: 'Nodes, partitions and figures.',
+  access: 'Grants give users extra rights. Service tokens give programs limited rights.',
+  queues: 'Each message of a queue goes to one consumer, which settles it.',
+  topics: 'A topic retains published messages. Each message has an address: the topic and a path.',
+  subscriptions: 'A subscription gets the messages whose address matches its filter. It is consumed like a queue.',
+  messages: 'Send, publish, look up and watch messages.',
+  cluster: 'Nodes, partitions and statistics.',
   operations: 'For supervisors and tools; no token is needed.',
 };
 
@@ -42,7 +50,7 @@ interface Schemas {
   readonly [name: string]: { readonly required?: readonly string[] };
 }
 
-/** A body whose fields are all optional may be left out, and each has an example; the generator knows neither. */
+/** Adds two things that the generator omits: an example per body, and that a body without required fields is optional. */
 function completeBodies(paths: Record<string, Record<string, Operation>>, schemas: Schemas): void {
   for (const { requestBody } of Object.values(paths).flatMap((path) => Object.values(path))) {
     const json = requestBody?.content['application/json'];
@@ -60,8 +68,12 @@ function examples(): Record<string, { value: unknown }> {
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, { value }]));
 }
 
-/** Makes the OpenAPI document from the schemas of the routes; registered before them. */
+/** Registers every schema that has an `$id` and sets up the OpenAPI document. Call it before routes are added. */
 export function describeApi(app: FastifyInstance, version: string): void {
+  const exported = [access, cluster, feeds, messages, queues, shared, subscriptions, topics, users].flatMap(
+    Object.values,
+  );
+  for (const schema of exported) if (schema.$id !== undefined) app.addSchema(schema);
   app.register(swagger, {
     convertConstToEnum: false,
     openapi: {
@@ -79,7 +91,7 @@ export function describeApi(app: FastifyInstance, version: string): void {
       const { paths, components } = (document as { openapiObject: { paths: never; components: { schemas: never } } })
         .openapiObject;
       completeBodies(paths, components.schemas);
-      // Beside the document, wherever a proxy serves it.
+      // A relative URL also works behind a proxy's base path.
       return { ...(document as { openapiObject: object }).openapiObject, servers: [{ url: './' }] };
     },
   });
@@ -87,9 +99,8 @@ export function describeApi(app: FastifyInstance, version: string): void {
 
 const OpenApi = Type.Record(Type.String(), Type.Unknown(), { examples: [{ openapi: '3.1.0' }] });
 
-const documentSchema = describeRoute({
+const documentSchema = describeRoute('operations', {
   operationId: 'openapi',
-  tag: 'operations',
   summary: 'This document',
   permission: 'anyone',
   needsToken: false,

@@ -1,55 +1,13 @@
-import type {
-  CreateServiceToken,
-  Grant,
-  GrantPage,
-  GrantRequest,
-  NewServiceToken,
-  ServiceToken,
-  ServiceTokenList,
-} from '../../../proto/http/access.ts';
-import type { Cluster, ClusterEvents, Health, LeaderWish } from '../../../proto/http/cluster.ts';
-import type { FeedPage } from '../../../proto/http/feeds.ts';
-import type {
-  BrowsePage,
-  Deliveries,
-  MessageStatus,
-  ReceiveRequest,
-  RedriveResult,
-  SendMessages,
-  SendResults,
-  SettleRequest,
-  SettleResults,
-} from '../../../proto/http/messages.ts';
-import type {
-  ConsumerList,
-  CreateQueue,
-  PurgeRequest,
-  PurgeResult,
-  Queue,
-  QueueOptionsPatch,
-  QueuePage,
-  Stats,
-} from '../../../proto/http/queues.ts';
-import type {
-  PutSubscription,
-  SeekResult,
-  Subscription,
-  SubscriptionOptionsPatch,
-  SubscriptionPage,
-  SubscriptionStart,
-} from '../../../proto/http/subscriptions.ts';
-import type { CreateTopic, Topic, TopicMessages, TopicOptionsPatch, TopicPage } from '../../../proto/http/topics.ts';
-import type {
-  AlteredUser,
-  Credentials,
-  PasswordChange,
-  Tokens,
-  User,
-  UserPage,
-  UserPatch,
-} from '../../../proto/http/users.ts';
+import type * as access from '../../../proto/http/access.ts';
+import type * as nodes from '../../../proto/http/cluster.ts';
+import type * as feeds from '../../../proto/http/feeds.ts';
+import type * as messages from '../../../proto/http/messages.ts';
+import type * as queues from '../../../proto/http/queues.ts';
+import type * as subscriptions from '../../../proto/http/subscriptions.ts';
+import type * as topics from '../../../proto/http/topics.ts';
+import type * as users from '../../../proto/http/users.ts';
 
-/** The examples tell one story: ann has a queue `orders` and a topic `shop`. */
+/** A timestamp on the day of the examples. In all examples, ann has a queue `orders` and a topic `shop`. */
 const at = (time: string): string => `2026-03-14T${time}.000Z`;
 const lease = '7.12.1234.0.7.1.4.17.8f3a61c2d4e5b697';
 const message = {
@@ -62,13 +20,13 @@ const message = {
 const published = { ...message, id: '3-88', address: 'shop/eu/orders/created', payload: { n: 1 } };
 const receipt = { id: '7-1234', partition: 7, offset: 1234, copies: 3 };
 
-const user: User = { username: 'ann', admin: false, disabled: false, createdAt: at('08:00:00') };
-const grant: Grant = { username: 'ann', pattern: 'orders.*', rights: ['consume'], createdAt: at('08:00:30') };
-const serviceToken: ServiceToken = {
+const user: users.User = { username: 'ann', admin: false, disabled: false, createdAt: at('08:00:00') };
+const grant: access.Grant = { username: 'ann', pattern: 'orders.*', rights: ['consume'], createdAt: at('08:00:30') };
+const serviceToken: access.ServiceToken = {
   ...{ id: 'mS2dQ0s6R1yqgIhJtQm9aQ', name: 'shop', pattern: 'orders.*', rights: ['publish'] },
   ...{ createdAt: at('08:01:00'), expiresAt: '2026-06-12T08:01:00.000Z' },
 };
-const options: Queue['options'] = {
+const options: queues.Queue['options'] = {
   leaseMs: 30_000,
   maxAttempts: 5,
   ttlMs: 0,
@@ -91,8 +49,8 @@ const group = {
   pending: false,
   oldestAt: at('08:59:58'),
 };
-const queue: Queue = { ...group, name: 'orders', partition: 7, options };
-const subscription: Subscription = {
+const queue: queues.Queue = { ...group, name: 'orders', partition: 7, options };
+const subscription: subscriptions.Subscription = {
   ...group,
   name: 'eu-created',
   options: { ...options, overflow: 'drop-oldest' },
@@ -102,7 +60,7 @@ const subscription: Subscription = {
   seeking: false,
   partitions: [3],
 };
-const topic: Topic = {
+const topic: topics.Topic = {
   name: 'shop',
   id: 13,
   owner: 'ann',
@@ -115,7 +73,7 @@ const topic: Topic = {
   inPerSecond: 0.5,
   pending: false,
 };
-const cluster: Cluster = {
+const cluster: nodes.Cluster = {
   id: '5f0c1d6e',
   coordinator: 'standalone',
   coordinatorReachable: true,
@@ -155,29 +113,29 @@ const cluster: Cluster = {
   },
 };
 
-/** One value of each schema that a route takes or answers, by its `$id`: the document shows it wherever the schema is used. */
+/** One example per request and response schema, by `$id`. The OpenAPI document shows it wherever the schema is used. */
 export const apiExamples = {
-  Credentials: { username: 'ann', password: 'correct horse' } satisfies Credentials,
+  Credentials: { username: 'ann', password: 'correct horse' } satisfies users.Credentials,
   User: user,
-  AlteredUser: { ...user, endedTokens: 0 } satisfies AlteredUser,
-  UserPage: { users: [user] } satisfies UserPage,
-  UserPatch: { disabled: true } satisfies UserPatch,
+  AlteredUser: { ...user, endedTokens: 0 } satisfies users.AlteredUser,
+  UserPage: { users: [user] } satisfies users.UserPage,
+  UserPatch: { disabled: true } satisfies users.UserPatch,
   Tokens: {
     accessToken: 'eyJhbGciOiJFZERTQSJ9.…',
     refreshToken: 'c2Vzc2lvbi0x…',
     expiresAt: at('09:15:00'),
-  } satisfies Tokens,
+  } satisfies users.Tokens,
   RefreshRequest: { refreshToken: 'c2Vzc2lvbi0x…' },
-  PasswordChange: { currentPassword: 'correct horse', newPassword: 'battery staple' } satisfies PasswordChange,
-  CreateQueue: { name: 'orders', maxAttempts: 3 } satisfies CreateQueue,
+  PasswordChange: { currentPassword: 'correct horse', newPassword: 'battery staple' } satisfies users.PasswordChange,
+  CreateQueue: { name: 'orders', maxAttempts: 3 } satisfies queues.CreateQueue,
   Queue: queue,
-  QueuePage: { queues: [queue], start: 0, total: 1 } satisfies QueuePage,
-  QueueOptionsPatch: { leaseMs: 120_000 } satisfies QueueOptionsPatch,
-  PurgeRequest: { scope: 'waiting' } satisfies PurgeRequest,
-  PurgeResult: { dropped: 9 } satisfies PurgeResult,
+  QueuePage: { queues: [queue], start: 0, total: 1 } satisfies queues.QueuePage,
+  QueueOptionsPatch: { leaseMs: 120_000 } satisfies queues.QueueOptionsPatch,
+  PurgeRequest: { scope: 'waiting' } satisfies queues.PurgeRequest,
+  PurgeResult: { dropped: 9 } satisfies queues.PurgeResult,
   ConsumerList: {
     consumers: [{ consumer: 'worker-1', user: 'ann', waiting: 0, leased: 2, leaseUntil: at('09:00:35') }],
-  } satisfies ConsumerList,
+  } satisfies queues.ConsumerList,
   Stats: {
     cursor: '1773478800000-17',
     at: at('09:00:00'),
@@ -192,56 +150,56 @@ export const apiExamples = {
       programs: 2,
     },
     queues: [queue],
-  } satisfies Stats,
-  GrantRequest: { rights: ['consume'] } satisfies GrantRequest,
+  } satisfies queues.Stats,
+  GrantRequest: { rights: ['consume'] } satisfies access.GrantRequest,
   Grant: grant,
-  GrantPage: { grants: [grant] } satisfies GrantPage,
-  CreateServiceToken: { name: 'shop', pattern: 'orders.*', rights: ['publish'] } satisfies CreateServiceToken,
-  NewServiceToken: { ...serviceToken, token: 'eyJhbGciOi…' } satisfies NewServiceToken,
+  GrantPage: { grants: [grant] } satisfies access.GrantPage,
+  CreateServiceToken: { name: 'shop', pattern: 'orders.*', rights: ['publish'] } satisfies access.CreateServiceToken,
+  NewServiceToken: { ...serviceToken, token: 'eyJhbGciOi…' } satisfies access.NewServiceToken,
   ServiceToken: serviceToken,
-  ServiceTokenList: { tokens: [serviceToken] } satisfies ServiceTokenList,
-  CreateTopic: { name: 'shop', retentionMs: 604_800_000 } satisfies CreateTopic,
+  ServiceTokenList: { tokens: [serviceToken] } satisfies access.ServiceTokenList,
+  CreateTopic: { name: 'shop', retentionMs: 604_800_000 } satisfies topics.CreateTopic,
   Topic: topic,
-  TopicPage: { topics: [topic] } satisfies TopicPage,
-  TopicOptionsPatch: { retentionMs: 2_592_000_000 } satisfies TopicOptionsPatch,
-  TopicMessages: { messages: [{ ...published, offset: 88 }] } satisfies TopicMessages,
-  PutSubscription: { filter: 'shop/eu/*/created', start: 'earliest' } satisfies PutSubscription,
+  TopicPage: { topics: [topic] } satisfies topics.TopicPage,
+  TopicOptionsPatch: { retentionMs: 2_592_000_000 } satisfies topics.TopicOptionsPatch,
+  TopicMessages: { messages: [{ ...published, offset: 88 }] } satisfies topics.TopicMessages,
+  PutSubscription: { filter: 'shop/eu/*/created', start: 'earliest' } satisfies subscriptions.PutSubscription,
   Subscription: subscription,
-  SubscriptionPage: { subscriptions: [subscription] } satisfies SubscriptionPage,
-  SubscriptionOptionsPatch: { maxAttempts: 3 } satisfies SubscriptionOptionsPatch,
-  SeekRequest: { to: { time: at('08:30:00') } } satisfies { to: SubscriptionStart },
-  SeekResult: { dropped: 0, again: 42, seeking: false } satisfies SeekResult,
-  SendToQueue: { messages: [{ payload: { n: 1 }, key: 'order-42' }] } satisfies SendMessages,
-  PublishToTopic: { messages: [{ path: 'eu/orders/created', payload: { n: 1 } }] } satisfies SendMessages,
+  SubscriptionPage: { subscriptions: [subscription] } satisfies subscriptions.SubscriptionPage,
+  SubscriptionOptionsPatch: { maxAttempts: 3 } satisfies subscriptions.SubscriptionOptionsPatch,
+  SeekRequest: { to: { time: at('08:30:00') } } satisfies { to: subscriptions.SubscriptionStart },
+  SeekResult: { dropped: 0, again: 42, seeking: false } satisfies subscriptions.SeekResult,
+  SendToQueue: { messages: [{ payload: { n: 1 }, key: 'order-42' }] } satisfies messages.SendMessages,
+  PublishToTopic: { messages: [{ path: 'eu/orders/created', payload: { n: 1 } }] } satisfies messages.SendMessages,
   SendMessages: {
     messages: [
       { queue: 'orders', payload: { n: 1 }, ttlMs: 60_000 },
       { topic: 'shop', path: 'eu/orders/created', payload: { n: 1 } },
     ],
-  } satisfies SendMessages,
-  SendResults: { results: [receipt] } satisfies SendResults,
-  ReceiveRequest: { max: 10, waitMs: 20_000 } satisfies ReceiveRequest,
+  } satisfies messages.SendMessages,
+  SendResults: { results: [receipt] } satisfies messages.SendResults,
+  ReceiveRequest: { max: 10, waitMs: 20_000 } satisfies messages.ReceiveRequest,
   Deliveries: {
     messages: [{ ...message, payload: { n: 1 }, lease, attempt: 1, leaseUntil: at('09:00:35') }],
-  } satisfies Deliveries,
-  SettleRequest: { ack: [lease] } satisfies SettleRequest,
-  SettleResults: { results: [{ outcome: 'acked' }] } satisfies SettleResults,
+  } satisfies messages.Deliveries,
+  SettleRequest: { ack: [lease] } satisfies messages.SettleRequest,
+  SettleResults: { results: [{ outcome: 'acked' }] } satisfies messages.SettleResults,
   BrowsePage: {
     messages: [{ ...message, payload: { n: 1 }, state: 'ready', attempts: 0 }],
     looked: 1240,
-  } satisfies BrowsePage,
+  } satisfies messages.BrowsePage,
   RedriveRequest: { ids: ['7-1234'] },
-  RedriveResult: { redriven: 1 } satisfies RedriveResult,
+  RedriveResult: { redriven: 1 } satisfies messages.RedriveResult,
   MessageStatus: {
     ...message,
     payload: { n: 1 },
     groups: [{ kind: 'queue', name: 'orders', state: 'acked', attempts: 1 }],
-  } satisfies MessageStatus,
+  } satisfies messages.MessageStatus,
   FeedPage: {
     messages: [{ ...message, payload: { n: 1 }, queue: 'orders' }],
     cursor: 'f1-17',
     dropped: 0,
-  } satisfies FeedPage,
+  } satisfies feeds.FeedPage,
   Cluster: cluster,
   ClusterEvents: {
     events: [
@@ -256,7 +214,7 @@ export const apiExamples = {
       },
     ],
     cursor: 'ZVt7Im4xIjpbIm1tcTJ4OHcwIiw1XX1d',
-  } satisfies ClusterEvents,
-  LeaderWish: { node: 'n2' } satisfies LeaderWish,
-  Health: { status: 'ok' } satisfies Health,
+  } satisfies nodes.ClusterEvents,
+  LeaderWish: { node: 'n2' } satisfies nodes.LeaderWish,
+  Health: { status: 'ok' } satisfies nodes.Health,
 } as const;

@@ -50,7 +50,7 @@ test('the log says what was changed, and names the token that did it', () =>
     ]);
   }));
 
-test('log-ins are in the log, failed ones too, without names that nobody has and in bounded number', () =>
+test('log-ins are logged; failed ones in bounded number and without unknown user names', () =>
   withBrokerEdge(async ({ as, call, audited, clock }) => {
     await as('alice');
     const from = '127.0.0.1';
@@ -63,8 +63,8 @@ test('log-ins are in the log, failed ones too, without names that nobody has and
     await tryAs('my-password');
     assert.equal(logIns(), [
       { audit: 'logIn', by: undefined, on: 'alice', from, status: 201 },
-      { audit: 'logIn', on: 'alice', from, status: 401 },
-      { audit: 'logIn', on: undefined, from, status: 401 },
+      { audit: 'logIn', on: 'alice', from, status: 401, notLogged: undefined },
+      { audit: 'logIn', on: undefined, from, status: 401, notLogged: undefined },
     ]);
     for (let count = 0; count < 40; count++) await tryAs(`nobody-${count}`);
     assert.is(logIns().length, 21);

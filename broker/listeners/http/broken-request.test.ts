@@ -6,7 +6,7 @@ import { clusterPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
-/** Writes it all at once; what came until the node closed the connection. */
+/** Writes all requests at once. Returns everything received until the node closes the connection. */
 async function exchange(address: string, ...requests: readonly string[]): Promise<string> {
   const { hostname, port } = new URL(address);
   const socket = connect(Number(port), hostname).setEncoding('utf8');
@@ -25,7 +25,7 @@ async function exchange(address: string, ...requests: readonly string[]): Promis
 const good = `GET ${clusterPaths.healthz} HTTP/1.1\r\nhost: x\r\n\r\n`;
 const tooLong = `GET /${'x'.repeat(20_000)} HTTP/1.1\r\nhost: x\r\n\r\n`;
 
-test('a request that is too long, or none at all, is told so, also on a connection that has served others', () =>
+test('an oversized or malformed request gets an error, also on a reused connection', () =>
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
     for (const before of [[], [good], [good, good]]) {
@@ -59,7 +59,7 @@ test('a request that does not arrive in full in time is answered with 408, an un
     }
   }));
 
-test('a client that has used up its connection goes on with another one', () =>
+test('a client that reaches the request limit of a connection continues on a new one', () =>
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
     app.server.maxRequestsPerSocket = 2;

@@ -1,11 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
-import { type Failure, toProblem } from './problem.ts';
-
-interface ParseError extends Error {
-  readonly code?: string;
-}
+import { type Failure, toProblem } from './error-responses.ts';
 
 const failures: Readonly<Record<string, Failure>> = {
   HPE_HEADER_OVERFLOW: { code: 'headers_too_large' },
@@ -13,14 +9,9 @@ const failures: Readonly<Record<string, Failure>> = {
 };
 
 /** Answers a request that is not HTTP, is too large or never arrives in full, and closes its connection. */
-export function answerBrokenRequest(error: ParseError, socket: Socket): void {
-  if (
-    error.code === 'ECONNRESET' ||
-    !socket.writable ||
-    isUnused(socket) ||
-    isAnswering(socket) ||
-    isGreeting(socket)
-  ) {
+export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void {
+  const isClosed = error.code === 'ECONNRESET' || !socket.writable;
+  if (isClosed || isUnused(socket) || isAnswering(socket) || isHandshaking(socket)) {
     socket.destroy();
     return;
   }
@@ -37,15 +28,18 @@ export function answerBrokenRequest(error: ParseError, socket: Socket): void {
   socket.end(`${headers.join('\r\n')}\r\n\r\n${body}`);
 }
 
-/** Browsers and proxies open connections ahead. They would take an answer for that to their next request. */
+/**
+ * Whether nothing was received. Browsers and proxies connect in advance, and would take an error for their next
+ * response.
+ */
 const isUnused = ({ bytesRead }: Socket): boolean => bytesRead === 0;
 
-/** TLS has not begun, or failed to: what is written would wait for it, and the connection with it, for ever. */
-function isGreeting(socket: Socket): boolean {
+/** Whether the TLS handshake is unfinished. A write would wait for it for ever and keep the connection open. */
+function isHandshaking(socket: Socket): boolean {
   return (socket as { readonly secureConnecting?: boolean }).secureConnecting === true;
 }
 
-/** Whether some of an answer is written: then nobody could tell another one from it. Node itself looks there. */
+/** Whether a response has begun, so that a second one would corrupt it. Node checks the same internal field. */
 function isAnswering(socket: Socket): boolean {
   const { _httpMessage: answer } = socket as { readonly _httpMessage?: ServerResponse | null };
   return answer?.headersSent === true;

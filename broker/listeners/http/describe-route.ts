@@ -1,41 +1,40 @@
 import type { FastifySchema } from 'fastify';
-import { type Static, type TSchema, Type } from 'typebox';
+import { type TSchema, Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { exact } from '../../../proto/http/shared.ts';
+import { NodeName } from '../../../proto/http/cluster.ts';
+import { exact, QueueName } from '../../../proto/http/shared.ts';
+import { limits } from '../../../proto/limits.ts';
 import { apiExamples } from './api-examples.ts';
 
-/** A reference to a schema that `shared-schemas.ts` adds, with its type: the schema stands once in the OpenAPI document. */
-export const shared = <T extends TSchema & { readonly $id?: string }>(schema: T) =>
-  Type.Unsafe<Static<T>>(Type.Ref(schema.$id ?? ''));
+/** Replaces a schema that has an `$id` by a reference, so that the OpenAPI document contains it once. */
+const reference = (schema: TSchema & { readonly $id?: string }) => (schema.$id ? Type.Ref(schema.$id) : schema);
 
 interface Answer {
   readonly description: string;
-  /** Without one the answer has no body. */
-  readonly schema?: TSchema;
-  /** Default: JSON. */
+  /** The schema of the body. Absent if the response has none. */
+  readonly schema?: TSchema & { readonly $id?: string };
+  /** The media type of the body. Default: JSON. */
   readonly contentType?: string;
 }
 
 interface RouteFacts {
   readonly operationId: string;
-  readonly tag: string;
   readonly summary: string;
-  /** Who may call it, as a sentence: "any signed-in user". */
-  readonly permission: string;
-  /** More than the summary says. */
+  /** The callers that are allowed, as a phrase. Default: "any signed-in user". */
+  readonly permission?: string;
   readonly description?: string;
-  /** Default: yes. */
+  /** Whether the route needs an access token. By default it does. */
   readonly needsToken?: false | 'optional';
   readonly params?: TSchema;
   readonly querystring?: TSchema;
   readonly headers?: TSchema;
   readonly body?: TSchema;
   readonly answers: Readonly<Record<number, Answer>>;
-  /** What this route can be refused for, beside what its shape implies. */
+  /** The route's own error codes. Those for an invalid token, body or query are added automatically. */
   readonly errors: readonly ErrorCode[];
 }
 
-/** Whatever asks the broker can meet these. */
+/** Errors that any call to the router can return. */
 export const brokerErrors: readonly ErrorCode[] = [
   'shutting_down',
   'partition_unavailable',
@@ -44,7 +43,7 @@ export const brokerErrors: readonly ErrorCode[] = [
   'timed_out',
   'too_many_requests',
 ];
-/** Whatever changes something can meet these too. */
+/** Errors that any call which writes to the log can return. */
 export const writeErrors: readonly ErrorCode[] = [
   ...brokerErrors,
   'outcome_unknown',
@@ -63,33 +62,23 @@ function errorsOf(facts: RouteFacts): Set<ErrorCode> {
   return codes;
 }
 
-interface ProblemContent {
-  readonly schema: TSchema;
-  /** By code; they stand once in the document. */
-  readonly examples: Record<string, { readonly $ref: string }>;
-}
-const problemType = 'application/problem+json';
-const problemContent = (): ProblemContent => ({ schema: Type.Ref('Problem'), examples: {} });
 const retryHeader = { 'Retry-After': { type: 'integer', description: 'Seconds' } };
 
-/** Where the example stands of what this refers to; a schema that is written where it is used has its own. */
-export const exampleOf = (name: string) =>
-  name in apiExamples ? { examples: { [name]: exampleReference(name) } } : {};
+/** Refers to the example of a named schema. An inline schema carries its own example. */
+export const exampleOf = (name = '') => (name in apiExamples ? { examples: { [name]: exampleReference(name) } } : {});
 
-const refersTo = (schema: { readonly $ref?: string }): string => schema.$ref ?? '';
 const exampleReference = (name: string) => ({ $ref: `#/components/examples/${name}` });
 
-/** One answer per status, which lists the codes that come with it. */
+/** Describes one error response per HTTP status, with the codes that have this status. */
 function errorAnswers(codes: ReadonlySet<ErrorCode>): Record<string, object> {
-  const answers: Record<string, { description: string; content: Record<string, ProblemContent>; headers?: object }> =
-    {};
-  for (const code of codes) {
-    const { status, sentence } = errorCatalogue[code];
-    const answer = answers[status] ?? { description: '', content: { [problemType]: problemContent() } };
-    answer.content[problemType]!.examples[code] = exampleReference(code);
-    answer.description += `${answer.description === '' ? '' : '\n'}- \`${code}\`: ${sentence}`;
-    if (status === 429 || status === 503) answer.headers = retryHeader;
-    answers[status] = answer;
+  const answers: Record<string, object> = {};
+  for (const [status, own] of Map.groupBy(codes, (code) => errorCatalogue[code].status)) {
+    const examples = Object.fromEntries(own.map((code) => [code, exampleReference(code)]));
+    answers[status] = {
+      description: own.map((code) => `- \`${code}\`: ${errorCatalogue[code].sentence}`).join('\n'),
+      content: { 'application/problem+json': { schema: Type.Ref('Problem'), examples } },
+      ...((status === 429 || status === 503) && { headers: retryHeader }),
+    };
   }
   return answers;
 }
@@ -100,30 +89,50 @@ function successAnswers(answers: RouteFacts['answers']): Record<string, object> 
       status,
       schema === undefined
         ? { type: 'null', description }
-        : { description, content: { [contentType]: { schema, ...exampleOf(refersTo(schema)) } } },
+        : { description, content: { [contentType]: { schema: reference(schema), ...exampleOf(schema.$id) } } },
     ]),
   );
 }
 
 type Part = 'params' | 'querystring' | 'headers' | 'body';
 
-/** The parts that the facts name, with their types: handlers are typed by them. */
+/** The request schemas of a route. They give its handler its types. */
 type PartsOf<F extends RouteFacts> = { [P in Part & keyof F]: F[P] };
 
-/**
- * The schema of a route as Fastify takes it, complete: a query string that nothing describes is refused, every error has its
- * answer, and the description ends with the permission.
- */
-export function describeRoute<const F extends RouteFacts>(facts: F): PartsOf<F> & FastifySchema {
-  const { operationId, tag, summary, permission, description, needsToken, answers, errors, ...parts } = facts;
+/** Builds the Fastify schema of a route, for validation and for OpenAPI. Undeclared query parameters are refused. */
+export function describeRoute<const F extends RouteFacts>(tag: string, facts: F): PartsOf<F> & FastifySchema {
+  const { permission = 'any signed-in user', description, needsToken, answers, errors, ...parts } = facts;
   return {
     ...(parts as PartsOf<F>),
     querystring: parts.querystring ?? exact({}),
-    operationId,
+    ...(parts.body && { body: reference(parts.body) }),
     tags: [tag],
-    summary,
     description: `${description === undefined ? '' : `${description}\n\n`}Permission: ${permission}.`,
     ...(needsToken === undefined ? {} : { security: needsToken === 'optional' ? [{}, { token: [] }] : [] }),
     response: { ...successAnswers(answers), ...errorAnswers(errorsOf(facts)) },
   };
 }
+
+/** The path parameters of a queue, topic or subscription. */
+export const GroupParams = exact({ name: QueueName });
+
+const MessageId = Type.String({
+  pattern: '^(0|[1-9][0-9]{0,3})-(0|[1-9][0-9]{0,15})$',
+  description: '<partition>-<offset>',
+  examples: ['7-1234'],
+});
+
+export const MessageParams = exact({ id: MessageId });
+export const GroupMessageParams = exact({ name: QueueName, id: MessageId });
+
+export const NodeParams = exact({ name: NodeName });
+export const PartitionParams = exact({
+  partition: Type.Integer({ minimum: 0, maximum: limits.partitionsMax, examples: [5] }),
+});
+
+/** The words in which the routes of queues and of subscriptions differ. `tag` also names the URL segment and the router calls. */
+export const groupKinds = [
+  { noun: 'queue', Noun: 'Queue', tag: 'queues', notFound: 'queue_not_found' },
+  { noun: 'subscription', Noun: 'Subscription', tag: 'subscriptions', notFound: 'subscription_not_found' },
+] as const;
+export type GroupKind = (typeof groupKinds)[number];

@@ -40,7 +40,7 @@ test('the reference works behind a proxy that serves the node under a base path'
     withBasePath(address, '/mq', async (url) => {
       const text = await renderedPage(`${url}/docs`);
       assert.match(text, 'Permission: anyone while registration is open');
-      // A browser marks up the parts of a URL, and so parts them with spaces.
+      // The rendered text has spaces between the parts of a URL.
       assert.match(text.replaceAll(' ', ''), `Server:${url}`);
     }),
   ));

@@ -27,7 +27,7 @@ const router: RouterScript = {
   receive: async () => deliveries,
 };
 
-/** What the edge is compared with: plain Fastify, which does nothing with what it parsed, and writes the same deliveries by itself. */
+/** The baseline: plain Fastify, which discards parsed bodies and serialises the same deliveries itself. */
 function plainApp(): FastifyInstance {
   const app = Fastify({ bodyLimit: 16 * 1024 * 1024 });
   app.post('/v1/queues/q/messages', async () => ({}));
@@ -53,7 +53,7 @@ function edgeApp(): FastifyInstance {
   });
 }
 
-/** Calls from a thread of its own, one after the other on one connection. */
+/** Source of a worker thread that makes calls one after the other on one connection. */
 const client = `
   const { parentPort } = require('node:worker_threads');
   const { Agent, request } = require('node:http');
@@ -88,7 +88,7 @@ async function withClient(body: (call: (url: string, text: string, calls: number
   }
 }
 
-/** CPU time of the server's thread for a call of each app, in µs; the rounds of the apps alternate, the best of each counts. */
+/** Measures the server's CPU time per call for each app, in µs. Rounds alternate between the apps, and the best counts. */
 async function compare(path: string, text: string): Promise<{ edge: number; plain: number }> {
   const apps = { edge: edgeApp(), plain: plainApp() };
   const best = { edge: Number.POSITIVE_INFINITY, plain: Number.POSITIVE_INFINITY };

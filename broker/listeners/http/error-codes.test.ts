@@ -31,7 +31,7 @@ const send = (call: Call, json: object, headers = {}) => call('POST', messagesOf
 const numbered = (call: Call, ...sequences: number[]) =>
   send(call, { messages: sequences.map((sequence) => ({ payload: sequence, sequence })), producerId });
 
-/** One way to each code that a healthy node can answer with. */
+/** A request that provokes each error code of a healthy node. */
 const provocations: Partial<Record<ErrorCode, Provoke>> = {
   invalid_json: ({ alice }) => alice('POST', '/v1/queues', { raw: '{' }),
   invalid_request: post('/v1/queues', { name: 'a', colour: 'red' }),
@@ -131,7 +131,7 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   },
 };
 
-/** An item of a batch has its code where a whole call has its problem. */
+/** Presents the error of one batch item as the answer of a whole call. */
 function asAnswer({ error }: { error: { code: ErrorCode } }): Answer {
   return { status: errorCatalogue[error.code].status, body: error, headers: {}, text: '' };
 }
@@ -233,7 +233,7 @@ testCode('storage_failed', 'of a node whose store failed', () =>
   }),
 );
 
-/** A store that reads its log when it is told to. */
+/** A store whose log reads wait until the test releases them. */
 class HeldLog extends MemoryStorageAdapter {
   mayRead = Promise.resolve();
 
@@ -261,7 +261,7 @@ testCode('seek_in_progress', 'of a subscription that is being moved', async () =
   );
 });
 
-/** What takes more than a test can afford, or a cluster, to come about: the router says it, the edge passes it on. */
+/** These codes need a cluster or are too costly to provoke, so a scripted router returns them. */
 for (const code of [
   'limit_reached',
   'partition_unavailable',
@@ -277,6 +277,13 @@ for (const code of [
     });
   });
 }
+
+testCode('upgrade_needed', 'as the router says it', () => {
+  const createQueue = () => Promise.reject(new BrokerError('upgrade_needed'));
+  return withHttpEdge({ router: { createQueue } }, async ({ call }) => {
+    assertCode(await call('POST', '/v1/queues', { json: { name: 'orders' } }), 'upgrade_needed');
+  });
+});
 
 testCode('not_enough_replicas', 'as the router says it of a send', () => {
   const send = () => Promise.reject(new BrokerError('not_enough_replicas'));
@@ -306,7 +313,7 @@ for (const code of ['partition_not_found', 'not_in_sync'] as const) {
   });
 }
 
-test('no code of the catalogue is left out but those that need a slow connection, or none', () => {
+test('every error code is tested, except those that need a slow or missing connection', () => {
   const missing = Object.keys(errorCatalogue).filter((code) => !provoked.has(code as ErrorCode));
   assert.equal(missing, ['request_timeout', 'unreachable']);
 });

@@ -7,7 +7,7 @@ import { alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const nothing: FeedView = { messages: [], cursor: 'c', dropped: 0, gap: false };
 
-/** A feed in which nothing comes; notes what it was asked, and tells when it waits. */
+/** A router whose feed stays empty. It records its queries and signals when a call waits. */
 function silentRouter() {
   const asked: FeedQuery[] = [];
   const began = Promise.withResolvers<void>();
@@ -80,7 +80,7 @@ test('a filter shows what is published, in all partitions of a topic, and in top
     }
   }));
 
-test('a topic is looked at as the filter of all its addresses', () =>
+test('the feed of a topic is the feed of the filter for all its addresses', () =>
   withBrokerEdge(async ({ as }) => {
     const ann = await as('ann');
     await ann('POST', '/v1/topics', { json: { name: 't', partitions: 2 } });
@@ -92,7 +92,7 @@ test('a topic is looked at as the filter of all its addresses', () =>
     }
   }));
 
-test('a subscription shows what it is given, and ends with it', () =>
+test('the feed of a subscription shows its messages and ends when it is deleted', () =>
   withBrokerEdge(async ({ as }) => {
     const ann = await as('ann');
     await ann('POST', '/v1/queues', { json: { name: 's' } });
@@ -114,7 +114,7 @@ test('a subscription shows what it is given, and ends with it', () =>
     assert.is((await waiting).body.code, 'subscription_not_found');
   }));
 
-test('a feed that was forgotten begins anew and says so', () => {
+test('a forgotten feed starts again and reports a gap', () => {
   const router = { feed: async () => ({ ...nothing, dropped: 3, gap: true }) };
   return withHttpEdge({ router }, async ({ call }) => {
     const { body } = await call('GET', '/v1/feed?filter=a/%23&cursor=old');
@@ -122,7 +122,7 @@ test('a feed that was forgotten begins anew and says so', () => {
   });
 });
 
-test('what is asked for is a queue or a filter, from now on and without waiting unless told', () => {
+test('a feed query names a queue or a filter, starts now, and waits only if asked to', () => {
   const { router, asked } = silentRouter();
   return withHttpEdge({ router }, async ({ call }) => {
     await call('GET', '/v1/feed?queue=q');
@@ -134,7 +134,7 @@ test('what is asked for is a queue or a filter, from now on and without waiting 
   });
 });
 
-test('what cannot be watched is refused with a code of its own', () =>
+test('an invalid feed source is refused with a specific code', () =>
   withBrokerEdge(async ({ call, as }) => {
     const ann = await as('ann');
     await ann('POST', '/v1/queues', { json: { name: 'q' } });

@@ -5,7 +5,7 @@ import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 
 const consume = { json: { rights: ['consume'] } };
 
-/** Alice owns the private queue `bills`; Bob, Eve and an admin have no right to it by a grant. */
+/** Alice owns the private queue `bills`. Bob, Eve and an admin have no grant for it. */
 const withBills = (body: (people: Record<'alice' | 'bob' | 'eve' | 'admin', Call>) => Promise<void>) =>
   withBrokerEdge(async ({ as }) => {
     const [alice, bob, eve, admin] = [await as('alice'), await as('bob'), await as('eve'), await as('admin')];
@@ -33,7 +33,7 @@ test('an owner gives rights to exactly the name of a queue, sees who has them, a
     assert.is(await statusOf(bob('GET', '/v1/queues/bills')), 403);
   }));
 
-test('nobody else gives or sees rights to a name, and an owner none to other names', () =>
+test('other users neither grant nor see rights to a name, and an owner cannot grant other names', () =>
   withBills(async ({ alice, bob, admin }) => {
     const full = { json: { rights: ['publish', 'consume', 'admin'] } };
     await admin('PUT', '/v1/grants/bob/bills', full);
@@ -65,7 +65,7 @@ test('rights that somebody gave to a name do not reach the private things of oth
     assert.is(await statusOf(eve('GET', '/v1/queues/wages')), 200, 'it is open');
   }));
 
-test('whoever may read a private topic cannot let others read it by a subscription', () =>
+test('a reader of a private topic cannot share it through a subscription', () =>
   withBills(async ({ alice, bob }) => {
     await alice('POST', '/v1/topics', { json: { name: 'wages', private: true } });
     await alice('PUT', '/v1/grants/bob/wages', consume);

@@ -71,7 +71,7 @@ const easyGroups: GroupCalls = {
   pause: async () => {},
 };
 
-/** A broker to whom everything is fine: what fails then, fails at the edge. */
+/** A router that accepts everything, so any failure comes from the listener. */
 const easyRouter: EdgeScript['router'] = {
   createQueue: async () => queue,
   getQueue: async () => queue,
@@ -142,7 +142,7 @@ const easyAuth: EdgeScript['auth'] = {
   },
 };
 
-test('a thousand requests, good and spoiled, to every operation: none is a failure of the broker', () =>
+test('a thousand valid and corrupted requests to all operations cause no internal error', () =>
   withHttpEdge({ router: easyRouter, auth: easyAuth }, async ({ app, call, logged }) => {
     const seen = new Map<number, number>();
     await fc.assert(
@@ -163,7 +163,7 @@ test('a thousand requests, good and spoiled, to every operation: none is a failu
     );
   }));
 
-/** Waiting calls would wait for ever: the clock of this node stands still. Half of the calls go to the queue there is. */
+/** Removes waits, because this node's clock stands still, and directs half of the calls to the existing queue. */
 function adapted({ path, raw, ...rest }: HostileRequest, toQueue: boolean): HostileRequest {
   return {
     ...rest,
@@ -175,7 +175,7 @@ function adapted({ path, raw, ...rest }: HostileRequest, toQueue: boolean): Host
   };
 }
 
-test('nor are they to a real node', () =>
+test('valid and corrupted requests cause no internal error in a real node', () =>
   withBrokerEdge(async ({ app, as, logged }) => {
     let call = await as('fuzzer');
     const seen = new Map<number, number>();

@@ -7,8 +7,9 @@ import type {
   RawServerDefault,
 } from 'fastify';
 import type { ListenerContext } from '../listener.ts';
+import type { EdgeClock } from './events/event-stream.ts';
 import type { EventStreams } from './events/event-streams.ts';
-import type { RecentPrograms } from './recent-programs.ts';
+import type { RecentPrograms } from './request-hooks.ts';
 import type { WaitingCalls } from './waiting-calls.ts';
 
 /** Fastify with handlers typed by the schemas of their routes. */
@@ -20,11 +21,10 @@ export type HttpApp = FastifyInstance<
   TypeBoxTypeProvider
 >;
 
-/** What routes work with. */
+/** The services that route handlers use. */
 export interface HttpEdge extends Pick<ListenerContext, 'router' | 'auth' | 'log' | 'metrics'> {
   readonly waiting: WaitingCalls;
   readonly streams: EventStreams;
-  /** The date of the node, and a time that runs evenly when that is set. */
-  readonly clock: Required<Pick<ListenerContext, 'now' | 'steady'>>;
+  readonly clock: EdgeClock;
   readonly programs: RecentPrograms;
 }

@@ -77,7 +77,7 @@ test('the address has the port that was taken', () =>
     assert.is((await fetch(url('/healthz'))).status, 200);
   }));
 
-test('a port that is taken is told in a sentence', () =>
+test('a port in use gives a clear error', () =>
   withListener({}, async ({ address }) => {
     const taken = await httpListener.open(new URL(address), context({})).catch((error: unknown) => error);
     assert.instance(taken, ListenError);
@@ -88,13 +88,13 @@ test('a port that is taken is told in a sentence', () =>
     );
   }));
 
-test('a host that is not this machine is told in a sentence', async () => {
+test('a host that is not this machine gives a clear error', async () => {
   const url = new URL('http://192.0.2.1:0');
   const error = await httpListener.open(url, { ...context({}), insecure: true }).catch((cause: unknown) => cause);
   assert.is((error as ListenError).reason, 'address_unavailable');
 });
 
-test('a hundred waiting receivers get an empty answer when the listener closes, long before it would cut them off', async () => {
+test('a hundred waiting consumers get an empty answer when the listener closes, long before it would cut them off', async () => {
   let waiting = 0;
   const router: RouterScript = {
     receive: (_actor, _queue, _request, signal) =>
@@ -116,7 +116,7 @@ test('a hundred waiting receivers get an empty answer when the listener closes, 
   });
 });
 
-test('closing does not wait for connections that say nothing', () =>
+test('closing does not wait for idle connections', () =>
   withListener({}, async (listener) => {
     await withSocket(listener.address, async () => {
       await withSocket(listener.address, async (idle) => {
@@ -129,7 +129,7 @@ test('closing does not wait for connections that say nothing', () =>
     });
   }));
 
-test('what does not end by the deadline is cut off', () =>
+test('calls still open at the deadline are cut off', () =>
   withListener({ getQueue: () => new Promise(() => {}) }, async (listener, url) => {
     const answer = fetch(url('/v1/queues/q'), { headers }).catch((error: unknown) => error);
     await waitUntil('the call is open', async () => (await fetch(url('/healthz'))).ok);
@@ -157,13 +157,13 @@ test('a call that comes while the listener closes is refused, and its connection
   });
 });
 
-test('a call over an idle connection that comes when the listener has begun to close is told that nothing was done', () =>
+test('a call on an idle connection of a closing listener is refused cleanly', () =>
   withListener({}, async (listener) => {
     await withSocket(listener.address, async (socket) => {
       socket.write(request('GET', '/healthz'));
       await once(socket, 'data');
       const closed = listener.close(1000);
-      // By then whatever needs no time has happened.
+      // Let all work finish that does not wait for a timer.
       for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
       socket.write(request('GET', '/v1/me'));
       const text = await readToEnd(socket);
@@ -173,7 +173,7 @@ test('a call over an idle connection that comes when the listener has begun to c
     });
   }));
 
-test('a receiver that vanishes while it waits ends its wait', async () => {
+test('a consumer that vanishes while it waits ends its wait', async () => {
   const began = Promise.withResolvers<void>();
   const ended = Promise.withResolvers<void>();
   const router: RouterScript = {
@@ -196,7 +196,7 @@ test('a receiver that vanishes while it waits ends its wait', async () => {
   );
 });
 
-/** A receive that ends with these deliveries after the client has gone, and what was given back. */
+/** A router whose receive returns these deliveries after the client has gone. It records released leases. */
 function lateRouter(deliveries: readonly Delivery[]) {
   const began = Promise.withResolvers<void>();
   const released = Promise.withResolvers<SettleRequest>();
@@ -214,7 +214,7 @@ function lateRouter(deliveries: readonly Delivery[]) {
   return { router, began: began.promise, released: released.promise };
 }
 
-test('what was leased to a receiver that has vanished is given back', async () => {
+test('messages leased to a disconnected consumer are released', async () => {
   const { router, began, released } = lateRouter([delivery]);
   await withListener(router, (listener) =>
     withSocket(listener.address, async (socket) => {
@@ -226,7 +226,7 @@ test('what was leased to a receiver that has vanished is given back', async () =
   );
 });
 
-test('so is what a receiver stopped reading in the middle', async () => {
+test('messages are released if the consumer disconnects in the middle of the response', async () => {
   const released = Promise.withResolvers<SettleRequest>();
   const large = { ...delivery, payload: Buffer.alloc(1024 * 1024) };
   const router: RouterScript = {
@@ -246,7 +246,7 @@ test('so is what a receiver stopped reading in the middle', async () => {
   );
 });
 
-test('what was written whole is not given back', async () => {
+test('messages of a completely written response stay leased', async () => {
   let settled = 0;
   const router: RouterScript = {
     receive: async () => [delivery],
@@ -263,7 +263,7 @@ test('what was written whole is not given back', async () => {
   });
 });
 
-test('what is not HTTP gets a problem and a closed connection', () =>
+test('a request that is not HTTP gets an error and a closed connection', () =>
   withListener({}, (listener) =>
     withSocket(listener.address, async (socket) => {
       socket.write('HELO there\r\n\r\n');

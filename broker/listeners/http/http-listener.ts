@@ -1,11 +1,11 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import type { Server } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, isIPv4, isIPv6, type Socket } from 'node:net';
+import type { SecureContextOptions } from 'node:tls';
 import { ListenError, type Listener, type ListenerContext, type OpenListener, type TlsFiles } from '../listener.ts';
 import { buildApp } from './app.ts';
 import type { HttpApp } from './http-edge.ts';
-import { type ListenAddress, toListenAddress } from './listen-address.ts';
-import { readServerTls } from './server-tls.ts';
-import { SilentConnections } from './silent-connections.ts';
 
 function toListenError(cause: NodeJS.ErrnoException, { host, port }: ListenAddress): unknown {
   const where = `${host}:${port}`;
@@ -14,9 +14,7 @@ function toListenError(cause: NodeJS.ErrnoException, { host, port }: ListenAddre
       return new ListenError(
         'address_in_use',
         `Something else listens on ${where} already: stop it, or choose another --listen; port 0 is any free one.`,
-        {
-          cause,
-        },
+        { cause },
       );
     case 'EACCES':
       return new ListenError('address_unavailable', `This user may not listen on ${where}.`, { cause });
@@ -33,7 +31,7 @@ function addressOf(app: HttpApp, { protocol }: URL): string {
   return `${protocol}//${family === 'IPv6' ? `[${address}]` : address}:${port}`;
 }
 
-/** `close` of Fastify waits for every answer; the deadline cuts off those that do not come. */
+/** Closes the server. Fastify waits for every response, so connections still open at the deadline are cut. */
 async function close(app: HttpApp, deadlineMs: number): Promise<void> {
   const timer = setTimeout(() => app.server.closeAllConnections(), deadlineMs);
   try {
@@ -46,7 +44,7 @@ async function close(app: HttpApp, deadlineMs: number): Promise<void> {
 async function open(url: URL, context: ListenerContext, files?: TlsFiles): Promise<OpenListener> {
   const at = toListenAddress(url, context);
   const app = buildApp(context, files && readServerTls(files));
-  const silent = files && new SilentConnections(app.server);
+  const handshakes = files && new PendingHandshakes(app.server as Server);
   try {
     await app.listen({ ...at, listenTextResolver: () => '' });
   } catch (error) {
@@ -57,17 +55,17 @@ async function open(url: URL, context: ListenerContext, files?: TlsFiles): Promi
   return {
     address: addressOf(app, url),
     close: (deadlineMs) => {
-      silent?.close();
+      handshakes?.close();
       return close(app, deadlineMs);
     },
     ...(renewTls === undefined ? {} : { renewTls }),
   };
 }
 
-/** REST, version 1, in the clear. */
+/** The REST API without encryption. */
 export const httpListener: Listener = { scheme: 'http', open: (url, context) => open(url, context) };
 
-/** The same over TLS. */
+/** The REST API over TLS. */
 export const httpsListener: Listener = {
   scheme: 'https',
   async open(url, context) {
@@ -78,3 +76,74 @@ export const httpsListener: Listener = {
     );
   },
 };
+
+interface ListenAddress {
+  /** A host name or IP address. An IPv6 address has no brackets. */
+  readonly host: string;
+  /** The port, or 0 for any free port. */
+  readonly port: number;
+}
+
+function isLoopback(host: string): boolean {
+  if (isIPv4(host)) return host.startsWith('127.');
+  return isIPv6(host) ? host === '::1' : host === 'localhost';
+}
+
+/** Parses a `--listen` URL. Throws if it has more than a host and a port, or would expose plain HTTP to the network. */
+export function toListenAddress(url: URL, { insecure }: { readonly insecure: boolean }): ListenAddress {
+  const bare =
+    url.pathname === '/' && url.search === '' && url.hash === '' && url.username === '' && url.password === '';
+  if (!bare) throw new ListenError('bad_url', `A listen address has a host and a port, nothing else: not ${url.href}`);
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const isClear = url.protocol === 'http:';
+  if (isClear && !insecure && !isLoopback(host)) {
+    throw new ListenError(
+      'not_loopback',
+      `${url.host} is not a loopback address, and Chasqui does not listen there in the clear: passwords and tokens would be readable on the way. Use https:// with --tls-cert and --tls-key, or 127.0.0.1, or --insecure to do it anyway.`,
+    );
+  }
+  // The URL parser omits the scheme's default port.
+  return { host, port: url.port === '' ? (isClear ? 80 : 443) : Number(url.port) };
+}
+
+/** Reads the certificate and its key. Throws `bad_certificate` if a file is unreadable or the two do not match. */
+function readServerTls(files: TlsFiles): SecureContextOptions {
+  const cert = readPem('--tls-cert', files.cert, (pem) => new X509Certificate(pem));
+  const key = readPem('--tls-key', files.key, createPrivateKey);
+  if (cert.parsed.checkPrivateKey(key.parsed)) return { cert: cert.pem, key: key.pem, minVersion: 'TLSv1.2' };
+  throw new ListenError('bad_certificate', `The key in ${files.key} is not that of the certificate in ${files.cert}.`);
+}
+
+function readPem<T>(option: string, file: string, parse: (pem: string) => T) {
+  try {
+    const pem = readFileSync(file, 'utf8');
+    return { pem, parsed: parse(pem) };
+  } catch (cause) {
+    const reason = `${option} ${file}: ${(cause as Error).message}`;
+    throw new ListenError('bad_certificate', `TLS needs a certificate and its key: ${reason}.`, { cause });
+  }
+}
+
+/** Tracks connections whose TLS handshake is unfinished. `closeAllConnections()` misses them, so `close()` would hang. */
+class PendingHandshakes {
+  readonly #sockets = new Map<string, Socket>();
+  #isClosed = false;
+
+  constructor(server: Server) {
+    server.on('connection', (socket: Socket) => {
+      if (this.#isClosed) socket.destroy();
+      const name = nameOf(socket);
+      this.#sockets.set(name, socket);
+      socket.once('close', () => this.#sockets.delete(name));
+    });
+    server.on('secureConnection', (socket: Socket) => this.#sockets.delete(nameOf(socket)));
+  }
+
+  /** Drops these connections. They carried no request, so their clients can safely use another node. */
+  close(): void {
+    this.#isClosed = true;
+    for (const socket of this.#sockets.values()) socket.destroy();
+  }
+}
+
+const nameOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress}:${remotePort}`;

@@ -1,9 +1,9 @@
-/** Milliseconds since 1970 as RFC 3339, UTC, with three decimals. */
+/** Formats milliseconds since 1970 as RFC 3339 in UTC, with three decimals. */
 type FormatInstant = (ms: number) => string;
 
 /**
- * What `toISOString` gives. It keeps the part down to the second: in a batch one field has hundreds of instants in few seconds
- * (ten times as fast, measured). Fields that lie apart in time want a formatter each.
+ * Creates a `toISOString` that caches the last second. That measured ten times as fast for a batch, whose timestamps
+ * are close together. Use one formatter per field if the fields are far apart in time.
  */
 export function instantFormatter(): FormatInstant {
   let second = Number.NaN;
@@ -19,3 +19,14 @@ export function instantFormatter(): FormatInstant {
 }
 
 export const toInstant: FormatInstant = instantFormatter();
+
+const instantFields = ['at', 'createdAt', 'dueAt', 'expiresAt', 'leaseUntil', 'oldestAt', 'startedAt'] as const;
+
+type WithInstants<T> = { [K in keyof T]: K extends (typeof instantFields)[number] ? string : T[K] };
+
+/** Copies a view with its timestamps as text. Nested objects are not converted. */
+export function withInstants<T extends object>(view: T): WithInstants<T> {
+  const json = { ...view } as Record<string, unknown>;
+  for (const field of instantFields) if (typeof json[field] === 'number') json[field] = toInstant(json[field]);
+  return json as WithInstants<T>;
+}

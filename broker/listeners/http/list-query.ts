@@ -7,7 +7,7 @@ import type { Identity } from '../../auth/auth.ts';
 import { invalidField } from '../../router/input-checks.ts';
 import type { ListGroups, ListNames, ListPage } from '../../router/router.ts';
 
-/** What a list is asked for. @throws InvalidFields */
+/** Converts the query string of a list call for the router. */
 export function toListNames(query: ListNamesQuery, { user }: Identity): ListNames {
   const { owner, prefix, match, cursor } = query;
   checkMatch(match);
@@ -21,13 +21,13 @@ export function toListNames(query: ListNamesQuery, { user }: Identity): ListName
   };
 }
 
-/** @throws InvalidFields when `nameMatcher` cannot read it */
+/** Throws unless `match` is a valid name pattern. */
 export function checkMatch(match: string | undefined): void {
   if (match !== undefined && nameMatcher(match) === undefined)
     throw invalidField('/query/match', 'has more than texts, ., .*, ^, $ and |');
 }
 
-/** The same of queues or subscriptions. @throws InvalidFields */
+/** Converts the query string of a queue or subscription list for the router. */
 export function toListGroups({ oldest = false, ...query }: ListSubscriptionsQuery, identity: Identity): ListGroups {
   return { ...toListNames(query, identity), ...(oldest ? { oldest } : {}) };
 }

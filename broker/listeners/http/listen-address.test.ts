@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ListenError } from '../listener.ts';
-import { toListenAddress } from './listen-address.ts';
+import { toListenAddress } from './http-listener.ts';
 
 const read = (url: string, insecure = false) => toListenAddress(new URL(url), { insecure });
 const reasonOf = (url: string): string => {
@@ -21,7 +21,7 @@ test('a host and a port are read from the URL', () => {
   assert.equal(read('http://127.1.2.3:1'), { host: '127.1.2.3', port: 1 });
 });
 
-test('an address that others can reach is refused in the clear, unless told otherwise', () => {
+test('plain HTTP on a public address is refused without --insecure', () => {
   for (const url of [
     'http://0.0.0.0:1',
     'http://[::]:1',
@@ -34,7 +34,7 @@ test('an address that others can reach is refused in the clear, unless told othe
   assert.equal(read('http://0.0.0.0:1', true), { host: '0.0.0.0', port: 1 });
 });
 
-test('what is more than a host and a port is refused', () => {
+test('a URL with more than a host and a port is refused', () => {
   for (const url of [
     'http://127.0.0.1:1/v1',
     'http://127.0.0.1:1/?x=1',

@@ -6,14 +6,13 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import type { Router } from '../../router/router.ts';
 import { accessToken, alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
-import type { HttpApp } from './http-edge.ts';
-import { keepRoomForBodies } from './room-for-bodies.ts';
+import { limitUploads } from './request-body.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
-/** An app that has room for bodies of a megabyte together; `began` resolves when a handler has one. */
+/** Runs `body` with an app that allows one megabyte of concurrent uploads. */
 async function withRoom(body: (url: string) => Promise<void>): Promise<void> {
   const app = Fastify();
-  keepRoomForBodies(app as unknown as HttpApp, 1_000_000);
+  limitUploads(app, 1_000_000);
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
   app.post('/', async () => 'taken');
   try {
@@ -23,7 +22,7 @@ async function withRoom(body: (url: string) => Promise<void>): Promise<void> {
   }
 }
 
-test('a large body is refused while others come in that fill the room, and taken when they are in, or gone', () =>
+test('a large body is refused while other uploads fill the limit, and accepted after they end', () =>
   withRoom(async (url) => {
     const { port } = new URL(url);
     const slow = connect(Number(port), '127.0.0.1');
@@ -45,7 +44,7 @@ test('a large body is refused while others come in that fill the room, and taken
     await until(200_000, 200);
   }));
 
-test('one user has so many waiting calls and no more, and others have theirs', () => {
+test('the number of waiting calls is limited per user', () => {
   const waiting = new WaitingCalls({ auth: { onSessionEnd: () => () => {} } as never, now: () => 0 });
   const reply = { raw: { once: () => {}, off: () => {} } } as never;
   const begin = (user: string) => waiting.begin(reply, { ...alice, user }, 1_000);
@@ -56,7 +55,7 @@ test('one user has so many waiting calls and no more, and others have theirs', (
   begin('alice');
 });
 
-test('a client that takes nothing of its answer is cut off', () => {
+test('a client that does not read its response is disconnected', () => {
   const payload = Buffer.alloc(1024 * 1024, 'x');
   const message = { id: '1-1', publishedAt: 0, publishedBy: 'bob', contentType: 'text/plain', headers: [], key: '' };
   const items = Array.from({ length: 32 }, (_, offset) => ({ ...message, offset, address: 'a', payload }));

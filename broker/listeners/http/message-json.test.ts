@@ -31,7 +31,7 @@ const optional = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefine
 
 const iso = (ms: number) => new Date(ms).toISOString();
 
-/** The same by the slow way: parse the payload and let JSON.stringify write everything. */
+/** The reference implementation: parses the payload, so that `JSON.stringify` can write the whole message. */
 function plainFields({ id, publishedAt, publishedBy, contentType, key, headers, payload }: StoredMessage) {
   const bytes = Buffer.from(payload);
   return {
@@ -66,7 +66,7 @@ test('deliveries read as JSON.stringify would have written them', () => {
   );
 });
 
-test('a page of browsed messages does, with every optional field there or absent', () => {
+test('a page of browsed messages matches JSON.stringify, with and without optional fields', () => {
   const state = fc.constantFrom('ready' as const, 'leased' as const, 'scheduled' as const, 'dead' as const);
   const rest = fc.record({ state, attempts: fc.nat(), dueAt: optional(instant), leaseUntil: optional(instant) });
   const texts = fc.record({ consumer: optional(text), reason: optional(text), error: optional(text) });
@@ -89,7 +89,7 @@ test('a page of browsed messages does, with every optional field there or absent
   );
 });
 
-test('so does a message with its groups', () => {
+test('a message status matches JSON.stringify', () => {
   const group = fc.record({
     kind: fc.constant('queue' as const),
     name: text,

@@ -1,28 +1,17 @@
 import { isUtf8 } from 'node:buffer';
 import { isJsonContent } from '../../router/input-checks.ts';
-import type {
-  BrowsedMessage,
-  Delivery,
-  FeedMessage,
-  FeedView,
-  MessageStatus,
-  SearchedPage,
-  StoredMessage,
-  TopicMessage,
-} from '../../router/router.ts';
-import { instantFormatter, toInstant } from './instant.ts';
+import type * as api from '../../router/router.ts';
+import { instantFormatter, withInstants } from './instant.ts';
 
-/*
- * Answers that carry messages are written by hand. Stored payloads of JSON content are valid JSON text, so their bytes go into
- * the answer as they are: parsing and writing them again costs eight times as much (500 messages of 256 bytes, measured).
- * Tests hold what is written here against the schemas of the OpenAPI document.
- */
+// Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes are copied into the
+// response. Parsing and serialising it again measured eight times as slow (500 messages of 256 bytes). Tests check the
+// output against the OpenAPI schemas.
 
 const publishedInstant = instantFormatter();
 const leaseInstant = instantFormatter();
 const plainText = /^[\w .:/@+;=-]*$/;
 
-/** A JSON string. Most keys, names and tokens need no escaping, and finding that out is cheaper than `JSON.stringify`. */
+/** Quotes a JSON string. Most need no escaping, and testing for that is cheaper than `JSON.stringify`. */
 const quote = (text: string): string => (plainText.test(text) ? `"${text}"` : JSON.stringify(text));
 
 /** Collects text and stored bytes, and joins them once. */
@@ -45,7 +34,7 @@ class JsonChunks {
   }
 }
 
-function headersJson(headers: StoredMessage['headers']): string {
+function headersJson(headers: api.StoredMessage['headers']): string {
   let text = '';
   for (const { name, value } of headers) text += `${text === '' ? '' : ','}${quote(name)}:${quote(value)}`;
   return `{${text}}`;
@@ -54,13 +43,13 @@ function headersJson(headers: StoredMessage['headers']): string {
 const asBase64 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
 
-/** Whether text goes out as `payloadText`: what the request has asked for. */
+/** Whether the request asked for `payloadText` instead of `payloadBase64`. */
 type AsText = boolean | undefined;
 
-/** The fields of `MessageFields`, without the braces. */
-function writeMessageFields(out: JsonChunks, message: StoredMessage, asText: AsText): void {
+/** Writes one message as a JSON object. `more` holds further fields, each with a leading comma. */
+function writeMessage(out: JsonChunks, message: api.StoredMessage, asText: AsText, more: string): void {
   out.write(
-    `"id":${quote(message.id)},"publishedAt":"${publishedInstant(message.publishedAt)}","publishedBy":${quote(message.publishedBy)},"contentType":${quote(message.contentType)}`,
+    `{"id":${quote(message.id)},"publishedAt":"${publishedInstant(message.publishedAt)}","publishedBy":${quote(message.publishedBy)},"contentType":${quote(message.contentType)}`,
   );
   if (message.key !== '') out.write(`,"key":${quote(message.key)}`);
   if (message.address !== undefined) out.write(`,"address":${quote(message.address)}`);
@@ -73,9 +62,10 @@ function writeMessageFields(out: JsonChunks, message: StoredMessage, asText: AsT
   } else {
     out.write(`,"payloadBase64":"${asBase64(message.payload)}"`);
   }
+  out.write(`${more}}`);
 }
 
-/** Fields that may be absent, each with a comma before it. */
+/** Serialises the defined fields, each with a leading comma. */
 function optionalFields(fields: Readonly<Record<string, string | number | undefined>>): string {
   let text = '';
   for (const [name, value] of Object.entries(fields)) {
@@ -84,40 +74,43 @@ function optionalFields(fields: Readonly<Record<string, string | number | undefi
   return text;
 }
 
-const optionalInstant = (ms: number | undefined): string | undefined => (ms === undefined ? undefined : toInstant(ms));
-
-function writeDelivery(out: JsonChunks, delivery: Delivery, asText: AsText): void {
-  out.write('{');
-  writeMessageFields(out, delivery, asText);
-  out.write(
-    `,"lease":${quote(delivery.lease)},"attempt":${delivery.attempt},"leaseUntil":"${leaseInstant(delivery.leaseUntil)}"`,
-  );
-  out.write(delivery.isAlone ? ',"alone":true}' : '}');
-}
-
-/** `{messages: Delivery[]}` */
-export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText): Buffer {
+/** Serialises `{ messages: […] }`. `fieldsOf` adds fields to each message, and `pageFields` to the page. */
+function pageJson<M extends api.StoredMessage>(
+  messages: readonly M[],
+  asText: AsText,
+  fieldsOf: (message: M) => string,
+  pageFields = '',
+): Buffer {
   const out = new JsonChunks();
   out.write('{"messages":[');
-  for (const [index, delivery] of deliveries.entries()) {
+  for (const [index, message] of messages.entries()) {
     if (index > 0) out.write(',');
-    writeDelivery(out, delivery, asText);
+    writeMessage(out, message, asText, fieldsOf(message));
   }
-  out.write(']}');
+  out.write(`]${pageFields}}`);
   return out.join();
 }
 
-/** A `Delivery` as an event of a stream: on one line, which a line break in a stored payload would end. */
-export function deliveryEvent(delivery: Delivery, asText?: AsText): Buffer {
+function deliveryFields({ lease, attempt, leaseUntil, isAlone }: api.Delivery): string {
+  const alone = isAlone ? ',"alone":true' : '';
+  return `,"lease":${quote(lease)},"attempt":${attempt},"leaseUntil":"${leaseInstant(leaseUntil)}"${alone}`;
+}
+
+export function deliveriesJson(deliveries: readonly api.Delivery[], asText?: AsText): Buffer {
+  return pageJson(deliveries, asText, deliveryFields);
+}
+
+/** Serialises a delivery as a server-sent event. Its data must stay on one line. */
+export function deliveryEvent(delivery: api.Delivery, asText?: AsText): Buffer {
   const out = new JsonChunks();
   out.write(`id: ${delivery.id}\ndata: `);
-  writeDelivery(out, { ...delivery, payload: withoutLineBreaks(delivery) }, asText);
+  writeMessage(out, { ...delivery, payload: withoutLineBreaks(delivery) }, asText, deliveryFields(delivery));
   out.write('\n\n');
   return out.join();
 }
 
-/** In JSON text a line break stands between tokens only, where a space does as well. */
-function withoutLineBreaks({ contentType, payload }: Delivery): Uint8Array {
+/** Replaces line breaks in a JSON payload by spaces. That is safe, because JSON has them only between tokens. */
+function withoutLineBreaks({ contentType, payload }: api.Delivery): Uint8Array {
   if (!isJsonContent(contentType) || !(payload.includes(lineFeed) || payload.includes(carriageReturn))) return payload;
   return payload.map((byte) => (byte === lineFeed || byte === carriageReturn ? space : byte));
 }
@@ -126,69 +119,24 @@ const lineFeed = 10;
 const carriageReturn = 13;
 const space = 32;
 
-/** `{messages: BrowsedMessage[], looked?, cursor?}` */
-export function browsePageJson({ items, looked, cursor }: SearchedPage<BrowsedMessage>, asText?: AsText): Buffer {
+export function browsePageJson({ items, looked, cursor }: api.SearchedPage<api.BrowsedMessage>, asText?: AsText) {
+  const fieldsOf = ({ state, attempts, dueAt, leaseUntil, consumer, reason, error }: api.BrowsedMessage) =>
+    optionalFields(withInstants({ state, attempts, dueAt, leaseUntil, consumer, reason, error }));
+  return pageJson(items, asText, fieldsOf, optionalFields({ looked, cursor }));
+}
+
+export function topicMessagesJson({ items, looked, cursor }: api.SearchedPage<api.TopicMessage>, asText?: AsText) {
+  return pageJson(items, asText, ({ offset }) => `,"offset":${offset}`, optionalFields({ looked, cursor }));
+}
+
+export function feedPageJson({ messages, cursor, dropped, gap }: api.FeedView, asText?: AsText): Buffer {
+  const fieldsOf = ({ queue, dueAt }: api.FeedMessage) => optionalFields(withInstants({ queue, dueAt }));
+  return pageJson(messages, asText, fieldsOf, `${optionalFields({ cursor, dropped })}${gap ? ',"gap":true' : ''}`);
+}
+
+export function messageStatusJson(status: api.MessageStatus, asText?: AsText): Buffer {
+  const groups = status.groups.map((group) => ({ ...withInstants(group), events: group.events?.map(withInstants) }));
   const out = new JsonChunks();
-  out.write('{"messages":[');
-  for (const [index, message] of items.entries()) {
-    out.write(index === 0 ? '{' : ',{');
-    writeMessageFields(out, message, asText);
-    const { consumer, reason, error } = message;
-    const instants = { dueAt: optionalInstant(message.dueAt), leaseUntil: optionalInstant(message.leaseUntil) };
-    out.write(`,"state":"${message.state}","attempts":${message.attempts}`);
-    out.write(`${optionalFields({ ...instants, consumer, reason, error })}}`);
-  }
-  out.write(`]${optionalFields({ looked, cursor })}}`);
-  return out.join();
-}
-
-/** `{messages: TopicMessage[], looked?, cursor?}` */
-export function topicMessagesJson({ items, looked, cursor }: SearchedPage<TopicMessage>, asText?: AsText): Buffer {
-  const out = new JsonChunks();
-  out.write('{"messages":[');
-  for (const [index, message] of items.entries()) {
-    out.write(index === 0 ? '{' : ',{');
-    writeMessageFields(out, message, asText);
-    out.write(`,"offset":${message.offset}}`);
-  }
-  out.write(`]${optionalFields({ looked, cursor })}}`);
-  return out.join();
-}
-
-function writeFeedMessage(out: JsonChunks, message: FeedMessage, asText: AsText): void {
-  out.write('{');
-  writeMessageFields(out, message, asText);
-  const { queue, dueAt } = message;
-  out.write(`${optionalFields({ queue, dueAt: optionalInstant(dueAt) })}}`);
-}
-
-/** `FeedPage` */
-export function feedPageJson({ messages, cursor, dropped, gap }: FeedView, asText?: AsText): Buffer {
-  const out = new JsonChunks();
-  out.write('{"messages":[');
-  for (const [index, message] of messages.entries()) {
-    if (index > 0) out.write(',');
-    writeFeedMessage(out, message, asText);
-  }
-  out.write(`],"cursor":${quote(cursor)},"dropped":${dropped}${gap ? ',"gap":true' : ''}}`);
-  return out.join();
-}
-
-function placeJson({ dueAt, events, expiresAt, leaseUntil, ...place }: MessageStatus['groups'][number]) {
-  return {
-    ...place,
-    dueAt: optionalInstant(dueAt),
-    expiresAt: optionalInstant(expiresAt),
-    leaseUntil: optionalInstant(leaseUntil),
-    events: events?.map((event) => ({ ...event, at: toInstant(event.at), dueAt: optionalInstant(event.dueAt) })),
-  };
-}
-
-/** `MessageStatus` */
-export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffer {
-  const out = new JsonChunks();
-  out.write('{');
-  writeMessageFields(out, status, asText);
-  out.write(`,"groups":${JSON.stringify(status.groups.map(placeJson))}}`);
+  writeMessage(out, status, asText, `,"groups":${JSON.stringify(groups)}`);
   return out.join();
 }

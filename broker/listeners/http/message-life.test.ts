@@ -12,7 +12,7 @@ interface Message {
   attempt: number;
 }
 
-/** A queue `orders` of alice's, on a real node. */
+/** Runs `body` on a real node where alice owns the queue `orders`. */
 const withQueue = (body: (alice: Call, edge: BrokerEdge) => Promise<void>) =>
   withBrokerEdge(async (edge) => {
     const alice = await edge.as('alice');
@@ -29,7 +29,7 @@ const counts = async (call: Call) => (await call('GET', '/v1/queues/orders')).bo
 const browse = async (call: Call, state: string): Promise<Record<string, unknown>[]> =>
   (await call('GET', `/v1/queues/orders/messages?state=${state}`)).body.messages;
 
-/** The consumers, once somebody waits. */
+/** Waits until the queue has a consumer, and returns the consumers. */
 const waiters = (call: Call): Promise<object[]> =>
   waitUntil('someone waits', async () => {
     const { body } = await call('GET', '/v1/queues/orders/consumers');
@@ -57,7 +57,7 @@ test('a message comes out as it went in, and is gone when it is acked', () =>
     assert.equal(status.body.groups, [{ kind: 'queue', name: 'orders', state: 'acked', attempts: 0 }]);
   }));
 
-test('the very bytes of JSON sent as bytes come out', () =>
+test('JSON sent as bytes is delivered byte for byte', () =>
   withQueue(async (alice) => {
     const text = '{ "n": 12345678901234567890 }';
     await send(alice, { payloadBase64: Buffer.from(text).toString('base64'), contentType: 'application/json' });
@@ -151,7 +151,7 @@ test('a full queue refuses message by message, or drops the oldest and says so o
     assert.is(without.body.code, 'invalid_options');
   }));
 
-test('a message with the dedup id of another one is not taken, and answered with the receipt of that', () =>
+test('a message with a known dedup id is not stored and gets the receipt of the first', () =>
   withQueue(async (alice) => {
     const { body } = await send(alice, { payload: 1, dedupId: 'job-1' });
     const again = await send(alice, { payload: 2, dedupId: 'job-1' });
@@ -161,7 +161,7 @@ test('a message with the dedup id of another one is not taken, and answered with
     assert.is((await send(alice, { payload: 2, dedupId: '' })).body.code, 'invalid_request');
   }));
 
-test('a paused queue takes messages and settlements and hands out nothing, until it is resumed', () =>
+test('a paused queue accepts messages and settlements but delivers nothing until it is resumed', () =>
   withQueue(async (alice, edge) => {
     await send(alice, { payload: 'a' }, { payload: 'b' });
     const [a] = await receive(alice);
@@ -194,7 +194,7 @@ test('a lease is extended, released without counting an attempt, and stale when 
     assert.is((await settle(alice, { ack: ['nonsense'] }))[0].error.code, 'stale_lease');
   }));
 
-test('a receiver that waits is seen, and gets what is sent later', () =>
+test('a waiting consumer is listed and gets a later message', () =>
   withQueue(async (alice, { as }) => {
     const bob = await as('bob');
     const waiting = receive(bob, { waitMs: 10_000, consumer: 'worker-7' });
@@ -294,7 +294,7 @@ test('stats wait for a change', () =>
     assert.is(cluster.partitionCount, 3);
   }));
 
-test('stats count dead letters, and deliveries of what was delivered before', () =>
+test('stats count dead letters and redeliveries', () =>
   withQueue(async (alice) => {
     const node = async () => (await alice('GET', '/v1/stats')).body.node;
     await send(alice, { payload: 1 });
@@ -308,7 +308,7 @@ test('stats count dead letters, and deliveries of what was delivered before', ()
     assert.is((await node()).dead, 1);
   }));
 
-test('what belongs to someone else is altered by its owner and by an admin only', () =>
+test('only the owner and admins change a queue', () =>
   withQueue(async (alice, { as }) => {
     const bob = await as('bob');
     assert.is((await send(bob, { payload: 1 })).status, 201);

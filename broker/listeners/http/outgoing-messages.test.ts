@@ -2,17 +2,17 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { InvalidFields } from '../../router/input-checks.ts';
-import { type IncomingMessage, toOutgoing } from './outgoing-messages.ts';
+import { type IncomingMessage, toOutgoing } from './routes/send.ts';
 
 const now = Date.UTC(2030, 0, 1);
-/** As a request has it, with the payload as a value. */
+/** A message as a client writes it, with the payload as a value. */
 type Sent = Omit<IncomingMessage, 'payload'> & { readonly payload?: unknown };
 const incoming = ({ payload, ...rest }: Sent): IncomingMessage =>
   payload === undefined ? rest : { ...rest, payload: Buffer.from(JSON.stringify(payload)) };
 const read = (...messages: Sent[]) => toOutgoing(messages.map(incoming), { target: { queue: 'orders' }, now });
 const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
 
-/** What is wrong with these messages, as `path message`; empty when nothing is. */
+/** The faults of these messages, each as `path message`. */
 function faults(...messages: Sent[]): string[] {
   try {
     read(...messages);
@@ -33,7 +33,7 @@ test('a JSON payload is stored as its text, null and false too', () => {
   assert.is(messages[0]?.contentType, 'application/json');
 });
 
-test('messages belong to the trace of their request, unless they name one or it is none', () => {
+test('messages inherit a valid trace of their request unless they have their own', () => {
   const [trace, own] = ['a', 'b'].map((digit) => `00-${digit.repeat(32)}-${digit.repeat(16)}-01`);
   const headersOf = (headers: IncomingMessage['headers'], traceparent: string | undefined) =>
     toOutgoing([incoming({ payload: 1, ...(headers && { headers }) })], {
@@ -58,7 +58,7 @@ test('bytes are stored as they are', () => {
   assert.is(message?.contentType, 'application/octet-stream');
 });
 
-test('JSON sent as bytes keeps its very bytes', () => {
+test('JSON sent as bytes is stored byte for byte', () => {
   const text = '{ "n": 12345678901234567890 }';
   const payloadBase64 = Buffer.from(text).toString('base64');
   const [message] = read({ payloadBase64, contentType: 'application/vnd.order+json' });
@@ -150,7 +150,7 @@ test('a batch of more than 8 MiB is refused as a whole', () => {
   );
 });
 
-test('the faults of a batch are told together, up to twenty', () => {
+test('up to twenty faults of a batch are reported together', () => {
   const bad = Array.from({ length: 30 }, () => ({ payload: 1, key: '\ud800' }));
   assert.is(faults(...bad).length, 20);
 });

@@ -2,11 +2,11 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findValues } from '../../../proto/json-text.ts';
-import { parseInParts } from './parse-in-parts.ts';
+import { parseInParts } from './request-body.ts';
 
 const parse = (json: Buffer): unknown => JSON.parse(json.toString());
 
-/** Whether it is taken as JSON, whole and in parts. */
+/** Whether the text parses as a whole, and whether it parses in parts. */
 async function judge(text: string): Promise<readonly [whole: boolean, inParts: boolean]> {
   const json = Buffer.from(text);
   const spans = (findValues(json, ['messages', '*', 'payload']) ?? []).filter((span) => span !== undefined);
@@ -18,7 +18,7 @@ async function judge(text: string): Promise<readonly [whole: boolean, inParts: b
   return [await isTaken(Promise.resolve(json).then(parse)), await isTaken(parseInParts(json, spans, parse))];
 }
 
-test('text is taken in parts when it is taken as a whole, wherever a character is wrong', () =>
+test('parsing in parts accepts exactly the texts that parse as a whole', () =>
   fc.assert(
     fc.asyncProperty(
       fc.array(fc.json({ maxDepth: 2 }), { minLength: 1, maxLength: 4 }),

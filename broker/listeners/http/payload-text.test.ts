@@ -9,7 +9,7 @@ const texts = fc.sample(jsonText, 200);
 const bodyOf = (space: string) =>
   `{"messages":[${texts.map((text) => `{"payload":${space}${text}${space},"key":"k"}`).join()}]}`;
 
-/** What an event stream writes until `count` events are there. */
+/** Reads an event stream until it has `count` events. */
 async function readEvents({ app, call }: BrokerEdge, path: string, count: number): Promise<string> {
   const session = await call('POST', '/v1/sessions', { json: { username: 'ana', password } });
   await app.listen({ host: '127.0.0.1', port: 0 });

@@ -12,7 +12,7 @@ const subscribe = (call: Call, name: string, filter: string, more: object = {}) 
   call('PUT', `/v1/subscriptions/${name}`, { json: { filter, ...more } });
 const receive = (call: Call, place: string) => call('POST', `/v1/${place}/receive`, { json: { max: 10 } });
 
-/** Of alice's: a private queue and a private topic with a message each, and a subscription to the topic. */
+/** Gives alice a private queue and a private topic with one message each, and a subscription to the topic. */
 const withSecrets = (body: (people: Record<'alice' | 'eve' | 'admin', Call>, ids: string[]) => Promise<void>) =>
   withBrokerEdge(async ({ as }) => {
     const [alice, eve, admin] = [await as('alice'), await as('eve'), await as('admin')];
@@ -26,7 +26,7 @@ const withSecrets = (body: (people: Record<'alice' | 'eve' | 'admin', Call>, ids
     );
   });
 
-test('of what is private nobody else is told anything, by no route', () =>
+test('no route reveals a private queue or topic to other users', () =>
   withSecrets(async ({ eve }, ids) => {
     const tried = [
       eve('GET', '/v1/queues/hidden'),
@@ -52,7 +52,7 @@ test('of what is private nobody else is told anything, by no route', () =>
       assert.not.match(JSON.stringify((await eve('GET', `/v1/${list}`)).body), /hidden|quiet|mine/);
   }));
 
-test('nobody else sends to what is private, with a number or without', () =>
+test('other users cannot send to a private queue or topic, with or without sequence numbers', () =>
   withSecrets(async ({ eve, alice }) => {
     const refused = [await send(eve, 'hidden'), await publish(eve, 'quiet')];
     assert.equal(
@@ -90,7 +90,7 @@ test('a filter that begins with a wildcard never matches the messages of a priva
     );
   }));
 
-test('a feed that began before a private topic does not show it, nor a life of a message who has it privately', () =>
+test('an older feed does not show a new private topic, and a message status hides private groups', () =>
   withSecrets(async ({ alice, eve }) => {
     const { cursor } = (await eve('GET', '/v1/feed?filter=later/%23')).body;
     await alice('POST', '/v1/topics', { json: { name: 'later', private: true } });
@@ -104,7 +104,7 @@ test('a feed that began before a private topic does not show it, nor a life of a
     assert.equal([await namesFor(alice), await namesFor(eve)], [['silent'], []]);
   }));
 
-test('a token reads nothing but what it is for, by whatever way', () =>
+test('a token reads only the names in its pattern, on every route', () =>
   withSecrets(async ({ alice }, ids) => {
     const { token, id } = (
       await alice('POST', '/v1/tokens', { json: { name: 'shop', pattern: 'hid*', rights: ['publish', 'admin'] } })
@@ -121,7 +121,7 @@ test('a token reads nothing but what it is for, by whatever way', () =>
     assert.is((await send(shop, 'hidden')).body.results[0].error, undefined);
   }));
 
-test('its owner and admins use what is private as anything else, and see addresses as they were written', () =>
+test('the owner and admins use private things normally, and see addresses as they were written', () =>
   withSecrets(async ({ alice, admin }) => {
     for (const call of [alice, admin]) {
       const { messages } = (await call('GET', '/v1/topics/quiet/messages?filter=*/eu')).body;
@@ -147,7 +147,7 @@ test('an owner opens a queue to all, and closes it again', () =>
     assert.is((await eve('GET', '/v1/queues/hidden')).status, 403);
   }));
 
-test('who loses the right to a queue gets nothing more of it, neither by a feed nor by a receive that waited meanwhile', () =>
+test('a user who loses the right to a queue gets no more messages from an open feed or receive', () =>
   withSecrets(async ({ alice, eve }) => {
     await alice('POST', '/v1/queues', { json: { name: 'open' } });
     const { cursor } = (await eve('GET', '/v1/feed?queue=open')).body;
@@ -165,7 +165,7 @@ test('who loses the right to a queue gets nothing more of it, neither by a feed 
     );
   }));
 
-test('a subscription gives nothing of a private topic once its owner may not read that any more, but to who may', () =>
+test('once its owner may not read a private topic, a subscription delivers only to users who may', () =>
   withSecrets(async ({ alice, eve, admin }) => {
     await admin('PUT', '/v1/grants/eve/quiet', { json: { rights: ['consume'] } });
     await subscribe(eve, 'hers', 'quiet/#', { private: false });
@@ -185,7 +185,7 @@ test('a subscription gives nothing of a private topic once its owner may not rea
     assert.is((await receive(admin, 'subscriptions/hers')).body.messages.length, 1);
   }));
 
-test('an admin who is demoted gets nothing more of private queues, by no call that is open', () =>
+test('a demoted admin gets no more private messages from open calls', () =>
   withSecrets(async ({ alice, admin }) => {
     await admin('POST', '/v1/users', { json: { username: 'boss', password } });
     await admin('PATCH', '/v1/users/boss', { json: { admin: true } });
@@ -272,7 +272,7 @@ test('no token changes users, passwords, grants or nodes, not even one of an adm
     assert.is((await ci('PATCH', '/v1/queues/hidden', { json: { leaseMs: 5_000 } })).status, 200);
   }));
 
-test('only the owner and admins open what is private, and no token does', () =>
+test('only the owner and admins make a private queue public, and no token can', () =>
   withSecrets(async ({ alice, eve, admin }) => {
     await admin('PUT', '/v1/grants/eve/*', { json: { rights: ['admin'] } });
     const wish = { name: 'ci', pattern: '*', rights: ['admin'] };

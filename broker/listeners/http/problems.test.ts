@@ -119,7 +119,7 @@ test('bad input gets its code and, where a field is at fault, the field', () =>
     assert.equal(faults, [], 'nothing of this is a fault of the broker');
   }));
 
-test('all faults of a body are told at once', () =>
+test('all faults of a body are reported at once', () =>
   withHttpEdge({}, async ({ call }) => {
     const { body } = await call('POST', receive, { json: { max: 0, waitMs: 'soon', colour: 'red' } });
     assert.equal(body.issues.map((issue: { path: string }) => issue.path).sort(), [
@@ -144,7 +144,7 @@ test('a body that is too large is refused before it is read', () =>
     assert.is((await call('POST', '/v1/messages', { raw: '{}', headers: huge })).body.code, 'body_too_large');
   }));
 
-test('no body is read for a path or a method that there is not', () =>
+test('no body is read for an unknown path or method', () =>
   withHttpEdge({}, async ({ call }) => {
     const options = { raw: 'no JSON', token: null };
     assert.is((await call('POST', '/v1/nowhere', options)).body.code, 'route_not_found');
@@ -159,7 +159,7 @@ test('a path tells which methods it takes', () =>
     assert.is((await call('DELETE', '/v1/sessions/refresh')).headers.allow, 'POST');
   }));
 
-test('what nobody expected leaves as internal, and its reason stands in the log under the request id', () => {
+test('an unexpected error is answered as internal and logged with the request id', () => {
   const secret = new Error('the password of the database is hunter2');
   const router: EdgeScript['router'] = { getQueue: () => Promise.reject(secret) };
   return withHttpEdge({ router }, async ({ call, logged }) => {
@@ -185,7 +185,7 @@ test('a refusal of the broker keeps its code, detail and time to wait', () => {
   });
 });
 
-test('each 429 and 503 says when to come again, for clients that know only HTTP', () => {
+test('every 429 and 503 has a Retry-After header', () => {
   const getQueue = (_by: unknown, name: string) => Promise.reject(new BrokerError(name as ErrorCode));
   return withHttpEdge({ router: { getQueue } }, async ({ call }) => {
     for (const [code, retryAfter] of [
@@ -201,7 +201,7 @@ test('each 429 and 503 says when to come again, for clients that know only HTTP'
   });
 });
 
-test('a request id is echoed when it is one, otherwise there is a fresh one', () =>
+test('a valid request id is echoed, and an invalid one is replaced', () =>
   withHttpEdge({}, async ({ call }) => {
     const idFor = async (id: string) =>
       (await call('GET', '/healthz', { headers: { 'x-request-id': id } })).headers['x-request-id'] ?? '';

@@ -1,8 +1,8 @@
 import Fastify, { type FastifyInstance } from 'fastify';
 import { BrokerError } from '../../core/broker-error.ts';
-import { sendFailure } from './error-handler.ts';
+import { sendFailure } from './error-responses.ts';
 
-/** Nothing of the page leaves the machine: no fonts, no telemetry, no hosted client. */
+/** Settings that keep the reference page offline: no web fonts, no telemetry, no hosted client. */
 const configuration = {
   withDefaultFonts: false,
   telemetry: false,
@@ -13,7 +13,7 @@ const configuration = {
   agent: { disabled: true },
 } as const;
 
-/** All its addresses are relative: a proxy may serve the node under a path of its own. */
+/** The reference page. Its URLs are relative, because a proxy may serve the node under a base path. */
 const page = `<!doctype html>
 <html lang="en">
 <head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Chasqui REST API</title></head>
@@ -36,12 +36,12 @@ async function buildReference(): Promise<FastifyInstance> {
 }
 
 /**
- * The browsable reference under `/docs/`. Loading its program takes most of a second and 20 MB, and most nodes are never asked:
- * that comes from an application of its own, made when somebody first looks.
+ * Serves the API reference at `/docs/`. Its script is loaded on first use, in a separate Fastify instance: loading
+ * takes most of a second and 20 MB, and most nodes never need it.
  */
 export function referencePages(app: FastifyInstance): void {
   let reference: Promise<FastifyInstance> | undefined;
-  // A browser that opens the node's address is shown the reference; a program is told that there is nothing.
+  // Browsers are redirected to the reference. Programs get a 404.
   app.get('/', { schema: { hide: true } }, async ({ headers }, reply) => {
     if (headers.accept?.includes('text/html') !== true) throw new BrokerError('route_not_found');
     return reply.redirect('docs/');

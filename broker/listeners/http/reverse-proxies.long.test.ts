@@ -10,7 +10,7 @@ import { haproxy, nginx, withReverseProxy } from '../../test/rig/with-reverse-pr
 
 const test = testUnless(missingPackage('nginx', 'haproxy'));
 
-/** The example of the manual in this language, for a node at another address. */
+/** The manual's proxy configuration in this code block language, with the node's address filled in. */
 function example(language: string, node: string): string {
   const page = readFileSync(new URL('../../../../docs/node.md', import.meta.url), 'utf8');
   const text = new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``).exec(page)![1]!;
@@ -34,7 +34,7 @@ function logIn(url: string, localAddress: string, password: string): Promise<num
   });
 }
 
-test('behind the proxies of the manual, wrong passwords of one client keep nobody else out', () =>
+test("behind the proxies of the manual, one client's wrong passwords lock out no other client", () =>
   withNode({ trustedProxies: ['127.0.0.1'] }, async ({ address, adminToken }) => {
     const password = 'correct horse';
     await using admin = await connect({ nodes: address, token: adminToken });
@@ -64,7 +64,7 @@ const hastyProxies = (node: string) => [
       server n1 ${new URL(node).host}`),
 ];
 
-test('a consumer waits on where a proxy ends its long-polls early', () =>
+test('a consumer keeps waiting when a proxy ends its long-polls early', () =>
   withNode({}, async ({ address, token }) => {
     for (const [index, program] of hastyProxies(address).entries()) {
       await withReverseProxy(program, async (url) => {
@@ -80,7 +80,7 @@ test('a consumer waits on where a proxy ends its long-polls early', () =>
     }
   }));
 
-test('a request that is too large for a proxy is refused with these words', () =>
+test('the error for a request that a proxy finds too large names the proxy', () =>
   withNode({}, ({ address, token }) =>
     withReverseProxy(nginx(`client_max_body_size 1k; location / { proxy_pass ${address}; }`), async (url) => {
       await using client = await connect({ nodes: url, token, learnNodes: false });

@@ -25,7 +25,7 @@ const queue: QueueView = {
 };
 const queueJson = { ...queue, createdAt: '1970-01-01T00:00:01.000Z' };
 
-/** A router whose methods note what they were asked, and answer `value`. */
+/** A router whose method records its arguments and returns `value`. */
 function noting<K extends keyof RouterScript>(method: K, value: unknown): { router: RouterScript; asked: unknown[][] } {
   const asked: unknown[][] = [];
   const answer = async (...args: unknown[]) => {
@@ -89,7 +89,7 @@ test('a queue is deleted, if it is empty when the caller says so', () => {
   });
 });
 
-test('purging and redriving tell how many', async () => {
+test('purge and redrive return the number of messages', async () => {
   const purge = noting('purge', { dropped: 3 });
   await withHttpEdge(purge, async ({ call }) => {
     assert.equal((await call('POST', '/v1/queues/orders/purge')).body, { dropped: 3 });
@@ -288,13 +288,13 @@ test('the map of a cluster says how many partitions hold data, and which lack a 
   });
 });
 
-test('a node that serves says what is wrong all the same', () =>
+test('a ready node still reports warnings', () =>
   withHttpEdge({ router: { warning: () => 'ZooKeeper is away.' } }, async ({ call }) => {
     const { status, body } = await call('GET', '/readyz', { token: null });
     assert.equal([status, body], [200, { status: 'ok', warning: 'ZooKeeper is away.' }]);
   }));
 
-test('a node is drained, and takes its share again', () => {
+test('draining a node can be started and cancelled', () => {
   const { router, asked } = noting('setDraining', undefined);
   return withHttpEdge({ router }, async ({ call }) => {
     assert.is((await call('POST', '/v1/cluster/nodes/n2/drain')).status, 204);
@@ -306,7 +306,7 @@ test('a node is drained, and takes its share again', () => {
   });
 });
 
-test('another node is made the leader of a partition, which must be a number, and the node be named', () => {
+test('moving a leader needs a partition number and a node name', () => {
   const { router, asked } = noting('moveLeader', undefined);
   return withHttpEdge({ router }, async ({ call }) => {
     const path = '/v1/cluster/partitions/5/leader';
@@ -354,7 +354,7 @@ test('users register, log in, refresh, see themselves, change their password and
   });
 });
 
-test('a node that does not serve says why, and lives all the same', () =>
+test('a node that is not ready says why, and is still healthy', () =>
   withHttpEdge({ router: { notReadyReason: () => 'The store is being read.' } }, async ({ call }) => {
     const ready = await call('GET', '/readyz', { token: null });
     assert.is(ready.status, 503);

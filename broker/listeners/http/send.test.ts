@@ -18,7 +18,7 @@ const refusal = (code: Refusal['error']['code'], more: Partial<Refusal['error']>
   error: { code, detail: undefined, retryAfterMs: undefined, ...more },
 });
 
-/** Answers each message by what its payload says: a number is its offset, a text the code of its refusal. */
+/** Answers each message according to its payload: a number is the offset, and a string is an error code. */
 function scriptedSend(sent: OutgoingMessage[][] = [], identities: SendIdentity[] = []): Pick<Router, 'send'> {
   return {
     send: async (actor, messages, identity) => {
@@ -93,7 +93,7 @@ test('the identity of a request is its Idempotency-Key or its producer id', () =
   });
 });
 
-test('fields of the identity that do not go together are told', () =>
+test('contradictory identity fields are reported', () =>
   withHttpEdge({}, async ({ call }) => {
     const issues = async (json: object, headers = {}) => (await call('POST', path, { json, headers })).body.issues[0];
     const plain = { payload: 1 };
@@ -168,5 +168,11 @@ test('everything a message can have reaches the broker', () => {
     },
   );
 });
+
+test('a body that starts with a byte order mark is accepted', () =>
+  withHttpEdge({ router: scriptedSend() }, async ({ call }) => {
+    const { body } = await call('POST', path, { raw: '\ufeff{"messages":[{"payload":7}]}\r\n' });
+    assert.is(body.results[0].offset, 7);
+  }));
 
 test.run();

@@ -53,7 +53,7 @@ async function nameAt(port: number, ca: string): Promise<{ name: string; socket:
   return { name: String(socket.getPeerCertificate().subject.CN), socket };
 }
 
-test('https answers whoever trusts its authority, and nobody with an old TLS', () =>
+test('HTTPS serves clients that trust its authority, and refuses old TLS versions', () =>
   withCertificates(async ({ ca, first }) => {
     const listener = await httpsListener.open(new URL('https://127.0.0.1:0'), context(first));
     try {
@@ -72,7 +72,7 @@ test('https answers whoever trusts its authority, and nobody with an old TLS', (
     }
   }));
 
-test('without a certificate, or with the key of another one, it does not listen and says what to do', () =>
+test('a missing certificate or a wrong key stops the listener with a clear error', () =>
   withCertificates(async ({ first, second }) => {
     const open = async (tls: TlsFiles | undefined): Promise<unknown> => {
       try {
@@ -93,7 +93,7 @@ test('without a certificate, or with the key of another one, it does not listen 
     }
   }));
 
-test('a certificate that is renewed is shown to those who come, and connections stand', () =>
+test('new connections get a renewed certificate, and open ones stay', () =>
   withCertificates(async ({ ca, first, second }) => {
     const listener = await httpsListener.open(new URL('https://127.0.0.1:0'), context(first));
     const port = Number(new URL(listener.address).port);
@@ -114,7 +114,7 @@ test('a certificate that is renewed is shown to those who come, and connections 
     await listener.close(0);
   }));
 
-test('who connects and never begins TLS does not keep a listener from closing', () =>
+test('a client that never starts TLS does not keep a listener from closing', () =>
   withCertificates(async ({ first }) => {
     const listener = await httpsListener.open(new URL('https://127.0.0.1:0'), context(first));
     const silent = connectPlainly({ host: '127.0.0.1', port: Number(new URL(listener.address).port) });

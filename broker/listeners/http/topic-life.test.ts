@@ -2,39 +2,19 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Call } from '../../test/rig/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { type BrokerEdge, type BrokerEdgeOptions, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
+import {
+  ack,
+  counts,
+  eager,
+  type Message,
+  payloads,
+  publish,
+  receive,
+  subscribe,
+  withTopic,
+} from './test/topic-calls.ts';
 
-interface Message {
-  readonly id: string;
-  readonly lease: string;
-  readonly payload: unknown;
-  readonly address: string;
-}
-
-/** A topic `orders` of alice's, on a real node. */
-const withTopic = (body: (alice: Call, edge: BrokerEdge) => Promise<void>, options: BrokerEdgeOptions = {}) =>
-  withBrokerEdge(async (edge) => {
-    const alice = await edge.as('alice');
-    assert.is((await alice('POST', '/v1/topics', { json: { name: 'orders' } })).status, 201);
-    await body(alice, edge);
-  }, options);
-
-/** Checkpoints after every entry, and hardly any history. */
-const eager = { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 500, ms: 3_600_000 }, sweepOffsets: 1 };
-
-const publish = (call: Call, ...messages: object[]) =>
-  call('POST', '/v1/topics/orders/messages', { json: { messages } });
-const subscribe = (call: Call, name: string, filter: string) =>
-  call('PUT', `/v1/subscriptions/${name}`, { json: { filter } });
-const receive = async (call: Call, name: string, json: object = { max: 100 }): Promise<Message[]> =>
-  (await call('POST', `/v1/subscriptions/${name}/receive`, { json })).body.messages;
-const payloads = (messages: readonly Message[]) => messages.map(({ payload }) => payload);
-const ack = async (call: Call, name: string, messages: readonly Message[]) =>
-  (await call('POST', `/v1/subscriptions/${name}/settle`, { json: { ack: messages.map(({ lease }) => lease) } })).body
-    .results;
-const counts = async (call: Call, name: string) => (await call('GET', `/v1/subscriptions/${name}`)).body.counts;
-
-test('a subscription that nobody reads holds its newest messages, and who publishes is never refused', () =>
+test('a full subscription keeps its newest messages and never refuses a publisher', () =>
   withTopic(async (alice) => {
     const json = { filter: 'orders/#', maxLength: 2 };
     const made = await alice('PUT', '/v1/subscriptions/slow', { json });
@@ -54,7 +34,7 @@ test('a subscription that nobody reads holds its newest messages, and who publis
     assert.equal(payloads(await receive(alice, 'all')), [1, 2, 3, 4, 5]);
   }));
 
-test('a subscription that is filled from the past keeps the newest of that, too', () =>
+test('a limited subscription that starts in the past keeps the newest messages', () =>
   withTopic(async (alice) => {
     await publish(alice, ...Array.from({ length: 50 }, (_, payload) => ({ path: 'x', payload })));
     const json = { filter: 'orders/#', start: 'earliest', maxLength: 3 };
@@ -105,7 +85,7 @@ test('each subscription gets what its filter matches, each message once', () =>
     );
   }));
 
-test('a subscription has nothing of what was published before it, and everything after its answer', () =>
+test('a new subscription gets no earlier message and every later one', () =>
   withTopic(async (alice) => {
     await publish(alice, { payload: 'before' });
     await subscribe(alice, 's', 'orders/#');
@@ -131,7 +111,7 @@ test('a filter that begins with a wildcard covers topics that are made later, in
     assert.equal([accepted, acked, ready], [12, 12, 0]);
   }));
 
-test('a receiver of many partitions waits in all of them, and keeps no more than it asked for', () =>
+test('a consumer of many partitions waits in all of them, and keeps no more than it asked for', () =>
   withTopic(async (alice) => {
     await subscribe(alice, 'any', '#');
     const waiting = receive(alice, 'any', { max: 1, waitMs: 20_000 });
@@ -223,7 +203,7 @@ test('the newest messages of a topic are read first, over all its partitions, an
     { maintenance: { ...eager, history: { bytes: 1e6, ms: 3_600_000 } } },
   ));
 
-test('of large messages as many are read as fit, the newest ones', () =>
+test('a page of the newest large messages holds as many as fit', () =>
   withTopic(async (alice) => {
     for (let n = 0; n < 24; n++) await publish(alice, { payload: `${n} ${'x'.repeat(900_000)}` });
     const { messages } = (await alice('GET', '/v1/topics/orders/messages?order=newest')).body;
@@ -231,7 +211,7 @@ test('of large messages as many are read as fit, the newest ones', () =>
     assert.ok(messages.length >= 10 && messages.length < 24, `${messages.length} messages`);
   }));
 
-test('what is older than the retention cannot be read; a subscription keeps its own until it is settled', () =>
+test('messages past the retention cannot be read from the topic, but stay in subscriptions until settled', () =>
   withTopic(async (alice, { clock }) => {
     await subscribe(alice, 's', 'orders/#');
     const short = { json: { retentionMs: 60_000 } };
@@ -247,7 +227,7 @@ test('what is older than the retention cannot be read; a subscription keeps its 
     assert.equal(payloads(await receive(alice, 's')), ['old', 'new']);
   }));
 
-test('the time to live of a topic is that of its messages in every subscription, where nothing says less', () =>
+test("a topic's time to live applies in every subscription unless a shorter one is set", () =>
   withTopic(async (alice, { clock }) => {
     const { body: altered } = await alice('PATCH', '/v1/topics/orders', { json: { ttlMs: 60_000 } });
     assert.is(altered.options.ttlMs, 60_000);
@@ -321,7 +301,7 @@ test('a subscription may begin with all that topics keep, at a time, or at an of
     assert.is((await subscribeFrom(alice, 'new', '#', future)).body.code, 'invalid_start');
   }));
 
-test('what is published while a subscription is filled reaches it once', () =>
+test('a message published while a subscription is being filled reaches it once', () =>
   withTopic(async (alice) => {
     for (let batch = 0; batch < 10; batch++) {
       await publish(alice, ...Array.from({ length: 500 }, (_, n) => ({ payload: batch * 500 + n })));
@@ -345,7 +325,7 @@ test('what is published while a subscription is filled reaches it once', () =>
     assert.equal([accepted, acked], [5_020, 5_020]);
   }));
 
-test('a topic is deleted when no subscription is about it alone, a subscription when its owner says so', () =>
+test('a topic can be deleted once no subscription names it, and a subscription by its owner', () =>
   withTopic(async (alice, edge) => {
     const bob = await edge.as('bob');
     await subscribe(alice, 's', 'orders/x');
@@ -457,7 +437,7 @@ test('a topic is purged in all its partitions: nothing of it can be read, and su
     assert.equal((await purge(alice)).body, { dropped: 2 });
   }));
 
-test('a message that was numbered for another partition than its topic has it in is refused, and takes no number there', () =>
+test('a message numbered for the wrong partition is refused and uses no number in the right one', () =>
   withTopic(async (alice) => {
     const producerId = 'a-producer-of-alice';
     const send = (sequence: number, partition?: number) =>
@@ -478,7 +458,7 @@ test('a message that was numbered for another partition than its topic has it in
     assert.equal([status, body.results[0].partition, body.results[0].duplicate], [201, partition, undefined]);
   }));
 
-test('a receiver of a subscription that is cancelled hears that there is none', () =>
+test('a waiting consumer of a deleted subscription gets subscription_not_found', () =>
   withTopic(async (alice) => {
     await subscribe(alice, 's', 'orders/#');
     const waiting = alice('POST', '/v1/subscriptions/s/receive', { json: { waitMs: 20_000 } });
@@ -488,97 +468,6 @@ test('a receiver of a subscription that is cancelled hears that there is none', 
     });
     await alice('DELETE', '/v1/subscriptions/s');
     assert.is((await waiting).body.code, 'subscription_not_found');
-  }));
-
-/** So many messages that the history ends behind what was before. */
-const fillHistory = (call: Call) => publish(call, ...Array.from({ length: 40 }, () => ({ payload: 'x'.repeat(100) })));
-/** Time passes until `check` says that it is enough. */
-const pass = ({ clock }: BrokerEdge, what: string, check: () => Promise<boolean>) =>
-  waitUntil(what, () => {
-    clock.tick(1_100);
-    return check();
-  });
-
-test('how a message ended in a subscription is not told any more than the history knows', () =>
-  withTopic(
-    async (alice, edge) => {
-      await subscribe(alice, 's', 'orders/a');
-      const { body } = await publish(alice, { path: 'a', payload: 1 });
-      await alice('POST', '/v1/subscriptions/s/purge');
-      const { id, partition, offset } = body.results[0];
-      const groups = async () => (await alice('GET', `/v1/messages/${id}`)).body.groups;
-      assert.equal(await groups(), [
-        { kind: 'subscription', name: 's', state: 'dropped', reason: 'purged', attempts: 0 },
-      ]);
-      await fillHistory(alice);
-      const { fold } = edge.runtime.runner(partition)!.log;
-      await pass(edge, 'the history ends behind it', async () => fold.trimmed > offset);
-      assert.equal(await groups(), []);
-    },
-    { maintenance: eager },
-  ));
-
-test('rows that topics and subscriptions shared go when nobody is left who needs them', () =>
-  withTopic(
-    async (alice, edge) => {
-      await subscribe(alice, 'wild', '#');
-      const { body } = await publish(alice, { payload: 'kept' });
-      const { partition } = body.results[0];
-      await fillHistory(alice);
-      const { log } = edge.runtime.runner(partition)!;
-      const rows = () => edge.storage.readRetained(partition, 0, { rows: 1_000, bytes: 1_000_000 });
-      await pass(edge, 'the floor rises', async () => log.floor > 0);
-      assert.ok((await rows()).length > 0);
-      await alice('DELETE', '/v1/topics/orders');
-      await alice('DELETE', '/v1/subscriptions/wild');
-      await pass(edge, 'the rows are gone', async () => {
-        await alice('POST', '/v1/topics', { json: { name: 'orders' } });
-        await alice('DELETE', '/v1/topics/orders');
-        return (await rows()).every(({ stream }) => stream === 0);
-      });
-    },
-    { maintenance: eager },
-  ));
-
-const seek = (call: Call, to: unknown) => call('POST', '/v1/subscriptions/all/seek', { json: { to } });
-
-test('a subscription is moved back to what topics keep, and forwards over what waits', () =>
-  withTopic(async (alice, edge) => {
-    await publish(alice, { path: 'x', payload: 'before' });
-    await subscribe(alice, 'all', 'orders/#');
-    const { body } = await publish(alice, ...[1, 2, 3].map((payload) => ({ path: 'x', payload })));
-    await ack(alice, 'all', await receive(alice, 'all', { max: 2 }));
-    assert.equal((await seek(alice, 'earliest')).body, { dropped: 0, again: 3, seeking: false });
-    assert.equal(payloads(await receive(alice, 'all', { max: 2 })), ['before', 1]);
-    const held = await receive(alice, 'all');
-    assert.equal(payloads(held), [2, 3]);
-    const last = body.results[2];
-    assert.equal((await seek(alice, { offsets: { [last.partition]: last.offset } })).body, {
-      ...{ dropped: 3, again: 0, seeking: false },
-    });
-    assert.equal((await ack(alice, 'all', held))[0].error.code, 'stale_lease');
-    const { groups } = (await alice('GET', `/v1/messages/${body.results[0].id}`)).body;
-    assert.equal([groups[0].state, groups[0].reason], ['dropped', 'seek']);
-    assert.equal(payloads(await receive(alice, 'all')), [3]);
-    assert.equal((await seek(alice, 'latest')).body, { dropped: 1, again: 0, seeking: false });
-    const { accepted, acked, dropped, ready } = await counts(alice, 'all');
-    assert.equal([accepted, acked, dropped, ready], [6, 2, 4, 0]);
-    const view = (await alice('GET', '/v1/subscriptions/all')).body;
-    assert.equal([view.seeking, view.start], [false, 'latest']);
-    assert.is((await seek(await edge.as('bob'), 'latest')).body.code, 'forbidden');
-    assert.is((await seek(alice, { time: '2999-01-01T00:00:00Z' })).body.code, 'invalid_start');
-  }));
-
-test('a subscription is moved to a time', () =>
-  withTopic(async (alice, { clock }) => {
-    await subscribe(alice, 'all', 'orders/#');
-    await publish(alice, { path: 'x', payload: 'early' });
-    clock.tick(60_000);
-    const { body } = await publish(alice, { path: 'x', payload: 'late' }, { path: 'x', payload: 'later' });
-    await ack(alice, 'all', await receive(alice, 'all'));
-    const { publishedAt } = (await alice('GET', `/v1/messages/${body.results[0].id}`)).body;
-    assert.equal((await seek(alice, { time: publishedAt })).body, { dropped: 0, again: 2, seeking: false });
-    assert.equal(payloads(await receive(alice, 'all')), ['late', 'later']);
   }));
 
 test.run();

@@ -9,7 +9,7 @@ const delivery: Delivery = {
   ...{ payload: Buffer.from('{"n":1}'), lease: 'lease-1', attempt: 1, leaseUntil: 30_000 },
 };
 
-/** A receive that waits for its signal; tells when it began. */
+/** A router whose receive waits for its abort signal. It signals when the call begins. */
 function waitingRouter(answer: readonly Delivery[] = []) {
   const began = Promise.withResolvers<void>();
   const released: SettleRequest[] = [];
@@ -28,7 +28,7 @@ function waitingRouter(answer: readonly Delivery[] = []) {
   return { router, began: began.promise, released };
 }
 
-test('what was received is the answer, with defaults filled in', () => {
+test('a receive call gets its defaults and returns the deliveries', () => {
   const asked: [string, ReceiveRequest][] = [];
   const router: RouterScript = {
     receive: async (_actor, queue, request) => {
@@ -52,7 +52,7 @@ test('what was received is the answer, with defaults filled in', () => {
   });
 });
 
-test('a receiver whose session ends gets an empty answer', () => {
+test('a consumer whose session ends gets an empty answer', () => {
   const { router, began } = waitingRouter();
   return withHttpEdge({ router }, async ({ call, endSession, sessionListeners }) => {
     const answer = call('POST', path, { json: { waitMs: 60_000 } });
@@ -65,7 +65,7 @@ test('a receiver whose session ends gets an empty answer', () => {
   });
 });
 
-test('a receiver whose token expires gets an empty answer', () => {
+test('a consumer whose token expires gets an empty answer', () => {
   const { router } = waitingRouter();
   const auth = { verify: () => ({ ...alice, expiresAt: 1020 }) };
   return withHttpEdge({ router, auth, now: () => 1000 }, async ({ call }) => {
@@ -73,7 +73,7 @@ test('a receiver whose token expires gets an empty answer', () => {
   });
 });
 
-test('what came after the end of the session goes back, and no attempt is counted', () => {
+test('messages that arrive after the session ended are released without counting an attempt', () => {
   const { router, began, released } = waitingRouter([delivery]);
   return withHttpEdge({ router }, async ({ call, endSession }) => {
     const answer = call('POST', path, { json: { waitMs: 60_000 } });
@@ -84,7 +84,7 @@ test('what came after the end of the session goes back, and no attempt is counte
   });
 });
 
-test('messages that cannot be given back are told in the log', () => {
+test('a failed release is logged', () => {
   const { router, began } = waitingRouter([delivery]);
   const settle = () => Promise.reject(new Error('no leader'));
   return withHttpEdge({ router: { ...router, settle } }, async ({ call, endSession, logged }) => {
@@ -99,7 +99,7 @@ test('messages that cannot be given back are told in the log', () => {
 const inject = (app: Edge['app'], url: string) =>
   app.inject({ method: 'POST', url, headers: { authorization: `Bearer ${accessToken}` } });
 
-test('closing ends those that wait with an empty answer and a closed connection', () => {
+test('closing ends waiting calls with an empty answer and a closed connection', () => {
   const { router, began } = waitingRouter();
   return withHttpEdge({ router }, async ({ app }) => {
     const answer = inject(app, path);
@@ -113,7 +113,7 @@ test('closing ends those that wait with an empty answer and a closed connection'
   });
 });
 
-test('stats wait under the same rules', () => {
+test('a wait for stats ends like a wait for messages', () => {
   const began = Promise.withResolvers<void>();
   const node = {
     queues: 0,

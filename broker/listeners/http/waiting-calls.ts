@@ -4,18 +4,15 @@ import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 
-/** Why a call ends: a code, or that nobody is there to hear it. */
+/** The reason why a waiting call ended early: an error code, or that the client disconnected. */
 export type EndReason = ErrorCode | typeof clientGone;
 export const clientGone = 'client_gone';
-/** Node calls back at once when a timer is set for longer. */
+/** The longest delay of `setTimeout`. Node fires a longer timer at once. */
 const longestTimerMs = 2 ** 31 - 1;
 
 /** One call that may wait, from its start until its answer is ready. */
-export interface WaitingCall extends Disposable {
-  /**
-   * Fires when there is no one to answer any more, or no right to an answer: the call ends then with an empty one. Its reason is
-   * an `EndReason`.
-   */
+interface WaitingCall extends Disposable {
+  /** Aborts with an `EndReason` when the call must stop waiting. The call then returns an empty answer. */
   readonly signal: AbortSignal;
 }
 
@@ -32,7 +29,7 @@ interface WaitingCallsOptions {
 export class WaitingCalls {
   readonly #options: WaitingCallsOptions;
   readonly #open = new Set<AbortController>();
-  /** By user name. */
+  /** The number of waiting calls per user. */
   readonly #counts = new Map<string, number>();
   #ended = false;
 
@@ -45,7 +42,7 @@ export class WaitingCalls {
     return this.#ended;
   }
 
-  /** @throws BrokerError `too_many_requests` */
+  /** Registers a waiting call. Throws `too_many_requests` if too many are open. */
   begin(reply: FastifyReply, identity: Identity, waitMs: number): WaitingCall {
     const { auth, now } = this.#options;
     const uncount = this.#count(identity.user);
@@ -75,7 +72,7 @@ export class WaitingCalls {
     const { waitingPerUserMax, waitingMax } = limits;
     const own = this.#counts.get(user) ?? 0;
     if (own >= waitingPerUserMax || this.#open.size >= waitingMax) {
-      const detail = `So many calls may wait: ${waitingPerUserMax} of a user, ${waitingMax} of all.`;
+      const detail = `Too many calls are waiting: the limit is ${waitingPerUserMax} per user, and ${waitingMax} in total.`;
       throw new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
     }
     this.#counts.set(user, own + 1);
@@ -86,7 +83,7 @@ export class WaitingCalls {
     };
   }
 
-  /** Ends those that wait now, and at once all that begin later. */
+  /** Ends all waiting calls, and makes later ones end at once. */
   endAll(): void {
     this.#ended = true;
     for (const controller of this.#open) controller.abort('shutting_down' satisfies ErrorCode);

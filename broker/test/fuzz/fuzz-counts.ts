@@ -1,4 +1,4 @@
-/** How often what came of what was tried. */
+/** Counts the outcomes of fuzzed calls. */
 export class FuzzCounts {
   readonly #counts = new Map<string, number>();
 
@@ -10,7 +10,7 @@ export class FuzzCounts {
     return this.#counts.get(outcome) ?? 0;
   }
 
-  /** The most frequent first. */
+  /** Lists the outcomes, most frequent first. */
   toString(): string {
     const sorted = [...this.#counts].sort(([, a], [, b]) => b - a);
     return sorted.map(([outcome, count]) => `${count} ${outcome}`).join(', ');

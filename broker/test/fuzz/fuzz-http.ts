@@ -3,7 +3,7 @@ import { type HostileRequest, requestArbitrary } from '../rig/request-arbitrary.
 import type { FuzzCounts } from './fuzz-counts.ts';
 
 const atOnce = 16;
-/** Half of the calls go to what there is. */
+/** Existing names. Half of the calls use them. */
 const known = { queues: 'orders', topics: 'shop', subscriptions: 'all' };
 
 function aimed({ path, raw, ...rest }: HostileRequest, isAimed: boolean): HostileRequest {
@@ -18,7 +18,7 @@ function aimed({ path, raw, ...rest }: HostileRequest, isAimed: boolean): Hostil
 
 const withoutWaiting = (text: string): string => text.replaceAll(/(waitMs"?[=:])\d+/g, '$10');
 
-/** Somebody who is logged in, and as another user again when the requests have ended that. */
+/** A logged-in caller. It logs in as a new user when a fuzzed request ends its session. */
 class Caller {
   readonly #address: string;
   readonly #name: string;
@@ -71,11 +71,11 @@ class Caller {
   }
 }
 
-/** Two calls changed the same thing at once, and one of them is asked to come again. */
+/** Whether an answer asks for a retry because two calls changed the same thing at once. */
 const isOvertaken = (text: string): boolean =>
   /"code":"partition_unavailable","detail":"The \w+ (?:was|is being) /.test(text);
 
-/** Sends a running node requests to every operation of its document, good and spoiled. Throws at an answer that is its own failure, or none. */
+/** Sends valid and corrupted requests to every operation of a running node. Throws on an internal error or no answer. */
 export async function fuzzHttp(address: string, runs: number, seed: number, counts: FuzzCounts): Promise<void> {
   const document = (await (await fetch(`${address}/openapi.json`)).json()) as object;
   const caller = new Caller(address, `fuzzer-${seed}`);
@@ -83,7 +83,7 @@ export async function fuzzHttp(address: string, runs: number, seed: number, coun
   const requests = fc.sample(fc.tuple(requestArbitrary(document), fc.boolean()), { numRuns: runs, seed }).values();
   const worker = async (): Promise<void> => {
     for (const [drawn, isAimed] of requests) {
-      // Who has made something stays who he is: others may do less with it.
+      // Log-outs are skipped, because a new user would have fewer rights to the things created so far.
       if (drawn.method === 'DELETE' && drawn.path === '/v1/sessions') continue;
       const request = aimed(drawn, isAimed);
       const { status, text } = await caller.call(request).catch((cause) => {

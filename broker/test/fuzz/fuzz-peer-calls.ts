@@ -10,7 +10,7 @@ import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts
 import type { FuzzCounts } from './fuzz-counts.ts';
 
 const partitions = 3;
-/** Queues that there are; the numbers up to here and a little beyond are asked about. */
+/** The number of existing queues. Calls use ids up to slightly beyond it. */
 const queues = 9;
 const ids = queues + 2;
 
@@ -19,7 +19,7 @@ interface Aim {
   input?: { group?: number; waitMs?: number; messages?: { message: { stream?: number } }[] };
 }
 
-/** Anything may be asked; where there is something to ask about, more happens. */
+/** Points a random call at ids that probably exist, so that it reaches more code. */
 function aimed(call: PeerCall): PeerCall {
   const aim = structuredClone(call) as Aim;
   if (aim.partition !== undefined) aim.partition = 1 + (aim.partition % partitions);
@@ -35,7 +35,7 @@ const damage: fc.Arbitrary<Damage> = fc.oneof(
   { weight: 1, arbitrary: fc.tuple(fc.nat(), fc.nat(255)) },
 );
 
-/** The call as it arrives; undefined when it means nothing. */
+/** The call after encoding, damage and decoding. Undefined if it cannot be decoded. */
 function received(call: PeerCall, damaged: Damage): PeerCall | undefined {
   const bytes = Buffer.from(encodeCall(call));
   if (damaged !== undefined && bytes.length > 0) bytes[damaged[0] % bytes.length] = damaged[1];
@@ -47,7 +47,10 @@ function received(call: PeerCall, damaged: Damage): PeerCall | undefined {
   }
 }
 
-/** Some questions are answered when something else has happened. Time does not pass here, turns of the event loop do. */
+/**
+ * Gives up on an answer after some turns of the event loop. Some calls wait for an event, and the clock stands still
+ * here.
+ */
 async function someTurns(): Promise<{ readonly type: 'nothing yet' }> {
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
   return { type: 'nothing yet' };
@@ -62,7 +65,7 @@ async function outcomeOf({ runtime }: RuntimeRig, call: PeerCall, isDamaged: boo
     return (outcome as { readonly type?: string } | undefined)?.type ?? 'answered';
   } catch (error) {
     if (error instanceof BrokerError && error.code !== 'internal') return error.code;
-    // Its sender hears that it failed, and that is all.
+    // A damaged call may fail, as long as the node keeps running.
     if (isDamaged) return 'failed';
     throw error;
   } finally {
@@ -70,7 +73,7 @@ async function outcomeOf({ runtime }: RuntimeRig, call: PeerCall, isDamaged: boo
   }
 }
 
-/** Asks a node whatever another one could ask, now and then with a byte changed. Throws when it fails at something good, or gives up. */
+/** Sends a node random peer calls, some with a changed byte. Throws if an undamaged call fails or the node stops. */
 export async function fuzzPeerCalls(runs: number, seed: number, counts: FuzzCounts): Promise<void> {
   await withRuntime(async (rig) => {
     const actor = { user: 'ann', admin: false };

@@ -4,7 +4,7 @@ import { withNode } from '../rig/with-node.ts';
 import { FuzzCounts } from './fuzz-counts.ts';
 import { fuzzHttp } from './fuzz-http.ts';
 
-test('a node answers thousands of requests of every kind, none of them with a failure of its own', () =>
+test('a node answers thousands of requests of every kind without an internal error', () =>
   withNode({}, async ({ address }) => {
     const counts = new FuzzCounts();
     await fuzzHttp(address, 1_500, 1, counts);

@@ -6,7 +6,7 @@ import { refusalOf } from '../rig/refusal-of.ts';
 import { FuzzCounts } from './fuzz-counts.ts';
 import { fuzzPeerCalls } from './fuzz-peer-calls.ts';
 
-test('a node bears whatever another one may ask, as it was meant or damaged', async () => {
+test('a node survives any peer call, intact or damaged', async () => {
   const counts = new FuzzCounts();
   for (const seed of [1, 2]) await fuzzPeerCalls(1_500, seed, counts);
   for (const outcome of ['publish: published', 'receive: received', 'purge: done', 'means nothing']) {
@@ -14,7 +14,7 @@ test('a node bears whatever another one may ask, as it was meant or damaged', as
   }
 });
 
-test('what a newer version would write into the catalog is refused by a leader that does not know it', () =>
+test('a leader refuses a catalog entry of a newer version that it does not know', () =>
   withRuntime(async ({ runtime, router, failures }) => {
     const { signal } = new AbortController();
     for (const entry of [{}, { timestamp: 1 }, { purged: { group: 1 } }]) {

@@ -1,8 +1,6 @@
 /**
- * Asks a node whatever clients and other nodes could ask, by the million. Ends with exit code 1 at the first failure of the node,
- * with the seed that shows it again, or when its memory grows.
- *
- *     npm run fuzz -- --runs 1000000 --seed 1
+ * Fuzzes a node with client and peer calls. Exits with 1 if the node fails or its memory grows, and prints the seed.
+ * Usage: npm run fuzz -- --runs 1000000 --seed 1
  */
 import { parseArgs } from 'node:util';
 import { withNodeProcess } from '../rig/with-node-process.ts';
@@ -25,13 +23,13 @@ async function memoryOf(address: string): Promise<number> {
   return Number(/^process_resident_memory_bytes (\S+)/m.exec(text)?.[1]);
 }
 
-/** The middle one of the last few: a single figure depends on when garbage was collected. */
+/** The median of the last few measurements. A single one depends on the timing of garbage collection. */
 const typical = (figures: readonly number[]): number => figures.slice(-9).sort((a, b) => a - b)[4] ?? 0;
 
 await withNodeProcess({}, async (node) => {
   const [http, peers] = [new FuzzCounts(), new FuzzCounts()];
   const memory: number[] = [];
-  /** When caches are full. */
+  /** The memory use once the caches are full. */
   let settled = 0;
   for (let [done, seed] = [0, firstSeed]; done < runs; seed++) {
     await fuzzHttp(node.address, slice.requests, seed, http);

@@ -12,7 +12,7 @@ const delivery = (n: number): Delivery => ({
   ...{ payload: Buffer.from(`${n}`), lease: `lease-${n}`, attempt: 1, leaseUntil: 600_000 },
 });
 
-/** A connection that takes what the test says. */
+/** A fake connection whose backpressure the test controls. */
 class Connection extends EventEmitter {
   writableNeedDrain = false;
   writableFinished = false;
@@ -52,16 +52,16 @@ interface Streaming {
   readonly connection: Connection;
   /** Leases that were given back. */
   readonly released: readonly string[];
-  /** How often more was asked for. */
+  /** The number of receive calls so far. */
   readonly asked: () => number;
-  /** Time passes, and all that it sets going is done. */
+  /** Advances the clock and waits for the resulting work. */
   pass(ms: number): Promise<void>;
   setClock(byMs: number): void;
-  /** The client is gone, and all that it sets going is done. */
+  /** Disconnects the client and waits for the resulting work. */
   vanish(): Promise<void>;
 }
 
-/** A stream that has three messages to begin with; more never come. */
+/** Runs `body` with a stream that gets three messages and no more. */
 async function withStream(body: (streaming: Streaming) => Promise<void>): Promise<void> {
   const connection = new Connection();
   const gone = new AbortController();
@@ -78,13 +78,13 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
       return [];
     },
   };
-  const wish = {
-    ...{ path: 'queues/q', group: 'q', calls: calls as GroupCalls, identity: alice, acks: false },
+  const options = {
+    ...{ path: 'queues/q', group: 'q', calls: calls as GroupCalls, identity: alice, autoAck: false },
     ...{ max: 10, leaseMs: undefined, consumer: 'alice' },
   };
   const edge = { clock: { now: () => now + setBy, steady: () => now }, log: {} as never };
   const sent = new SentEvents(new Map());
-  const stream = new EventStream({ edge, wish, raw: connection as never, signal: gone.signal, sent });
+  const stream = new EventStream({ edge, options, raw: connection as never, signal: gone.signal, sent });
   const done = stream.run({}, [1, 2, 3].map(delivery));
   await settled();
   const vanish = async () => {
@@ -109,10 +109,10 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
   await vanish();
 }
 
-/** All that needs no time is done. */
+/** Waits for pending promise callbacks. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test('nothing is written while the connection is full, and nothing more asked for until all was taken', () =>
+test('a stream neither writes nor receives until its connection has drained', () =>
   withStream(async ({ connection, asked, pass }) => {
     for (const expected of [['1-1'], ['1-1', '1-2'], ['1-1', '1-2', '1-3']]) {
       await pass(limits.streamPatienceMs - 1);
@@ -124,7 +124,7 @@ test('nothing is written while the connection is full, and nothing more asked fo
     assert.is(asked(), 1);
   }));
 
-test('what a reader does not take in time goes to others, and it gets more when it takes again', () =>
+test('messages that a consumer does not read in time are released, and it gets more when it reads again', () =>
   withStream(async ({ connection, released, asked, pass }) => {
     await pass(limits.streamPatienceMs);
     assert.equal(released, ['lease-2', 'lease-3']);
@@ -134,7 +134,7 @@ test('what a reader does not take in time goes to others, and it gets more when 
     assert.equal([connection.written, asked()], [['1-1'], 1]);
   }));
 
-test('when a reader vanishes what was not handed over whole is given back, and the rest stays leased', () =>
+test('a disconnect releases unflushed messages, and flushed ones stay leased', () =>
   withStream(async ({ connection, released, pass, vanish }) => {
     connection.drain();
     await pass(0);
@@ -143,7 +143,7 @@ test('when a reader vanishes what was not handed over whole is given back, and t
     assert.equal([...released].sort(), ['lease-2', 'lease-3']);
   }));
 
-test('a reader that takes nothing for long is cut off', () =>
+test('a consumer that stops reading is disconnected', () =>
   withStream(async ({ connection, pass }) => {
     await pass(limits.streamStallMs - 1);
     assert.not(connection.destroyed);
@@ -151,7 +151,7 @@ test('a reader that takes nothing for long is cut off', () =>
     assert.ok(connection.destroyed);
   }));
 
-test('a reader that takes nothing is cut off as soon when the clock was set back', () =>
+test('setting the clock back does not delay the disconnect of a stalled consumer', () =>
   withStream(async ({ connection, pass, setClock }) => {
     setClock(-3_600_000);
     await pass(limits.streamStallMs);

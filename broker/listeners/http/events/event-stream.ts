@@ -1,38 +1,40 @@
 import type { ServerResponse } from 'node:http';
 import { errorCatalogue } from '../../../../proto/error-catalogue.ts';
-import type { ItemError } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { Delivery, GroupCalls, SettleRequest } from '../../../router/router.ts';
-import type { HttpEdge } from '../http-edge.ts';
+import type { ListenerContext } from '../../listener.ts';
+import type { Failure } from '../error-responses.ts';
 import { deliveryEvent } from '../message-json.ts';
-import { toItemError } from '../problem.ts';
 import { clientGone, type EndReason } from '../waiting-calls.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
 
-/** What a reader asked for. */
-export interface StreamWish {
-  /** `queues/orders` */
+/** The node's two clocks: `now` for dates, and the monotonic `steady` for spans. */
+export type EdgeClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;
+
+/** The parameters of one event stream. */
+export interface StreamOptions {
+  /** The kind and name of the group, for example `queues/orders`. */
   readonly path: string;
   readonly group: string;
   readonly calls: GroupCalls;
   readonly identity: Identity;
-  /** Acknowledge what is written. */
-  readonly acks: boolean;
+  /** Messages are acked automatically after they were written. */
+  readonly autoAck: boolean;
   readonly max: number;
-  readonly leaseMs: number | undefined;
+  readonly leaseMs?: number | undefined;
   readonly consumer: string;
   /** Text is written as `payloadText`. */
   readonly payloadText?: boolean | undefined;
 }
 
-interface StreamParts {
-  readonly edge: Pick<HttpEdge, 'log' | 'clock'>;
-  readonly wish: StreamWish;
+interface StreamContext {
+  readonly edge: { readonly log: ListenerContext['log']; readonly clock: EdgeClock };
+  readonly options: StreamOptions;
   readonly raw: ServerResponse;
   readonly signal: AbortSignal;
-  /** What an earlier connection of this reader has written, or nothing yet. */
+  /** The events written so far, also by an earlier connection of this consumer. */
   readonly sent: SentEvents;
 }
 
@@ -40,56 +42,57 @@ const opening = 'retry: 1000\n\n';
 const heartbeat = ':\n\n';
 
 /**
- * The messages of a group to one reader, as they come: receives as many as may be in flight, writes them, and asks for more
- * when there is room and the socket has taken what was written. What cannot be written is given back.
+ * Pushes a group's messages to one consumer as server-sent events. It receives more when fewer than `max` are in flight
+ * and the socket has drained. Messages that cannot be written are released. `@fastify/sse` is not used, because it does
+ * not report when an event was flushed, and releasing depends on that.
  */
 export class EventStream {
-  readonly wish: StreamWish;
+  readonly options: StreamOptions;
   readonly sent: SentEvents;
-  readonly #edge: StreamParts['edge'];
+  readonly #edge: StreamContext['edge'];
   readonly #raw: ServerResponse;
   readonly #signal: AbortSignal;
-  /** Another connection of the same reader goes on with what this one has written. */
-  #isTaken = false;
+  /** A new connection of the same consumer has taken over the sent events. */
+  #isHandedOver = false;
   #woken = Promise.withResolvers<void>();
   #wroteAt: number;
-  /** When the socket was seen to take something last. */
-  #tookAt: number;
+  /** When the socket last accepted data. */
+  #drainedAt: number;
 
-  constructor({ edge, wish, raw, signal, sent }: StreamParts) {
-    this.wish = wish;
+  constructor({ edge, options, raw, signal, sent }: StreamContext) {
+    this.options = options;
     this.sent = sent;
     this.#edge = edge;
     this.#raw = raw;
     this.#signal = signal;
     this.#wroteAt = edge.clock.steady();
-    this.#tookAt = edge.clock.steady();
+    this.#drainedAt = edge.clock.steady();
     sent.onEnd = () => this.#wake();
     signal.addEventListener('abort', () => this.#wake(), { once: true });
     raw.on('drain', () => this.#wake());
-    // Whoever vanishes is heard of by `close`.
+    // A lost client is handled by the `close` event.
     raw.on('error', () => {});
   }
 
-  /** What may be received now. */
-  get room(): number {
-    return Math.max(0, this.wish.max - this.sent.open);
+  /** The number of messages that may be received now. */
+  get capacity(): number {
+    return Math.max(0, this.options.max - this.sent.open);
   }
 
-  /** Another connection goes on: this one writes nothing more, and what it has written is not its own any more. */
-  giveUp(): void {
-    this.#isTaken = true;
+  /** Closes this connection and leaves its sent events to the connection that replaces it. */
+  handOver(): void {
+    this.#isHandedOver = true;
     this.#raw.destroy();
     this.#wake();
   }
 
-  /** Up to `room` messages; waits for one at most `waitMs`. */
+  /** Receives as many messages as fit in flight, waiting at most `waitMs`. */
   receive(waitMs: number): Promise<readonly Delivery[]> {
-    const { calls, identity, group, leaseMs, consumer } = this.wish;
-    return calls.receive(identity, group, { max: this.room, waitMs, leaseMs, consumer }, this.#signal);
+    const { calls, identity, group, leaseMs, consumer } = this.options;
+    return calls.receive(identity, group, { max: this.capacity, waitMs, leaseMs, consumer }, this.#signal);
   }
 
-  /** From the head of the answer to its end. What went wrong is told to the reader. */
+  /** Writes the whole response. An error becomes the final `end` event. */
   async run(headers: Record<string, unknown>, first: readonly Delivery[]): Promise<void> {
     this.#raw.writeHead(200, headers as Record<string, string>);
     this.#write(opening);
@@ -103,26 +106,26 @@ export class EventStream {
     await this.#close(reason);
   }
 
-  /** Time has passed. */
+  /** Runs the timed work: lease expiry, stall detection, heartbeats and automatic acks. */
   tick(): void {
     const now = this.#edge.clock.steady();
     this.sent.endDue(now);
-    if (!this.#raw.writableNeedDrain) this.#tookAt = now;
-    else if (now - this.#tookAt >= limits.streamStallMs) this.#raw.destroy();
+    if (!this.#raw.writableNeedDrain) this.#drainedAt = now;
+    else if (now - this.#drainedAt >= limits.streamStallMs) this.#raw.destroy();
     if (now - this.#wroteAt >= limits.streamHeartbeatMs && !this.#raw.writableNeedDrain) this.#write(heartbeat);
-    if (this.wish.acks && !this.#isTaken) this.#ackOld(now);
+    if (this.options.autoAck && !this.#isHandedOver) this.#ackOld(now);
     this.#wake();
   }
 
   get #isOver(): boolean {
-    return this.#signal.aborted || this.#raw.destroyed || this.#isTaken;
+    return this.#signal.aborted || this.#raw.destroyed || this.#isHandedOver;
   }
 
   async #pass(first: readonly Delivery[]): Promise<void> {
     let deliveries = first;
     while (!this.#isOver) {
       await this.#writeAll(deliveries);
-      await this.#makeRoom();
+      await this.#awaitCapacity();
       if (this.#isOver) return;
       deliveries = await this.receive(limits.waitMsMax);
     }
@@ -132,12 +135,12 @@ export class EventStream {
   async #writeAll(deliveries: readonly Delivery[]): Promise<void> {
     for (const [index, delivery] of deliveries.entries()) {
       if (!(await this.#isReady())) return this.#release(deliveries.slice(index));
-      // One that waited here until its lease ran out is somebody else's by now.
+      // Skip a message whose lease expired while it waited here. Another consumer may have it now.
       if (leaseEnd(delivery, this.#edge.clock) > this.#edge.clock.steady()) this.#writeMessage(delivery);
     }
   }
 
-  /** The socket takes more, or does so soon. */
+  /** Waits briefly for the socket to drain. Returns whether more can be written. */
   async #isReady(): Promise<boolean> {
     const until = this.#edge.clock.steady() + limits.streamPatienceMs;
     while (!this.#isOver && this.#raw.writableNeedDrain && this.#edge.clock.steady() < until) await this.#untilWoken();
@@ -146,9 +149,9 @@ export class EventStream {
 
   #writeMessage(delivery: Delivery): void {
     const event = this.sent.add({ ...delivery, leaseUntil: leaseEnd(delivery, this.#edge.clock) });
-    this.#write(deliveryEvent(delivery, this.wish.payloadText), () => {
+    this.#write(deliveryEvent(delivery, this.options.payloadText), () => {
       event.sentAt = this.#edge.clock.steady();
-      if (this.wish.acks) this.#wake();
+      if (this.options.autoAck) this.#wake();
     });
   }
 
@@ -160,18 +163,18 @@ export class EventStream {
     });
   }
 
-  /** Until the socket has taken what was written and fewer than `max` are in flight. */
-  async #makeRoom(): Promise<void> {
+  /** Waits until the socket has drained and fewer than `max` messages are in flight. */
+  async #awaitCapacity(): Promise<void> {
     while (!this.#isOver) {
-      if (this.wish.acks) await this.#ackBeyondHalf();
-      if (this.room > 0 && !this.#raw.writableNeedDrain) return;
+      if (this.options.autoAck) await this.#ackBeyondHalf();
+      if (this.capacity > 0 && !this.#raw.writableNeedDrain) return;
       await this.#untilWoken();
     }
   }
 
-  /** The newer half of those in flight stays leased a while: if the connection breaks, its reader can have them again. */
+  /** Acks the older messages in flight. The newest `max / 2` stay leased, so they can be resent after a reconnect. */
   async #ackBeyondHalf(): Promise<void> {
-    const surplus = this.sent.open - Math.floor(this.wish.max / 2);
+    const surplus = this.sent.open - Math.floor(this.options.max / 2);
     if (surplus > 0) await this.#ack(this.sent.openWhere(isSent).slice(0, surplus));
   }
 
@@ -194,10 +197,10 @@ export class EventStream {
     await this.settle({ release: messages.map(({ lease }) => lease) });
   }
 
-  /** Nobody waits for the outcome: what fails comes again when its lease ends. */
+  /** Acks or releases leases. A failure is only logged: the messages are redelivered when their leases expire. */
   async settle({ ack = [], release = [] }: Partial<Pick<SettleRequest, 'ack' | 'release'>>): Promise<void> {
     if (ack.length + release.length === 0) return;
-    const { calls, identity, group } = this.wish;
+    const { calls, identity, group } = this.options;
     try {
       await calls.settle(identity, group, { ack, nack: [], reject: [], extend: [], release });
     } catch (err) {
@@ -210,24 +213,24 @@ export class EventStream {
     const raw = this.#raw;
     if (!raw.destroyed && reason !== clientGone) raw.end(endEvent(this.#toError(reason)));
     if (!raw.closed) await new Promise((resolve) => raw.once('close', resolve));
-    if (this.#isTaken) return;
-    // Ended in good order: all of it is on its way, and nothing says that its reader will come again here.
-    if (this.wish.acks && raw.writableFinished) await this.#ack(this.sent.openWhere(isSent));
+    if (this.#isHandedOver) return;
+    // After a clean end, ack everything: it was all flushed, and the consumer may never reconnect to this node.
+    if (this.options.autoAck && raw.writableFinished) await this.#ack(this.sent.openWhere(isSent));
     const unsent = this.sent.openWhere((event) => !isSent(event));
     for (const { lease } of unsent) this.sent.end(lease);
     await this.#release(unsent);
   }
 
-  #toError(reason: unknown): ItemError {
+  #toError(reason: unknown): Failure {
     if (reason instanceof BrokerError) {
       const { code, detail, retryAfterMs } = reason;
-      return toItemError({ code, detail: detail ?? errorCatalogue[code].sentence, retryAfterMs });
+      return { code, detail: detail ?? errorCatalogue[code].sentence, retryAfterMs };
     }
     if (typeof reason === 'string') {
       const code = reason as Exclude<EndReason, typeof clientGone>;
       return { code, detail: errorCatalogue[code].sentence };
     }
-    this.#edge.log.error({ err: reason, group: this.wish.group }, 'an event stream failed');
+    this.#edge.log.error({ err: reason, group: this.options.group }, 'an event stream failed');
     return { code: 'internal', detail: errorCatalogue.internal.sentence };
   }
 
@@ -241,11 +244,11 @@ export class EventStream {
   }
 }
 
-/** By the steady clock. Leases are told with a date, which may be set while they run. */
-export function leaseEnd({ leaseUntil }: { readonly leaseUntil: number }, { now, steady }: HttpEdge['clock']): number {
+/** Converts the end of a lease from a date to the monotonic clock, because the date may jump during the lease. */
+export function leaseEnd({ leaseUntil }: { readonly leaseUntil: number }, { now, steady }: EdgeClock): number {
   return steady() + leaseUntil - now();
 }
 
 const isSent = ({ sentAt }: SentEvent): boolean => sentAt !== undefined;
 
-const endEvent = (error: ItemError): string => `event: end\ndata: ${JSON.stringify(error)}\n\n`;
+const endEvent = (error: Failure): string => `event: end\ndata: ${JSON.stringify(error)}\n\n`;

@@ -1,25 +1,23 @@
 import { limits } from '../../../../proto/limits.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { SettleRequest, SettleResult } from '../../../router/router.ts';
-import type { HttpEdge } from '../http-edge.ts';
-import { leasesOf } from '../settle.ts';
-import { EventStream, leaseEnd, type StreamWish } from './event-stream.ts';
+import { type EdgeClock, EventStream, leaseEnd, type StreamOptions } from './event-stream.ts';
 import { SentEvents } from './sent-events.ts';
 
 const tickMs = 250;
 
-type StreamParts = Omit<ConstructorParameters<typeof EventStream>[0], 'sent'>;
+type StreamContext = Omit<ConstructorParameters<typeof EventStream>[0], 'sent'>;
 
-/** The event streams of a listener: those that are open, and those that broke off and whose readers may come again. */
+/** Tracks a listener's open event streams, and broken ones whose consumers may reconnect. */
 export class EventStreams {
   readonly #open = new Set<EventStream>();
-  /** The one that broke off first comes first. */
+  /** Broken streams with messages in flight, oldest first. */
   readonly #broken = new Set<EventStream>();
   readonly #byLease = new Map<string, SentEvents>();
-  readonly #clock: HttpEdge['clock'];
+  readonly #clock: EdgeClock;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(clock: HttpEdge['clock']) {
+  constructor(clock: EdgeClock) {
     this.#clock = clock;
   }
 
@@ -27,34 +25,37 @@ export class EventStreams {
     return this.#open.size;
   }
 
-  /** How many broken ones are remembered. */
+  /** The number of broken streams that can still be resumed. */
   get broken(): number {
     return this.#broken.size;
   }
 
   /**
-   * A stream for this reader; when it comes again and the node knows how far it has come, one that goes on from there: what it
-   * has not seen is given back first, to be the next it gets, and with `acks` what it has seen is acknowledged.
+   * Opens a stream, or resumes the one that `lastEventId` belongs to. On resuming, unseen messages are released so that
+   * they are delivered next. With automatic acks, seen messages are acked.
    */
-  async begin(parts: StreamParts, lastEventId: string | undefined): Promise<EventStream> {
-    const earlier = lastEventId === undefined ? undefined : this.#find(parts.wish, lastEventId);
-    if (earlier === undefined) this.#checkRoom(parts.wish.identity.user);
-    else this.#giveUp(earlier);
-    const stream = new EventStream({ ...parts, sent: earlier?.sent ?? new SentEvents(this.#byLease) });
+  async begin(context: StreamContext, lastEventId: string | undefined): Promise<EventStream> {
+    const earlier = lastEventId === undefined ? undefined : this.#find(context.options, lastEventId);
+    if (earlier === undefined) this.#checkLimits(context.options.identity.user);
+    else this.#handOver(earlier);
+    const stream = new EventStream({ ...context, sent: earlier?.sent ?? new SentEvents(this.#byLease) });
     this.#open.add(stream);
     this.#timer ??= setInterval(() => this.#tick(), tickMs).unref();
-    if (earlier !== undefined) await goOn(stream, lastEventId!, this.#clock.steady());
+    if (earlier !== undefined) await resume(stream, lastEventId!, this.#clock.steady());
     return stream;
   }
 
-  /** It has ended. What is in flight may be asked about by a reader that comes again, until its leases end. */
+  /** Marks a stream as ended. It can be resumed until the leases of its messages expire. */
   end(stream: EventStream): void {
     if (!this.#open.delete(stream)) return;
     if (stream.sent.open > 0) this.#remember(stream);
-    this.#restWhenIdle();
+    this.#stopTimerWhenIdle();
   }
 
-  /** A settle call was answered. */
+  /**
+   * Frees stream capacity after a settle call at this listener. A lease settled elsewhere counts until it would have
+   * expired.
+   */
   settled(request: SettleRequest, results: readonly SettleResult[]): void {
     if (this.#byLease.size === 0) return;
     for (const [place, lease] of leasesOf(request).entries()) {
@@ -64,12 +65,12 @@ export class EventStreams {
     }
   }
 
-  /** A message may have been written to several, where leases ran out: the one that got least since is its reader's. */
-  #find(wish: StreamWish, id: string): EventStream | undefined {
+  /** Finds the stream to resume. A redelivered message may be in several; the one with the fewest later events wins. */
+  #find(options: StreamOptions, id: string): EventStream | undefined {
     let found: EventStream | undefined;
     let least = Number.POSITIVE_INFINITY;
     for (const stream of [...this.#broken, ...this.#open]) {
-      const after = isSameReader(stream.wish, wish) ? stream.sent.countAfter(id) : undefined;
+      const after = isSameConsumer(stream.options, options) ? stream.sent.countAfter(id) : undefined;
       if (after === undefined || after >= least) continue;
       found = stream;
       least = after;
@@ -77,16 +78,16 @@ export class EventStreams {
     return found;
   }
 
-  #giveUp(earlier: EventStream): void {
+  #handOver(earlier: EventStream): void {
     this.#open.delete(earlier);
     this.#broken.delete(earlier);
-    earlier.giveUp();
+    earlier.handOver();
   }
 
   #remember(stream: EventStream): void {
     this.#broken.add(stream);
-    const { user } = stream.wish.identity;
-    const own = [...this.#broken].filter(({ wish }) => wish.identity.user === user);
+    const { user } = stream.options.identity;
+    const own = [...this.#broken].filter(({ options }) => options.identity.user === user);
     if (own.length > limits.streamsPerUserMax) this.#forget(own[0]!);
   }
 
@@ -95,9 +96,9 @@ export class EventStreams {
     stream.sent.endAll();
   }
 
-  #checkRoom(user: string): void {
+  #checkLimits(user: string): void {
     const { streamsMax, streamsPerUserMax } = limits;
-    const own = [...this.#open].filter(({ wish }) => wish.identity.user === user).length;
+    const own = [...this.#open].filter(({ options }) => options.identity.user === user).length;
     if (own >= streamsPerUserMax) {
       const detail = `The user has ${streamsPerUserMax} event streams that are open (streamsPerUserMax).`;
       throw new BrokerError('limit_reached', { detail, retryAfterMs: 1_000 });
@@ -115,21 +116,21 @@ export class EventStreams {
       stream.sent.endDue(now);
       if (stream.sent.open === 0) this.#forget(stream);
     }
-    this.#restWhenIdle();
+    this.#stopTimerWhenIdle();
   }
 
-  #restWhenIdle(): void {
+  #stopTimerWhenIdle(): void {
     if (this.#open.size + this.#broken.size > 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
   }
 }
 
-function isSameReader(a: StreamWish, b: StreamWish): boolean {
+function isSameConsumer(a: StreamOptions, b: StreamOptions): boolean {
   return a.path === b.path && a.consumer === b.consumer && a.identity.user === b.identity.user;
 }
 
-function note(sent: SentEvents, lease: string, result: SettleResult, clock: HttpEdge['clock']): void {
+function note(sent: SentEvents, lease: string, result: SettleResult, clock: EdgeClock): void {
   if ('error' in result) {
     if (result.error.code === 'stale_lease') sent.end(lease);
   } else if (result.outcome === 'extended') {
@@ -139,13 +140,20 @@ function note(sent: SentEvents, lease: string, result: SettleResult, clock: Http
   }
 }
 
-/** What comes after the id was not seen, or not for certain, where it was written twice. */
-async function goOn(stream: EventStream, id: string, now: number): Promise<void> {
-  const { sent, wish } = stream;
-  const unseen = sent.takeAfter(id, wish.acks ? 'first' : 'last').map(({ lease }) => lease);
+/** Resumes after the event `id`: later events are released. If `id` was written twice, automatic acks assume the first. */
+async function resume(stream: EventStream, id: string, now: number): Promise<void> {
+  const { sent, options } = stream;
+  const unseen = sent.takeAfter(id, options.autoAck ? 'first' : 'last').map(({ lease }) => lease);
   const seen = sent.openWhere(() => true);
   for (const event of seen) event.sentAt ??= now;
-  const ack = wish.acks ? seen.map(({ lease }) => lease) : [];
+  const ack = options.autoAck ? seen.map(({ lease }) => lease) : [];
   for (const lease of ack) sent.end(lease);
   await stream.settle({ ack, release: unseen });
 }
+
+/** The leases of a settle request, in the order of its results. */
+export const leasesOf = ({ ack, nack, reject, extend, release }: SettleRequest): string[] => [
+  ...ack,
+  ...[...nack, ...reject, ...extend].map(({ lease }) => lease),
+  ...release,
+];

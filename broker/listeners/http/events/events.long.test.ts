@@ -11,7 +11,7 @@ import { type BrokerEdge, password, withBrokerEdge } from '../../../test/rig/wit
 interface FollowOptions {
   readonly query?: string;
   readonly lastEventId?: string;
-  /** Default: the queue. */
+  /** The URL path of the group to follow. Default: the queue. */
   readonly path?: string;
 }
 
@@ -19,7 +19,7 @@ interface Served extends BrokerEdge {
   readonly ann: Call;
   follow(options?: FollowOptions): Promise<Follower>;
   send(...payloads: unknown[]): Promise<string[]>;
-  /** Of the queue. */
+  /** The message counts of the queue. */
   counts(): Promise<Record<'ready' | 'leased' | 'acked' | 'dropped', number>>;
   settle(what: object): Promise<void>;
 }
@@ -63,7 +63,7 @@ function withServed(body: (served: Served) => Promise<void>): Promise<void> {
 const payloads = ({ events }: Follower) => events.map(({ data }) => data.payload);
 const MiB = 'x'.repeat(1024 * 1024 - 100);
 
-test('messages come as events with their leases, those that wait and those that are sent later', () =>
+test('waiting and later messages arrive as events with their leases', () =>
   withServed(async ({ follow, send, ann, settle, counts }) => {
     const [first] = await send({ n: 1 });
     const reader = await follow();
@@ -97,7 +97,7 @@ test('a subscription is followed like a queue, and over all its partitions', () 
     assert.equal(new Set(body.results.map(({ outcome }: { outcome: string }) => outcome)), new Set(['acked']));
   }));
 
-test('no more than max are in flight: more come when one is settled, however, or its lease runs out', () =>
+test('at most max messages are in flight, and any settlement or expired lease lets another one follow', () =>
   withServed(async ({ follow, send, settle, clock, counts }) => {
     await send(1, 2, 3, 4, 5);
     const reader = await follow({ query: 'max=2&leaseMs=5000' });
@@ -115,7 +115,7 @@ test('no more than max are in flight: more come when one is settled, however, or
     });
   }));
 
-test('with ack=true messages are acknowledged when they have been out for a while, or others followed', () =>
+test('with ack=true a message is acked after a delay, or when enough others have followed', () =>
   withServed(async ({ follow, send, clock, counts }) => {
     await send(1, 2, 3, 4, 5, 6, 7, 8);
     const reader = await follow({ query: 'ack=true&max=4' });
@@ -126,7 +126,7 @@ test('with ack=true messages are acknowledged when they have been out for a whil
     assert.equal(payloads(reader), [1, 2, 3, 4, 5, 6, 7, 8]);
   }));
 
-test('a reader that takes nothing is sent nothing more, and is cut off in the end', () =>
+test('a consumer that stops reading gets no more messages and is finally disconnected', () =>
   withServed(async ({ follow, send, clock, counts, ann }) => {
     const reader = await follow({ query: 'max=500&leaseMs=3600000' });
     reader.pause();
@@ -157,7 +157,7 @@ test('a slow reader gets everything in the end, each message once', () =>
     );
   }));
 
-test('when a connection breaks what was written stays leased and can be settled', () =>
+test('after a broken connection, sent messages stay leased and can be settled', () =>
   withServed(async ({ follow, send, counts, settle, clock, ann }) => {
     await send(1, 2, 3);
     const reader = await follow();
@@ -181,7 +181,7 @@ test('when a connection breaks what was written stays leased and can be settled'
     );
   }));
 
-test('a reader that comes again with Last-Event-ID goes on after it: what it saw is not sent again, what it did not see is', () =>
+test('a reconnect with Last-Event-ID resends only the messages after that event', () =>
   withServed(async ({ follow, send, settle, counts }) => {
     await send(1, 2, 3, 4);
     const reader = await follow({ query: 'max=4' });
@@ -204,7 +204,7 @@ test('a reader that comes again with Last-Event-ID goes on after it: what it saw
     assert.equal(payloads(again), [3, 4, 5]);
   }));
 
-test('a connection that nobody noticed is down is taken over, and ends', () =>
+test('a reconnect takes over a connection that failed unnoticed, and closes it', () =>
   withServed(async ({ follow, send }) => {
     await send(1, 2);
     const reader = await follow();
@@ -218,7 +218,7 @@ test('a connection that nobody noticed is down is taken over, and ends', () =>
     assert.equal(payloads(reader), [1, 2]);
   }));
 
-test('consumers of other names have streams of their own, whatever they have seen', () =>
+test('a consumer with another name does not take over a stream', () =>
   withServed(async ({ follow, send }) => {
     await send(1, 2);
     const one = await follow({ query: 'consumer=one' });
@@ -241,7 +241,7 @@ test('with ack=true Last-Event-ID acknowledges', () =>
     assert.is((await counts()).acked, 2);
   }));
 
-test('a Last-Event-ID that the node does not know is no obstacle', () =>
+test('an unknown Last-Event-ID starts a new stream', () =>
   withServed(async ({ follow, send }) => {
     await send(1);
     for (const lastEventId of ['1-99999', 'nonsense', '']) {
@@ -252,7 +252,7 @@ test('a Last-Event-ID that the node does not know is no obstacle', () =>
     }
   }));
 
-test('a stream that has nothing to say says so now and then', () =>
+test('an idle stream sends heartbeats', () =>
   withServed(async ({ follow, clock }) => {
     const reader = await follow();
     clock.tick(limits.streamHeartbeatMs);
@@ -274,7 +274,7 @@ test('a node that stops ends its streams, says so, and is not held up', () =>
     }
   }));
 
-test('what was written in good order with ack=true is acknowledged when the stream ends', () =>
+test('with ack=true a clean end acks all sent messages', () =>
   withServed(async ({ follow, send, app, router }) => {
     await send(1);
     const reader = await follow({ query: 'ack=true' });
@@ -308,7 +308,7 @@ test('line breaks in a stored payload do not break the event', () =>
     assert.is(bytes?.data.payloadBase64, payloadBase64);
   }));
 
-test('what cannot be followed is a problem, not a stream', () =>
+test('an invalid stream request gets a normal error response', () =>
   withServed(async ({ follow, app, call }) => {
     const refused: [FollowOptions, string][] = [
       [{ path: 'queues/none' }, 'queue_not_found'],
@@ -325,7 +325,7 @@ test('what cannot be followed is a problem, not a stream', () =>
     assert.is((await app.inject({ method: 'HEAD', url: '/v1/queues/q/events' })).statusCode, 405);
   }));
 
-test('a user may have so many streams and no more, and one that ends makes room', () =>
+test('the number of streams per user is limited, and ended streams do not count', () =>
   withServed(async ({ follow }) => {
     const readers = await Promise.all(Array.from({ length: limits.streamsPerUserMax }, () => follow()));
     assert.is(await refusalOf(follow()), 'limit_reached');

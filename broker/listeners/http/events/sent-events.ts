@@ -4,32 +4,31 @@ import type { Delivery } from '../../../router/router.ts';
 export interface SentEvent {
   readonly id: string;
   readonly lease: string;
-  /** Of the steady clock, as all times here. */
+  /** The end of the lease. All times in this file use the monotonic clock. */
   leaseUntil: number;
-  /** When its last byte was handed to the operating system; until then its reader cannot have it whole. */
+  /** When the event's last byte was passed to the operating system. Until then the consumer cannot have all of it. */
   sentAt: number | undefined;
 }
 
-/** How many are remembered when they have ended: an id among them says how far a reader has come. */
+/** The number of settled events that are remembered, because `Last-Event-ID` may name one of them. */
 const endedMax = 2 * limits.receiveMax;
 
 /**
- * What was written to one reader, in this order. An event is open as long as its lease is, as far as this node knows: until it
- * is settled here, or its time is over.
+ * The events written to one consumer, in order. An event is open until it is settled at this node or its lease expires.
  */
 export class SentEvents {
-  /** Calls back when an event is not open any more. */
+  /** Called when an open event is settled or expires. */
   onEnd = () => {};
   #events: SentEvent[] = [];
   readonly #open = new Map<string, SentEvent>();
   readonly #byLease: Map<string, SentEvents>;
 
-  /** `byLease`: of all readers of a node, for who hears of settled leases. */
+  /** `byLease` is shared by all streams of a listener, so that a settle call finds the stream of each lease. */
   constructor(byLease: Map<string, SentEvents>) {
     this.#byLease = byLease;
   }
 
-  /** How many are open. */
+  /** The number of open events. */
   get open(): number {
     return this.#open.size;
   }
@@ -54,7 +53,7 @@ export class SentEvents {
     if (event !== undefined) event.leaseUntil = leaseUntil;
   }
 
-  /** Leases that have run out. */
+  /** Ends the events whose leases have expired. */
   endDue(now: number): void {
     for (const { lease, leaseUntil } of [...this.#open.values()]) if (leaseUntil <= now) this.end(lease);
   }
@@ -63,18 +62,18 @@ export class SentEvents {
     for (const lease of [...this.#open.keys()]) this.end(lease);
   }
 
-  /** Open ones, the oldest first. */
+  /** The open events that match, oldest first. */
   openWhere(isWanted: (event: SentEvent) => boolean): SentEvent[] {
     return [...this.#open.values()].filter(isWanted);
   }
 
-  /** How many were written after this one; undefined when it is not known. */
+  /** The number of events written after the event `id`. Undefined if `id` is unknown. */
   countAfter(id: string): number | undefined {
     const at = this.#events.findLastIndex((event) => event.id === id);
     return at < 0 ? undefined : this.#events.length - 1 - at;
   }
 
-  /** Forgets what was written after this one, where a message came twice after the `which`; gives those that were open. */
+  /** Removes the events after `id` and returns the open ones. `which` picks the occurrence if `id` was written twice. */
   takeAfter(id: string, which: 'first' | 'last'): SentEvent[] {
     const isIt = (event: SentEvent) => event.id === id;
     const at = which === 'first' ? this.#events.findIndex(isIt) : this.#events.findLastIndex(isIt);

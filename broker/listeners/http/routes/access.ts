@@ -1,107 +1,90 @@
 import {
   CreateServiceToken,
-  type Grant,
+  Grant,
   GrantPage,
   GrantParams,
   GrantRequest,
-  Grant as GrantSchema,
   ListGrantsQuery,
   NewServiceToken,
-  type ServiceToken,
   ServiceTokenList,
   ServiceTokenParams,
 } from '../../../../proto/http/access.ts';
 import { limits } from '../../../../proto/limits.ts';
-import type { GrantView } from '../../../auth/grants.ts';
-import type { ServiceTokenView } from '../../../auth/service-tokens.ts';
-import { identityOf } from '../authenticate.ts';
-import { brokerErrors, describeRoute, shared, writeErrors } from '../describe-route.ts';
+import { brokerErrors, describeRoute, writeErrors } from '../describe-route.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
-import { toInstant } from '../instant.ts';
+import { withInstants } from '../instant.ts';
+import { identityOf } from '../request-hooks.ts';
 
 const tag = 'access';
 const schemas = {
-  listGrants: describeRoute({
+  listGrants: describeRoute(tag, {
     operationId: 'listGrants',
-    tag,
-    summary: 'List what users may do with queues, topics and subscriptions beside what everybody may',
-    description: 'With `name`: who has rights to the queue, topic or subscription of that name.',
-    permission: 'an admin, any signed-in user for their own `username`, and an owner for the `name` of what they own',
+    summary: 'List grants',
+    description: 'With `name`, lists the grants that apply to the queue, topic or subscription of that name.',
+    permission: 'an admin, a user for their own `username`, or an owner for a `name` that they own',
     querystring: ListGrantsQuery,
-    answers: { 200: { description: 'A page', schema: shared(GrantPage) } },
+    answers: { 200: { description: 'A page', schema: GrantPage } },
     errors: ['invalid_name', 'invalid_cursor', ...brokerErrors],
   }),
-  grant: describeRoute({
+  grant: describeRoute(tag, {
     operationId: 'grant',
-    tag,
-    summary: 'Grant a user rights to whatever has such a name',
+    summary: 'Grant a user rights to a name or a name pattern',
     description:
-      'They replace those that were granted for the same pattern before. Rights to exactly one name end when the queue, topic or subscription of that name is deleted.',
-    permission: 'an admin, and an owner for exactly the name of what they own',
+      'The rights replace an earlier grant for the same pattern. A grant for an exact name ends when the queue, topic or subscription of that name is deleted.',
+    permission: 'an admin, or an owner for an exact name that they own',
     params: GrantParams,
-    body: shared(GrantRequest),
-    answers: { 200: { description: 'Granted', schema: shared(GrantSchema) } },
+    body: GrantRequest,
+    answers: { 200: { description: 'Granted', schema: Grant } },
     errors: ['user_not_found', 'limit_reached', ...writeErrors],
   }),
-  revoke: describeRoute({
+  revoke: describeRoute(tag, {
     operationId: 'revoke',
-    tag,
-    summary: 'Take a grant back',
-    description: 'It ends at once, also for open calls. Messages that the user holds by this right are ready again.',
-    permission: 'an admin, and an owner for exactly the name of what they own',
+    summary: 'Revoke a grant',
+    description:
+      'The grant ends at once, also for open calls. Messages that the user leased under it become ready again.',
+    permission: 'an admin, or an owner for an exact name that they own',
     params: GrantParams,
-    answers: { 204: { description: 'It is not granted, whether it was or not' } },
+    answers: { 204: { description: 'Revoked, or there was no such grant' } },
     errors: writeErrors,
   }),
-  listTokens: describeRoute({
+  listTokens: describeRoute(tag, {
     operationId: 'listServiceTokens',
-    tag,
-    summary: 'List your tokens for programs',
-    permission: 'any signed-in user, not with such a token',
-    answers: { 200: { description: 'All of them, the oldest first', schema: shared(ServiceTokenList) } },
+    summary: 'List your service tokens',
+    permission: 'any signed-in user, but not with a service token',
+    answers: { 200: { description: 'All your tokens, oldest first', schema: ServiceTokenList } },
     errors: brokerErrors,
   }),
-  createToken: describeRoute({
+  createToken: describeRoute(tag, {
     operationId: 'createServiceToken',
-    tag,
-    summary: 'Make a token for a program',
+    summary: 'Create a service token for a program',
     description:
-      'It acts as you, and does no more than its rights to what has such a name. It ends when it expires or is deleted, and when an admin disables you or resets your password.',
-    permission: 'any signed-in user, not with such a token',
-    body: shared(CreateServiceToken),
-    answers: { 201: { description: 'The token, shown this once', schema: shared(NewServiceToken) } },
+      'The token acts as you, limited to its rights and its name pattern. It ends when it expires or is deleted, and when an admin disables you or resets your password.',
+    permission: 'any signed-in user, but not with a service token',
+    body: CreateServiceToken,
+    answers: { 201: { description: 'The token. It is shown only once', schema: NewServiceToken } },
     errors: ['invalid_name', 'limit_reached', ...writeErrors],
   }),
-  deleteToken: describeRoute({
+  deleteToken: describeRoute(tag, {
     operationId: 'deleteServiceToken',
-    tag,
-    summary: 'Delete a token for a program: it is worth nothing at once',
-    permission: 'whoever made it, not with such a token',
+    summary: 'Delete a service token, with immediate effect',
+    permission: 'the user who created it, but not with a service token',
     params: ServiceTokenParams,
     answers: { 204: { description: 'Deleted' } },
     errors: ['token_not_found', ...writeErrors],
   }),
 };
 
-const toGrantJson = ({ rights, createdAt, ...view }: GrantView): Grant => ({
-  ...{ ...view, rights: [...rights], createdAt: toInstant(createdAt) },
-});
-
-const toTokenJson = <V extends ServiceTokenView>({ rights, createdAt, expiresAt, ...view }: V) => ({
-  ...{ ...view, rights: [...rights], createdAt: toInstant(createdAt), expiresAt: toInstant(expiresAt) },
-});
-
-/** Who may do more than everybody, and programs that may do less than who runs them. */
+/** Adds the routes for grants and service tokens. */
 export function accessRoutes(app: HttpApp, { auth: { grants, serviceTokens } }: HttpEdge): void {
-  app.get('/v1/grants', { schema: schemas.listGrants }, async (request): Promise<GrantPage> => {
+  app.get('/v1/grants', { schema: schemas.listGrants }, async (request) => {
     const { username, limit = limits.pageLimitDefault, ...query } = request.query;
     const { items, cursor } = grants.list(identityOf(request), username, { ...query, limit });
-    return { grants: items.map(toGrantJson), ...(cursor === undefined ? {} : { cursor }) };
+    return { grants: items.map(withInstants), cursor };
   });
 
   app.put('/v1/grants/:username/:pattern', { schema: schemas.grant }, async (request) => {
     const { username, pattern } = request.params;
-    return toGrantJson(await grants.put(identityOf(request), username, pattern, request.body.rights));
+    return withInstants(await grants.put(identityOf(request), username, pattern, request.body.rights));
   });
 
   app.delete('/v1/grants/:username/:pattern', { schema: schemas.revoke }, async (request, reply) => {
@@ -110,13 +93,13 @@ export function accessRoutes(app: HttpApp, { auth: { grants, serviceTokens } }: 
     return reply.code(204).send();
   });
 
-  app.get('/v1/tokens', { schema: schemas.listTokens }, async (request): Promise<ServiceTokenList> => {
-    return { tokens: serviceTokens.list(identityOf(request)).map((view): ServiceToken => toTokenJson(view)) };
+  app.get('/v1/tokens', { schema: schemas.listTokens }, async (request) => {
+    return { tokens: serviceTokens.list(identityOf(request)).map(withInstants) };
   });
 
   app.post('/v1/tokens', { schema: schemas.createToken }, async (request, reply) => {
-    const wish = { pattern: '*', lifetimeMs: limits.serviceTokenMsDefault, ...request.body };
-    return reply.code(201).send(toTokenJson(await serviceTokens.create(identityOf(request), wish)));
+    const options = { pattern: '*', lifetimeMs: limits.serviceTokenMsDefault, ...request.body };
+    return reply.code(201).send(withInstants(await serviceTokens.create(identityOf(request), options)));
   });
 
   app.delete('/v1/tokens/:token', { schema: schemas.deleteToken }, async (request, reply) => {

@@ -3,20 +3,18 @@ import { Type } from 'typebox';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { apiExamples } from '../api-examples.ts';
-import { identityOf } from '../authenticate.ts';
-import { brokerErrors, describeRoute } from '../describe-route.ts';
-import type { StreamWish } from '../events/event-stream.ts';
+import { brokerErrors, describeRoute, type GroupKind, GroupParams } from '../describe-route.ts';
+import type { StreamOptions } from '../events/event-stream.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
-import { GroupParams } from '../route-params.ts';
-import type { GroupKind } from './group.ts';
+import { identityOf } from '../request-hooks.ts';
 
 const seconds = (ms: number): string => `${ms / 1000} s`;
 
 const description = [
-  'Server-sent events (`text/event-stream`). Each event is one message: `id` is the id of the message, `data` is a `Delivery` as JSON on one line, with the lease to settle it by. At most `max` are in flight: more come as they are settled, or as their leases run out. A comment comes when there was nothing else for a while.',
-  `The last event is \`end\`: its \`data\` has a \`code\` and a \`detail\` that say why (\`shutting_down\`, \`token_expired\`, …). A reader that takes nothing holds up itself alone: nothing more is received for it, what it has not been sent yet goes to others after ${seconds(limits.streamPatienceMs)}, and after ${seconds(limits.streamStallMs)} it is cut off.`,
-  '**When the connection breaks** nothing is lost. What was not written goes to the next receiver at once, and no attempt is counted. What was written stays leased: it can still be settled, and comes again when its lease ends. A reader that comes again to the same node before that, under the same `consumer`, with `Last-Event-ID`, goes on where it was: what came after that event is sent again at once, what came up to it is not.',
-  `**With \`ack=true\`** messages are acknowledged ${seconds(limits.streamAckMs)} after they were handed to the network, or when as many as half of \`max\` others followed. \`Last-Event-ID\` then acknowledges what came up to it. This is for readers who can bear that a message is lost with a connection that goes down unnoticed; where each one counts, settle.`,
+  'Server-sent events (`text/event-stream`). Each event is one message: `id` is the message id, and `data` is a `Delivery` as one line of JSON. At most `max` messages are in flight. More follow as they are settled or their leases expire. An idle stream sends comments as heartbeats.',
+  `The last event is \`end\`. Its \`data\` has a \`code\` and a \`detail\` (\`shutting_down\`, \`token_expired\`, …). A consumer that stops reading does not block others: its unsent messages are released after ${seconds(limits.streamPatienceMs)}, and it is disconnected after ${seconds(limits.streamStallMs)}.`,
+  '**A broken connection loses nothing.** Unsent messages go to the next consumer at once, without counting an attempt. Sent messages stay leased: you can still settle them, or they are redelivered when the lease expires. To resume before that, reconnect to the same node with the same `consumer` and `Last-Event-ID`. The messages after that event are sent again at once.',
+  `**With \`ack=true\`** a message is acked ${seconds(limits.streamAckMs)} after it was sent, or once \`max / 2\` more messages have followed. \`Last-Event-ID\` acks all messages up to that event. A connection that fails unnoticed can then lose messages. If every message counts, settle them yourself.`,
 ].join('\n\n');
 
 const Events = Type.String({
@@ -24,36 +22,34 @@ const Events = Type.String({
 });
 
 const eventsSchema = ({ noun, Noun, tag, notFound }: GroupKind) =>
-  describeRoute({
+  describeRoute(tag, {
     operationId: `follow${Noun}`,
-    tag,
-    summary: `Have the messages of a ${noun} sent as they come`,
+    summary: `Stream the messages of a ${noun}`,
     description,
-    permission: 'any signed-in user',
     params: GroupParams,
     querystring: EventsQuery,
     headers: EventsHeaders,
     answers: {
-      200: { description: 'Events, without end', schema: Events, contentType: 'text/event-stream' },
+      200: { description: 'An endless stream of events', schema: Events, contentType: 'text/event-stream' },
     },
     errors: ['invalid_name', notFound, 'limit_reached', ...brokerErrors],
   });
 
-/** A stream has its connection for itself, so that nothing has to wait for it to end; and no proxy shall gather what it says. */
+/** Response headers of a stream. The connection is not reused, so no request queues behind it. Proxies must not buffer. */
 const streamHeaders = { 'content-type': 'text/event-stream', connection: 'close', 'x-accel-buffering': 'no' };
 
 async function follow(
   { waiting, streams, log, clock }: HttpEdge,
   reply: FastifyReply,
-  wish: StreamWish,
+  options: StreamOptions,
   lastEventId: string | undefined,
 ): Promise<FastifyReply> {
-  using call = waiting.begin(reply, wish.identity, Number.POSITIVE_INFINITY);
-  const parts = { edge: { log, clock }, wish, raw: reply.raw, signal: call.signal };
-  const stream = await streams.begin(parts, lastEventId);
+  using call = waiting.begin(reply, options.identity, Number.POSITIVE_INFINITY);
+  const context = { edge: { log, clock }, options, raw: reply.raw, signal: call.signal };
+  const stream = await streams.begin(context, lastEventId);
   try {
-    // Before the head of the answer: a group that is not there is a problem like everywhere.
-    const first = stream.room > 0 ? await stream.receive(0) : [];
+    // Receive before the headers are sent, so that an unknown group still gets a normal error response.
+    const first = stream.capacity > 0 ? await stream.receive(0) : [];
     reply.hijack();
     await stream.run({ ...reply.getHeaders(), ...streamHeaders }, first);
   } finally {
@@ -62,32 +58,16 @@ async function follow(
   return reply;
 }
 
-/** Push to a reader that holds a connection open. */
+/** Adds the route that pushes messages as server-sent events. */
 export function eventRoutes(app: HttpApp, edge: HttpEdge, kind: GroupKind): void {
-  const calls = kind.calls(edge.router);
+  const calls = edge.router[kind.tag];
   const schema = eventsSchema(kind);
 
-  app.get('/:name/events', { schema, exposeHeadRoute: false }, (request, reply) => {
+  app.get(`/v1/${kind.tag}/:name/events`, { schema, exposeHeadRoute: false }, (request, reply) => {
     const identity = identityOf(request);
-    const {
-      ack = false,
-      max = limits.streamInFlightDefault,
-      leaseMs,
-      payloadText,
-      consumer = identity.user,
-    } = request.query;
+    const { ack: autoAck = false, max = limits.streamInFlightDefault, consumer = identity.user } = request.query;
     const { name: group } = request.params;
-    const wish = {
-      path: `${kind.tag}/${group}`,
-      group,
-      calls,
-      identity,
-      acks: ack,
-      max,
-      leaseMs,
-      consumer,
-      payloadText,
-    };
-    return follow(edge, reply, wish, request.headers['last-event-id']);
+    const options = { ...request.query, path: `${kind.tag}/${group}`, group, calls, identity, autoAck, max, consumer };
+    return follow(edge, reply, options, request.headers['last-event-id']);
   });
 }

@@ -8,16 +8,19 @@ import {
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { checkSendIdentity } from '../../../router/input-checks.ts';
-import { identityOf } from '../authenticate.ts';
-import { countRefusals } from '../count-refusals.ts';
-import { describeRoute, shared, writeErrors } from '../describe-route.ts';
-import { sendFailure } from '../error-handler.ts';
+import {
+  checkSendIdentity,
+  contentTypeFault,
+  isJsonContent,
+  issuesMax,
+  MessageBatch,
+} from '../../../router/input-checks.ts';
+import type { OutgoingMessage, SendResult } from '../../../router/router.ts';
+import { describeRoute, GroupParams, writeErrors } from '../describe-route.ts';
+import { sendFailure } from '../error-responses.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
-import { keepPayloadText } from '../json-body.ts';
-import { type BatchTarget, type IncomingMessage, toOutgoing } from '../outgoing-messages.ts';
-import { GroupParams } from '../route-params.ts';
-import { sendAnswer } from '../send-answer.ts';
+import { keepPayloadText } from '../request-body.ts';
+import { identityOf } from '../request-hooks.ts';
 
 const SendHeaders = Type.Object({
   'idempotency-key': Type.Optional(
@@ -30,80 +33,65 @@ const SendHeaders = Type.Object({
   ),
   traceparent: Type.Optional(
     Type.String({
-      description: 'W3C Trace Context. Messages without a header of this name get it, and bring it to their receivers',
+      description:
+        'W3C Trace Context. It is added to each message that has no traceparent header, and reaches the consumer',
     }),
   ),
 });
 
-interface SendBody {
-  readonly messages: readonly OutgoingJson[];
-  readonly producerId?: string;
+interface SendRequest {
+  readonly body: SendMessages;
+  readonly headers: Static<typeof SendHeaders>;
 }
 
 const description = [
-  'One result per message, in order: 201 when all were accepted, 207 when some were; when none was, the status and code of the first refusal, with `results` for each.',
-  'The text of a JSON `payload` is stored as it stands in the request: digits, spaces between its parts and repeated names stay. White space around it does not belong to it; to keep that too, send `payloadBase64` with `contentType: application/json`.',
-  '`sequence` and `producerId` belong together: retries under them never double.',
+  'Returns one result per message, in order. The status is 201 if all were accepted, and 207 if some were. If none was, the answer is the error of the first message, with `results` for all.',
+  'A JSON `payload` is stored byte for byte, including digits, inner white space and repeated names. To keep white space around it too, send `payloadBase64` with `contentType: application/json`.',
+  'With `producerId` and a `sequence` per message, a retry never creates a duplicate.',
 ].join('\n\n');
 
+const destinationErrors = ['invalid_name', 'queue_not_found', 'topic_not_found', 'invalid_address'] as const;
+const limitErrors = ['payload_too_large', 'batch_too_large', 'limit_reached', 'queue_full'] as const;
+const retryErrors = ['idempotency_key_reused', 'sequence_gap', 'sequence_stale', 'unknown_producer'] as const;
+
 const facts = {
-  tag: 'messages',
-  permission: 'any signed-in user',
   description,
   headers: SendHeaders,
   answers: {
-    201: { description: 'All were accepted', schema: shared(SendResults) },
-    207: { description: 'Some were accepted', schema: shared(SendResults) },
+    201: { description: 'All were accepted', schema: SendResults },
+    207: { description: 'Some were accepted', schema: SendResults },
   },
-  errors: [
-    ...([
-      'invalid_name',
-      'queue_not_found',
-      'topic_not_found',
-      'invalid_address',
-      'payload_too_large',
-      'batch_too_large',
-      'limit_reached',
-      'queue_full',
-    ] as const),
-    'expires_before_due' as const,
-    ...(['idempotency_key_reused', 'sequence_gap', 'sequence_stale', 'unknown_producer'] as const),
-    ...writeErrors,
-  ],
+  errors: [...destinationErrors, ...limitErrors, ...retryErrors, 'expires_before_due', ...writeErrors],
 } as const;
 
-const sendMessagesSchema = describeRoute({
+const sendMessagesSchema = describeRoute('messages', {
   ...facts,
   operationId: 'sendMessages',
-  summary: 'Send a batch to any number of queues',
-  body: shared(SendMessages),
+  summary: 'Send a batch to any number of queues and topics',
+  body: SendMessages,
 });
 
-const sendToQueueSchema = describeRoute({
+const sendToQueueSchema = describeRoute('messages', {
   ...facts,
   operationId: 'sendToQueue',
   summary: 'Send a batch to a queue',
   params: GroupParams,
-  body: shared(SendToQueue),
+  body: SendToQueue,
 });
 
-const publishSchema = describeRoute({
+const publishSchema = describeRoute('messages', {
   ...facts,
   operationId: 'publishToTopic',
   summary: 'Publish a batch to a topic',
   params: GroupParams,
-  body: shared(PublishToTopic),
+  body: PublishToTopic,
 });
 
-/** Publishing: to one queue, to one topic, or one batch to any number of them. Needs a scope of its own, for how bodies are read. */
+/** Adds the routes that send messages. They need their own Fastify scope, because they replace the body parser. */
 export function sendRoutes(app: HttpApp, { router, clock, metrics }: HttpEdge): void {
   keepPayloadText(app);
 
-  const send = async (
-    reply: FastifyReply,
-    body: SendBody,
-    { target, headers }: { target: BatchTarget; headers: Static<typeof SendHeaders> },
-  ): Promise<FastifyReply> => {
+  const send = async ({ body, headers }: SendRequest, reply: FastifyReply, target?: BatchTarget) => {
     const { producerId } = body;
     const idempotencyKey = headers['idempotency-key'];
     const identity = { ...(producerId && { producerId }), ...(idempotencyKey && { idempotencyKey }) };
@@ -111,24 +99,105 @@ export function sendRoutes(app: HttpApp, { router, clock, metrics }: HttpEdge): 
     const incoming = body.messages as readonly IncomingMessage[];
     const messages = toOutgoing(incoming, { target, now: clock.now(), traceparent: headers.traceparent });
     const results = await router.send(identityOf(reply.request), messages, identity);
-    const answer = sendAnswer(results);
-    if ('code' in answer || answer.status === 207) countRefusals(metrics, results);
-    if ('code' in answer) {
-      metrics.refused(answer.code);
-      return sendFailure(reply, answer);
-    }
-    return reply.code(answer.status).send({ results: answer.results });
+    const json = results.map(toResultJson);
+    const refusals = results.filter((result) => 'error' in result);
+    for (const { error } of refusals) metrics.refusedItems(error.code, 1);
+    if (refusals.length < results.length) return reply.code(refusals.length > 0 ? 207 : 201).send({ results: json });
+    metrics.refused(refusals[0]!.error.code);
+    return sendFailure(reply, { ...refusals[0]!.error, results: json });
   };
 
-  app.post('/v1/messages', { schema: sendMessagesSchema }, (request, reply) =>
-    send(reply, request.body, { target: undefined, headers: request.headers }),
-  );
+  // One call serves many queues. With thousands of queues, a call per queue would mean one request per message.
+  app.post('/v1/messages', { schema: sendMessagesSchema }, (request, reply) => send(request, reply));
 
   app.post('/v1/queues/:name/messages', { schema: sendToQueueSchema }, (request, reply) =>
-    send(reply, request.body, { target: { queue: request.params.name }, headers: request.headers }),
+    send(request, reply, { queue: request.params.name }),
   );
 
   app.post('/v1/topics/:name/messages', { schema: publishSchema }, (request, reply) =>
-    send(reply, request.body, { target: { topic: request.params.name }, headers: request.headers }),
+    send(request, reply, { topic: request.params.name }),
   );
+}
+
+/** Leaves `duplicate` out of a receipt unless it is true. */
+const toResultJson = (result: SendResult) =>
+  'error' in result || result.duplicate ? result : { ...result, duplicate: undefined };
+
+/** A message of a request body. `payload` holds the bytes of its JSON text. */
+export type IncomingMessage = Omit<OutgoingJson, 'payload'> & { readonly payload?: Uint8Array };
+
+/** The queue or topic that the URL names. Undefined if each message names its own. */
+type BatchTarget = { readonly queue?: string; readonly topic?: string } | undefined;
+
+interface BatchContext {
+  readonly target: BatchTarget;
+  readonly now: number;
+  /** The trace header of the request. It is added to messages that have none. */
+  readonly traceparent?: string | undefined;
+}
+
+/** W3C Trace Context, version 0. A header of any other form is ignored. */
+const traceForm = /^00-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}$/;
+const restFieldNames = { payload: 'payloadBase64', dueAt: 'deliverAt' };
+
+/** Converts and checks the messages of a request. Throws `InvalidFields` or `batch_too_large`. */
+export function toOutgoing(incoming: readonly IncomingMessage[], context: BatchContext): readonly OutgoingMessage[] {
+  const { target, now, traceparent = '' } = context;
+  const trace = traceForm.test(traceparent) ? { name: 'traceparent', value: traceparent } : undefined;
+  const batch = new MessageBatch(now, restFieldNames);
+  for (const [index, json] of incoming.entries()) {
+    if (batch.issues.length >= issuesMax) break;
+    const message = toMessage(json, target ?? json, now);
+    const fault = payloadFault(json, message) ?? combinationFault(json, target ?? json);
+    if (fault !== undefined) batch.issues.push({ path: `messages/${index}/${fault[0]}`, message: fault[1] });
+    batch.add(index, message, json.payload !== undefined || fault !== undefined);
+    // Added after the check: the trace does not count towards the sender's header limits.
+    if (trace !== undefined && json.headers?.traceparent === undefined) message.headers.push(trace);
+  }
+  return batch.finish();
+}
+
+function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<BatchTarget>, now: number) {
+  const { payload, headers, path = '', key = '', partition, ttlMs, dedupId, sequence } = json;
+  return {
+    queue,
+    ...(topic !== undefined && { topic: { name: topic, path }, partition }),
+    payload: payload ?? Buffer.from(json.payloadBase64 ?? '', 'base64'),
+    contentType: json.contentType ?? (payload === undefined ? 'application/octet-stream' : 'application/json'),
+    headers: headers === undefined ? [] : Object.entries(headers).map(([name, value]) => ({ name, value })),
+    key,
+    dueAt: dueAtOf(json, now),
+    ttlMs,
+    dedupId,
+    sequence,
+  };
+}
+
+/** The due time in ms since 1970, or 0 for "now". */
+function dueAtOf({ delayMs, deliverAt }: IncomingMessage, now: number): number {
+  if (delayMs !== undefined) return delayMs === 0 ? 0 : now + delayMs;
+  const at = deliverAt === undefined ? 0 : Date.parse(deliverAt);
+  return at <= now ? 0 : at;
+}
+
+/** A fault that only the JSON form of a message can have. The router's checks find all others. */
+type FormFault = readonly [field: string, message: string] | undefined;
+
+function payloadFault(json: IncomingMessage, { payload, contentType }: OutgoingMessage): FormFault {
+  if ((json.payload === undefined) === (json.payloadBase64 === undefined))
+    return ['payload', 'is needed, or payloadBase64, and not both'];
+  if (json.payload === undefined) {
+    // Only canonical base64 is accepted. Encoding it again reveals every other form.
+    const isCanonical = (payload as Buffer).toString('base64') === json.payloadBase64;
+    return isCanonical ? undefined : ['payloadBase64', 'is not padded base64'];
+  }
+  if (isJsonContent(contentType) || contentTypeFault(contentType) !== undefined) return undefined;
+  return ['contentType', 'does not go with payload, which is JSON; send other content as payloadBase64'];
+}
+
+function combinationFault(json: IncomingMessage, { queue, topic }: NonNullable<BatchTarget>): FormFault {
+  if (json.deliverAt !== undefined && json.delayMs !== undefined) return ['deliverAt', 'does not go with delayMs'];
+  if ((queue === undefined) === (topic === undefined)) return ['queue', 'is needed, or topic, and not both'];
+  if (topic !== undefined || (json.path ?? json.partition) === undefined) return undefined;
+  return [json.path === undefined ? 'partition' : 'path', 'goes with a topic'];
 }

@@ -9,102 +9,79 @@ import {
   type SubscriptionStart,
 } from '../../../../proto/http/subscriptions.ts';
 import type { SubscriptionView } from '../../../router/router.ts';
-import { identityOf } from '../authenticate.ts';
-import { brokerErrors, describeRoute, shared, writeErrors } from '../describe-route.ts';
-import { toGroupJson } from '../group-json.ts';
+import { brokerErrors, describeRoute, GroupParams, writeErrors } from '../describe-route.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
-import { toInstant } from '../instant.ts';
+import { toInstant, withInstants } from '../instant.ts';
 import { toListGroups, toListPlace } from '../list-query.ts';
-import { GroupParams } from '../route-params.ts';
+import { identityOf } from '../request-hooks.ts';
 
-const anyone = 'any signed-in user';
 const owner = 'the owner of the subscription or an admin';
 const tag = 'subscriptions';
 
+const inputErrors = ['invalid_name', 'invalid_filter', 'invalid_start', 'invalid_options'] as const;
+
 const schemas = {
-  put: describeRoute({
+  put: describeRoute(tag, {
     operationId: 'putSubscription',
-    tag,
     summary: 'Subscribe: create a subscription, or change its options',
     description:
-      'It gets every matching message that is accepted after the answer. A filter that begins with a name is about that topic, which must exist; one that begins with a wildcard is about every topic, also those to come, but never about a private one. A subscription to a private topic is private, whatever `private` says.',
+      'The subscription gets every matching message that is accepted after the answer. If the filter begins with a name, that topic must exist. If it begins with a wildcard, it covers all present and future topics except private ones. A subscription to a private topic is always private.',
     permission: 'any signed-in user, who becomes its owner',
     params: GroupParams,
-    body: shared(PutSubscription),
+    body: PutSubscription,
     answers: {
-      200: { description: 'It existed; the options are as given', schema: shared(Subscription) },
-      201: { description: 'Created', schema: shared(Subscription) },
+      200: { description: 'The subscription existed, and its options were updated', schema: Subscription },
+      201: { description: 'Created', schema: Subscription },
     },
-    errors: [
-      ...([
-        'invalid_name',
-        'invalid_filter',
-        'invalid_start',
-        'invalid_options',
-        'topic_not_found',
-        'subscription_exists',
-        'forbidden',
-      ] as const),
-      ...(['limit_reached', ...writeErrors] as const),
-    ],
+    errors: [...inputErrors, 'topic_not_found', 'subscription_exists', 'limit_reached', ...writeErrors],
   }),
-  list: describeRoute({
+  list: describeRoute(tag, {
     operationId: 'listSubscriptions',
-    tag,
     summary: 'List subscriptions by name',
-    permission: anyone,
     querystring: ListSubscriptionsQuery,
-    answers: { 200: { description: 'A page', schema: shared(SubscriptionPage) } },
+    answers: { 200: { description: 'A page', schema: SubscriptionPage } },
     errors: ['invalid_cursor', ...brokerErrors],
   }),
-  get: describeRoute({
+  get: describeRoute(tag, {
     operationId: 'getSubscription',
-    tag,
     summary: 'A subscription: filter, options, counts, rates',
-    permission: anyone,
     params: GroupParams,
-    answers: { 200: { description: 'The subscription', schema: shared(Subscription) } },
+    answers: { 200: { description: 'The subscription', schema: Subscription } },
     errors: ['invalid_name', 'subscription_not_found', ...brokerErrors],
   }),
-  update: describeRoute({
+  update: describeRoute(tag, {
     operationId: 'updateSubscription',
-    tag,
     summary: 'Change options of a subscription',
     permission: owner,
     params: GroupParams,
-    body: shared(SubscriptionOptionsPatch),
-    answers: { 200: { description: 'The subscription as it is now', schema: shared(Subscription) } },
-    errors: ['invalid_name', 'invalid_options', 'subscription_not_found', 'forbidden', ...writeErrors],
+    body: SubscriptionOptionsPatch,
+    answers: { 200: { description: 'The updated subscription', schema: Subscription } },
+    errors: ['invalid_name', 'invalid_options', 'subscription_not_found', ...writeErrors],
   }),
-  seek: describeRoute({
+  seek: describeRoute(tag, {
     operationId: 'seekSubscription',
-    tag,
-    summary: 'Move a subscription to another place of what topics keep',
+    summary: 'Move a subscription to another position',
     description:
-      'What waits before that place ends as dropped (`seek`), also what is leased; what had ended after it is delivered again, before what follows, as one more message: with the attempts and, where it had one, the deadline of a new one that was published then. Dead letters stay. Answered when it is done. In a partition that `offsets` does not name nothing is moved.',
+      'Unsettled messages before the position are dropped with the reason `seek`, even leased ones. Settled messages after it are delivered again, ahead of later ones. Each counts as a new message: its attempts start again, and any deadline counts from its original publish time. Dead letters stay. The call returns when the seek is done. A partition that `offsets` does not name is not moved.',
     permission: owner,
     params: GroupParams,
-    body: shared(SeekRequest),
-    answers: { 200: { description: 'How much was moved', schema: shared(SeekResult) } },
-    errors: [
-      ...(['invalid_name', 'invalid_start', 'subscription_not_found', 'seek_in_progress', 'forbidden'] as const),
-      ...writeErrors,
-    ],
+    body: SeekRequest,
+    answers: { 200: { description: 'The number of dropped and redelivered messages', schema: SeekResult } },
+    errors: ['invalid_name', 'invalid_start', 'subscription_not_found', 'seek_in_progress', ...writeErrors],
   }),
-  delete: describeRoute({
+  delete: describeRoute(tag, {
     operationId: 'deleteSubscription',
-    tag,
     summary: 'Cancel a subscription',
-    description: 'What it still holds ends as dropped.',
+    description: 'Its messages are dropped.',
     permission: owner,
     params: GroupParams,
     answers: { 204: { description: 'Cancelled' } },
-    errors: ['invalid_name', 'subscription_not_found', 'forbidden', ...writeErrors],
+    errors: ['invalid_name', 'subscription_not_found', ...writeErrors],
   }),
 };
 
 const toJson = (view: SubscriptionView): Subscription => ({
-  ...toGroupJson(view),
+  ...withInstants(view),
   start: toStartJson(view.start),
   partitions: [...view.partitions],
 });
@@ -115,7 +92,7 @@ const toStartJson = (start: SubscriptionView['start']): SubscriptionStart =>
 const fromStartJson = (start: SubscriptionStart): SubscriptionView['start'] =>
   typeof start === 'object' && 'time' in start ? { time: Date.parse(start.time) } : start;
 
-/** Subscriptions: their life and options. What they share with every other group stands in `group.ts`. */
+/** Adds the routes that manage subscriptions. `group.ts` has the routes for their messages. */
 export function subscriptionRoutes(app: HttpApp, { router }: HttpEdge): void {
   app.put('/v1/subscriptions/:name', { schema: schemas.put }, async (request, reply) => {
     const { filter, start, ...options } = request.body;

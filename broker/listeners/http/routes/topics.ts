@@ -11,88 +11,76 @@ import {
 } from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import type { ReadTopic, TopicView } from '../../../router/router.ts';
-import { identityOf } from '../authenticate.ts';
-import { brokerErrors, describeRoute, shared, writeErrors } from '../describe-route.ts';
+import type { ReadTopic } from '../../../router/router.ts';
+import { brokerErrors, describeRoute, GroupParams, writeErrors } from '../describe-route.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
-import { toInstant } from '../instant.ts';
+import { withInstants } from '../instant.ts';
 import { toListNames, toListPlace } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
-import { GroupParams } from '../route-params.ts';
+import { identityOf } from '../request-hooks.ts';
 
-const anyone = 'any signed-in user';
 const owner = 'the owner of the topic or an admin';
 const tag = 'topics';
 
 const schemas = {
-  create: describeRoute({
+  create: describeRoute(tag, {
     operationId: 'createTopic',
-    tag,
     summary: 'Create a topic',
     permission: 'any signed-in user, who becomes its owner',
-    body: shared(CreateTopic),
-    answers: { 201: { description: 'Created', schema: shared(Topic) } },
+    body: CreateTopic,
+    answers: { 201: { description: 'Created', schema: Topic } },
     errors: ['invalid_name', 'topic_exists', 'limit_reached', ...writeErrors],
   }),
-  list: describeRoute({
+  list: describeRoute(tag, {
     operationId: 'listTopics',
-    tag,
     summary: 'List topics by name',
-    permission: anyone,
     querystring: ListNamesQuery,
-    answers: { 200: { description: 'A page', schema: shared(TopicPage) } },
+    answers: { 200: { description: 'A page', schema: TopicPage } },
     errors: ['invalid_cursor', ...brokerErrors],
   }),
-  get: describeRoute({
+  get: describeRoute(tag, {
     operationId: 'getTopic',
-    tag,
     summary: 'A topic: options, partitions, rate',
-    permission: anyone,
     params: GroupParams,
-    answers: { 200: { description: 'The topic', schema: shared(Topic) } },
+    answers: { 200: { description: 'The topic', schema: Topic } },
     errors: ['invalid_name', 'topic_not_found', ...brokerErrors],
   }),
-  update: describeRoute({
+  update: describeRoute(tag, {
     operationId: 'updateTopic',
-    tag,
     summary: 'Change options of a topic',
     permission: owner,
     params: GroupParams,
-    body: shared(TopicOptionsPatch),
-    answers: { 200: { description: 'The topic as it is now', schema: shared(Topic) } },
-    errors: ['invalid_name', 'topic_not_found', 'forbidden', ...writeErrors],
+    body: TopicOptionsPatch,
+    answers: { 200: { description: 'The updated topic', schema: Topic } },
+    errors: ['invalid_name', 'topic_not_found', ...writeErrors],
   }),
-  delete: describeRoute({
+  delete: describeRoute(tag, {
     operationId: 'deleteTopic',
-    tag,
-    summary: 'Delete a topic and what it keeps',
+    summary: 'Delete a topic and its messages',
     description:
-      'Refused while a subscription is about this topic alone. Subscriptions whose filter begins with a wildcard keep what they were given.',
+      'Refused while the filter of a subscription names this topic. Subscriptions whose filter begins with a wildcard keep their messages.',
     permission: owner,
     params: GroupParams,
     answers: { 204: { description: 'Deleted' } },
-    errors: ['invalid_name', 'topic_not_found', 'topic_in_use', 'forbidden', ...writeErrors],
+    errors: ['invalid_name', 'topic_not_found', 'topic_in_use', ...writeErrors],
   }),
-  purge: describeRoute({
+  purge: describeRoute(tag, {
     operationId: 'purgeTopic',
-    tag,
-    summary: 'Drop all messages that a topic keeps',
+    summary: 'Drop all retained messages of a topic',
     description:
-      'They cannot be read from the topic any more, nor be given to a subscription that begins or is moved earlier. Subscriptions keep what they were given. While a subscription is being given what topics keep, this waits until it has it.',
+      'The messages can no longer be read from the topic or replayed to a subscription. Subscriptions keep the messages that they have. If a subscription is being filled or moved, the purge waits for it.',
     permission: owner,
     params: GroupParams,
-    answers: { 200: { description: 'How many', schema: shared(PurgeResult) } },
-    errors: ['invalid_name', 'topic_not_found', 'forbidden', ...writeErrors],
+    answers: { 200: { description: 'The number of dropped messages', schema: PurgeResult } },
+    errors: ['invalid_name', 'topic_not_found', ...writeErrors],
   }),
-  read: describeRoute({
+  read: describeRoute(tag, {
     operationId: 'readTopic',
-    tag,
-    summary: 'Read the messages that a topic keeps',
-    description: `In order within each partition, or the newest first (\`order=newest\`); nothing is consumed. A page has at most ${limits.browsePayloadsMax} messages, and may have fewer, or none, and still a cursor: then go on.`,
-    permission: anyone,
+    summary: 'Read the retained messages of a topic',
+    description: `Reads in order within each partition, or newest first with \`order=newest\`. Nothing is consumed. A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
     params: GroupParams,
     querystring: ReadTopicQuery,
-    answers: { 200: { description: 'A page', schema: shared(TopicMessages) } },
+    answers: { 200: { description: 'A page', schema: TopicMessages } },
     errors: ['invalid_name', 'topic_not_found', 'invalid_filter', 'invalid_search', 'invalid_cursor', ...brokerErrors],
   }),
 };
@@ -118,31 +106,25 @@ function toStart(from: string): ReadTopic['from'] {
   return { time };
 }
 
-const toTopicJson = ({ createdAt, ...view }: TopicView): Topic => ({
-  ...view,
-  partitions: [...view.partitions],
-  createdAt: toInstant(createdAt),
-});
-
-/** Topics: their life and options, and what they keep. Publishing stands in `send.ts`. */
+/** Adds the routes that manage and read topics. Publishing is in `send.ts`. */
 export function topicRoutes(app: HttpApp, { router }: HttpEdge): void {
   app.post('/v1/topics', { schema: schemas.create }, async (request, reply) => {
     const { name, ...options } = request.body;
-    return reply.code(201).send(toTopicJson(await router.topics.create(identityOf(request), name, options)));
+    return reply.code(201).send(withInstants(await router.topics.create(identityOf(request), name, options)));
   });
 
-  app.get('/v1/topics', { schema: schemas.list }, async (request): Promise<TopicPage> => {
+  app.get('/v1/topics', { schema: schemas.list }, async (request) => {
     const identity = identityOf(request);
     const { items, ...page } = await router.topics.list(identity, toListNames(request.query, identity));
-    return { topics: items.map(toTopicJson), ...toListPlace(page) };
+    return { topics: items.map(withInstants), ...toListPlace(page) };
   });
 
   app.get('/v1/topics/:name', { schema: schemas.get }, async (request) =>
-    toTopicJson(await router.topics.get(identityOf(request), request.params.name)),
+    withInstants(await router.topics.get(identityOf(request), request.params.name)),
   );
 
   app.patch('/v1/topics/:name', { schema: schemas.update }, async (request) =>
-    toTopicJson(await router.topics.update(identityOf(request), request.params.name, request.body)),
+    withInstants(await router.topics.update(identityOf(request), request.params.name, request.body)),
   );
 
   app.delete('/v1/topics/:name', { schema: schemas.delete }, async (request, reply) => {

@@ -12,129 +12,113 @@ import {
   UserParams,
   UserPatch,
 } from '../../../../proto/http/users.ts';
-import type { IssuedTokens, UserView } from '../../../auth/auth.ts';
-import { authenticateIfGiven, identityOf } from '../authenticate.ts';
-import { brokerErrors, describeRoute, shared, writeErrors } from '../describe-route.ts';
+import type { IssuedTokens } from '../../../auth/auth.ts';
+import { brokerErrors, describeRoute, writeErrors } from '../describe-route.ts';
 import type { HttpApp, HttpEdge } from '../http-edge.ts';
-import { toInstant } from '../instant.ts';
+import { withInstants } from '../instant.ts';
 import { toListNames, toListPlace } from '../list-query.ts';
+import { authenticateIfGiven, identityOf } from '../request-hooks.ts';
 
-const toUserJson = <V extends UserView>({ createdAt, ...user }: V) => ({ ...user, createdAt: toInstant(createdAt) });
+const toTokensJson = ({ accessToken, expiresAt, refreshToken }: IssuedTokens) =>
+  withInstants({ accessToken, expiresAt, refreshToken });
 
-const toTokensJson = ({ accessToken, refreshToken, expiresAt }: IssuedTokens): Tokens => ({
-  accessToken,
-  expiresAt: toInstant(expiresAt),
-  ...(refreshToken === undefined ? {} : { refreshToken }),
-});
-
-/** Passwords and tokens are short: nobody may make the node read 16 MiB before it knows who is there. */
+/** The body limit for credentials. An anonymous caller must not make the node read 16 MiB. */
 const bodyLimit = 16 * 1024;
 
-const registerSchema = describeRoute({
+const registerSchema = describeRoute('users', {
   operationId: 'register',
-  tag: 'users',
   summary: 'Register',
   permission: 'anyone while registration is open; otherwise an admin, for others',
   needsToken: 'optional',
-  body: shared(Credentials),
-  answers: { 201: { description: 'Registered', schema: shared(User) } },
+  body: Credentials,
+  answers: { 201: { description: 'Registered', schema: User } },
   errors: ['weak_password', 'registration_closed', 'user_exists', 'limit_reached', ...writeErrors],
 });
 
-const logInSchema = describeRoute({
+const logInSchema = describeRoute('users', {
   operationId: 'logIn',
-  tag: 'users',
   summary: 'Log in',
   permission: 'anyone with a user name and its password',
   needsToken: false,
-  body: shared(Credentials),
-  answers: { 201: { description: 'A session', schema: shared(Tokens) } },
+  body: Credentials,
+  answers: { 201: { description: 'A session', schema: Tokens } },
   errors: ['invalid_credentials', ...writeErrors],
 });
 
-const refreshSchema = describeRoute({
+const refreshSchema = describeRoute('users', {
   operationId: 'refresh',
-  tag: 'users',
   summary: 'Exchange a refresh token for new tokens',
-  description: 'The refresh token is used up by it; for a minute a repeated call is still answered.',
+  description: 'A refresh token works once. A retry within a minute is still answered.',
   permission: 'anyone with a refresh token',
   needsToken: false,
-  body: shared(RefreshRequest),
-  answers: { 200: { description: 'New tokens', schema: shared(Tokens) } },
+  body: RefreshRequest,
+  answers: { 200: { description: 'New tokens', schema: Tokens } },
   errors: ['invalid_refresh_token', ...writeErrors],
 });
 
-const logOutSchema = describeRoute({
+const logOutSchema = describeRoute('users', {
   operationId: 'logOut',
-  tag: 'users',
   summary: 'Log out: the session of this token ends at once',
-  permission: 'any signed-in user',
   answers: { 204: { description: 'Logged out' } },
   errors: writeErrors,
 });
 
-const meSchema = describeRoute({
+const meSchema = describeRoute('users', {
   operationId: 'me',
-  tag: 'users',
-  summary: 'Who am I',
-  permission: 'any signed-in user',
-  answers: { 200: { description: 'The caller', schema: shared(User) } },
+  summary: 'Get the current user',
+  answers: { 200: { description: 'The caller', schema: User } },
   errors: ['shutting_down'],
 });
 
-const changePasswordSchema = describeRoute({
+const changePasswordSchema = describeRoute('users', {
   operationId: 'changePassword',
-  tag: 'users',
   summary: 'Change your password',
   description:
     'Your other sessions end. Tokens for programs stay: the header `Kept-Tokens` says how many. `GET /v1/tokens` lists them.',
   permission: 'any signed-in user with the current password, or an admin, not with a token',
-  body: shared(PasswordChange),
+  body: PasswordChange,
   answers: { 204: { description: 'Changed' } },
-  errors: ['weak_password', 'invalid_credentials', 'forbidden', ...writeErrors],
+  errors: ['weak_password', 'invalid_credentials', ...writeErrors],
 });
 
-const listUsersSchema = describeRoute({
+const listUsersSchema = describeRoute('users', {
   operationId: 'listUsers',
-  tag: 'users',
   summary: 'List users by name',
   permission: 'an admin',
   querystring: ListUsersQuery,
-  answers: { 200: { description: 'A page', schema: shared(UserPage) } },
-  errors: ['forbidden', 'invalid_cursor', ...brokerErrors],
+  answers: { 200: { description: 'A page', schema: UserPage } },
+  errors: ['invalid_cursor', ...brokerErrors],
 });
 
-const handOverSchema = describeRoute({
+const handOverSchema = describeRoute('users', {
   operationId: 'handOver',
-  tag: 'users',
   summary: "Give a user's queues, topics and subscriptions to another user",
   description: 'Messages, options and grants stay. After a failure, repeat the call to hand over the rest.',
   permission: 'an admin',
   params: UserParams,
   body: Handover,
   answers: { 200: { description: 'How many changed their owner', schema: HandoverCounts } },
-  errors: ['forbidden', 'user_not_found', ...writeErrors],
+  errors: ['user_not_found', ...writeErrors],
 });
 
-const updateUserSchema = describeRoute({
+const updateUserSchema = describeRoute('users', {
   operationId: 'updateUser',
-  tag: 'users',
-  summary: 'Disable a user, make one an admin, or give one another password',
+  summary: 'Disable a user, change admin rights or reset a password',
   description:
-    'When somebody else is disabled or gets a password, all their sessions end, and their tokens for programs: `endedTokens` says how many.',
-  permission: 'an admin; nobody takes away their own right or account',
+    'Disabling another user or resetting their password ends all their sessions and service tokens. `endedTokens` counts the tokens.',
+  permission: 'an admin; admins cannot demote or disable themselves',
   params: UserParams,
-  body: shared(UserPatch),
-  answers: { 200: { description: 'The user as it is now', schema: shared(AlteredUser) } },
-  errors: ['forbidden', 'user_not_found', 'weak_password', ...writeErrors],
+  body: UserPatch,
+  answers: { 200: { description: 'The updated user', schema: AlteredUser } },
+  errors: ['user_not_found', 'weak_password', ...writeErrors],
 });
 
-/** Calls that come before there is an access token. */
+/** Adds the routes that work without an access token: register, log in and refresh. */
 export function signInRoutes(app: HttpApp, { auth }: HttpEdge): void {
   const onRequest = authenticateIfGiven(auth);
   app.post('/v1/users', { bodyLimit, onRequest, schema: registerSchema }, async (request, reply) => {
     const { username, password } = request.body;
-    return reply.code(201).send(toUserJson(await auth.register(username, password, request.identity ?? undefined)));
+    return reply.code(201).send(withInstants(await auth.register(username, password, request.identity ?? undefined)));
   });
 
   app.post('/v1/sessions', { bodyLimit, schema: logInSchema }, async (request, reply) => {
@@ -147,14 +131,14 @@ export function signInRoutes(app: HttpApp, { auth }: HttpEdge): void {
   );
 }
 
-/** The caller's own session and account. */
+/** Adds the routes for the caller's own session and account. */
 export function accountRoutes(app: HttpApp, { auth }: HttpEdge): void {
   app.delete('/v1/sessions', { schema: logOutSchema }, async (request, reply) => {
     await auth.logOut(identityOf(request));
     return reply.code(204).send();
   });
 
-  app.get('/v1/me', { schema: meSchema }, async (request) => toUserJson(auth.user(identityOf(request))));
+  app.get('/v1/me', { schema: meSchema }, async (request) => withInstants(auth.user(identityOf(request))));
 
   app.put('/v1/me/password', { bodyLimit, schema: changePasswordSchema }, async (request, reply) => {
     const { currentPassword, newPassword } = request.body;
@@ -163,12 +147,12 @@ export function accountRoutes(app: HttpApp, { auth }: HttpEdge): void {
   });
 }
 
-/** The accounts of all. */
+/** Adds the routes with which admins manage users. */
 export function userRoutes(app: HttpApp, { auth }: HttpEdge): void {
   app.get('/v1/users', { schema: listUsersSchema }, async (request) => {
     const identity = identityOf(request);
     const { items, ...page } = auth.listUsers(identity, toListNames(request.query, identity));
-    return { users: items.map(toUserJson), ...toListPlace(page) };
+    return { users: items.map(withInstants), ...toListPlace(page) };
   });
 
   app.post('/v1/users/:name/handover', { bodyLimit, schema: handOverSchema }, (request) =>
@@ -176,6 +160,6 @@ export function userRoutes(app: HttpApp, { auth }: HttpEdge): void {
   );
 
   app.patch('/v1/users/:name', { bodyLimit, schema: updateUserSchema }, async (request) =>
-    toUserJson(await auth.alterUser(identityOf(request), request.params.name, request.body)),
+    withInstants(await auth.alterUser(identityOf(request), request.params.name, request.body)),
   );
 }

@@ -1,0 +1,159 @@
+import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifySchemaValidationError } from 'fastify/types/schema.js';
+import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { InvalidFields, type Issue, issuesMax } from '../../router/input-checks.ts';
+import type { ListenerContext } from '../listener.ts';
+import { thoroughValidator } from './request-body.ts';
+
+type Metrics = ListenerContext['metrics'];
+
+/** The details of one failed call. The status and title of its response come from the error catalogue. */
+export interface Failure {
+  readonly code: ErrorCode;
+  readonly detail?: string | undefined;
+  readonly retryAfterMs?: number | undefined;
+  readonly issues?: readonly Issue[] | undefined;
+  readonly results?: readonly unknown[] | undefined;
+}
+
+/** The body of an error response. Serialising it drops the undefined fields. */
+export function toProblem({ code, detail, retryAfterMs, issues, results }: Failure, requestId: string) {
+  const { status, sentence } = errorCatalogue[code];
+  return { type: 'about:blank', title: sentence, status, code, detail, retryAfterMs, requestId, issues, results };
+}
+
+/** Formats Retry-After in whole seconds. Never 0, which would invite an immediate retry. */
+const retryAfterSeconds = (retryAfterMs: number): string => String(Math.max(1, Math.ceil(retryAfterMs / 1000)));
+
+/** An invalid body up to this size is validated a second time, to report all of its faults. */
+const thoroughBodyBytesMax = 64 * 1024;
+
+const frameworkCodes: Readonly<Record<string, ErrorCode>> = {
+  FST_ERR_CTP_BODY_TOO_LARGE: 'body_too_large',
+  FST_ERR_CTP_INVALID_MEDIA_TYPE: 'unsupported_media_type',
+};
+
+/** Writes a failure as `application/problem+json`. */
+export function sendFailure(reply: FastifyReply, failure: Failure): FastifyReply {
+  const problem = toProblem(failure, reply.request.id);
+  // Generic HTTP clients expect Retry-After with these statuses.
+  if (problem.status === 429 || problem.status === 503) {
+    reply.header('retry-after', retryAfterSeconds(failure.retryAfterMs ?? 0));
+  }
+  if (problem.status === 401) reply.header('www-authenticate', 'Bearer');
+  return reply.code(problem.status).header('content-type', 'application/problem+json').send(JSON.stringify(problem));
+}
+
+function validationFailure(error: FastifyError, request: FastifyRequest): Failure {
+  const context = error.validationContext ?? '';
+  if (context === 'body' && Number(request.headers['content-length']) <= thoroughBodyBytesMax) {
+    const validate = thoroughValidator(request.getValidationFunction('body') as never);
+    if (validate(request.body) === false && Array.isArray(validate.errors)) {
+      return toValidationFailure(context, validate.errors);
+    }
+  }
+  return toValidationFailure(context, error.validation ?? []);
+}
+
+/** The router names fields relative to its arguments. REST names them by their place in the request. */
+function locateInRequest({ path, message }: Issue): Issue {
+  if (path === 'idempotencyKey') return { path: '/headers/idempotency-key', message };
+  return { path: path.startsWith('/') ? path : `/body/${path}`, message };
+}
+
+/** Converts a known kind of error to a failure. Undefined for any other error, whose text must not reach the client. */
+function expectedFailure(error: FastifyError | BrokerError, request: FastifyRequest): Failure | undefined {
+  if (error instanceof InvalidFields) return { code: error.code, issues: error.issues.map(locateInRequest) };
+  if (error instanceof BrokerError) return error;
+  if (error.validation !== undefined) return validationFailure(error, request);
+  const code = frameworkCodes[error.code];
+  if (code !== undefined) return { code };
+  const { statusCode } = error;
+  return statusCode !== undefined && statusCode >= 400 && statusCode < 500
+    ? { code: 'invalid_request', detail: error.message }
+    : undefined;
+}
+
+/**
+ * Turns all errors into responses. Call it before routes are added. An unexpected error is logged with the request id
+ * and answered as `internal`, without its text or stack.
+ */
+export function handleErrors(app: FastifyInstance, log: ListenerContext['log'], metrics: Metrics): void {
+  app.setErrorHandler<FastifyError | BrokerError>((error, request, reply) => {
+    const failure = expectedFailure(error, request) ?? { code: 'internal' };
+    metrics.refused(failure.code);
+    if (errorCatalogue[failure.code].status === 500) {
+      log.error(
+        { err: error, requestId: request.id, method: request.method, url: request.routeOptions.url },
+        'request failed',
+      );
+    }
+    return sendFailure(reply, failure);
+  });
+}
+
+const pathLengthMax = 300;
+
+const places: Readonly<Record<string, string>> = {
+  body: '/body',
+  querystring: '/query',
+  params: '/path',
+  headers: '/headers',
+};
+
+const escapeStep = (name: string): string => name.replaceAll('~', '~0').replaceAll('/', '~1');
+
+/** Converts one validator error to a path and a message. */
+function toIssue(place: string, error: FastifySchemaValidationError): Issue {
+  const at = `${place}${error.instancePath}`;
+  const { params, keyword } = error;
+  switch (keyword) {
+    case 'additionalProperties':
+      return { path: `${at}/${escapeStep(String(params.additionalProperty))}`, message: 'is not a known field' };
+    case 'required':
+      return { path: `${at}/${escapeStep(String(params.missingProperty))}`, message: 'is required' };
+    default:
+      return { path: at, message: error.message ?? keyword };
+  }
+}
+
+/** Merges the errors for a union of literals, one per literal and one overall, into one error that lists the choices. */
+function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySchemaValidationError[] {
+  const choices = new Map<string, string[]>();
+  for (const { keyword, instancePath, params } of errors) {
+    if (keyword !== 'const') continue;
+    const values = choices.get(instancePath) ?? [];
+    values.push(JSON.stringify(params.allowedValue));
+    choices.set(instancePath, values);
+  }
+  return errors
+    .filter(({ keyword }) => keyword !== 'const')
+    .map((error) => {
+      const values = error.keyword === 'anyOf' ? choices.get(error.instancePath) : undefined;
+      return values === undefined ? error : { ...error, message: `must be one of ${values.join(', ')}` };
+    });
+}
+
+/** The specific error code for a fault, if it has one. Clients then need not read the issues. */
+function ownCode(context: string, error: FastifySchemaValidationError): ErrorCode | undefined {
+  if (context === 'params' && error.instancePath === '/id') return 'invalid_message_id';
+  if (error.keyword === 'pattern' && error.params.pattern === limits.namePattern) return 'invalid_name';
+  if (context === 'querystring' && error.instancePath === '/cursor') return 'invalid_cursor';
+  if (context === 'body' && error.keyword === 'maxItems' && error.instancePath === '/messages')
+    return 'batch_too_large';
+  return undefined;
+}
+
+/** Converts validator errors to a failure. Issue paths are JSON pointers such as `/body/name` or `/query/limit`. */
+function toValidationFailure(context: string, errors: readonly FastifySchemaValidationError[]): Failure {
+  const joined = joinChoices(errors).slice(0, issuesMax);
+  const codes = new Set(joined.map((error) => ownCode(context, error)));
+  const [only] = codes;
+  const issues = joined.map((error) => {
+    const { path, message } = toIssue(places[context] ?? '', error);
+    return { path: path.slice(0, pathLengthMax), message };
+  });
+  return { code: codes.size === 1 && only !== undefined ? only : 'invalid_request', issues };
+}

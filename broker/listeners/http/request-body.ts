@@ -1,0 +1,214 @@
+import { isUtf8 } from 'node:buffer';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { findValues, isNestedDeeper, type Span } from '../../../proto/json-text.ts';
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { invalidField } from '../../router/input-checks.ts';
+
+/** Smaller bodies are not counted, because each connection uploads only one at a time. */
+const countedFrom = 64 * 1024;
+
+/** Limits the total size of the request bodies that are being uploaded at the same time. */
+export function limitUploads(app: FastifyInstance, maxBytes: number = limits.bodiesBytesMax): void {
+  let taken = 0;
+  const free = new WeakMap<FastifyRequest, () => void>();
+
+  const take = (request: FastifyRequest, reply: FastifyReply, bytes: number) => {
+    taken += bytes;
+    const giveBack = () => {
+      if (free.delete(request)) taken -= bytes;
+    };
+    free.set(request, giveBack);
+    reply.raw.once('close', giveBack); // Covers aborted and refused uploads.
+  };
+
+  app.addHook('preParsing', (request, reply, _payload, done) => {
+    const bytes = announcedBytes(request);
+    if (bytes > countedFrom) {
+      if (taken + bytes > maxBytes) {
+        throw new BrokerError('too_many_requests', { detail: 'Too many large uploads at once.', retryAfterMs: 250 });
+      }
+      take(request, reply, bytes);
+    }
+    done();
+  });
+  app.addHook('preValidation', (request, _reply, done) => {
+    free.get(request)?.();
+    done();
+  });
+}
+
+/** The declared size of a body. A chunked body counts as the largest allowed. */
+function announcedBytes({ headers, routeOptions }: FastifyRequest): number {
+  if (headers['transfer-encoding'] !== undefined) return routeOptions.bodyLimit ?? limits.bodyBytesMax;
+  return Number(headers['content-length'] ?? 0);
+}
+
+/** Parses a request body. It may return a promise. */
+type ReadJson = (json: Buffer) => unknown;
+
+/** A larger body is parsed in parts, so that it does not hold up other requests. */
+const wholeBytesMax = 512 * 1024;
+
+function readBody(request: FastifyRequest, body: Buffer, read: ReadJson): unknown {
+  const encoding = request.headers['content-encoding'];
+  if (encoding !== undefined && encoding !== 'identity') {
+    throw new BrokerError('unsupported_media_type', { detail: 'Send the body without a Content-Encoding.' });
+  }
+  if (body.length === 0) return undefined;
+  if (!isUtf8(body)) throw new BrokerError('invalid_json', { detail: 'The body is not UTF-8.' });
+  // Windows editors start a file with a byte order mark, which JSON parsers may ignore.
+  const hasMark = body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf;
+  return read(hasMark ? body.subarray(3) : body);
+}
+
+function parse(json: Buffer): unknown {
+  try {
+    return JSON.parse(json.toString('utf8'));
+  } catch (cause) {
+    throw new BrokerError('invalid_json', { detail: (cause as SyntaxError).message, cause });
+  }
+}
+
+/** The error for deep nesting, which is checked first: parsing 2 MiB of brackets would block the node for a second. */
+const tooDeep = () => new BrokerError('invalid_json', { detail: 'The body is nested too deeply.' });
+
+const readAny: ReadJson = (json) => {
+  if (isNestedDeeper(json, limits.jsonDepthMax)) throw tooDeep();
+  return parse(json);
+};
+
+const payloadPath = ['messages', '*', 'payload'];
+
+/**
+ * Parses a send request but keeps each `payload` as bytes. A parsed value would lose digits, spaces and repeated names.
+ */
+const readMessages: ReadJson = (json) => {
+  const payloads = findValues(json, payloadPath, limits.jsonDepthMax);
+  if (payloads === undefined) throw tooDeep();
+  if (json.length <= wholeBytesMax) return withPayloadText(parse(json), json, payloads);
+  const found = payloads.filter((span) => span !== undefined);
+  return parseInParts(json, found, parse).then((body) => withPayloadText(body, json, payloads));
+};
+
+function withPayloadText(parsed: unknown, json: Buffer, payloads: readonly (Span | undefined)[]): unknown {
+  const body = parsed as { readonly messages: { payload: unknown }[] };
+  for (const [place, span] of payloads.entries()) {
+    if (span === undefined) continue;
+    // Copy, because a slice would keep the whole body in memory.
+    const payload = Buffer.allocUnsafe(span.end - span.start);
+    json.copy(payload, 0, span.start, span.end);
+    body.messages[place]!.payload = payload;
+  }
+  return body;
+}
+
+function addParser(app: FastifyInstance, read: ReadJson): void {
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser<Buffer>('application/json', { parseAs: 'buffer' }, (request, body, done) => {
+    try {
+      const value = readBody(request, body, read);
+      if (value instanceof Promise) value.then((read) => done(null, read), done);
+      else done(null, value);
+    } catch (error) {
+      done(error as BrokerError);
+    }
+  });
+}
+
+/**
+ * Accepts only JSON bodies, and treats a missing body as `{}`. Fastify's own parser is replaced because it refuses
+ * `__proto__` as a field name, even in payloads. The name is harmless here: no body is merged into another object.
+ */
+export function parseJsonBodies(app: FastifyInstance): void {
+  addParser(app, readAny);
+  app.addHook('preValidation', (request, _reply, done) => {
+    const takesBody = request.routeOptions.schema?.body !== undefined;
+    if (takesBody) request.body ??= request.body === undefined ? {} : null;
+    else if (request.body !== undefined) throw invalidField('/body', 'is not taken by this call');
+    done();
+  });
+}
+
+/** Gives the routes of this scope each `payload` of `messages` as the bytes of its JSON text. */
+export function keepPayloadText(app: FastifyInstance): void {
+  addParser(app, readMessages);
+}
+
+/** The bytes parsed per turn of the event loop, unless one value is larger. It takes about a millisecond. */
+const partBytesMax = 256 * 1024;
+
+const jsonNull = Buffer.from('null');
+
+/**
+ * Parses a large JSON text in parts, so that other requests run in between. `values` are ascending spans of values.
+ * Each is checked, but is `null` in the result. A position in an error message may be relative to a part.
+ */
+export async function parseInParts(
+  json: Buffer,
+  values: readonly Span[],
+  parse: (json: Buffer) => unknown,
+): Promise<unknown> {
+  const rest: Buffer[] = [];
+  let end = 0;
+  for (const value of values) {
+    rest.push(json.subarray(end, value.start), jsonNull);
+    end = value.end;
+  }
+  const result = parse(Buffer.concat([...rest, json.subarray(end)]));
+  let bytes = 0;
+  for (const value of values) {
+    bytes += value.end - value.start;
+    if (bytes > partBytesMax) {
+      await nextTurn();
+      bytes = value.end - value.start;
+    }
+    parse(json.subarray(value.start, value.end));
+  }
+  return result;
+}
+
+const compile = AjvCompiler();
+const rules = { removeAdditional: false, useDefaults: false, allErrors: false } as const;
+
+type Validate = ReturnType<ReturnType<BuildCompilerFromPool>>;
+
+/** Compiles a validator on first use. Compiling all of them would take half of the node's start time. */
+function lazily(build: () => Validate): Validate {
+  let compiled: Validate | undefined;
+  const validate = ((data: unknown) => {
+    compiled ??= build();
+    const fits = compiled(data);
+    validate.errors = compiled.errors ?? null;
+    return fits;
+  }) as Validate;
+  return validate;
+}
+
+const thoroughOnes = new WeakMap<Validate, Validate>();
+
+/**
+ * Builds the request validators. Query and path values are converted from text; bodies are not. Unknown fields are
+ * refused. Validation stops at the first fault, so a hostile body of 16 MiB cannot produce a million errors.
+ */
+export const buildExactValidator: BuildCompilerFromPool = (schemas) => {
+  const body = () => compile(schemas, { customOptions: { ...rules, coerceTypes: false } });
+  const thoroughBody = () => compile(schemas, { customOptions: { ...rules, coerceTypes: false, allErrors: true } });
+  const text = () => compile(schemas, { customOptions: { ...rules, coerceTypes: 'array' } });
+  return (route) => {
+    if ((route as { httpPart?: string }).httpPart !== 'body') return lazily(() => text()(route));
+    const validate = lazily(() => body()(route));
+    thoroughOnes.set(
+      validate,
+      lazily(() => thoroughBody()(route)),
+    );
+    return validate;
+  };
+};
+
+/** Returns the variant of a body validator that reports all faults. */
+export function thoroughValidator(validate: Validate): Validate {
+  return thoroughOnes.get(validate) ?? validate;
+}

@@ -1,0 +1,193 @@
+import { randomUUID } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestAsyncHookHandler } from 'fastify';
+import { limits } from '../../../proto/limits.ts';
+import type { Auth, Identity } from '../../auth/auth.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { ListenerContext } from '../listener.ts';
+import type { WaitingCalls } from './waiting-calls.ts';
+
+const requestIdForm = /^[\x20-\x7e]{1,128}$/;
+
+/** The caller's `X-Request-Id` when it is 1 to 128 printable ASCII characters, otherwise a fresh one. */
+export function requestIdOf(request: IncomingMessage): string {
+  const given = request.headers['x-request-id'];
+  return typeof given === 'string' && requestIdForm.test(given) ? given : randomUUID();
+}
+
+/**
+ * How long a closing listener keeps idle connections open. A request already on its way is then refused cleanly. After
+ * a connection reset, its client would not know whether the request took effect.
+ */
+const lingerMs = 250;
+
+/** Adds the common response headers, and ends calls and connections when the listener closes. */
+export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls): void {
+  app.addHook('onRequest', (request, reply, done) => {
+    reply.header('x-request-id', request.id).header('cache-control', 'no-store');
+    // Refuse before the body is read.
+    if (request.raw.rawHeaders.length > limits.requestHeadersMax * 2) throw new BrokerError('headers_too_large');
+    if (request.is404) throw new BrokerError('route_not_found');
+    if (waiting.ended && request.routeOptions.url?.startsWith('/v1/')) {
+      throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
+    }
+    done();
+  });
+  // A keep-alive connection would delay the shutdown until its idle timeout.
+  app.addHook('onSend', (_request, reply, _payload, done) => {
+    if (waiting.ended) reply.header('connection', 'close');
+    done();
+  });
+  app.addHook('preClose', async () => {
+    waiting.endAll();
+    if ((await connectionsOf(app)) > 0) await sleep(lingerMs);
+  });
+}
+
+export function measureRequests(app: FastifyInstance, metrics: ListenerContext['metrics']): void {
+  app.addHook('onResponse', ({ method, routeOptions }, { statusCode, elapsedTime }, done) => {
+    metrics.answered(method, routeOptions.url ?? '', statusCode, elapsedTime / 1000);
+    done();
+  });
+}
+
+function connectionsOf({ server }: FastifyInstance): Promise<number> {
+  return new Promise((resolve) => server.getConnections((_error, count = 0) => resolve(count)));
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Set on the routes that need a token. */
+    identity: Identity | null;
+  }
+}
+
+const bearer = /^Bearer +([^\s]+)$/i;
+
+async function identify(auth: Auth, authorization: string): Promise<Identity> {
+  const token = bearer.exec(authorization)?.[1];
+  if (token === undefined) {
+    throw new BrokerError('unauthenticated', { detail: 'The Authorization header is not "Bearer" and a token.' });
+  }
+  try {
+    return auth.verify(token);
+  } catch (error) {
+    if (error instanceof BrokerError && error.code === 'invalid_token') return auth.verifyAnew(token);
+    throw error;
+  }
+}
+
+/** Requires a valid token. It runs before the body is read, so an anonymous caller cannot make the node parse anything. */
+export function authenticate(auth: Auth): onRequestAsyncHookHandler {
+  return async (request) => {
+    const { authorization } = request.headers;
+    if (authorization === undefined) throw new BrokerError('unauthenticated');
+    request.identity = await identify(auth, authorization);
+  };
+}
+
+/** Allows anonymous calls, but refuses an invalid token. */
+export function authenticateIfGiven(auth: Auth): onRequestAsyncHookHandler {
+  return async (request) => {
+    const { authorization } = request.headers;
+    if (authorization !== undefined) request.identity = await identify(auth, authorization);
+  };
+}
+
+/** The caller of a route that is protected by `authenticate`. */
+export function identityOf(request: FastifyRequest): Identity {
+  if (request.identity === null) throw new BrokerError('unauthenticated');
+  return request.identity;
+}
+
+/** How long after its last call a program still counts. */
+const recentMs = 10_000;
+
+/** With this many programs tracked, idle ones are removed. */
+const rememberedMax = 10_000;
+
+interface Calls {
+  /** The number of unanswered calls, such as waiting receives. */
+  open: number;
+  endedAt: number;
+}
+
+/** Counts the programs that use this node, by address and user agent. Each SDK process has a unique user agent. */
+export class RecentPrograms {
+  readonly #calls = new Map<string, Calls>();
+
+  note(request: FastifyRequest, reply: FastifyReply): void {
+    const program = programOf(request);
+    let calls = this.#calls.get(program);
+    if (calls === undefined) {
+      if (this.#calls.size >= rememberedMax) this.#forgetIdle();
+      calls = { open: 0, endedAt: 0 };
+      this.#calls.set(program, calls);
+    }
+    calls.open += 1;
+    reply.raw.once('close', () => {
+      calls.open -= 1;
+      calls.endedAt = performance.now();
+    });
+  }
+
+  /** The number of recently active programs, without the caller. */
+  countOthers(caller: FastifyRequest): number {
+    this.#forgetIdle();
+    return this.#calls.size - (this.#calls.has(programOf(caller)) ? 1 : 0);
+  }
+
+  #forgetIdle(): void {
+    const oldest = performance.now() - recentMs;
+    for (const [program, { open, endedAt }] of this.#calls)
+      if (open === 0 && endedAt < oldest) this.#calls.delete(program);
+  }
+}
+
+const programOf = ({ headers, ip }: FastifyRequest): string => `${ip} ${headers['user-agent']}`;
+
+/** Operations that are too frequent for the audit log: message traffic and session upkeep. */
+const traffic = /^(send|publish|receive|settle|logOut|refresh)/;
+
+/**
+ * Writes the audit log: log-ins, and each attempted change with its user. Passwords are left out. Failures without a
+ * token are skipped, because a stranger could flood the log; `auth` logs failed log-ins.
+ */
+export function recordChanges(app: FastifyInstance, log: ListenerContext['log']): void {
+  app.addHook('onResponse', (request, { statusCode: status }, done) => {
+    const { method, identity, routeOptions, id: requestId } = request;
+    const audit = (routeOptions.schema as { readonly operationId?: string } | undefined)?.operationId;
+    const counts = identity !== null || status < 400;
+    if (method !== 'GET' && audit !== undefined && !traffic.test(audit) && counts) {
+      const { target, change } = describeChange(request);
+      const token = identity?.token && { token: identity.token.name, tokenId: identity.token.id };
+      const what = audit === 'logIn' ? { from: request.ip } : change;
+      log.info({ audit, by: identity?.user, ...token, on: target, ...what, status, requestId }, 'audit');
+    }
+    done();
+  });
+}
+
+/** Text that is safe in a log: short, and without control characters that a terminal would obey. */
+const loggable = /^[\x20-\x7e]{1,128}$/;
+const listedMax = 10;
+
+/** Splits a request into the name of its target and the other fields, for the audit log. */
+function describeChange({ params, body }: FastifyRequest): { readonly target: unknown; readonly change: object } {
+  const given = { ...(body as object), ...(params as object) } as Readonly<Record<string, unknown>>;
+  const key = ['name', 'partition', 'username'].find((name) => given[name] !== undefined);
+  const rest = Object.entries(given).flatMap(([name, value]) => {
+    const shown = /password/i.test(name) ? 'changed' : shownValue(value);
+    return name === key || shown === undefined ? [] : [[name, shown]];
+  });
+  const change = rest.length === 0 ? {} : { change: Object.fromEntries(rest) };
+  return { target: key && shownValue(given[key]), change };
+}
+
+function shownValue(value: unknown): unknown {
+  if (typeof value === 'number' || typeof value === 'boolean') return value;
+  if (typeof value === 'string') return loggable.test(value) ? value : undefined;
+  if (!Array.isArray(value)) return undefined;
+  return value.length > listedMax ? `${value.length} items` : value.map(shownValue);
+}

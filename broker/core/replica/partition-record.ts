@@ -22,7 +22,7 @@ export interface PartitionRecord {
   readonly minInSync: number;
   /** The configured minimum. `minInSync` rises to it as replicas catch up, and never falls by itself. */
   readonly minInSyncWanted: number;
-  /** A unique value of the last write. It tells a writer whose answer was lost whether its change happened. */
+  /** A unique name for the last write. It matches an answer of the coordinator to its proposal. */
   readonly nonce: string;
 }
 

@@ -55,7 +55,7 @@ export class LogStore {
     }
     const { leaderEpoch } = write;
     if (!log.isEpochDurable && batches.at(-1)?.leaderEpoch !== leaderEpoch) {
-      // No entry carries the new epoch, so a batch without entries stores it.
+      // No entry carries the new epoch, so a batch without entries stores it. Storing it twice is harmless.
       const baseOffset = batches[0]?.baseOffset ?? log.writeEnd;
       batches.unshift({ partition, baseOffset, leaderEpoch, streams: [], entries: [], crcs: [] });
     }

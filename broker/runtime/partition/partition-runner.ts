@@ -89,10 +89,6 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return this.#requests.owesAnswers;
   }
 
-  get tail(): PartitionLog['tail'] {
-    return this.log.tail;
-  }
-
   /** Loads the newest checkpoint and starts the replica. Later entries are replayed once they are known to be committed. */
   async recover(state: PartitionState | undefined, identity: ReplicaIdentity): Promise<void> {
     const { floor = 0, end = 0, currentEpoch = 0, epochs = [] } = state ?? {};

@@ -9,33 +9,33 @@ interface Connection {
   isOpen: boolean;
 }
 
-/** A call that is repeated in the next connection until its answer has come. */
+/** A call that is repeated on each new connection until it is answered. */
 interface Insistent {
   readonly work: () => () => void;
   result: (() => void) | undefined;
 }
 
-/** One process and its sessions with the model of the coordinator. */
+/** The client of one process to `ModelCoordinator`, across its sessions. */
 export class ModelCoordinatorClient implements Coordinator {
   readonly node: string;
   readonly #shared: ModelCoordinator;
   #connection: Connection = { isOpen: true };
   #hear: ((event: CoordinatorEvent) => void) | undefined;
   #registration: { readonly store: StoreIdentity; readonly address: string } | undefined;
-  /** Undefined: this session has none, or is over. */
+  /** The incarnation of this session. Undefined before the registration and after the session ends. */
   #incarnation: string | undefined;
   #lastIncarnation: string | undefined;
-  /** What the process knows of it: the word may be lost with a connection. */
+  /** The incarnation that the process knows. It lags if the notification was lost with a connection. */
   #toldIncarnation: string | undefined;
   #sessions = 1;
   #isOpened = false;
   #isExpired = false;
   /** Sequence of the newest state that this session has seen: it never sees an older one. */
   #seen = 0;
-  /** When the newest answer arrives: answers keep their order. */
+  /** The arrival time of the newest answer. Answers keep their order. */
   #answeredAt = 0;
   readonly #watched = new Set<number>();
-  /** Of what it will read, because it changed: no older than this. */
+  /** For each watch that fired: the oldest state that the following read may return. */
   readonly #noticed = new Map<Topic, number>();
   readonly #insistent = new Set<Insistent>();
 
@@ -60,16 +60,16 @@ export class ModelCoordinatorClient implements Coordinator {
     this.die();
   }
 
-  /** The process is gone without a word; the session ends when it is missed. */
+  /** Ends the process without closing its session, which then times out. */
   die(): void {
     this.#hear = undefined;
     this.cut();
     this.#shared.left(this);
   }
 
-  /** The session ends when nothing is heard for long enough. */
+  /** Breaks the connection. The session expires unless it is mended in time. */
   cut(): void {
-    // Nothing is there to be lost before it was opened.
+    // A client that is not open has no connection to lose.
     if (!this.#isOpened || !this.#connection.isOpen) return;
     this.#connection.isOpen = false;
     const { time, faults } = this.#shared;
@@ -82,7 +82,7 @@ export class ModelCoordinatorClient implements Coordinator {
     });
   }
 
-  /** In the old session, or a new one. */
+  /** Reconnects: in the old session if it is still alive, otherwise in a new one. */
   mend(): void {
     if (this.#connection.isOpen || this.#hear === undefined) return;
     this.#connection = { isOpen: true };
@@ -91,7 +91,7 @@ export class ModelCoordinatorClient implements Coordinator {
     else this.#resume();
   }
 
-  /** The server ends the session, and the client hears of it at once. */
+  /** Ends the session on the server. The client learns of it at once. */
   expire(): void {
     if (!this.#isOpened) return;
     this.cut();
@@ -108,7 +108,7 @@ export class ModelCoordinatorClient implements Coordinator {
         this.#lastIncarnation = incarnation;
         this.notice('controller', this.#shared.now.sequence);
       }
-      // It may have got another one before it hears of the first.
+      // The process may have a newer incarnation by the time this answer arrives.
       return () => {
         this.#toldIncarnation = this.#lastIncarnation;
         answer(outcome.type === 'registered' ? { ...outcome, incarnation: this.#lastIncarnation! } : outcome);
@@ -188,7 +188,7 @@ export class ModelCoordinatorClient implements Coordinator {
     });
   }
 
-  /** Changes that follow each other before it has read are one. */
+  /** Fires a watch. Changes before the following read are merged into one event. */
   notice(topic: Topic, sequence: number): void {
     if (this.#hear === undefined || (typeof topic === 'number' && !this.#watched.has(topic))) return;
     const expected = this.#noticed.get(topic);
@@ -201,13 +201,13 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#noticed.delete(topic);
     const event = eventOf(topic, state);
     if (event !== undefined) this.#tellLater(event);
-    // A server that is behind gets there, and its watch tells of it.
+    // A stale server catches up, and then fires its watch.
     const { sequence } = this.#shared.now;
     if (state.sequence < sequence) this.notice(topic, sequence);
     if (topic === 'controller' && state.seat === undefined && this.#incarnation !== undefined) this.#run();
   }
 
-  /** For the seat; `from`: as in `takeSeat`. */
+  /** Tries to become the controller. `from` is the epoch of the controller to replace. */
   #run(from?: number): void {
     this.#exchange(() => {
       if (this.#incarnation !== undefined) this.#shared.takeSeat(this.node, this.#incarnation, from);
@@ -220,7 +220,7 @@ export class ModelCoordinatorClient implements Coordinator {
     return state;
   }
 
-  /** A change: its answer may be lost, and so may the call. */
+  /** Makes a change. The call or its answer may be lost. */
   #attempt(work: () => ProposalOutcome, answer: (outcome: ProposalOutcome) => void): void {
     const { time, faults } = this.#shared;
     const once = this.#once(answer);
@@ -270,7 +270,7 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#incarnation = undefined;
   }
 
-  /** What was registered in the old session is registered again before anything else is done. */
+  /** Begins a session. A process that was registered registers again first. */
   #beginSession(): void {
     this.#isExpired = false;
     this.#sessions += 1;
@@ -328,7 +328,7 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#hear?.(event);
   }
 
-  /** In this connection, after everything that was told before. */
+  /** Delivers an answer on this connection, after all earlier ones. */
   #later(tell: () => void): void {
     const { time } = this.#shared;
     const connection = this.#connection;

@@ -6,9 +6,9 @@ import { NodeRuntime, type RuntimeOptions } from '../node-runtime.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from '../store/maintenance.ts';
 import type { Clock } from '../time/clock.ts';
 
-/** Time that stands still until it is told to pass. */
+/** A clock that moves only when the test calls `tick`. */
 export class TestClock implements Clock {
-  /** How far the date was set. */
+  /** The sum of all jumps of the date, in ms. */
   setBy = 0;
   #steadyNow = 1_000_000;
   readonly #timers = new Set<{ readonly intervalMs: number; dueAt: number; readonly callback: () => void }>();
@@ -43,7 +43,7 @@ export interface RuntimeRig {
   readonly router: NodeRouter;
   readonly clock: TestClock;
   readonly storage: StorageAdapter;
-  /** What made the node give up. */
+  /** The errors that stopped the node. */
   readonly failures: readonly Error[];
 }
 
@@ -56,7 +56,7 @@ export async function withRuntime<T>(
     maintenance?: Partial<MaintenanceSettings>;
     clock?: TestClock;
     rowCacheBytes?: number;
-    /** For who wants to know them although the node does not come up. */
+    /** Collects the failures, for tests in which the node does not start. */
     failures?: Error[];
   } = {},
 ): Promise<T> {

@@ -42,6 +42,7 @@ export class ModelCoordinatorClient implements Coordinator {
   constructor(node: string, shared: ModelCoordinator) {
     this.node = node;
     this.#shared = shared;
+    shared.clients.add(this);
   }
 
   get isConnected(): boolean {
@@ -64,7 +65,7 @@ export class ModelCoordinatorClient implements Coordinator {
   die(): void {
     this.#hear = undefined;
     this.cut();
-    this.#shared.left(this);
+    this.#shared.clients.delete(this);
   }
 
   /** Breaks the connection. The session expires unless it is mended in time. */

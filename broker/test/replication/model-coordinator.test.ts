@@ -3,7 +3,7 @@ import { type CoordinatorKind, coordinatorContract } from '../../cluster/test/co
 import { Random } from '../simulation/random.ts';
 import { VirtualTime } from '../simulation/virtual-time.ts';
 import { ModelCoordinator } from './model-coordinator.ts';
-import type { ModelCoordinatorClient } from './model-coordinator-client.ts';
+import { ModelCoordinatorClient } from './model-coordinator-client.ts';
 
 const stepsMax = 10_000;
 
@@ -14,7 +14,7 @@ const kind: CoordinatorKind = {
     const faults = { delayMs: 10, staleRead: 0, lostAnswer: 0, sessionTimeoutMs: 1_000 };
     const model = new ModelCoordinator(time, random, faults, {}, { changed: () => {} });
     await body({
-      connect: (node) => model.connect(node),
+      connect: (node) => new ModelCoordinatorClient(node, model),
       async until(what, condition) {
         for (let steps = 0; !condition(); steps++) {
           if (time.isEmpty || steps === stepsMax) throw new Error(`it never comes that ${what}`);

@@ -15,7 +15,6 @@ import {
 } from '../../core/replica/store-identity.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
-import { ModelCoordinatorClient } from './model-coordinator-client.ts';
 
 export interface CoordinatorFaults {
   readonly delayMs: number;
@@ -54,7 +53,7 @@ export class ModelCoordinator {
   readonly random: Random;
   faults: CoordinatorFaults;
   readonly #watch: CoordinatorWatch;
-  readonly #clients = new Set<ModelCoordinatorClient>();
+  readonly clients = new Set<{ expire(): void; notice(topic: Topic, sequence: number): void }>();
   /** The recent states, newest last. */
   #history: CoordinatorState[];
   /** Turns off all faults. */
@@ -89,17 +88,6 @@ export class ModelCoordinator {
   /** The true state, which clients may not have seen yet. */
   get now(): CoordinatorState {
     return this.#history.at(-1)!;
-  }
-
-  /** Creates the client of one process. */
-  connect(node: string): ModelCoordinatorClient {
-    const client = new ModelCoordinatorClient(node, this);
-    this.#clients.add(client);
-    return client;
-  }
-
-  left(client: ModelCoordinatorClient): void {
-    this.#clients.delete(client);
   }
 
   /** Reads the state. It may be stale, but never older than sequence `from`. */
@@ -205,7 +193,7 @@ export class ModelCoordinator {
   restore({ cluster, records, stores, draining }: CoordinatorState): void {
     this.#change({ cluster, records, stores, draining }, []);
     this.#history = [this.now];
-    for (const client of this.#clients) client.expire();
+    for (const client of this.clients) client.expire();
   }
 
   #enter(node: string, live: RegisteredNode): void {
@@ -216,6 +204,6 @@ export class ModelCoordinator {
     const sequence = this.now.sequence + 1;
     this.#history.push({ ...this.now, ...changes, sequence });
     if (this.#history.length > statesBehind + 1) this.#history.shift();
-    for (const client of this.#clients) for (const topic of topics) client.notice(topic, sequence);
+    for (const client of this.clients) for (const topic of topics) client.notice(topic, sequence);
   }
 }

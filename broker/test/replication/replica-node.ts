@@ -7,7 +7,7 @@ import { logOf } from '../../core/replica/test/replica-rig.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
 import type { ModelCoordinator } from './model-coordinator.ts';
-import type { ModelCoordinatorClient } from './model-coordinator-client.ts';
+import { ModelCoordinatorClient } from './model-coordinator-client.ts';
 import { batchOf, type DiskState, ModelDisk, type ReplicaRow } from './model-disk.ts';
 import type { ModelNetwork, NetworkEnd } from './model-network.ts';
 import { type NodeMessage, PeerWatch } from './peer-watch.ts';
@@ -104,7 +104,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const name = `${this.name} life ${this.#world.fresh()}`;
     this.disk.boot(name);
     const { coordinator, names, trace, profile } = this.#world;
-    const client = coordinator.connect(this.name);
+    const client = new ModelCoordinatorClient(this.name, coordinator);
     const life: Life = {
       name,
       client,

@@ -9,7 +9,7 @@ import { NodeRuntime, type RuntimeOptions } from '../../runtime/node-runtime.ts'
 import { keepTime } from '../../runtime/time/keep-time.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
-import type { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
+import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
 import { machineClockOf } from './machine-clocks.ts';
 import type { ModelPeerNetwork } from './model-peer-network.ts';
 import { ProcessTime } from './process-time.ts';
@@ -204,7 +204,7 @@ export class SimulatedNode {
     const { time, coordinator, count } = this.#around;
     const process = new ProcessTime(time);
     const storage = new SimulatedStorage(this.disk, process, this.#random.fork(), () => this.faults, count);
-    const session = coordinator.connect(this.name);
+    const session = new ModelCoordinatorClient(this.name, coordinator);
     const boot = {
       process,
       storage,

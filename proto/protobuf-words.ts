@@ -32,6 +32,11 @@ protobuf.Reader.prototype.stringVerify = function readWord(this: protobuf.Reader
 for (const { prototype } of [protobuf.BufferWriter, protobuf.Writer]) {
   const write = prototype.string;
   prototype.string = function writeWellFormed(this: protobuf.Writer, text: string) {
+    const start = this.pos;
+    write.call(this, text);
+    // Short ASCII text takes one byte per character plus its length, and skips the slower check.
+    if (this.pos - start === text.length + 1 || text.isWellFormed()) return this;
+    this.pos = start;
     return write.call(this, text.toWellFormed());
   };
 }

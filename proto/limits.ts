@@ -137,3 +137,8 @@ export const limits = {
   retentionBytesMin: 64 * 1024,
   retentionBytesMax: 1024 * 1024 * 1024 * 1024,
 } as const;
+
+/** Whether the remaining disk space is reserved for settlements, so that sends must be refused. */
+export function lacksDiskSpace(freeBytes: number): boolean {
+  return freeBytes < limits.freeBytesReserve;
+}

@@ -4,7 +4,7 @@ import { Malformed } from './malformed.ts';
 
 type Input = Extract<PeerCall, { type: 'request' }>['input'];
 /** Requests that are sent as plain data, because they have no protobuf message. */
-type PlainInput = Exclude<Input, { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'obey' }>;
+type PlainInput = Exclude<Input, { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' }>;
 
 type Check = (value: unknown) => boolean;
 const isNatural: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;

@@ -1,6 +1,6 @@
 import { firstFeatureLevel } from '../../proto/feature-level.ts';
+import { lacksDiskSpace } from '../../proto/limits.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
-import { lacksRoom } from '../core/partition/admission.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
 import type { ClusterDescription } from '../runtime/membership/membership.ts';
 import type { LedPartition } from '../runtime/membership/node-description.ts';
@@ -68,7 +68,7 @@ function refusesSends({ partition, leader, inSync, minInSync }: Placement, nodes
   const answering = inSync.filter((node) => live.has(node));
   if (!live.has(leader) || answering.length < minInSync) return true;
   const freeOf = (node: string) => live.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
-  return lacksRoom(roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf));
+  return lacksDiskSpace(roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf));
 }
 
 /** Lists the registered nodes, and missing nodes that hold replicas, sorted by name. */

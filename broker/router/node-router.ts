@@ -1,7 +1,7 @@
+import { lacksDiskSpace } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
 import { mustBeAllowed } from '../core/catalog/may.ts';
-import { lacksRoom } from '../core/partition/admission.ts';
 import { warningsOf } from '../runtime/events/own-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { clusterView } from './cluster-view.ts';
@@ -109,7 +109,7 @@ export class NodeRouter implements api.Router {
     const { cluster, membership, description } = this.#runtime;
     const described = await membership.describe(description);
     const stats = this.#runtime.storageStats;
-    const full = stats.freeBytes !== undefined && lacksRoom(stats.freeBytes);
+    const full = stats.freeBytes !== undefined && lacksDiskSpace(stats.freeBytes);
     const storage = { kind: this.#storageKind, ...stats, full };
     return { id: cluster.id, ...clusterView(described, cluster.partitions), storage };
   }

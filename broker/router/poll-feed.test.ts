@@ -156,7 +156,7 @@ test('a filter shows what is published under the addresses it matches, whatever 
       ...{ createdAt: 0, catalogOffset: topic },
     };
     for (const runner of queueRunners)
-      await runner.request({ type: 'obey', changes: [{ type: 'defineTopic', definition }], upTo: topic });
+      await runner.request({ type: 'applyDefinitions', changes: [{ type: 'defineTopic', definition }], upTo: topic });
     assert.is(await refusalOf(poll(rig, { filter: 'news//x' })), 'invalid_filter');
     const filters = ['news/*', 'news/#', '#'];
     const opened = await Promise.all(filters.map((filter) => poll(rig, { filter })));

@@ -75,7 +75,7 @@ class Rig {
   }
 
   obey(changes: DefinitionChanges): void {
-    this.#partition.request({ type: 'obey', ...changes });
+    this.#partition.request({ type: 'applyDefinitions', ...changes });
   }
 
   commit(): void {

@@ -9,7 +9,7 @@ import type { InputOf } from './partition-input.ts';
  * Appends the changes as consecutive entries, and answers after the commit with the number of entries. Only the last entry
  * states `catalogApplied`, so a leader that takes over in the middle repeats the whole slice.
  */
-export function applyDefinitions(leader: LeaderState, input: InputOf<'obey'>): void {
+export function applyDefinitions(leader: LeaderState, input: InputOf<'applyDefinitions'>): void {
   // A removal waits until an uncommitted operation on its group has finished.
   if (input.changes.some((change) => change.type === 'remove' && leader.dispatchers.get(change.group)?.held)) {
     leader.deferred.definitions.push(input);

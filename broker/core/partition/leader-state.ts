@@ -38,7 +38,7 @@ export class LeaderState implements DispatchHost {
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
   /** Requests that wait for a read or a commit. They have appended nothing, and are tried again when the log moves. */
   readonly deferred = {
-    definitions: [] as InputOf<'obey'>[],
+    definitions: [] as InputOf<'applyDefinitions'>[],
     operations: [] as InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>[],
     publishes: [] as InputOf<'publish'>[],
     topicPurges: [] as InputOf<'purgeTopic'>[],

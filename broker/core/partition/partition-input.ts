@@ -68,7 +68,7 @@ interface Requests {
   cancelReceive: { group: number };
   settle: { group: number; items: readonly SettleItem[]; by: string };
   /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
-  obey: DefinitionChanges;
+  applyDefinitions: DefinitionChanges;
   /** Drops a topic's messages. Waits while a fill or seek reads the log. */
   purgeTopic: { topic: number; by: string };
   /** Makes an empty queue refuse messages until it is removed, or defined again after `definedAt`. */

@@ -5,7 +5,7 @@ import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { ProducerTable, type SequenceVerdict } from '../group/producer-table.ts';
-import { topicRefusal } from './admission.ts';
+import { topicRefusal } from '../routing/filter.ts';
 import type { LeaderState } from './leader-state.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
 import type { InputOf, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import { limits } from '../../../proto/limits.ts';
+import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import {
   type IEntry,
   type IFilledMessage,
@@ -12,7 +12,6 @@ import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { lacksRoom } from './admission.ts';
 import { applyDefinitions, sealQueue } from './definitions.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
@@ -166,7 +165,7 @@ export class QueuePartition {
     settle: (input) => settle(this.#leader, input),
     endLeases: (input) => endLeases(this.#leader, input),
     handOver: (input) => this.#handOver.begin(input),
-    obey: (input) => applyDefinitions(this.#leader, input),
+    applyDefinitions: (input) => applyDefinitions(this.#leader, input),
     seal: (input) => sealQueue(this.#leader, input),
     purgeTopic: (input) => this.#topics.purge(input),
     purge: (input) => this.#operations.operate(input),
@@ -183,7 +182,7 @@ export class QueuePartition {
     tick: () => this.#tick(),
     clockSet: ({ byMs }) => this.#clockSet(byMs),
     room: ({ freeBytes }) => {
-      this.#publishing.isDiskFull = lacksRoom(freeBytes);
+      this.#publishing.isDiskFull = lacksDiskSpace(freeBytes);
     },
     replicas: ({ areEnough }) => {
       this.#publishing.lacksReplicas = !areEnough;

@@ -92,7 +92,7 @@ test('a queue that is not here, or not any more, cannot be sealed', () => {
   const leader = new OneQueueLeader();
   assert.is(saidBy(leader.ask(seal(9, 9))), 'partition_unavailable', 'it is still to come');
   leader.ask({
-    type: 'obey',
+    type: 'applyDefinitions',
     changes: [{ type: 'remove', group: 1, catalogOffset: 2, by: 'u' }],
     upTo: 2,
   });

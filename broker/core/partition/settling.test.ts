@@ -209,7 +209,7 @@ test('a token does not fit a recreated group', () => {
   const definition = { ...leader.group.definition, id: 9, catalogOffset: 9 };
   const remove = { type: 'remove', group: leader.group.id, catalogOffset: 8, by: 'u' } as const;
   const items = grants.map(({ lease }) => ({ claim: lease, action: actions.ack }));
-  leader.ask({ type: 'obey', changes: [remove, { type: 'define', definition }], upTo: 9 });
+  leader.ask({ type: 'applyDefinitions', changes: [remove, { type: 'define', definition }], upTo: 9 });
   assert.equal(saidBy(leader.ask({ type: 'settle', group: 9, items, by: 'u' })), ['stale_lease']);
   assert.equal(saidBy(leader.ask({ type: 'settle', group: 1, items, by: 'u' })), ['refused']);
 });

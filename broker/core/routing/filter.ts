@@ -41,6 +41,11 @@ export function parseFilter(text: string): Levels | undefined {
   return levels && canonical(levels);
 }
 
+/** The error for an address without a topic: either the address is invalid, or the topic does not exist. */
+export function topicRefusal(address: string): 'invalid_address' | 'topic_not_found' {
+  return parseAddress(address) === undefined ? 'invalid_address' : 'topic_not_found';
+}
+
 export function formatLevels(levels: Levels): string {
   return levels.join('/');
 }

@@ -14,14 +14,14 @@ import { Definitions } from './definitions.ts';
 class Rig {
   readonly clock = new TestClock();
   readonly definitions: Definitions;
-  readonly asked: Omit<InputOf<'obey'>, 'id'>[] = [];
+  readonly asked: Omit<InputOf<'applyDefinitions'>, 'id'>[] = [];
   readonly #catalog = { fold: new CatalogFold(), highWatermark: 0 };
   readonly #runner = { partition: 1, machine: {} as object | undefined, log: { fold: new GroupFold() } };
   readonly #answers: ((value: ReplyValue) => void)[] = [];
   #offset = 0;
 
   constructor() {
-    const request = (input: Omit<InputOf<'obey'>, 'id'>) => {
+    const request = (input: Omit<InputOf<'applyDefinitions'>, 'id'>) => {
       this.asked.push(input);
       return new Promise<ReplyValue>((resolve) => this.#answers.push(resolve));
     };

@@ -1,6 +1,6 @@
+import { lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import { addFoldSize, type FoldSize, noFold } from '../../core/group/fold-size.ts';
-import { lacksRoom } from '../../core/partition/admission.ts';
 import type { Failures } from '../../core/partition/queue-partition.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
@@ -94,7 +94,7 @@ export function refusingSends(
   return {
     // A leader that was just elected serves once enough copies have its first entry.
     copies: led.filter(({ isServing, lacksReplicas }) => !isServing || lacksReplicas).length,
-    room: led.filter(({ partition }) => lacksRoom(roomFor(partition, freeBytes))).length,
+    room: led.filter(({ partition }) => lacksDiskSpace(roomFor(partition, freeBytes))).length,
     leader: [...records].filter(
       ([partition, { record }]) => partition > 0 && (record.leader === undefined || !nodes?.has(record.leader)),
     ).length,

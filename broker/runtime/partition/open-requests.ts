@@ -32,7 +32,7 @@ export class OpenRequests {
 
   /** Registers a request and returns its id. */
   add({ type }: { readonly type?: unknown }, now: number, resolve: (value: ReplyValue) => void): number {
-    const mayWait = type === 'receive' || type === 'seek' || type === 'obey';
+    const mayWait = type === 'receive' || type === 'seek' || type === 'applyDefinitions';
     this.#requests.set(this.#nextId, { resolve, at: now, mayWait });
     return this.#nextId++;
   }

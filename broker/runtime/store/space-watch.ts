@@ -1,5 +1,5 @@
+import { lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
-import { lacksRoom } from '../../core/partition/admission.ts';
 import type { Journal } from './journal.ts';
 
 /** The interval without appends: another program may fill the disk or free space. */
@@ -58,7 +58,7 @@ export class SpaceWatch {
     this.#measuredBytes = handedInBytes;
     try {
       this.#stats = await this.#storage.stats();
-      this.#isFull = lacksRoom(this.#isFull ? this.#space / 2 : this.#space);
+      this.#isFull = lacksDiskSpace(this.#isFull ? this.#space / 2 : this.#space);
       return this.#space;
     } finally {
       this.#isMeasuring = false;

@@ -234,5 +234,5 @@ export class TestLeader {
 /** The request that applies one catalog change and marks all earlier ones as applied. */
 export function applyOne(change: DefinitionChange) {
   const upTo = 'definition' in change ? change.definition.catalogOffset : change.catalogOffset;
-  return { type: 'obey', changes: [change], upTo } as const;
+  return { type: 'applyDefinitions', changes: [change], upTo } as const;
 }

@@ -107,8 +107,8 @@ export class Accounts {
       this.#unloggedFailures += 1;
       return;
     }
-    const skipped = this.#unloggedFailures > 0 && { notLogged: this.#unloggedFailures };
-    log.warn({ audit: 'logIn', on: catalog.fold.users.find(name)?.name, from, status: 401, ...skipped }, 'audit');
+    const notLogged = this.#unloggedFailures || undefined;
+    log.warn({ audit: 'logIn', on: catalog.fold.users.find(name)?.name, from, status: 401, notLogged }, 'audit');
     this.#unloggedFailures = 0;
     this.#failureLines.count(network);
   }

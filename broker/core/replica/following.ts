@@ -14,7 +14,6 @@ type Stage = 'detached' | 'matching' | 'installing' | 'streaming';
 /** The follower role: copies the log from the current leader (docs/replication.md, rules 10 to 13). */
 export class Following {
   readonly #context: ReplicaContext;
-  readonly #isObserver: boolean;
   #leader: string | undefined;
   #stage: Stage = 'detached';
   #attempts = 0;
@@ -27,10 +26,8 @@ export class Following {
   /** The leader's commit position. A follower commits no further than its own disk (docs/replication.md, rule 15). */
   #committed = 0;
 
-  /** An observer follows the leader even if the record does not list it as a replica. */
-  constructor(context: ReplicaContext, isObserver: boolean) {
+  constructor(context: ReplicaContext) {
     this.#context = context;
-    this.#isObserver = isObserver;
   }
 
   /** Says hello to the leader in the record, if the leader or the epoch is new. */
@@ -38,7 +35,7 @@ export class Following {
     const { log, self } = this.#context;
     const isNew = record.leaderEpoch > log.leaderEpoch;
     if (isNew) this.#raise(record.leaderEpoch);
-    const isOurs = this.#isObserver || record.replicas.includes(self.node) || record.target?.includes(self.node);
+    const isOurs = self.isObserver || record.replicas.includes(self.node) || record.target?.includes(self.node);
     const leader = record.leader === self.node || !isOurs ? undefined : record.leader;
     if (leader === this.#leader && !isNew) return;
     this.#leader = leader;

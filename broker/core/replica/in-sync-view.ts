@@ -13,8 +13,8 @@ import type { Proposal, ProposalOutcome } from './replica-input.ts';
  * them all, so a lost answer from the coordinator is harmless (docs/replication.md, rule 17).
  */
 export class InSyncView {
-  #version: number;
-  #record: PartitionRecord;
+  version: number;
+  record: PartitionRecord;
   /** The members of all proposals at this version. Any one proposal may have succeeded, until the version rises. */
   #possible: readonly Member[] = [];
   /** The proposal in progress. */
@@ -22,16 +22,8 @@ export class InSyncView {
   #isRefused = false;
 
   constructor({ version, record }: VersionedRecord) {
-    this.#version = version;
-    this.#record = record;
-  }
-
-  get version(): number {
-    return this.#version;
-  }
-
-  get record(): PartitionRecord {
-    return this.#record;
+    this.version = version;
+    this.record = record;
   }
 
   get isProposing(): boolean {
@@ -40,7 +32,7 @@ export class InSyncView {
 
   /** The members in the record and in all pending changes. */
   get maximal(): readonly Member[] {
-    return unionOfMembers(this.#record.inSync, this.#possible);
+    return unionOfMembers(this.record.inSync, this.#possible);
   }
 
   holds(member: Member): boolean {
@@ -49,7 +41,7 @@ export class InSyncView {
 
   /** Begins a change. From now on it may take effect at any moment. */
   propose(record: PartitionRecord, alive: readonly Liveness[]): Proposal {
-    const proposal = { version: this.#version, record, alive };
+    const proposal = { version: this.version, record, alive };
     this.#possible = unionOfMembers(this.#possible, record.inSync);
     this.#proposal = proposal;
     this.#isRefused = false;
@@ -66,9 +58,9 @@ export class InSyncView {
 
   /** Takes a newly read record. Returns the proposal to repeat if its outcome is still unknown. */
   read({ version, record }: VersionedRecord): Proposal | undefined {
-    if (version > this.#version) {
-      this.#version = version;
-      this.#record = record;
+    if (version > this.version) {
+      this.version = version;
+      this.record = record;
       this.#possible = [];
       this.#proposal = undefined;
     } else if (this.#isRefused) this.#proposal = undefined;

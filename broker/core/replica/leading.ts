@@ -13,7 +13,6 @@ export class Leading {
   /** The first offset of this epoch. All entries that earlier leaders committed are below it. */
   startOffset: number;
   readonly #context: ReplicaContext;
-  readonly #announcesCommits: boolean;
   readonly #confirms: ConfirmRounds;
   /** The last time at which the commit position rose or nothing waited for a commit. */
   #progressAt: number;
@@ -21,9 +20,8 @@ export class Leading {
   #refusedAt = Number.NEGATIVE_INFINITY;
   #proposals = 0;
 
-  constructor(context: ReplicaContext, versioned: VersionedRecord, announcesCommits: boolean) {
+  constructor(context: ReplicaContext, versioned: VersionedRecord) {
     this.#context = context;
-    this.#announcesCommits = announcesCommits;
     this.view = new InSyncView(versioned);
     this.followers = new Followers(context);
     this.startOffset = context.log.writeEnd;
@@ -135,7 +133,7 @@ export class Leading {
     const hasRisen = committed > log.committed;
     if (hasRisen) this.#progressAt = this.#context.now;
     // The first commit is always announced: the previous leader needs it to answer its undecided requests.
-    const mustAnnounce = this.#announcesCommits || !this.isServing;
+    const mustAnnounce = this.#context.self.announcesCommits || !this.isServing;
     this.#context.commit(committed);
     if (hasRisen && mustAnnounce) this.followers.announce();
     this.#confirms.committed();

@@ -4,9 +4,17 @@ import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
 
+/** This node's replica, with the options in which the catalog differs. */
+export interface LocalMember extends Member {
+  /** Whether to follow the leader even if the record does not list this node as a replica. */
+  readonly isObserver?: boolean;
+  /** Whether followers learn of each commit at once, instead of with the next entry or heartbeat. */
+  readonly announcesCommits?: boolean;
+}
+
 /** The state that the leader and follower roles share, and the effects of the current step. */
 export class ReplicaContext {
-  readonly self: Member;
+  readonly self: LocalMember;
   /** The name of this process in its current session with the coordinator. */
   incarnation: string;
   log: PartitionLog;
@@ -14,7 +22,7 @@ export class ReplicaContext {
   now = 0;
   #effects: ReplicaEffect[] = [];
 
-  constructor(self: Member, incarnation: string, log: PartitionLog, settings: ReplicaSettings) {
+  constructor(self: LocalMember, incarnation: string, log: PartitionLog, settings: ReplicaSettings) {
     this.self = self;
     this.incarnation = incarnation;
     this.log = log;

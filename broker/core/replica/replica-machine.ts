@@ -1,19 +1,15 @@
 import type { PartitionLog } from '../log/partition-log.ts';
 import { Following } from './following.ts';
 import { Leading } from './leading.ts';
-import { isMember, type Member, type VersionedRecord } from './partition-record.ts';
+import { isMember, type VersionedRecord } from './partition-record.ts';
 import type { Append, PeerMessage } from './peer-message.ts';
-import { ReplicaContext } from './replica-context.ts';
+import { type LocalMember, ReplicaContext } from './replica-context.ts';
 import type { ReplicaEffect, ReplicaInput } from './replica-input.ts';
 import { type ReplicaSettings, replicaSettings } from './replica-settings.ts';
 
-export interface ReplicaIdentity extends Member {
+export interface ReplicaIdentity extends LocalMember {
   /** The name of this process. It changes with each restart. */
   readonly incarnation: string;
-  /** Whether to follow the leader even if the record does not list this node as a replica. */
-  readonly isObserver?: boolean;
-  /** Whether followers learn of each commit at once, instead of with the next entry or heartbeat. */
-  readonly announcesCommits?: boolean;
 }
 
 /**
@@ -23,8 +19,8 @@ export interface ReplicaIdentity extends Member {
 export class ReplicaMachine {
   readonly #context: ReplicaContext;
   readonly #following: Following;
-  readonly #announcesCommits: boolean;
-  #leading: Leading | undefined;
+  /** The leader role, while this replica leads. */
+  leading: Leading | undefined;
   #seen: VersionedRecord | undefined;
   #isQuarantined = false;
   /** The newest hello of each follower that learned of this replica's election before the replica did. */
@@ -35,13 +31,12 @@ export class ReplicaMachine {
   #resignedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
-    { node, storageId, incarnation, isObserver = false, announcesCommits = false }: ReplicaIdentity,
+    { incarnation, ...self }: ReplicaIdentity,
     log: PartitionLog,
     settings: ReplicaSettings = replicaSettings,
   ) {
-    this.#context = new ReplicaContext({ node, storageId }, incarnation, log, settings);
-    this.#announcesCommits = announcesCommits;
-    this.#following = new Following(this.#context, isObserver);
+    this.#context = new ReplicaContext(self, incarnation, log, settings);
+    this.#following = new Following(this.#context);
   }
 
   get log(): PartitionLog {
@@ -50,11 +45,7 @@ export class ReplicaMachine {
 
   get role(): 'leader' | 'follower' | 'quarantined' {
     if (this.#isQuarantined) return 'quarantined';
-    return this.#leading === undefined ? 'follower' : 'leader';
-  }
-
-  get leading(): Leading | undefined {
-    return this.#leading;
+    return this.leading === undefined ? 'follower' : 'leader';
   }
 
   step(input: ReplicaInput, now: number): ReplicaEffect[] {
@@ -72,14 +63,14 @@ export class ReplicaMachine {
         this.#record(input.versioned, input.isCurrent);
         return;
       case 'proposed':
-        this.#leading?.proposed(input.nonce, input.outcome);
+        this.leading?.proposed(input.nonce, input.outcome);
         return;
       case 'versionChecked':
-        this.#leading?.versionChecked(input.check, input.isCurrent);
+        this.leading?.versionChecked(input.check, input.isCurrent);
         return;
       case 'coordinator':
         this.#isCoordinatorReachable = input.isReachable;
-        this.#leading?.coordinator(input.isReachable);
+        this.leading?.coordinator(input.isReachable);
         return;
       case 'registered':
         this.#context.incarnation = input.incarnation;
@@ -88,39 +79,39 @@ export class ReplicaMachine {
         this.#peer(input.from, input.message);
         return;
       case 'connected':
-        if (this.#leading === undefined) this.#following.connected(input.node);
+        if (this.leading === undefined) this.#following.connected(input.node);
         return;
       case 'disconnected':
-        this.#leading?.disconnected(input.node);
+        this.leading?.disconnected(input.node);
         this.#following.disconnected(input.node);
         return;
       case 'append':
-        if (this.#leading === undefined || input.batch.leaderEpoch !== this.#context.log.leaderEpoch) return;
+        if (this.leading === undefined || input.batch.leaderEpoch !== this.#context.log.leaderEpoch) return;
         this.#context.emit({ type: 'write', write: this.#context.log.write([input.batch]) });
-        this.#leading.followers.appended(input.batch);
+        this.leading.followers.appended(input.batch);
         return;
       case 'written':
         this.#context.log.written();
-        if (this.#leading === undefined) this.#following.acknowledge();
-        else this.#leading.advance();
+        if (this.leading === undefined) this.#following.acknowledge();
+        else this.leading.advance();
         return;
       case 'notWritten':
         this.#notWritten();
         return;
       case 'rowsRead':
-        this.#leading?.followers.rowsRead(input.to, input.from, input.batches);
+        this.leading?.followers.rowsRead(input.to, input.from, input.batches);
         return;
       case 'installed':
         this.#following.installed(input.log);
         return;
       case 'confirm':
-        if (this.#leading === undefined) this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
-        else this.#leading.confirm(input.id);
+        if (this.leading === undefined) this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
+        else this.leading.confirm(input.id);
         return;
       case 'tick':
         this.#retryEpoch();
-        if (this.#leading !== undefined) {
-          this.#leading.tick();
+        if (this.leading !== undefined) {
+          this.leading.tick();
           return;
         }
         this.#following.tick();
@@ -140,12 +131,12 @@ export class ReplicaMachine {
     }
     this.#seen = versioned;
     const { self, incarnation, log } = this.#context;
-    if (this.#leading !== undefined) {
+    if (this.leading !== undefined) {
       const isMine = record.leader === self.node && record.leaderEpoch === log.leaderEpoch;
-      if (isMine) this.#leading.record(versioned);
+      if (isMine) this.leading.record(versioned);
       else this.#stepDown();
     }
-    if (this.#leading !== undefined) return;
+    if (this.leading !== undefined) return;
     const isElected = record.leader === self.node && record.leaderIncarnation === incarnation;
     if (isElected && isMember(record.inSync, self) && record.leaderEpoch > log.leaderEpoch) this.#lead(versioned);
     else this.#following.follow(record);
@@ -165,17 +156,17 @@ export class ReplicaMachine {
     this.#following.stop();
     const { leaderEpoch } = versioned.record;
     this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
-    this.#leading = new Leading(this.#context, versioned, this.#announcesCommits);
+    this.leading = new Leading(this.#context, versioned);
     this.#context.emit({ type: 'lead', leaderEpoch });
     for (const [from, hello] of this.#earlyHellos)
-      if (hello.leaderEpoch === leaderEpoch) this.#leading.hello(from, hello);
+      if (hello.leaderEpoch === leaderEpoch) this.leading.hello(from, hello);
     this.#earlyHellos.clear();
   }
 
   #stepDown(): void {
-    if (this.#leading === undefined) return;
-    this.#leading.stop();
-    this.#leading = undefined;
+    if (this.leading === undefined) return;
+    this.leading.stop();
+    this.leading = undefined;
     this.#context.emit({ type: 'stepDown' });
   }
 
@@ -201,11 +192,11 @@ export class ReplicaMachine {
     }
     switch (message.type) {
       case 'hello':
-        if (message.leaderEpoch <= this.#context.log.leaderEpoch) this.#leading?.hello(from, message);
+        if (message.leaderEpoch <= this.#context.log.leaderEpoch) this.leading?.hello(from, message);
         return;
       case 'acked':
       case 'confirmed':
-        if (message.leaderEpoch === this.#context.log.leaderEpoch) this.#leading?.heard(from, message);
+        if (message.leaderEpoch === this.#context.log.leaderEpoch) this.leading?.heard(from, message);
         return;
       case 'append':
         this.#append(from, message.append);
@@ -217,7 +208,7 @@ export class ReplicaMachine {
         this.#fenced(message.leaderEpoch);
         return;
       default:
-        if (this.#leading === undefined) this.#following.answered(from, message);
+        if (this.leading === undefined) this.#following.answered(from, message);
         return;
     }
   }
@@ -226,7 +217,7 @@ export class ReplicaMachine {
     const { leaderEpoch } = this.#context.log;
     if (append.leaderEpoch > leaderEpoch) this.#stepDown();
     if (append.leaderEpoch < leaderEpoch) this.#context.send(from, { type: 'fenced', leaderEpoch });
-    else if (this.#leading === undefined) this.#following.append(from, append);
+    else if (this.leading === undefined) this.#following.append(from, append);
   }
 
   /**
@@ -260,8 +251,8 @@ export class ReplicaMachine {
     const { log } = this.#context;
     const wasTruncating = log.isTruncating;
     log.notWritten();
-    if (this.#leading !== undefined && !wasTruncating && this.#leading.followers.sentEnd <= log.writeEnd) {
-      this.#leading.dropped();
+    if (this.leading !== undefined && !wasTruncating && this.leading.followers.sentEnd <= log.writeEnd) {
+      this.leading.dropped();
       return;
     }
     this.#stepDown();

@@ -1,32 +1,22 @@
-export interface ReplicaSettings {
-  /** The time between a leader's heartbeats. */
-  readonly heartbeatMs: number;
-  /** The time between heartbeats of an idle partition. Long, to save CPU: the nodes watch each other anyway. */
-  readonly restingMs: number;
-  /** How long a member may leave a message unanswered before it counts as failing. */
-  readonly suspectMs: number;
-  /** How long a member that answers may lag. This bounds how long one slow member can stall commits. */
-  readonly lagMaxMs: number;
-  /** How long a confirm round waits for a member before it asks the coordinator. */
-  readonly confirmMs: number;
-  /** How long commits may stall before the leader asks to be replaced. */
-  readonly stuckMs: number;
-  /** How long a follower waits for an answer before it repeats its hello. */
-  readonly helloMs: number;
-  /** The most unacknowledged bytes in flight to one follower. */
-  readonly windowBytes: number;
-  /** The window after a hello. It grows while acknowledgements come quickly. */
-  readonly firstWindowBytes: number;
-}
+export type ReplicaSettings = Readonly<typeof replicaSettings>;
 
-export const replicaSettings: ReplicaSettings = {
+export const replicaSettings = {
+  /** The time between a leader's heartbeats. */
   heartbeatMs: 300,
+  /** The time between heartbeats of an idle partition. Long, to save CPU: the nodes watch each other anyway. */
   restingMs: 5_000,
+  /** How long a member may leave a message unanswered before it counts as failing. */
   suspectMs: 1_500,
+  /** How long a member that answers may lag. This bounds how long one slow member can stall commits. */
   lagMaxMs: 4_000,
+  /** How long a confirm round waits for a member before it asks the coordinator. */
   confirmMs: 400,
+  /** How long commits may stall before the leader asks to be replaced. */
   stuckMs: 6_000,
+  /** How long a follower waits for an answer before it repeats its hello. */
   helloMs: 500,
+  /** The most unacknowledged bytes in flight to one follower. */
   windowBytes: 8 * 1024 * 1024,
+  /** The window after a hello. It grows while acknowledgements come quickly. */
   firstWindowBytes: 256 * 1024,
 };

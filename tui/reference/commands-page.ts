@@ -11,13 +11,13 @@ export async function commandsPage(): Promise<string> {
   const commands = await loadCommands();
   return page(
     '# Commands',
-    'Each says the same with `--help`. Times are written `30s`, `5m`, `2h` or `7d`.',
+    'Each command prints its section with `--help`. Durations are written as `30s`, `5m`, `2h` or `7d`.',
     `Exit codes: ${Object.entries(exitCodes)
       .map(([number, meaning]) => `${number} ${meaning}`)
       .join(', ')}.`,
-    'All commands have',
+    'Options of all commands:',
     optionsTable(outputOptions),
-    'and those that talk to a node, marked with ⇄, also',
+    'Commands that connect to a node are marked with ⇄. They also take:',
     optionsTable(connectionOptions),
     ...commands.flatMap(commandBlocks),
   );
@@ -38,7 +38,7 @@ function commandBlocks(command: AnyCommand): string[] {
   ];
 }
 
-/** What a node can be told stands on a page of its own. */
+/** Leaves out the settings of a node, which have their own page. */
 function optionBlocks(options: OptionSet): string[] {
   const runsNode = Object.keys(nodeOptions).every((key) => key in options);
   const own = Object.entries(options).filter(([key]) => !runsNode || !(key in nodeOptions));

@@ -11,7 +11,7 @@ export function errorsPage(): string {
   ]);
   return page(
     '# Errors',
-    'Every error has a `code` that stays: in the answer of a node (`application/problem+json`), in the SDK (`ChasquiError`) and in what a command with `--json` writes to stderr. `detail` says more about the case at hand. *Retry* means that the same request may succeed later, unchanged.',
+    'Every error has a stable `code`: in REST (`application/problem+json`), in the SDK (`ChasquiError`), and on stderr of a command with `--json`. `detail` describes the specific case. *Retry* means that the same request may succeed later.',
     table(['code', 'status', 'exit code', 'retry', 'what it means'], rows),
   );
 }

@@ -8,7 +8,7 @@ const named: ReadonlySet<string> = new Set(commands.map(({ id }) => id));
 export function keysPage(): string {
   return page(
     '# Keys',
-    'The footer of the screen shows those that work now. `?` lists them all: what is typed then searches them, and Enter does what the chosen one does; `:` runs by its name what has one.',
+    'The footer of the screen shows the keys that work now. `?` lists all keys: type to search, and press Enter to run the selected action. `:` runs an action by name.',
     ...keysByPlace(actions)
       .filter(([, keys]) => keys.length > 0)
       .flatMap(([place, keys]) => [`## ${place}`, keysTable(keys)]),

@@ -1,4 +1,4 @@
-/** What would be markup in prose, or end a cell of a table. */
+/** Escapes characters that are Markdown syntax or end a table cell. */
 export const prose = (text: string): string => text.replace(/[*|<\\]/g, '\\$&').replaceAll('\n', ' ');
 
 export const code = (text: string): string => `\`${text.replaceAll('|', '\\|')}\``;

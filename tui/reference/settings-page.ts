@@ -12,9 +12,9 @@ export function settingsPage(): string {
   ]);
   return page(
     '# Settings of a node',
-    'Each is an option of `chasqui serve` and `chasqui up`, or a variable, in the environment or in a file of such variables (`--config`). An option counts more than the environment, and that more than the file. What can be given several times has commas between as a variable; a switch is `true` or `false`.',
-    'A variable that is no setting stops the start. `chasqui serve --print-config` shows what a node would run with, and what says so; [chasqui.env](../deploy/chasqui.env) is a file to begin with.',
+    'Each setting is an option of `chasqui serve` and `chasqui up`, and also a variable for the environment or a settings file (`--config`). Options override the environment, which overrides the file. In a variable, separate several values with commas, and write a switch as `true` or `false`.',
+    'An unknown `CHASQUI_NODE_…` variable stops the start. `chasqui serve --print-config` shows each value and its source. [chasqui.env](../deploy/chasqui.env) is an example file.',
     table(['option', 'variable', 'what it does'], rows),
-    `The secret of a cluster may also stand in ${code(secretVariable)} itself.`,
+    `The cluster secret can also be set directly in ${code(secretVariable)}.`,
   );
 }

@@ -42,11 +42,20 @@ class Operator {
     await this.#cluster.healthy(patienceMs);
   }
 
+  /** Moves the catalog and two data partitions to a node. */
+  async letLead({ name }: ServedNode): Promise<void> {
+    for (const partition of [0, 1, 2]) {
+      await waitUntil(`${name} leads ${partition}`, () => this.#cluster.client.moveLeader(partition, name), {
+        everyMs: 200,
+      });
+    }
+  }
+
   /** Lets a node take partitions, moves them all to the other nodes, and runs `work` while the node has to forward everything. */
   async whileDrained(node: ServedNode, work: () => Promise<void>): Promise<void> {
     const { client } = this.#cluster;
     const { name } = node;
-    await this.until(`${name} leads`, node, ({ partitions }) => partitions.some(({ leader }) => leader === name));
+    await this.letLead(node);
     await waitUntil(`${name} drains`, () => client.setDraining(name, true));
     await this.until('the others lead', node, ({ partitions }) =>
       partitions.every(({ leader }) => leader !== name && leader !== ''),
@@ -112,7 +121,7 @@ async function upgrade(cluster: FaultCluster): Promise<void> {
     await operator.use(n3, useTopic);
     assert.is(await operator.use(n1, attemptAfterTemporaryNack), 1);
   });
-  await operator.until('n3 leads again', n1, ({ partitions }) => partitions.some(({ leader }) => leader === 'n3'));
+  await operator.letLead(n3);
 
   await n3.stop();
   assert.match(await operator.describeQueue(n2), /upgrade_needed.*n3 is down/);

@@ -110,10 +110,23 @@ export class ClusterClient {
     return this.ask(node, { method: 'GET', path: paths.one(name), timeoutMs: patienceMs });
   }
 
-  /** Lets a node give up what it leads and keeps, or take its share again. Whether any node did it. */
-  async setDraining(name: string, isDraining: boolean): Promise<boolean> {
+  /** Starts or cancels the drain of a node. */
+  setDraining(name: string, isDraining: boolean): Promise<boolean> {
     const method = isDraining ? 'POST' : 'DELETE';
-    const ask = { method, path: clusterPaths.drain(name), timeoutMs: patienceMs } as const;
+    return this.#asAdmin({ method, path: clusterPaths.drain(name), timeoutMs: patienceMs });
+  }
+
+  moveLeader(partition: number, node: string): Promise<boolean> {
+    return this.#asAdmin({
+      method: 'PUT',
+      path: clusterPaths.leader(partition),
+      body: { node },
+      timeoutMs: patienceMs,
+    });
+  }
+
+  /** Asks one node after the other. Resolves with whether any of them did it. */
+  async #asAdmin(ask: Ask): Promise<boolean> {
     for (const { address } of this.#nodes()) {
       if (address === undefined) continue;
       const answer = await this.#adminToken()

@@ -1,12 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { encodeReusing } from '../../proto/encode-entries.ts';
-import {
-  Frame,
-  type IHeartbeat,
-  type IPart,
-  type IPartitionMessage,
-  type IRowBatch,
-} from '../../proto/peer-messages.ts';
+import { Frame, type IHeartbeat, type IPartitionMessage, type IRowBatch } from '../../proto/peer-messages.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { decoded, Malformed, numberOf, numbersOf, scalarsOf } from './malformed.ts';
@@ -58,22 +52,14 @@ export function decodeFrame(bytes: Uint8Array): DecodedFrame {
         message: toPeerMessage(message),
       })),
       heartbeat: heartbeat ? toVitals(heartbeat) : undefined,
-      part: part ? toPart(part) : undefined,
+      part: part ? { bytes: part.bytes ?? new Uint8Array(), isLast: part.isLast ?? false } : undefined,
     };
   });
 }
 
-function toVitals({ clock, machineClock, freeBytes }: IHeartbeat): Vitals {
-  const date = numberOf(clock);
-  return { clock: date, machineClock: optional(machineClock) ?? date, freeBytes: optional(freeBytes) };
-}
-
-function optional(value: number | null | undefined): number | undefined {
-  return value === null || value === undefined ? undefined : numberOf(value);
-}
-
-function toPart({ bytes, isLast }: IPart): { bytes: Uint8Array; isLast: boolean } {
-  return { bytes: bytes ?? new Uint8Array(), isLast: isLast ?? false };
+function toVitals(heartbeat: IHeartbeat): Vitals {
+  const { clock = 0, machineClock = clock, freeBytes }: Partial<Vitals> = scalarsOf(heartbeat);
+  return { clock, machineClock, freeBytes };
 }
 
 /** Reassembles a message that was sent in parts. */
@@ -128,16 +114,11 @@ function toPeerMessage(message: IPartitionMessage): PeerMessage {
   return { type, ...scalarsOf(message[type]!) } as PeerMessage;
 }
 
-function toRowBatch({ baseOffset, leaderEpoch, streams, entries, crcs }: IRowBatch): RowBatch {
+function toRowBatch(batch: IRowBatch): RowBatch {
+  const { streams, entries, crcs } = batch;
   const rows = entries ?? [];
   if (streams?.length !== rows.length || crcs?.length !== rows.length) {
     throw new Malformed('The columns of a batch are not equally long.');
   }
-  return {
-    baseOffset: numberOf(baseOffset),
-    leaderEpoch: numberOf(leaderEpoch),
-    streams: numbersOf(streams),
-    entries: rows,
-    crcs,
-  };
+  return { ...scalarsOf(batch), streams: numbersOf(streams), entries: rows, crcs };
 }

@@ -21,7 +21,7 @@ import { PeerNetworkError } from './peer-network-error.ts';
 import { PeerRefusal } from './peer-refusal.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings } from './peer-settings.ts';
-import type { PeerStream, StreamOwner } from './peer-stream.ts';
+import type { BeginStream } from './peer-stream.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;
@@ -174,7 +174,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     link.begin();
   }
 
-  #accept(from: string, address: string, begin: (owner: StreamOwner) => PeerStream): void {
+  #accept(from: string, address: string, begin: BeginStream): void {
     const link = this.#links.get(from);
     if (link === undefined || link.address !== address || link.isOpener) {
       throw new PeerRefusal('unknown_peer', `Node ${from} at ${address} is not known to node ${this.#identity.node}.`);

@@ -16,7 +16,7 @@ type Scalars<Message> = {
     : never]-?: NonNullable<Message[Field]>;
 };
 
-/** Copies the numbers, strings and bytes of a decoded message into a plain object, with defaults for absent fields. */
+/** Copies the numbers, strings and bytes of a decoded message into a plain object, with defaults. Absent `optional` fields stay absent. */
 export function scalarsOf<Message extends object>(message: Message): Scalars<Message> {
   const scalars: Record<string, unknown> = {};
   // `for … in` also visits the prototype, which holds the defaults.

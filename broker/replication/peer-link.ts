@@ -1,10 +1,14 @@
+import { Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import type { PeerVitals } from '../cluster/peer-network.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { OutgoingCalls } from './outgoing-calls.ts';
+import { parsePeerAddress } from './peer-address.ts';
 import type { LinkTools, PeerTarget } from './peer-channel.ts';
-import type { PeerRefusal } from './peer-refusal.ts';
-import type { PeerStream, StreamEnd, StreamOwner } from './peer-stream.ts';
-import { StreamOpener } from './stream-opener.ts';
+import { checkWelcome, introduce } from './peer-identity.ts';
+import { PeerNetworkError } from './peer-network-error.ts';
+import { PeerRefusal, refusalIn } from './peer-refusal.ts';
+import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
+import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
 
 export interface LinkOwner {
   receive(partition: number, message: PeerMessage): void;
@@ -24,7 +28,12 @@ export class PeerLink {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
   readonly #owner: LinkOwner;
-  #opener: StreamOpener | undefined;
+  /** Ends the running attempt to open a stream, or the pause before the next one. */
+  #cancel = () => {};
+  #failures = 0;
+  /** When the current stream was opened. */
+  #openedAt: number | undefined;
+  #isClosed = false;
   #stream: PeerStream | undefined;
   #abandoned = new AbortController();
 
@@ -42,19 +51,23 @@ export class PeerLink {
     return this.#abandoned.signal;
   }
 
+  /** Opens the stream if this node is the opener. Reconnects with backoff until the link is closed. */
   begin(): void {
     if (!this.isOpener) return;
-    this.#opener = new StreamOpener(
-      this.#target,
-      { ...this.#owner, opened: (begin) => this.opened(begin) },
-      this.#tools,
-    );
+    const tools = this.#tools;
+    try {
+      if (tools.identity.clusterId() === undefined) this.#retry(tools.settings.soonMsMax);
+      else this.#cancel = openStream(this.#target, tools, (begin) => this.opened(begin), this.#attemptEnded);
+    } catch (error) {
+      if (!(error instanceof PeerNetworkError)) throw error;
+      this.#attemptEnded(new PeerRefusal('cleartext', error.message));
+    }
   }
 
   /** Starts using a new stream, and ends the previous one. */
-  opened(begin: (owner: StreamOwner) => PeerStream): void {
+  opened(begin: BeginStream): void {
     this.#stream?.end('replaced');
-    const stream = begin({
+    this.#stream = begin({
       receive: (partition, message) => this.#owner.receive(partition, message),
       heard: ({ clock, machineClock, freeBytes }) => {
         const now = this.#tools.clock.now();
@@ -62,7 +75,7 @@ export class PeerLink {
       },
       over: (end, detail) => this.#over(end, detail),
     });
-    this.#stream = stream;
+    this.#openedAt = this.#tools.clock.steady();
     this.calls.resume();
     this.#owner.connected();
   }
@@ -73,10 +86,29 @@ export class PeerLink {
 
   /** Ends the stream, and fails open calls and snapshots. */
   close(): void {
+    this.#isClosed = true;
     this.#stream?.end('closed');
-    this.#opener?.close();
+    this.#cancel();
     this.#abandoned.abort();
     this.calls.close();
+  }
+
+  readonly #attemptEnded = (why: AttemptEnd): void => {
+    if (this.#isClosed) return;
+    if (why instanceof PeerRefusal) this.#owner.refused(why);
+    else if (why !== undefined) this.#owner.unreachable(why);
+    const { retryMsMin, retryMsMax, soonMsMax } = this.#tools.settings;
+    // A stream that ends right after opening counts as a failure.
+    const hasLasted = this.#openedAt !== undefined && this.#tools.clock.steady() - this.#openedAt > retryMsMax;
+    this.#failures = hasLasted ? 0 : this.#failures + 1;
+    this.#openedAt = undefined;
+    const most = why instanceof PeerRefusal && why.isTemporary ? soonMsMax : retryMsMax;
+    // Capping the exponent avoids an overflow.
+    this.#retry(Math.min(retryMsMin * 2 ** Math.min(this.#failures, 20), most));
+  };
+
+  #retry(delayMs: number): void {
+    this.#cancel = this.#tools.after(delayMs * (1 - this.#tools.random() / 2), () => this.begin());
   }
 
   #over(end: StreamEnd, detail: string | undefined): void {
@@ -87,4 +119,59 @@ export class PeerLink {
     this.calls.abandon(end === 'silent');
     this.#owner.disconnected(detail === undefined ? end : `${end}: ${detail}`);
   }
+}
+
+/** Why no stream was opened; undefined when an open stream has ended. */
+type AttemptEnd = PeerRefusal | string | undefined;
+
+/**
+ * Makes one attempt to open a stream, on its own connection. Calls `ended` once. Returns a function that ends the attempt.
+ * Throws `PeerNetworkError` if the address needs TLS and there is none.
+ */
+function openStream(
+  { node, address }: PeerTarget,
+  tools: LinkTools,
+  opened: (begin: BeginStream) => void,
+  ended: (why: AttemptEnd) => void,
+): () => void {
+  const { credentials, identity, settings, after } = tools;
+  credentials.allow(parsePeerAddress(address).host);
+  let wrongCertificate: PeerRefusal | undefined;
+  let stream: PeerStream | undefined;
+  let isOver = false;
+  const channel = credentials.channelTo(node, () => {
+    const text = `The peer at ${address} has no certificate of node ${node}.`;
+    wrongCertificate = new PeerRefusal('wrong_certificate', text);
+  });
+  const client = new Client(address, channel, clientOptions(settings));
+  const call = client.makeBidiStreamRequest(peerService.exchange.path, raw, raw, introduce(identity, node));
+  const stopTimer = after(settings.connectMs, () => end('The handshake timed out.'));
+  const end = (why?: AttemptEnd) => {
+    if (isOver) return;
+    isOver = true;
+    stopTimer();
+    call.cancel();
+    client.close();
+    stream?.end('broken', why instanceof PeerRefusal ? why.message : why);
+    ended(stream === undefined ? (why ?? 'The other node ended the stream.') : undefined);
+  };
+  call.on('metadata', (metadata: Metadata) => {
+    if (isOver) return;
+    stopTimer();
+    try {
+      checkWelcome(metadata, identity, node);
+    } catch (error) {
+      if (!(error instanceof PeerRefusal)) throw error;
+      return end(error);
+    }
+    opened((owner) => {
+      const write = (bytes: Uint8Array, taken: () => void) => void call.write(asBuffer(bytes), taken);
+      stream = new PeerStream({ write, close: () => end() }, owner, tools);
+      return stream;
+    });
+  });
+  call.on('data', (bytes: Buffer) => stream?.take(bytes));
+  call.on('error', (error: ServiceError) => end(refusalIn(error) ?? wrongCertificate ?? error.message));
+  call.on('end', () => end());
+  return end;
 }

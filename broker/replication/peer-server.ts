@@ -22,12 +22,13 @@ import { identify, introduce, type PeerIdentity } from './peer-identity.ts';
 import { PeerNetworkError } from './peer-network-error.ts';
 import { PeerRefusal, toStatus } from './peer-refusal.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
+import type { BeginStream } from './peer-stream.ts';
 import { PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts';
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {
   /** Accepts a peer's stream by calling `begin`, or throws `PeerRefusal`. */
-  opened(from: string, address: string, begin: (owner: StreamOwner) => PeerStream): void;
+  opened(from: string, address: string, begin: BeginStream): void;
   /** Reports that a caller was refused. */
   refused(refusal: PeerRefusal): void;
   /** Reports an unexpected error. The peer only gets `internal`. */

@@ -33,6 +33,9 @@ export interface StreamOwner {
   over(end: StreamEnd, detail: string | undefined): void;
 }
 
+/** Starts a stream on a call whose handshake has succeeded. */
+export type BeginStream = (owner: StreamOwner) => PeerStream;
+
 export interface StreamTools {
   readonly settings: PeerSettings;
   readonly clock: Pick<Clock, 'now' | 'steady' | 'every'>;

@@ -2,7 +2,6 @@ import { inOrder } from './in-order.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { ServerTurns } from './server-turns.ts';
 import type { Znode, ZnodeChange } from './znode.ts';
-import { ZooKeeperUnreachable } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
 /**
@@ -39,7 +38,8 @@ const openShares = { first: 1 / 2, again: 1 / 6 };
 export class ZooKeeperSession {
   readonly #options: SessionOptions;
   readonly #turns: ServerTurns;
-  #connection: ZooKeeperConnection | undefined;
+  /** The newest connection. It rejects requests while it is not open. */
+  #connection!: ZooKeeperConnection;
   /** The key with which the next connection resumes the session. */
   #key: SessionKey | undefined;
   #timeoutMs: number;
@@ -72,20 +72,20 @@ export class ZooKeeperSession {
   }
 
   read(path: string, changed?: () => void): Promise<Znode | undefined> {
-    return this.#ask((connection) => connection.read(path, changed));
+    return this.#connection.read(path, changed);
   }
 
   /** Checks whether a znode exists. `changed` also fires when the znode is created. */
   exists(path: string, changed?: () => void): Promise<boolean> {
-    return this.#ask((connection) => connection.exists(path, changed));
+    return this.#connection.exists(path, changed);
   }
 
   children(path: string, changed?: () => void): Promise<readonly string[] | undefined> {
-    return this.#ask((connection) => connection.children(path, changed));
+    return this.#connection.children(path, changed);
   }
 
   change(changes: readonly ZnodeChange[]): Promise<'done' | 'refused'> {
-    return this.#ask((connection) => connection.change(changes));
+    return this.#connection.change(changes);
   }
 
   /**
@@ -103,14 +103,7 @@ export class ZooKeeperSession {
   close(): void {
     if (this.#isOver) return;
     this.#stop();
-    this.#connection?.close();
-  }
-
-  #ask<T>(ask: (connection: ZooKeeperConnection) => Promise<T>): Promise<T> {
-    if (this.#connection !== undefined) return ask(this.#connection);
-    const { promise, reject } = Promise.withResolvers<T>();
-    inOrder(() => reject(new ZooKeeperUnreachable('there is no connection to ZooKeeper')));
-    return promise;
+    this.#connection.close();
   }
 
   #connect(): void {
@@ -142,7 +135,6 @@ export class ZooKeeperSession {
     if (this.#isOver) return;
     // There is no session to resume before the first handshake.
     if (this.#key !== undefined) this.#key = newerKey(this.#key, connection.session);
-    this.#connection = undefined;
     this.#tellSuspended();
     this.#nextTimer = setTimeout(() => this.#connect(), this.#turns.pauseMs());
   }
@@ -154,12 +146,12 @@ export class ZooKeeperSession {
   #look(): void {
     const connection = this.#connection;
     const now = performance.now();
-    if (connection?.isOpen) this.#watchOver(connection, now);
+    if (connection.isOpen) this.#watchOver(connection, now);
     if (this.#key === undefined) return;
     const silentMs = now - this.#confirmedAt;
     if (silentMs >= this.#timeoutMs) this.#expire();
     else if (silentMs > this.#timeoutMs * shares.suspended) this.#tellSuspended();
-    else if (connection?.isOpen) this.#tellReachable();
+    else if (connection.isOpen) this.#tellReachable();
   }
 
   #watchOver(connection: ZooKeeperConnection, now: number): void {
@@ -188,7 +180,7 @@ export class ZooKeeperSession {
   #expire(): void {
     if (this.#isOver) return;
     this.#stop();
-    this.#connection?.destroy();
+    this.#connection.destroy();
     this.#isReachable = false;
     inOrder(() => this.#options.hear('expired'));
   }

@@ -2,44 +2,34 @@ import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { LiveNode, LogReport } from './elect-leader.ts';
 
-export interface ControllerSettings {
+export const controllerSettings = {
   /** The replicas of a node that is down for this long are recreated on other nodes. */
-  readonly reReplicateAfterMs: number;
+  reReplicateAfterMs: 900_000,
   /**
    * Replaces `reReplicateAfterMs` when fewer than `minInSync` replicas are live. It is not zero, because the whole
    * cluster may be starting.
    */
-  readonly urgentAfterMs: number;
+  urgentAfterMs: 10_000,
   /** Delay before the replicas of a draining node move. It is longer than a restart. */
-  readonly drainReplicasAfterMs: number;
+  drainReplicasAfterMs: 60_000,
   /** Limit of partitions whose replicas move at the same time. */
-  readonly movesMax: number;
+  movesMax: 4,
   /**
    * Leadership returns to the preferred replica this long after the last leader change. Each change in a row doubles
    * the wait.
    */
-  readonly preferAfterMs: number;
-  /** Limit of partitions that return to their preferred leader at the same time. */
-  readonly preferredMax: number;
-  /** Minimum time between two elections on suspicion in one partition. Each election in a row doubles it. */
-  readonly suspicionBackoffMs: number;
-  /** A node's report of trouble is ignored when it is older than this. */
-  readonly reportMaxAgeMs: number;
-  /** After a node or the controller has started, elections wait this long for reports of log ends. */
-  readonly logsWithinMs: number;
-}
-
-export const controllerSettings: ControllerSettings = {
-  reReplicateAfterMs: 900_000,
-  urgentAfterMs: 10_000,
-  drainReplicasAfterMs: 60_000,
-  movesMax: 4,
   preferAfterMs: 3_000,
+  /** Limit of partitions that return to their preferred leader at the same time. */
   preferredMax: 8,
+  /** Minimum time between two elections on suspicion in one partition. Each election in a row doubles it. */
   suspicionBackoffMs: 500,
+  /** A node's report of trouble is ignored when it is older than this. */
   reportMaxAgeMs: 2_000,
+  /** After a node or the controller has started, elections wait this long for reports of log ends. */
   logsWithinMs: 5_000,
 };
+
+export type ControllerSettings = Readonly<typeof controllerSettings>;
 
 /** The periodic report of a node to the controller. */
 export interface NodeReport {

@@ -55,8 +55,10 @@ export async function registerNode(
   tools: RegistrationTools,
 ): Promise<Registered> {
   let store: StoreIdentity = { storageId, bootSequence, boots, isNew: false };
+  const { address, coordinator, clock, after } = tools;
+  let deadline: number | undefined;
   for (;;) {
-    const outcome = await registration(store, tools);
+    const outcome = await new Promise<RegistrationOutcome>((resolve) => coordinator.register(store, address, resolve));
     switch (outcome.type) {
       case 'registered':
         return { incarnation: outcome.incarnation, storageId: store.storageId, isDoubtful: store.isNew ?? false };
@@ -69,20 +71,12 @@ export async function registerNode(
           `The store is that of node ${outcome.node}: start it with --node ${outcome.node}, or give another --data.`,
         );
       case 'taken':
-        throw new StorageError('in_use', `A node at ${outcome.by.address} is called ${tools.name}, too.`);
+        deadline ??= clock.steady() + takenMs;
+        if (clock.steady() >= deadline) {
+          throw new StorageError('in_use', `A node at ${outcome.by.address} is called ${tools.name}, too.`);
+        }
+        await new Promise<void>((resolve) => after(takenAgainMs, resolve));
     }
-  }
-}
-
-async function registration(
-  store: StoreIdentity,
-  { address, coordinator, clock, after }: RegistrationTools,
-): Promise<RegistrationOutcome> {
-  const deadline = clock.steady() + takenMs;
-  for (;;) {
-    const outcome = await new Promise<RegistrationOutcome>((resolve) => coordinator.register(store, address, resolve));
-    if (outcome.type !== 'taken' || clock.steady() >= deadline) return outcome;
-    await new Promise<void>((resolve) => after(takenAgainMs, resolve));
   }
 }
 

@@ -16,7 +16,7 @@ export class ClockError extends Error {
   override readonly name = 'ClockError';
 }
 
-/** Clocks count as equal up to this difference. */
+/** Clocks count as equal up to this difference. It matters because messages become due and expire by the leader's date. */
 export const agreeMs = 2_000;
 /** A larger difference cannot be drift: the clock is set wrong. */
 const wrongMs = 60_000;

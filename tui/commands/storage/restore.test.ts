@@ -80,7 +80,10 @@ test('an invalid backup or target is named, and the old store stays', () =>
       [['restore', join(folder, 'none'), '--data', folder], /There is no store at .*none\. /],
       [['restore', empty, '--data', folder], /There is no store at .*empty: the file is empty\. /],
       [['restore', foreign, '--data', folder], /foreign is damaged: file is not a database/],
-      [['restore', foreign, '--store', 'postgres://db/x'], /in a database server: chasqui storage copy/],
+      [
+        ['restore', foreign, '--store', 'postgres://db/x'],
+        /in a database server: copy the backup there with chasqui storage copy/,
+      ],
       [['backup', join(folder, 'none', 'backup.db'), '--data', folder], /There is no folder .*none to write to/],
       [['verify', empty], /the file is empty/],
     ] as const) {

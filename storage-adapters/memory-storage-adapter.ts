@@ -22,7 +22,7 @@ import {
   type PartitionRecord,
   partitionStates,
 } from './partition-rules.ts';
-import { retainedChecksum } from './retained-checksum.ts';
+import { addRows, noRows } from './retained-checksum.ts';
 import {
   blockChecksum,
   entryMismatch,
@@ -135,15 +135,8 @@ export class MemoryStorageAdapter implements StorageAdapter {
   }
 
   async read(partition: number, from: number, until: number, limit: ReadLimit): Promise<LogRow[]> {
-    checkRange(from, until);
     checkLimit(limit);
-    const rows = this.#readable(partition);
-    const first = indexOf(rows, from);
-    return bounded(
-      partition,
-      rows.slice(first, Math.min(first + limit.rows, Math.max(first, indexOf(rows, until)))),
-      limit,
-    );
+    return bounded(partition, this.#range(partition, from, until, limit.rows), limit);
   }
 
   async readOffsets(partition: number, offsets: readonly number[], limit: ReadLimit): Promise<LogRow[]> {
@@ -164,13 +157,8 @@ export class MemoryStorageAdapter implements StorageAdapter {
     until: number,
     rows: number,
   ): Promise<{ offset: number; stream: number }[]> {
-    checkRange(from, until);
     checkLimit({ rows, bytes: 0 });
-    const all = this.#readable(partition);
-    const first = indexOf(all, from);
-    return all
-      .slice(first, Math.min(first + rows, Math.max(first, indexOf(all, until))))
-      .map(({ offset, stream }) => ({ offset, stream }));
+    return this.#range(partition, from, until, rows).map(({ offset, stream }) => ({ offset, stream }));
   }
 
   async saveCheckpointSlice(
@@ -276,7 +264,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     const found = this.#openPartition(partition);
     const retained = found.rows.slice(0, indexOf(found.rows, manifest.floor));
     const complete = indexOf(found.rows, manifest.end) - retained.length;
-    const installed = { retained: summary(retained), complete };
+    const installed = { retained: addRows(noRows, retained), complete };
     this.#keep(found, afterFinishInstall(found.record, manifest, checkpoint, installed));
     found.headers.set(checkpoint.offset, savedHeader(partition, checkpoint.offset, checkpoint.header));
     found.parts = checkpoint.parts.map((part) => savedPart(partition, checkpoint.offset, part));
@@ -348,6 +336,13 @@ export class MemoryStorageAdapter implements StorageAdapter {
   #readable(partition: number): LogRow[] {
     const { record, rows } = this.#openPartition(partition);
     return record.unfinished === undefined ? rows : [];
+  }
+
+  #range(partition: number, from: number, until: number, count: number): LogRow[] {
+    checkRange(from, until);
+    const rows = this.#readable(partition);
+    const first = indexOf(rows, from);
+    return rows.slice(first, Math.min(first + count, indexOf(rows, until)));
   }
 
   #find(partition: number): MemoryPartition {
@@ -426,16 +421,6 @@ function bounded(partition: number, rows: readonly LogRow[], limit: ReadLimit): 
     if (result.length >= limit.rows || bytes >= limit.bytes) break;
   }
   return result;
-}
-
-function summary(rows: readonly LogRow[]): SnapshotManifest['retained'] {
-  let bytes = 0;
-  let checksum = 0;
-  for (const row of rows) {
-    bytes += row.bytes.length;
-    checksum = retainedChecksum(checksum, row.offset, row.crc);
-  }
-  return { rows: rows.length, bytes, checksum };
 }
 
 function isSameBlock(a: Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>, b: typeof a): boolean {

@@ -1,4 +1,5 @@
 import type { DatabaseServer } from './dialects/database-server.ts';
+import type { StorageOptions } from './dialects/dialect.ts';
 import { MysqlServer } from './dialects/mysql-server.ts';
 import { PostgresServer } from './dialects/postgres-server.ts';
 import { parseServerAddress, type ServerAddress } from './dialects/server-address.ts';
@@ -8,15 +9,6 @@ import { requireDatabase } from './dialects/sqlite-connection.ts';
 import { KnexStorageAdapter } from './knex-storage-adapter.ts';
 import { MemoryStorageAdapter } from './memory-storage-adapter.ts';
 import { type StorageAdapter, StorageError } from './storage-adapter.ts';
-
-export interface StorageOptions {
-  /** Accepts a database server whose settings may lose confirmed writes. `stats` then reports them. */
-  readonly acceptWeakDurability?: boolean;
-  /** Fails with `invalid` instead of creating a new store. */
-  readonly mustExist?: boolean;
-  /** Called once at the start of each outage of the database server. */
-  readonly onOutage?: (reason: string) => void;
-}
 
 type Create = (rest: string, options: StorageOptions) => StorageAdapter;
 

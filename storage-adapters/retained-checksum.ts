@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import type { LogRow, SnapshotManifest } from './storage-adapter.ts';
 
 /**
  * Adds one row to the checksum of a snapshot's retained rows. Start with 0 and add the rows in offset order. It is a
@@ -12,3 +13,17 @@ export function retainedChecksum(checksum: number, offset: number, crc: number):
 
 const scratch = new DataView(new ArrayBuffer(12));
 const scratchBytes = new Uint8Array(scratch.buffer);
+
+/** A summary of rows. Two stores with equal summaries hold the same rows. */
+export type RowSum = SnapshotManifest['retained'];
+
+export const noRows: RowSum = { rows: 0, bytes: 0, checksum: 0 };
+
+export function addRows(sum: RowSum, rows: readonly LogRow[]): RowSum {
+  let { bytes, checksum } = sum;
+  for (const row of rows) {
+    bytes += row.bytes.length;
+    checksum = retainedChecksum(checksum, row.offset, row.crc);
+  }
+  return { rows: sum.rows + rows.length, bytes, checksum };
+}

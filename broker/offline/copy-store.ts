@@ -1,6 +1,7 @@
 import { ReplicaState } from '../../proto/log-messages.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
+import { addRows, noRows, type RowSum } from '../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,
   type IndexBlock,
@@ -11,7 +12,7 @@ import {
 import { GroupFold } from '../core/group/group-fold.ts';
 import { toBatches } from '../core/log/row-batch.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
-import { addRows, noRows, type RowSum, storedRows } from '../runtime/store/stored-rows.ts';
+import { storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './stopped-store.ts';
 
 export interface CopiedStore {

@@ -1,11 +1,12 @@
 import { catalogPartition } from '../../proto/partition-hash.ts';
+import { addRows, noRows } from '../../storage-adapters/retained-checksum.ts';
 import { type PartitionState, type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../core/group/group-fold.ts';
 import type { Fold } from '../core/log/fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { noteOf } from '../runtime/store/store-guard.ts';
-import { addRows, noRows, storedLog, storedRows } from '../runtime/store/stored-rows.ts';
+import { storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './stopped-store.ts';
 
 export interface VerifiedPartition {

@@ -22,3 +22,12 @@ export interface Dialect {
   read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']>;
   stats(): Promise<StorageStats>;
 }
+
+export interface StorageOptions {
+  /** Accepts a database server whose settings may lose confirmed writes. `stats` then reports them. */
+  readonly acceptWeakDurability?: boolean;
+  /** Fails with `invalid` instead of creating a new store. */
+  readonly mustExist?: boolean;
+  /** Called once at the start of each outage of the database server. */
+  readonly onOutage?: (reason: string) => void;
+}

@@ -54,7 +54,7 @@ class PostgresConnection extends ServerConnection {
     return (this.#client as unknown as { connection: { stream: Socket } }).connection.stream;
   }
 
-  /** Sends all statements of one turn of the event loop in one packet. */
+  /** Sends the statements of one event loop turn in one packet: a system call costs more than a statement. */
   #gather(): void {
     if (this.#isGathering) return;
     this.#isGathering = true;

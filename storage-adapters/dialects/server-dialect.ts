@@ -2,10 +2,10 @@ import type { WriteOperation } from '../queries/log-store.ts';
 import { performReadAhead, type ReadKind, type ReadOperationOf, type Reads } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
-import type { Dialect } from './dialect.ts';
+import type { Dialect, StorageOptions } from './dialect.ts';
 import { runRead } from './run-transaction.ts';
 import { Retries } from './server-errors.ts';
-import { type ServerOptions, ServerWriter } from './server-writer.ts';
+import { ServerWriter } from './server-writer.ts';
 
 const readerCount = 3;
 
@@ -18,7 +18,7 @@ export class ServerDialect implements Dialect {
   #fullCount = 0;
   #isOpen = false;
 
-  constructor(server: DatabaseServer, options: ServerOptions) {
+  constructor(server: DatabaseServer, options: StorageOptions) {
     this.statsKnow = { freeBytes: false, exactBytes: server.knowsSize };
     const retries = new Retries(server.place, options.onOutage);
     this.#writer = new ServerWriter(server, retries, options);
@@ -78,7 +78,7 @@ export class ServerDialect implements Dialect {
   }
 }
 
-/** A session for reads, one call after another. It reconnects when the connection breaks, and repeats the read. */
+/** A session that runs reads one at a time. After a broken connection it reconnects and retries: reads are safe to repeat. */
 class ServerReader {
   readonly #server: DatabaseServer;
   readonly #retries: Retries;

@@ -8,18 +8,13 @@ import { readPartitions } from '../queries/partition-rows.ts';
 import type { Query } from '../queries/query.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
+import type { StorageOptions } from './dialect.ts';
 import { runTransaction } from './run-transaction.ts';
 import { type Retries, ServerError, storageError } from './server-errors.ts';
 
 /** The server keeps the session of a killed process, and its lock, for a moment. */
 const lockWaitMs = 3_000;
 const lockPauseMs = 50;
-
-export interface ServerOptions {
-  readonly acceptWeakDurability?: boolean;
-  readonly mustExist?: boolean;
-  readonly onOutage?: (reason: string) => void;
-}
 
 /**
  * The only session that writes. It holds the lock of the database. The lock ends with the connection, so every
@@ -30,7 +25,7 @@ export interface ServerOptions {
 export class ServerWriter {
   readonly #server: DatabaseServer;
   readonly #retries: Retries;
-  readonly #options: ServerOptions;
+  readonly #options: StorageOptions;
   #connection: ServerConnection | undefined;
   #store: LogStore | undefined;
   /** The number of the last committed write. */
@@ -41,7 +36,7 @@ export class ServerWriter {
   /** Called after a reconnect, before the next write. */
   onReconnected = () => {};
 
-  constructor(server: DatabaseServer, retries: Retries, options: ServerOptions) {
+  constructor(server: DatabaseServer, retries: Retries, options: StorageOptions) {
     this.#server = server;
     this.#retries = retries;
     this.#options = options;

@@ -156,10 +156,19 @@ function* onPartition(record: PartitionRecord, operation: PartitionOperation): Q
   switch (operation.kind) {
     case 'truncate':
       return yield* truncate(record, operation.end);
-    case 'saveCheckpointSlice':
-      return yield* saveCheckpointSlice(record, operation);
-    case 'completeCheckpoint':
-      return yield* completeCheckpoint(record, operation.offset, operation.header);
+    case 'saveCheckpointSlice': {
+      const next = afterCheckpointSlice(record, operation.offset);
+      yield* deleteAbandoned(record, operation.offset);
+      yield* insertSlice(record.partition, operation.offset, operation.parts, operation.blocks);
+      return { record: next };
+    }
+    case 'completeCheckpoint': {
+      const next = afterCheckpoint(record, operation.offset);
+      yield* deleteAbandoned(record, operation.offset);
+      yield* insertHeader(record.partition, operation.offset, operation.header);
+      yield* deleteSuperseded(next);
+      return { record: next };
+    }
     case 'prune':
       return yield* prune(record, operation.slice);
     case 'beginInstall':
@@ -168,10 +177,18 @@ function* onPartition(record: PartitionRecord, operation: PartitionOperation): Q
       const hasMore = record.unfinished === 'installation' && (yield* deleteSliceOfAll(record.partition));
       return { record, ...(hasMore && { continueWith: operation }) };
     }
-    case 'installRows':
-      return yield* installRows(record, operation.rows);
-    case 'finishInstall':
-      return yield* finishInstall(record, operation);
+    case 'installRows': {
+      const next = afterInstallRows(record, operation.rows);
+      yield* insertRows(record.partition, operation.rows);
+      return { record: next };
+    }
+    case 'finishInstall': {
+      const { manifest, checkpoint, blocks, found, partition } = operation;
+      const next = afterFinishInstall(record, manifest, checkpoint, found);
+      yield* insertSlice(partition, checkpoint.offset, checkpoint.parts, blocks);
+      yield* insertHeader(partition, checkpoint.offset, checkpoint.header);
+      return { record: next };
+    }
     case 'removePartition':
       return yield* removeSlice(afterBeginRemoval(record));
     case 'continueRemoval':
@@ -193,24 +210,6 @@ function* removeSlice(record: PartitionRecord): Query<PartitionWritten> {
   return { record: afterRemoval(record) };
 }
 
-function* saveCheckpointSlice(
-  record: PartitionRecord,
-  { offset, parts, blocks }: Extract<WriteOperation, { kind: 'saveCheckpointSlice' }>,
-): Query<PartitionWritten> {
-  const next = afterCheckpointSlice(record, offset);
-  yield* deleteAbandoned(record, offset);
-  yield* insertSlice(record.partition, offset, parts, blocks);
-  return { record: next };
-}
-
-function* completeCheckpoint(record: PartitionRecord, offset: number, header: Uint8Array): Query<PartitionWritten> {
-  const next = afterCheckpoint(record, offset);
-  yield* deleteAbandoned(record, offset);
-  yield* insertHeader(record.partition, offset, header);
-  yield* deleteSuperseded(next);
-  return { record: next };
-}
-
 /** Deletes the slices of another checkpoint that was started but never completed. */
 function* deleteAbandoned(record: PartitionRecord, offset: number): Query<void> {
   const { pendingCheckpoint } = record;
@@ -228,23 +227,6 @@ function* prune(record: PartitionRecord, slice: PruneSlice): Query<PartitionWrit
     return { record: { ...record, floor }, continueWith: { kind: 'prune', partition: record.partition, slice: rest } };
   }
   yield* pruneBlocks(record.partition, record.newestCheckpoint ?? -1, slice);
-  return { record: next };
-}
-
-function* installRows(record: PartitionRecord, rows: readonly LogRow[]): Query<PartitionWritten> {
-  const next = afterInstallRows(record, rows);
-  yield* insertRows(record.partition, rows);
-  return { record: next };
-}
-
-function* finishInstall(
-  record: PartitionRecord,
-  operation: Extract<WriteOperation, { kind: 'finishInstall' }>,
-): Query<PartitionWritten> {
-  const { manifest, checkpoint, blocks, found, partition } = operation;
-  const next = afterFinishInstall(record, manifest, checkpoint, found);
-  yield* insertSlice(partition, checkpoint.offset, checkpoint.parts, blocks);
-  yield* insertHeader(partition, checkpoint.offset, checkpoint.header);
   return { record: next };
 }
 

@@ -14,10 +14,6 @@ export function selectSegment(partition: number, offset: number): Query<StoredSe
   return selectFirst<StoredSegment>(`select ${segmentColumns} ${place}`, partition, offset);
 }
 
-export function selectHeads(partition: number, offset: number): Query<StoredHeads | undefined> {
-  return selectFirst<StoredHeads>(`select ${headColumns} ${place}`, partition, offset);
-}
-
 /** Collects rows up to a limit. Takes at least one row, and includes the row that reaches the byte limit. */
 class BoundedRows {
   readonly rows: LogRow[] = [];
@@ -83,39 +79,36 @@ export function* readOffsets(
   return result.rows;
 }
 
-export function* readStreams(
-  partition: number,
-  from: number,
-  until: number,
-  rows: number,
-): Query<{ offset: number; stream: number }[]> {
-  const result: { offset: number; stream: number }[] = [];
-  if ((yield* readMarks(partition)) === undefined) return result;
-  for (let next = from; next < until && result.length < rows; ) {
-    const segment = yield* selectHeads(partition, next);
-    if (segment === undefined) break;
-    const open = new OpenHeads(segment);
-    const end = Math.min(open.indexOf(until), open.indexOf(next) + rows - result.length);
-    for (let i = open.indexOf(next); i < end; i++) result.push({ offset: open.offsetAt(i), stream: open.streamAt(i) });
+/** Calls `visit` for the head of each entry in [from, until), until it returns false. No body is read. */
+function* scanHeads(partition: number, from: number, until: number, visit: (heads: OpenHeads, i: number) => boolean) {
+  for (let next = from; next < until; ) {
+    const segment = yield* selectFirst<StoredHeads>(`select ${headColumns} ${place}`, partition, next);
+    if (segment === undefined) return;
+    const heads = new OpenHeads(segment);
+    const end = heads.indexOf(until);
+    for (let i = heads.indexOf(next); i < end; i++) if (!visit(heads, i)) return;
     next = segment.lastOffset + 1;
   }
+}
+
+export function* readStreams(partition: number, from: number, until: number, rows: number) {
+  const result: { offset: number; stream: number }[] = [];
+  if ((yield* readMarks(partition)) === undefined) return result;
+  yield* scanHeads(partition, from, until, (heads, i) => {
+    result.push({ offset: heads.offsetAt(i), stream: heads.streamAt(i) });
+    return result.length < rows;
+  });
   return result;
 }
 
 /** Summarises [from, until) for comparison with a snapshot's manifest. The bodies were verified on arrival. */
 export function* summarizeRows(partition: number, from: number, until: number): Query<SnapshotManifest['retained']> {
   const summary = { rows: 0, bytes: 0, checksum: 0 };
-  for (let next = from; next < until; ) {
-    const segment = yield* selectHeads(partition, next);
-    if (segment === undefined) break;
-    const open = new OpenHeads(segment);
-    const end = open.indexOf(until);
-    for (let i = open.indexOf(next); i < end; i++) {
-      summary.rows += 1;
-      summary.bytes += open.lengthAt(i);
-      summary.checksum = retainedChecksum(summary.checksum, open.offsetAt(i), open.crcAt(i));
-    }
-    next = segment.lastOffset + 1;
-  }
+  yield* scanHeads(partition, from, until, (open, i) => {
+    summary.rows += 1;
+    summary.bytes += open.lengthAt(i);
+    summary.checksum = retainedChecksum(summary.checksum, open.offsetAt(i), open.crcAt(i));
+    return true;
+  });
   return summary;
 }

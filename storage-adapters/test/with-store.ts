@@ -1,5 +1,6 @@
 import * as assert from 'uvu/assert';
-import { openStorage, type StorageOptions } from '../open-storage.ts';
+import type { StorageOptions } from '../dialects/dialect.ts';
+import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import type { TestServer } from './server-stores.ts';
 

@@ -1,10 +1,13 @@
 import type { EndObserver } from './delivery-group.ts';
 import { IntervalSet } from './interval-set.ts';
 
-export interface GarbageInterval {
-  readonly group: number;
-  readonly from: number;
-  readonly to: number;
+/** The garbage at one instant. Later garbage belongs to the next round. */
+export interface GarbageRound {
+  readonly offsets: readonly number[];
+  readonly intervals: readonly { readonly group: number; readonly from: number; readonly to: number }[];
+  readonly removedGroups: readonly RemovedGroup[];
+  /** The round deletes only rows below this floor. The others are handled when the floor advances. */
+  readonly floor: number;
 }
 
 /** A removed queue, subscription or topic whose index blocks are still stored. */
@@ -90,23 +93,13 @@ export class Garbage implements EndObserver {
     return this.#intervals.size === 0 && this.#offsets.length === 0 && this.#removedGroups.length === 0;
   }
 
-  /** Takes at most `max` single offsets. */
-  takeOffsets(max: number): number[] {
-    return this.#offsets.splice(0, max).sort((a, b) => a - b);
-  }
-
-  takeInterval(): GarbageInterval | undefined {
-    const [next] = this.#intervals;
-    if (next === undefined) return undefined;
-    const [group, intervals] = next;
-    const [first] = intervals;
-    const [from, to] = first!;
-    intervals.takeUntil(from);
-    if (intervals.isEmpty) this.#intervals.delete(group);
-    return { group, from, to };
-  }
-
-  takeRemovedGroup(): RemovedGroup | undefined {
-    return this.#removedGroups.shift();
+  /** Removes and returns all garbage collected so far. */
+  take(): GarbageRound {
+    const intervals = [...this.#intervals].flatMap(([group, set]) =>
+      [...set].map(([from, to]) => ({ group, from, to })),
+    );
+    this.#intervals.clear();
+    const offsets = this.#offsets.splice(0).sort((a, b) => a - b);
+    return { offsets, intervals, removedGroups: this.#removedGroups.splice(0), floor: this.floor };
   }
 }

@@ -1,19 +1,12 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type { GarbageRound } from '../../core/group/garbage.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { Clock } from '../time/clock.ts';
 import { type CheckpointPlan, planCheckpoint, writeCheckpoint } from './checkpoint.ts';
-import {
-  type GarbageRound,
-  type PrunedStorage,
-  pruneBlocks,
-  pruneGarbage,
-  raiseFloor,
-  sweepSharedRows,
-  takeGarbage,
-} from './prune.ts';
+import { type PrunedStorage, Pruner } from './prune.ts';
 
 export interface MaintenanceSettings {
   /** A checkpoint is due after this many entries. */
@@ -218,18 +211,25 @@ export class Maintenance {
     progress.checkpointOffset = log.highWatermark;
     progress.checkpointBytes = log.span.totalBytes;
     progress.checkpointAt = this.#clock.steady();
-    const blocks = log.fold instanceof GroupFold ? log.fold.beginFlush() : [];
+    const groups = log.fold instanceof GroupFold ? log.fold : undefined;
+    const blocks = groups?.beginFlush() ?? [];
     // Take the garbage at the same instant. A group removed while its blocks are written waits for the next checkpoint.
-    if (log.fold instanceof GroupFold) progress.unpruned.push(takeGarbage(log.fold.garbage));
+    if (groups) progress.unpruned.push(groups.garbage.take());
     const plan = planCheckpoint(log, blocks);
     // Take the cursors now too. Later cursors would delete index blocks that later garbage still needs.
-    const cursors = log.fold instanceof GroupFold ? cursorsOf(plan, log.fold) : new Map();
+    const cursors = groups ? cursorsOf(plan, groups) : new Map();
+    const pruner = new Pruner(this.#pruned, partition.partition);
     try {
-      if (log.fold instanceof GroupFold) {
+      if (groups) {
         // First finish a floor move that a full disk interrupted. Rows that it keeps may be in this round's garbage.
-        await this.#raiseFloor(partition, log, log.fold.garbage.floor);
-        await this.#checkpointGroups(partition.partition, log.fold, plan, cursors, progress.unpruned);
-      } else await writeCheckpoint(this.#storage, partition.partition, plan);
+        await pruner.raiseFloor(log, groups, groups.garbage.floor);
+        // Prune before the checkpoint is written. After a crash in between, replay finds the same garbage again.
+        for (const round of progress.unpruned) await pruner.deleteGarbage(round);
+        await pruner.deletePassedBlocks(groups, cursors);
+      }
+      await writeCheckpoint(this.#storage, partition.partition, plan);
+      progress.unpruned.length = 0;
+      groups?.endFlush(plan.blocks);
     } catch (error) {
       // The checkpoint failed, for example on a full disk. The next one must write the same parts.
       progress.checkpointOffset = checkpointOffset;
@@ -238,23 +238,8 @@ export class Maintenance {
       throw error;
     }
     // The checkpoint is valid even if the deletes below fail on a full disk.
-    await this.#raiseFloor(partition, log, Math.min(log.trimmed, plan.offset));
-    if (log.fold instanceof GroupFold) await this.#maybeSweep(partition, progress, log.fold);
-  }
-
-  /** Prunes, then writes the checkpoint. After a crash in between, replay finds the same garbage again. */
-  async #checkpointGroups(
-    partition: number,
-    fold: GroupFold,
-    plan: CheckpointPlan,
-    cursors: ReadonlyMap<number, number>,
-    unpruned: GarbageRound[],
-  ): Promise<void> {
-    for (const round of unpruned) await pruneGarbage(this.#pruned, partition, round);
-    await pruneBlocks(this.#pruned, partition, fold, cursors);
-    await writeCheckpoint(this.#storage, partition, plan);
-    unpruned.length = 0;
-    fold.endFlush(plan.blocks);
+    await pruner.raiseFloor(log, groups, Math.min(log.trimmed, plan.offset));
+    if (groups) await this.#maybeSweep(partition, progress, groups);
   }
 
   /** Sweeps when half of the shared rows may be garbage, so each row is examined about twice before it is deleted. */
@@ -270,25 +255,13 @@ export class Maintenance {
     const ended = garbage.sharedEnded;
     garbage.sharedEnded = 0;
     try {
-      garbage.sharedRows = await sweepSharedRows(this.#pruned, partition, fold, log.floor);
+      garbage.sharedRows = await new Pruner(this.#pruned, partition).sweepSharedRows(fold, log.floor);
     } catch (error) {
       garbage.sharedEnded += ended;
       throw error;
     }
     const now = this.#clock.steady();
     progress.sweepAt = now + Math.max(sweepMs, (now - since) * sweepShare);
-  }
-
-  async #raiseFloor(maintained: MaintainedPartition, log: PartitionLog<Fold>, target: number): Promise<void> {
-    const groups = log.fold instanceof GroupFold ? log.fold : undefined;
-    await raiseFloor(this.#pruned, maintained.partition, target, log.floor, groups, {
-      decided: (floor) => {
-        if (groups) groups.garbage.floor = floor;
-      },
-      stored: (floor) => {
-        log.floor = floor;
-      },
-    });
   }
 }
 

@@ -1,204 +1,140 @@
 import { Entry } from '../../../proto/log-messages.ts';
 import type { IndexBlock, LogRow, PruneSlice, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { Garbage, GarbageInterval, RemovedGroup } from '../../core/group/garbage.ts';
+import type { GarbageRound } from '../../core/group/garbage.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import { unpackOffsets } from '../../core/group/offset-pack.ts';
 
 /** The rows per call to the store, which splits large deletes into transactions by bytes. */
 const sliceRows = 1_000;
-const readBytesMax = 4 * 1024 * 1024;
+const readLimit = { rows: sliceRows, bytes: 4 * 1024 * 1024 };
 const blocksAtOnce = 8;
 
 /** The part of a store that pruning uses. */
 export type PrunedStorage = Pick<StorageAdapter, 'prune' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
 
-const nothing: PruneSlice = { rows: [], blocksRemoved: [], blocksRewritten: [], floor: undefined };
+/** Deletes the rows and index blocks that one partition no longer needs, in slices. */
+export class Pruner {
+  readonly #storage: PrunedStorage;
+  readonly #partition: number;
 
-type BlockKey = PruneSlice['blocksRemoved'][number];
-
-const keyOf = ({ group, lane, firstOffset }: IndexBlock): BlockKey => ({ group, lane, firstOffset });
-
-/** The garbage at one instant. Later garbage belongs to the next round. */
-export interface GarbageRound {
-  readonly offsets: readonly number[];
-  readonly intervals: readonly GarbageInterval[];
-  readonly removedGroups: readonly RemovedGroup[];
-  /** This round deletes only rows below this floor. `raiseFloor` handles the others. */
-  readonly floor: number;
-}
-
-export function takeGarbage(garbage: Garbage): GarbageRound {
-  const intervals: GarbageInterval[] = [];
-  for (let next = garbage.takeInterval(); next; next = garbage.takeInterval()) intervals.push(next);
-  const removedGroups: RemovedGroup[] = [];
-  for (let next = garbage.takeRemovedGroup(); next !== undefined; next = garbage.takeRemovedGroup()) {
-    removedGroups.push(next);
+  constructor(storage: PrunedStorage, partition: number) {
+    this.#storage = storage;
+    this.#partition = partition;
   }
-  const offsets = garbage.takeOffsets(Number.POSITIVE_INFINITY);
-  return { offsets, intervals, removedGroups, floor: garbage.floor };
-}
 
-/** Deletes ended messages below the floor, and the remaining rows and blocks of removed groups. */
-export async function pruneGarbage(storage: PrunedStorage, partition: number, round: GarbageRound): Promise<void> {
-  for (const rows of chunks(round.offsets)) await storage.prune(partition, { ...nothing, rows });
-  for (const interval of round.intervals) await pruneInterval(storage, partition, interval);
-  for (const group of round.removedGroups) await pruneRemovedGroup(storage, partition, group, round.floor);
-}
-
-/** Deletes the index blocks that lie wholly below their group's cursor. `cursors` has the groups that changed. */
-export async function pruneBlocks(
-  storage: PrunedStorage,
-  partition: number,
-  fold: GroupFold,
-  cursors: ReadonlyMap<number, number>,
-): Promise<void> {
-  for (const [group, cursor] of cursors) {
-    if (fold.matches.storedUntil(group) === 0) continue;
-    while (await prunePassedBlocks(storage, partition, group, cursor));
-    if (cursor >= fold.matches.storedUntil(group)) fold.matches.forgetStored(group);
+  /** Deletes ended messages below the floor, and the remaining rows and blocks of removed groups. */
+  async deleteGarbage({ offsets, intervals, removedGroups, floor }: GarbageRound): Promise<void> {
+    await this.#deleteRows(offsets);
+    for (const { group, from, to } of intervals) {
+      for await (const block of this.#blocks(group, from, to)) {
+        await this.#deleteRows(unpackOffsets(block.offsets, { from }).filter((offset) => offset < to));
+      }
+    }
+    for (const { group, hasRows } of removedGroups) {
+      for (let block = await this.#blockAt(group, 0); block !== undefined; block = await this.#blockAt(group, 0)) {
+        if (hasRows) await this.#deleteRows(unpackOffsets(block.offsets).filter((offset) => offset < floor));
+        await this.#deleteBlocks([block]);
+      }
+    }
   }
-}
 
-/** Deletes a few blocks below the cursor. Returns true if more may be left. */
-async function prunePassedBlocks(
-  storage: PrunedStorage,
-  partition: number,
-  group: number,
-  cursor: number,
-): Promise<boolean> {
-  const blocks = await storage.readBlocks(partition, group, 0, 0, blocksAtOnce);
-  const passed = blocks.filter((block) => block.lastOffset < cursor);
-  if (passed.length > 0) await storage.prune(partition, { ...nothing, blocksRemoved: passed.map(keyOf) });
-  return passed.length === blocksAtOnce;
-}
-
-export interface FloorMoved {
-  /** Called before the rows below `floor` are examined. Messages there that end from now on count as garbage. */
-  readonly decided: (floor: number) => void;
-  readonly stored: (floor: number) => void;
-}
-
-/** Raises the floor to `target` in slices and deletes unneeded rows below it. The catalog passes no `fold`. */
-export async function raiseFloor(
-  storage: PrunedStorage,
-  partition: number,
-  target: number,
-  floor: number,
-  fold: GroupFold | undefined,
-  moved: FloorMoved,
-): Promise<void> {
-  for await (const { found, next } of slices(storage, partition, floor, target)) {
-    // Announce first. Otherwise a message that ends while the rows are read would never be deleted.
-    moved.decided(next);
-    const rows = fold ? await needlessRows(storage, partition, fold, found) : found.map(({ offset }) => offset);
-    await storage.prune(partition, { ...nothing, rows, floor: next });
-    moved.stored(next);
+  /** Deletes the index blocks that lie wholly below their group's cursor. `cursors` has the groups that changed. */
+  async deletePassedBlocks({ matches }: GroupFold, cursors: ReadonlyMap<number, number>): Promise<void> {
+    for (const [group, cursor] of cursors) {
+      if (matches.storedUntil(group) === 0) continue;
+      let passed: IndexBlock[];
+      do {
+        const blocks = await this.#storage.readBlocks(this.#partition, group, 0, 0, blocksAtOnce);
+        passed = blocks.filter((block) => block.lastOffset < cursor);
+        if (passed.length > 0) await this.#deleteBlocks(passed);
+      } while (passed.length === blocksAtOnce);
+      if (cursor >= matches.storedUntil(group)) matches.forgetStored(group);
+    }
   }
-}
 
-/**
- * Deletes rows below the floor that no topic or subscription needs, and returns how many remain. A topic shares its
- * rows with its subscriptions. There are no reference counts: a row's address decides whether it is needed.
- */
-export async function sweepSharedRows(
-  storage: PrunedStorage,
-  partition: number,
-  fold: GroupFold,
-  floor: number,
-): Promise<number> {
-  let left = 0;
-  for await (const { found } of slices(storage, partition, 0, floor)) {
-    const shared = found.filter(({ stream }) => stream !== 0 && !fold.groups.has(stream));
-    const rows = await needlessRows(storage, partition, fold, shared);
-    if (rows.length > 0) await storage.prune(partition, { ...nothing, rows });
-    left += shared.length - rows.length;
+  /** Raises the floor to `target` and deletes the unneeded rows below it. The catalog passes no `fold`. */
+  async raiseFloor(log: { floor: number }, fold: GroupFold | undefined, target: number): Promise<void> {
+    for await (const { found, next } of this.#slices(log.floor, target)) {
+      // Move the garbage floor first. Otherwise a message that ends while the rows are read would never be deleted.
+      if (fold) fold.garbage.floor = next;
+      const rows = fold ? await this.#unneeded(fold, found) : found.map(({ offset }) => offset);
+      await this.#prune({ rows, floor: next });
+      log.floor = next;
+    }
   }
-  return left;
-}
 
-interface Slice {
-  readonly found: readonly RowHead[];
-  /** The offset where the next slice starts. */
-  readonly next: number;
-}
-
-interface RowHead {
-  readonly offset: number;
-  readonly stream: number;
-}
-
-async function* slices(
-  storage: PrunedStorage,
-  partition: number,
-  floor: number,
-  target: number,
-): AsyncGenerator<Slice> {
-  let from = floor;
-  while (from < target) {
-    const found = await storage.readStreams(partition, from, target, sliceRows);
-    const last = found.at(-1);
-    from = found.length < sliceRows || last === undefined ? target : last.offset + 1;
-    yield { found, next: from };
+  /**
+   * Deletes rows below the floor that no topic or subscription needs, and returns how many remain. A topic shares its
+   * rows with its subscriptions. There are no reference counts: a row's address decides whether it is needed.
+   */
+  async sweepSharedRows(fold: GroupFold, floor: number): Promise<number> {
+    let left = 0;
+    for await (const { found } of this.#slices(0, floor)) {
+      const shared = found.filter(({ stream }) => stream !== 0 && !fold.groups.has(stream));
+      const rows = await this.#unneeded(fold, shared);
+      await this.#deleteRows(rows);
+      left += shared.length - rows.length;
+    }
+    return left;
   }
-}
 
-/** The offsets of the rows that the fold does not need. Topic messages are read, because their address decides. */
-async function needlessRows(
-  storage: PrunedStorage,
-  partition: number,
-  fold: GroupFold,
-  found: readonly RowHead[],
-): Promise<number[]> {
-  const needless: number[] = [];
-  const undecided: number[] = [];
-  for (const { offset, stream } of found) {
-    const isRetained = fold.isRetained(offset, stream);
-    if (isRetained === undefined) undecided.push(offset);
-    else if (!isRetained) needless.push(offset);
+  /** Reads the offsets and streams of [start, end). `next` is the offset where the following slice starts. */
+  async *#slices(start: number, end: number) {
+    for (let next = start; next < end; ) {
+      const found = await this.#storage.readStreams(this.#partition, next, end, sliceRows);
+      next = found.length < sliceRows ? end : found.at(-1)!.offset + 1;
+      yield { found, next };
+    }
   }
-  while (undecided.length > 0) {
-    const rows = await storage.readOffsets(partition, undecided, { rows: sliceRows, bytes: readBytesMax });
-    if (rows.length === 0) break;
-    for (const row of rows) if (!isRowRetained(fold, row)) needless.push(row.offset);
-    undecided.splice(0, undecided.findLastIndex((offset) => offset <= rows.at(-1)!.offset) + 1);
+
+  /** The offsets of the rows that the fold does not need. Topic messages are read, because their address decides. */
+  async #unneeded(fold: GroupFold, found: readonly Pick<LogRow, 'offset' | 'stream'>[]): Promise<number[]> {
+    const unneeded: number[] = [];
+    const undecided: number[] = [];
+    for (const { offset, stream } of found) {
+      const isRetained = fold.isRetained(offset, stream);
+      if (isRetained === undefined) undecided.push(offset);
+      else if (!isRetained) unneeded.push(offset);
+    }
+    while (undecided.length > 0) {
+      const rows = await this.#storage.readOffsets(this.#partition, undecided, readLimit);
+      if (rows.length === 0) break;
+      for (const row of rows) if (!isRowRetained(fold, row)) unneeded.push(row.offset);
+      undecided.splice(0, undecided.findLastIndex((offset) => offset <= rows.at(-1)!.offset) + 1);
+    }
+    return unneeded.sort((a, b) => a - b);
   }
-  return needless.sort((a, b) => a - b);
+
+  /** Reads a group's index blocks that overlap [start, end), one at a time. */
+  async *#blocks(group: number, start: number, end: number): AsyncGenerator<IndexBlock> {
+    for (let from = start; from < end; ) {
+      const block = await this.#blockAt(group, from);
+      if (block === undefined || block.firstOffset >= end) return;
+      yield block;
+      from = block.lastOffset + 1;
+    }
+  }
+
+  async #blockAt(group: number, from: number): Promise<IndexBlock | undefined> {
+    return (await this.#storage.readBlocks(this.#partition, group, 0, from, 1))[0];
+  }
+
+  async #deleteRows(offsets: readonly number[]): Promise<void> {
+    for (let at = 0; at < offsets.length; at += sliceRows)
+      await this.#prune({ rows: offsets.slice(at, at + sliceRows) });
+  }
+
+  #deleteBlocks(blocks: readonly IndexBlock[]): Promise<void> {
+    return this.#prune({ blocksRemoved: blocks.map(({ group, lane, firstOffset }) => ({ group, lane, firstOffset })) });
+  }
+
+  #prune({ rows = [], blocksRemoved = [], floor }: Partial<PruneSlice>): Promise<void> {
+    return this.#storage.prune(this.#partition, { rows, blocksRemoved, blocksRewritten: [], floor });
+  }
 }
 
 /** Whether the fold needs a row, for whatever reason. */
 export function isRowRetained(fold: GroupFold, { offset, stream, bytes }: LogRow): boolean {
   const isRetained = fold.isRetained(offset, stream);
   return isRetained ?? fold.isRetained(offset, stream, Entry.decode(bytes).message?.address ?? '') ?? false;
-}
-
-async function pruneInterval(storage: PrunedStorage, partition: number, interval: GarbageInterval): Promise<void> {
-  const { group, to } = interval;
-  let from = interval.from;
-  while (from < to) {
-    const [block] = await storage.readBlocks(partition, group, 0, from, 1);
-    if (block === undefined || block.firstOffset >= to) return;
-    const ended = unpackOffsets(block.offsets, { from }).filter((offset) => offset < to);
-    for (const rows of chunks(ended)) await storage.prune(partition, { ...nothing, rows });
-    from = block.lastOffset + 1;
-  }
-}
-
-async function pruneRemovedGroup(
-  storage: PrunedStorage,
-  partition: number,
-  { group, hasRows }: RemovedGroup,
-  floor: number,
-): Promise<void> {
-  while (true) {
-    const blocks = await storage.readBlocks(partition, group, 0, 0, 1);
-    const [block] = blocks;
-    if (block === undefined) return;
-    const below = unpackOffsets(block.offsets).filter((offset) => offset < floor);
-    if (hasRows) for (const rows of chunks(below)) await storage.prune(partition, { ...nothing, rows });
-    await storage.prune(partition, { ...nothing, blocksRemoved: [keyOf(block)] });
-  }
-}
-
-function* chunks(offsets: readonly number[]): Generator<readonly number[]> {
-  for (let start = 0; start < offsets.length; start += sliceRows) yield offsets.slice(start, start + sliceRows);
 }

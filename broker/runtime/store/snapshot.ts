@@ -1,5 +1,6 @@
 import { ReplicaState } from '../../../proto/log-messages.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { addRows, noRows } from '../../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,
   type IndexBlock,
@@ -12,7 +13,7 @@ import { GroupFold } from '../../core/group/group-fold.ts';
 import type { LeaderEpochStart } from '../../core/log/epoch-history.ts';
 import type { StoredLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
-import { addRows, noRows } from './stored-rows.ts';
+import { storedLog } from './stored-rows.ts';
 
 /** A part of a snapshot. The order is: checkpoint, index blocks, retained rows, and the manifest that verifies them. */
 export type SnapshotChunk =
@@ -46,7 +47,9 @@ export async function* exportSnapshot(
     const fold = new GroupFold();
     fold.restore(ReplicaState.decode(checkpoint.header).fold, checkpoint.parts);
     for await (const blocks of storedBlocks(storage, partition, fold, end)) yield { type: 'blocks', blocks };
-    for await (const rows of retainedRows(storage, partition, fold, end)) {
+    for await (const stored of storedLog(storage, partition, 0, end, chunkLimit)) {
+      const rows = stored.filter((row) => isRowRetained(fold, row));
+      if (rows.length === 0) continue;
       retained = addRows(retained, rows);
       yield { type: 'rows', rows };
     }
@@ -113,21 +116,5 @@ export async function* storedBlocks(
       if (blocks.length < blocksAtOnce) break;
       from = blocks.at(-1)!.lastOffset + 1;
     }
-  }
-}
-
-async function* retainedRows(
-  storage: StorageAdapter,
-  partition: number,
-  fold: GroupFold,
-  end: number,
-): AsyncGenerator<LogRow[]> {
-  let from = 0;
-  while (from < end) {
-    const rows = await storage.read(partition, from, end, chunkLimit);
-    if (rows.length === 0) return;
-    const kept = rows.filter((row) => isRowRetained(fold, row));
-    if (kept.length > 0) yield kept;
-    from = rows.at(-1)!.offset + 1;
   }
 }

@@ -75,10 +75,6 @@ export async function forgetStore(data: string): Promise<void> {
 }
 
 async function withFile(path: string, flags: string, use: (file: FileHandle) => Promise<unknown>): Promise<void> {
-  const file = await open(path, flags, 0o600);
-  try {
-    await use(file);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, flags, 0o600);
+  await use(file);
 }

@@ -221,7 +221,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'replica: a follower acknowledges before its write is durable',
     find: 'const { leaderEpoch, durableEnd } = log;',
-    replace: 'const { leaderEpoch, end: durableEnd } = log;',
+    replace: 'const { leaderEpoch, writeEnd: durableEnd } = log;',
     killer: { simulator: 'replicas' },
   },
   {

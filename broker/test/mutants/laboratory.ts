@@ -73,7 +73,8 @@ export class Laboratory {
 
   #simulate({ simulator, profile, seeds = simulators[simulator].seeds }: SimulatorRun): Kill | undefined {
     const options = ['--seeds', `${seeds}`, '--until-anomaly', ...(profile ? ['--profile', profile] : [])];
-    const { status, output } = this.#node([...simulators[simulator].command, ...options]);
+    // The heap limit ends a mutant that allocates in an endless loop.
+    const { status, output } = this.#node(['--max-old-space-size=1024', ...simulators[simulator].command, ...options]);
     const found = /^seed (\d+): .*/m.exec(output);
     if (found) return { detail: `${simulator}, ${found[0]}`, seed: Number(found[1]) };
     if (status === 0) return undefined;

@@ -9,9 +9,9 @@ export const mutants: readonly Mutant[] = [
     killer: { simulator: 'standalone' },
   },
   {
-    name: 'fold: settled intervals do not advance the cursor',
-    find: 'this.from(taken) <= reached',
-    replace: 'this.from(taken) < reached',
+    name: 'fold: adjacent settled intervals are not merged',
+    find: 'const joinsLeft = index > 0 &&',
+    replace: 'const joinsLeft = index < 0 &&',
     killer: { simulator: 'standalone' },
   },
   {

@@ -9,6 +9,7 @@ import {
 } from '../../../tui/client/client.ts';
 import { startNode } from '../../main.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { adminToken } from '../rig/test-users.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 
 /** Receives and acks messages. */
@@ -50,6 +51,28 @@ test('a data folder of format 1 (commit 1e71801) opens with everything that was 
       assert.ok((await ana.queue('mail').info()).paused);
       const [sale] = await take(ana.subscription('eu'), 1);
       assert.equal(sale!.json(), { n: 10 });
+    } finally {
+      await node.close();
+    }
+  }));
+
+test('a data folder of format 2 opens with its descriptions and changed owners, from a checkpoint and from the log', () =>
+  withTemporaryFolder(async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data, { maxFeatureLevel: 1 }));
+    try {
+      const nodes = node.addresses[0]!;
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      assert.is((await admin.cluster()).featureLevel, 2);
+      for (const name of ['checkpointed', 'logged']) {
+        for (const resource of [admin.queue(name), admin.topic(name), admin.subscription(name)]) {
+          const { owner, options } = await resource.info();
+          assert.equal([owner, options.description], ['bob', `Größe: ${name}`]);
+        }
+        for (const group of [admin.queue(name), admin.subscription(name)]) {
+          assert.equal((await take(group, 1))[0]!.json(), { name });
+        }
+      }
     } finally {
       await node.close();
     }

@@ -190,5 +190,8 @@ async function request(
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   });
-  return { status: response.status, body: response.status === 204 ? undefined : await response.json() };
+  const answer: Answer = { status: response.status, body: response.status === 204 ? undefined : await response.json() };
+  // The first release writes this refusal to an idle connection, and still handles a request that crosses it.
+  if (answer.body?.detail === 'The request did not come in whole in time.') throw new Error('the connection timed out');
+  return answer;
 }

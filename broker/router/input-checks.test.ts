@@ -95,7 +95,13 @@ test('invalid options are refused by name, and undefined ones keep their default
     const { topics, subscriptions } = router;
     await topics.create(ann, 'shop', {});
     await subscriptions.put(ann, 'all', { filter: '#' }, {});
-    for (const options of [{ ttlMs: -1 }, { ttlMs: '5' }, { private: 'no' }, { colour: 1 }].map(untyped)) {
+    for (const options of [
+      { ttlMs: -1 },
+      { ttlMs: '5' },
+      { private: 'no' },
+      { colour: 1 },
+      { description: '\ud800' },
+    ].map(untyped)) {
       const expected = `invalid_request ${Object.keys(options)[0]} `;
       await assertRefused(router.createQueue(ann, 'new', options), expected);
       await assertRefused(router.updateQueue(ann, 'orders', options), expected);

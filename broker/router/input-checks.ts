@@ -1,7 +1,7 @@
 // The router checks all input that it stores or passes to a partition, so every protocol has the same rules.
 // Types are checked too: a plugin may be plain JavaScript, and a value that cannot be encoded would stop the node.
 import { isUtf8 } from 'node:buffer';
-import { Check, Errors, type XSchema } from 'typebox/schema';
+import { Check, Compile, Errors, type Validator, type XSchema } from 'typebox/schema';
 import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
 import { QueueName } from '../../proto/http/shared.ts';
 import { isNestedDeeper } from '../../proto/json-text.ts';
@@ -35,14 +35,19 @@ export function checkName(name: string): void {
   if (!Check(QueueName, name)) throw new BrokerError('invalid_name');
 }
 
+/** Compiled schemas. Interpreting a schema would add about 30 µs to every receive and settle call. */
+const validators = new Map<XSchema, Validator>();
+
 /** Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which would hide defaults. */
 export function checkFields<T extends object>(schema: XSchema, fields: T): T {
-  const given = Object.fromEntries(Object.entries(fields ?? {}).filter(([, value]) => value !== undefined));
-  for (const [path, value] of Object.entries(given)) {
-    const fault = isString(value) && textFault(value);
+  const given: Record<string, unknown> = {};
+  for (const [path, value] of Object.entries(fields ?? {})) {
+    const fault = path === '__proto__' ? 'is not a known field' : isString(value) && textFault(value);
     if (fault) throw invalidField(path, fault);
+    if (value !== undefined) given[path] = value;
   }
-  if (Check(schema, given)) return given as T;
+  if (!validators.has(schema)) validators.set(schema, Compile(schema));
+  if (validators.get(schema)!.Check(given)) return given as T;
   const { instancePath, keyword, message } = Errors(schema, given)[1][0]!;
   throw invalidField(instancePath.slice(1), schemaFaults[keyword] ?? message);
 }

@@ -1,6 +1,5 @@
 import swagger from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
-import { Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import * as access from '../../../proto/http/access.ts';
 import * as cluster from '../../../proto/http/cluster.ts';
@@ -13,7 +12,7 @@ import * as topics from '../../../proto/http/topics.ts';
 import * as users from '../../../proto/http/users.ts';
 import { limits } from '../../../proto/limits.ts';
 import { apiExamples } from './api-examples.ts';
-import { describeRoute, exampleOf } from './describe-route.ts';
+import { exampleOf } from './describe-route.ts';
 import { toProblem } from './error-responses.ts';
 
 const mebibyte = 1024 * 1024;
@@ -94,24 +93,5 @@ export function describeApi(app: FastifyInstance, version: string): void {
       // A relative URL also works behind a proxy's base path.
       return { ...(document as { openapiObject: object }).openapiObject, servers: [{ url: './' }] };
     },
-  });
-}
-
-const OpenApi = Type.Record(Type.String(), Type.Unknown(), { examples: [{ openapi: '3.1.0' }] });
-
-const documentSchema = describeRoute('operations', {
-  operationId: 'openapi',
-  summary: 'This document',
-  permission: 'anyone',
-  needsToken: false,
-  answers: { 200: { description: 'OpenAPI 3.1', schema: OpenApi } },
-  errors: [],
-});
-
-export function apiDocumentRoute(app: FastifyInstance): void {
-  let text: string | undefined;
-  app.get('/openapi.json', { schema: documentSchema }, (_request, reply) => {
-    text ??= JSON.stringify(app.swagger());
-    return reply.type('application/json').send(text);
   });
 }

@@ -1,39 +1,32 @@
 import type { SecureContextOptions } from 'node:tls';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import Fastify, {
-  type FastifyInstance,
-  type FastifyPluginCallback,
-  type FastifyReply,
-  type FastifyRequest,
-  type HTTPMethods,
-} from 'fastify';
+import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
-import { apiDocumentRoute, describeApi } from './api-document.ts';
+import { describeApi } from './api-document.ts';
 import { answerBrokenRequest } from './broken-request.ts';
 import { handleErrors, sendFailure } from './error-responses.ts';
 import { EventStreams } from './events/event-streams.ts';
-import type { HttpApp, HttpEdge } from './http-edge.ts';
 import { referencePages } from './reference-pages.ts';
-import { buildExactValidator, limitUploads, parseJsonBodies } from './request-body.ts';
+import { buildExactValidator, keepPayloadText, limitUploads, parseJsonBodies } from './request-body.ts';
 import {
   addLifecycle,
-  authenticate,
+  addRoute,
+  type HttpEdge,
   measureRequests,
   RecentPrograms,
   recordChanges,
   requestIdOf,
-} from './request-hooks.ts';
+} from './request-handling.ts';
 import { accessRoutes } from './routes/access.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { groupRoutes } from './routes/group.ts';
 import { messageRoutes } from './routes/messages.ts';
-import { healthRoutes, metricsRoute, statsRoutes } from './routes/monitoring.ts';
+import { operationRoutes } from './routes/operations.ts';
 import { queueRoutes } from './routes/queues.ts';
 import { sendRoutes } from './routes/send.ts';
 import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
-import { accountRoutes, signInRoutes, userRoutes } from './routes/users.ts';
+import { userRoutes } from './routes/users.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
 type AppContext = 'router' | 'auth' | 'log' | 'version' | 'metrics' | 'trustedProxies' | 'now' | 'steady';
@@ -52,7 +45,7 @@ const handshakeMs = 10_000;
 function createFastify(
   tls: SecureContextOptions | undefined,
   { trustedProxies = [], idleMs = limits.connectionIdleMs }: AppOptions,
-): HttpApp {
+): FastifyInstance {
   const server = { headersTimeout: handshakeMs, connectionsCheckingInterval: 2_000 };
   return Fastify({
     // Fastify would log every request. The error handler logs the failures.
@@ -77,44 +70,23 @@ function createFastify(
     },
     clientErrorHandler: answerBrokenRequest,
     schemaController: { compilersFactory: { buildValidator: buildExactValidator } },
-  }).withTypeProvider<TypeBoxTypeProvider>();
+  });
 }
 
-/** Adds the routes that need an access token. */
-function signedInRoutes(app: HttpApp, edge: HttpEdge): void {
-  app.addHook('onRequest', authenticate(edge.auth));
-  app.addHook('onRequest', async (request, reply) => edge.programs.note(request, reply));
-  accountRoutes(app, edge);
-  userRoutes(app, edge);
-  accessRoutes(app, edge);
-  queueRoutes(app, edge);
-  topicRoutes(app, edge);
-  subscriptionRoutes(app, edge);
-  app.register(scope((sending) => sendRoutes(sending, edge)));
-  messageRoutes(app, edge);
-  statsRoutes(app, edge);
-  clusterRoutes(app, edge);
-  groupRoutes(app, edge);
-}
-
-function openRoutes(app: HttpApp, edge: HttpEdge): void {
-  signInRoutes(app, edge);
-  healthRoutes(app, edge);
-  metricsRoute(app, edge);
-  apiDocumentRoute(app);
-  referencePages(app);
-}
-
-/** Wraps `add` in a Fastify plugin, so that its hooks apply only to its own routes. */
-const scope =
-  (add: (app: HttpApp) => void): FastifyPluginCallback =>
-  (app, _options, done) => {
-    add(app.withTypeProvider<TypeBoxTypeProvider>());
-    done();
-  };
+const routes = [
+  userRoutes,
+  accessRoutes,
+  queueRoutes,
+  topicRoutes,
+  subscriptionRoutes,
+  groupRoutes,
+  messageRoutes,
+  clusterRoutes,
+  operationRoutes,
+].flat();
 
 /** Builds the HTTP application without opening a socket. Its handlers only convert between JSON and router calls. */
-export function buildApp(options: AppOptions, tls?: SecureContextOptions): HttpApp {
+export function buildApp(options: AppOptions, tls?: SecureContextOptions): FastifyInstance {
   const { router, auth, log, version, metrics, now = Date.now, steady = now } = options;
   const app = createFastify(tls, options);
   app.server.maxConnections = limits.connectionsMax;
@@ -132,9 +104,16 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): HttpA
   app.decorateRequest('identity', null);
   describeApi(app, version);
   const refuseOthers = refuseOtherMethods(app);
-  app.register(scope((open) => openRoutes(open, edge)));
-  app.register(scope((signedIn) => signedInRoutes(signedIn, edge)));
-  app.register(scope(refuseOthers));
+  // Routes are added in plugins, because those load after the OpenAPI generator. Each plugin has its own body parser.
+  app.register(async (scope) => {
+    keepPayloadText(scope);
+    for (const route of sendRoutes) addRoute(scope, edge, route);
+  });
+  app.register(async (scope) => {
+    for (const route of routes) addRoute(scope, edge, route);
+    referencePages(scope);
+    refuseOthers(scope);
+  });
   return app;
 }
 

@@ -1,10 +1,10 @@
-import type { FastifySchema } from 'fastify';
-import { type TSchema, Type } from 'typebox';
+import type { FastifyReply, FastifyRequest, FastifySchema, HTTPMethods, RouteOptions } from 'fastify';
+import { type Static, type TSchema, Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { NodeName } from '../../../proto/http/cluster.ts';
 import { exact, QueueName } from '../../../proto/http/shared.ts';
-import { limits } from '../../../proto/limits.ts';
+import type { Identity } from '../../auth/auth.ts';
 import { apiExamples } from './api-examples.ts';
+import type { HttpEdge, Route } from './request-handling.ts';
 
 /** Replaces a schema that has an `$id` by a reference, so that the OpenAPI document contains it once. */
 const reference = (schema: TSchema & { readonly $id?: string }) => (schema.$id ? Type.Ref(schema.$id) : schema);
@@ -17,49 +17,84 @@ interface Answer {
   readonly contentType?: string;
 }
 
+/** The schemas of a request, and whether it needs a token. They give the route's handler its types. */
+interface Inputs<Params = TSchema, Query = TSchema, Headers = TSchema, Body = TSchema, Token = Route['token']> {
+  /** Default: the `:name` of a queue, topic or subscription, if the path has one. */
+  readonly params?: Params;
+  /** Undeclared query parameters are refused. */
+  readonly querystring?: Query;
+  readonly headers?: Headers;
+  readonly body?: Body;
+  /** Default: `required`. */
+  readonly token?: Token;
+}
+
 interface RouteFacts {
-  readonly operationId: string;
   readonly summary: string;
   /** The callers that are allowed, as a phrase. Default: "any signed-in user". */
   readonly permission?: string;
   readonly description?: string;
-  /** Whether the route needs an access token. By default it does. */
-  readonly needsToken?: false | 'optional';
-  readonly params?: TSchema;
-  readonly querystring?: TSchema;
-  readonly headers?: TSchema;
-  readonly body?: TSchema;
+  /** The responses by status. The lowest status is the default. */
   readonly answers: Readonly<Record<number, Answer>>;
-  /** The route's own error codes. Those for an invalid token, body or query are added automatically. */
-  readonly errors: readonly ErrorCode[];
+  /** The route's own error codes. `errorsOf` adds the common ones. */
+  readonly errors?: readonly ErrorCode[];
+  /** Whether the call writes to the log. Default: every method except GET. */
+  readonly writes?: false;
+  readonly options?: Pick<RouteOptions, 'bodyLimit' | 'exposeHeadRoute'>;
 }
 
-/** Errors that any call to the router can return. */
-export const brokerErrors: readonly ErrorCode[] = [
-  'shutting_down',
-  'partition_unavailable',
-  'catalog_unavailable',
-  'storage_failed',
-  'timed_out',
-  'too_many_requests',
-];
-/** Errors that any call which writes to the log can return. */
-export const writeErrors: readonly ErrorCode[] = [
-  ...brokerErrors,
-  'outcome_unknown',
-  'not_enough_replicas',
-  'storage_full',
-  'upgrade_needed',
-];
+type ValueOf<Schema> = Schema extends TSchema ? Static<Schema> : unknown;
+type Request<P, Q, H, B, T> = FastifyRequest<{
+  Params: ValueOf<P>;
+  Querystring: ValueOf<Q>;
+  Headers: ValueOf<H>;
+  Body: ValueOf<B>;
+}> &
+  (T extends 'required' ? { readonly identity: Identity } : unknown);
 
-function errorsOf(facts: RouteFacts): Set<ErrorCode> {
-  const codes = new Set<ErrorCode>(['invalid_request', 'internal', ...facts.errors]);
-  if (facts.needsToken !== false)
-    for (const code of ['unauthenticated', 'token_expired', 'invalid_token', 'forbidden'] as const) codes.add(code);
-  if (facts.body !== undefined) {
-    for (const code of ['invalid_json', 'body_too_large', 'unsupported_media_type'] as const) codes.add(code);
+/** Returns the function that declares the routes of one section of the API. A declaration also yields the OpenAPI entry. */
+export function routesOf(tag: string) {
+  return <P = typeof GroupParams, Q = unknown, H = unknown, B = unknown, T extends Route['token'] = 'required'>(
+    call: `${HTTPMethods} /${string}`,
+    operationId: string,
+    facts: RouteFacts &
+      Inputs<P, Q, H, B, T> & { handle(edge: HttpEdge, request: Request<P, Q, H, B, T>, reply: FastifyReply): unknown },
+  ): Route => {
+    const [method, url] = call.split(' ') as [HTTPMethods, string];
+    const schema = { operationId, tags: [tag], ...schemaOf(method, url, facts as RouteFacts) };
+    const { token = 'required', answers, options, handle } = facts;
+    return { options: { ...options, method, url, schema }, status: Number(Object.keys(answers)[0]), token, handle };
+  };
+}
+
+function schemaOf(method: string, url: string, facts: RouteFacts & Inputs): FastifySchema {
+  const { summary, description, permission = 'any signed-in user', token, headers, body } = facts;
+  return {
+    summary,
+    description: `${description === undefined ? '' : `${description}\n\n`}Permission: ${permission}.`,
+    ...(url.includes(':') && { params: facts.params ?? GroupParams }),
+    querystring: facts.querystring ?? exact({}),
+    ...(headers && { headers }),
+    ...(body && { body: reference(body) }),
+    ...(token && { security: token === 'none' ? [] : [{}, { token: [] }] }),
+    response: { ...successAnswers(facts.answers), ...errorAnswers(errorsOf(method, url, facts)) },
+  };
+}
+
+/** All error codes of a route: its own, and those that follow from its path, method, token and body. */
+function errorsOf(method: string, url: string, facts: RouteFacts & Inputs): Set<ErrorCode> {
+  const codes: ErrorCode[] = ['invalid_request', 'internal', ...(facts.errors ?? [])];
+  const kind = (['queue', 'topic', 'subscription'] as const).find((noun) => url.startsWith(`/v1/${noun}s/:name`));
+  if (kind !== undefined) codes.push('invalid_name', `${kind}_not_found`);
+  if (url.startsWith('/v1/')) {
+    codes.push('shutting_down', 'partition_unavailable', 'catalog_unavailable', 'storage_failed');
+    codes.push('timed_out', 'too_many_requests');
   }
-  return codes;
+  if (facts.writes ?? method !== 'GET')
+    codes.push('outcome_unknown', 'not_enough_replicas', 'storage_full', 'upgrade_needed');
+  if (facts.token !== 'none') codes.push('unauthenticated', 'token_expired', 'invalid_token', 'forbidden');
+  if (facts.body !== undefined) codes.push('invalid_json', 'body_too_large', 'unsupported_media_type');
+  return new Set(codes);
 }
 
 const retryHeader = { 'Retry-After': { type: 'integer', description: 'Seconds' } };
@@ -94,45 +129,11 @@ function successAnswers(answers: RouteFacts['answers']): Record<string, object> 
   );
 }
 
-type Part = 'params' | 'querystring' | 'headers' | 'body';
-
-/** The request schemas of a route. They give its handler its types. */
-type PartsOf<F extends RouteFacts> = { [P in Part & keyof F]: F[P] };
-
-/** Builds the Fastify schema of a route, for validation and for OpenAPI. Undeclared query parameters are refused. */
-export function describeRoute<const F extends RouteFacts>(tag: string, facts: F): PartsOf<F> & FastifySchema {
-  const { permission = 'any signed-in user', description, needsToken, answers, errors, ...parts } = facts;
-  return {
-    ...(parts as PartsOf<F>),
-    querystring: parts.querystring ?? exact({}),
-    ...(parts.body && { body: reference(parts.body) }),
-    tags: [tag],
-    description: `${description === undefined ? '' : `${description}\n\n`}Permission: ${permission}.`,
-    ...(needsToken === undefined ? {} : { security: needsToken === 'optional' ? [{}, { token: [] }] : [] }),
-    response: { ...successAnswers(answers), ...errorAnswers(errorsOf(facts)) },
-  };
-}
-
 /** The path parameters of a queue, topic or subscription. */
-export const GroupParams = exact({ name: QueueName });
+const GroupParams = exact({ name: QueueName });
 
-const MessageId = Type.String({
+export const MessageId = Type.String({
   pattern: '^(0|[1-9][0-9]{0,3})-(0|[1-9][0-9]{0,15})$',
   description: '<partition>-<offset>',
   examples: ['7-1234'],
 });
-
-export const MessageParams = exact({ id: MessageId });
-export const GroupMessageParams = exact({ name: QueueName, id: MessageId });
-
-export const NodeParams = exact({ name: NodeName });
-export const PartitionParams = exact({
-  partition: Type.Integer({ minimum: 0, maximum: limits.partitionsMax, examples: [5] }),
-});
-
-/** The words in which the routes of queues and of subscriptions differ. `tag` also names the URL segment and the router calls. */
-export const groupKinds = [
-  { noun: 'queue', Noun: 'Queue', tag: 'queues', notFound: 'queue_not_found' },
-  { noun: 'subscription', Noun: 'Subscription', tag: 'subscriptions', notFound: 'subscription_not_found' },
-] as const;
-export type GroupKind = (typeof groupKinds)[number];

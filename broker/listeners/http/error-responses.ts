@@ -18,6 +18,16 @@ export interface Failure {
   readonly results?: readonly unknown[] | undefined;
 }
 
+/** A batch of which no message was accepted. Its failure carries the result of each. */
+export class RefusedBatch extends BrokerError {
+  readonly failure: Failure;
+
+  constructor(failure: Failure) {
+    super(failure.code);
+    this.failure = failure;
+  }
+}
+
 /** The body of an error response. Serialising it drops the undefined fields. */
 export function toProblem({ code, detail, retryAfterMs, issues, results }: Failure, requestId: string) {
   const { status, sentence } = errorCatalogue[code];
@@ -66,6 +76,7 @@ function locateInRequest({ path, message }: Issue): Issue {
 /** Converts a known kind of error to a failure. Undefined for any other error, whose text must not reach the client. */
 function expectedFailure(error: FastifyError | BrokerError, request: FastifyRequest): Failure | undefined {
   if (error instanceof InvalidFields) return { code: error.code, issues: error.issues.map(locateInRequest) };
+  if (error instanceof RefusedBatch) return error.failure;
   if (error instanceof BrokerError) return error;
   if (error.validation !== undefined) return validationFailure(error, request);
   const code = frameworkCodes[error.code];

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import type { Server } from 'node:https';
 import { type AddressInfo, isIPv4, isIPv6, type Socket } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
+import type { FastifyInstance } from 'fastify';
 import { ListenError, type Listener, type ListenerContext, type OpenListener, type TlsFiles } from '../listener.ts';
 import { buildApp } from './app.ts';
-import type { HttpApp } from './http-edge.ts';
 
 function toListenError(cause: NodeJS.ErrnoException, { host, port }: ListenAddress): unknown {
   const where = `${host}:${port}`;
@@ -26,13 +26,13 @@ function toListenError(cause: NodeJS.ErrnoException, { host, port }: ListenAddre
   }
 }
 
-function addressOf(app: HttpApp, { protocol }: URL): string {
+function addressOf(app: FastifyInstance, { protocol }: URL): string {
   const { address, family, port } = app.server.address() as AddressInfo;
   return `${protocol}//${family === 'IPv6' ? `[${address}]` : address}:${port}`;
 }
 
 /** Closes the server. Fastify waits for every response, so connections still open at the deadline are cut. */
-async function close(app: HttpApp, deadlineMs: number): Promise<void> {
+async function close(app: FastifyInstance, deadlineMs: number): Promise<void> {
   const timer = setTimeout(() => app.server.closeAllConnections(), deadlineMs);
   try {
     await app.close();

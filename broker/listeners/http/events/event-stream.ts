@@ -13,13 +13,17 @@ import type { SentEvent, SentEvents } from './sent-events.ts';
 /** The node's two clocks: `now` for dates, and the monotonic `steady` for spans. */
 export type EdgeClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;
 
-/** The parameters of one event stream. */
-export interface StreamOptions {
-  /** The kind and name of the group, for example `queues/orders`. */
-  readonly path: string;
+/** A queue or subscription, and the caller who consumes it. */
+export interface Source {
   readonly group: string;
   readonly calls: GroupCalls;
   readonly identity: Identity;
+}
+
+/** The parameters of one event stream. */
+export interface StreamOptions extends Source {
+  /** The kind and name of the group, for example `queues/orders`. */
+  readonly path: string;
   /** Messages are acked automatically after they were written. */
   readonly autoAck: boolean;
   readonly max: number;
@@ -197,16 +201,8 @@ export class EventStream {
     await this.settle({ release: messages.map(({ lease }) => lease) });
   }
 
-  /** Acks or releases leases. A failure is only logged: the messages are redelivered when their leases expire. */
-  async settle({ ack = [], release = [] }: Partial<Pick<SettleRequest, 'ack' | 'release'>>): Promise<void> {
-    if (ack.length + release.length === 0) return;
-    const { calls, identity, group } = this.options;
-    try {
-      await calls.settle(identity, group, { ack, nack: [], reject: [], extend: [], release });
-    } catch (err) {
-      const leases = ack.length + release.length;
-      this.#edge.log.warn({ err, group, leases }, 'messages of an event stream stay leased until their lease ends');
-    }
+  settle(leases: Leases): Promise<void> {
+    return settleOrLog(this.#edge.log, this.options, leases);
   }
 
   async #close(reason: unknown): Promise<void> {
@@ -252,3 +248,16 @@ export function leaseEnd({ leaseUntil }: { readonly leaseUntil: number }, { now,
 const isSent = ({ sentAt }: SentEvent): boolean => sentAt !== undefined;
 
 const endEvent = (error: Failure): string => `event: end\ndata: ${JSON.stringify(error)}\n\n`;
+
+type Leases = Partial<Pick<SettleRequest, 'ack' | 'release'>>;
+
+/** Acks or releases leases for a consumer. A failure is only logged: the messages come again when their leases expire. */
+export async function settleOrLog(log: ListenerContext['log'], source: Source, { ack = [], release = [] }: Leases) {
+  const { calls, identity, group } = source;
+  const leases = ack.length + release.length;
+  try {
+    if (leases > 0) await calls.settle(identity, group, { ack, nack: [], reject: [], extend: [], release });
+  } catch (err) {
+    log.warn({ err, group, leases }, 'messages stay leased until their lease ends');
+  }
+}

@@ -1,11 +1,92 @@
-import type { FastifyReply, FastifyRequest } from 'fastify';
-import { Cluster, ClusterEvents, ClusterEventsQuery, LeaderWish } from '../../../../proto/http/cluster.ts';
+import { Type } from 'typebox';
+import { Cluster, ClusterEvents, ClusterEventsQuery, LeaderWish, NodeName } from '../../../../proto/http/cluster.ts';
+import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
+import { exact } from '../../../../proto/http/shared.ts';
+import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/partition-hash.ts';
+import { invalidField } from '../../../router/input-checks.ts';
 import type { ClusterView } from '../../../router/router.ts';
-import { brokerErrors, describeRoute, NodeParams, PartitionParams } from '../describe-route.ts';
-import type { HttpApp, HttpEdge } from '../http-edge.ts';
+import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
-import { identityOf } from '../request-hooks.ts';
+
+const route = routesOf('cluster');
+
+const drainFacts = {
+  permission: 'an admin',
+  params: exact({ name: NodeName }),
+  errors: ['node_not_found', 'node_alone', 'outcome_unknown'],
+  writes: false,
+} as const;
+
+/** The routes that show and manage the cluster. */
+export const clusterRoutes = [
+  route('GET /v1/cluster', 'cluster', {
+    summary: 'Nodes, partitions and storage',
+    answers: { 200: { description: 'The cluster as this node sees it', schema: Cluster } },
+    handle: async ({ router }, { identity }) => toClusterJson(await router.cluster(identity)),
+  }),
+
+  route('GET /v1/stats', 'stats', {
+    summary: 'Poll queue depths and rates',
+    description:
+      'The deepest queues, or those that `names` lists. With the `cursor` of the last answer the call waits up to `waitMs` until something changed. Unknown names are left out.',
+    querystring: StatsQuery,
+    answers: { 200: { description: 'The current statistics', schema: Stats } },
+    errors: ['invalid_name', 'invalid_cursor'],
+    handle: async ({ router, waiting, programs }, request, reply) => {
+      const { names = [], cursor, limit = limits.pageLimitDefault, waitMs = 0 } = request.query;
+      const scope = request.query.scope ?? (names.length === 0 ? 'top' : 'names');
+      if (scope === 'top' && names.length > 0) throw invalidField('/query/names', 'does not go with scope=top');
+      using call = waiting.begin(reply, request.identity, waitMs);
+      const view = await router.stats(request.identity, { scope, names, limit, cursor, waitMs }, call.signal);
+      const node = { ...view.node, programs: programs.countOthers(request) };
+      return { ...withInstants(view), node, queues: view.queues.map(withInstants) };
+    },
+  }),
+
+  route('GET /v1/cluster/events', 'clusterEvents', {
+    summary: 'List events of nodes, leaders and replicas',
+    description:
+      'The newest thousand events of each node that answers, oldest first. Events are kept in memory, so a restart clears them. Pass the `cursor` of the last answer to get only newer events.',
+    permission: 'an admin',
+    querystring: ClusterEventsQuery,
+    answers: { 200: { description: 'The events of all reachable nodes', schema: ClusterEvents } },
+    errors: ['invalid_cursor'],
+    handle: async ({ router }, { identity, query }) => {
+      const { events, cursor } = await router.events(identity, query.cursor);
+      return { events: events.map(withInstants), cursor };
+    },
+  }),
+
+  route('POST /v1/cluster/nodes/:name/drain', 'drainNode', {
+    ...drainFacts,
+    summary: 'Drain a node',
+    description:
+      'Other nodes take over as leaders at once, and leases stay valid. After a minute the replicas move away too. Draining lasts until it is cancelled, even across restarts. Watch it with `GET /v1/cluster`.',
+    answers: { 204: { description: 'The node is draining' } },
+    handle: ({ router }, { identity, params }) => router.setDraining(identity, params.name, true),
+  }),
+
+  route('DELETE /v1/cluster/nodes/:name/drain', 'undrainNode', {
+    ...drainFacts,
+    summary: 'Stop draining a node',
+    answers: { 204: { description: 'The node is no longer draining' } },
+    handle: ({ router }, { identity, params }) => router.setDraining(identity, params.name, false),
+  }),
+
+  route('PUT /v1/cluster/partitions/:partition/leader', 'moveLeader', {
+    summary: 'Move the leadership of a partition',
+    description:
+      'The node needs an in-sync replica, and the current leader must be up. Leases stay valid, and the node becomes the preferred leader. The cluster keeps leaders balanced, so another partition may soon move the other way. If no other can, this one moves back. Partition 0 is the catalog.',
+    permission: 'an admin',
+    params: exact({ partition: Type.Integer({ minimum: 0, maximum: limits.partitionsMax, examples: [5] }) }),
+    body: LeaderWish,
+    answers: { 204: { description: 'The node is the leader' } },
+    errors: ['partition_not_found', 'node_not_found', 'node_alone', 'not_in_sync', 'outcome_unknown'],
+    writes: false,
+    handle: ({ router }, { identity, params, body }) => router.moveLeader(identity, params.partition, body.node),
+  }),
+];
 
 type PartitionView = ClusterView['partitions'][number];
 
@@ -28,80 +109,4 @@ function toPartitionJson({ replicas, inSync, lag, refusesSends: _, ...view }: Pa
 
 function isUnderReplicated({ leader, replicas, inSync }: PartitionView, copies: number): boolean {
   return leader === '' || replicas.length < copies || replicas.some((node) => !inSync.includes(node));
-}
-
-const clusterSchema = describeRoute('cluster', {
-  operationId: 'cluster',
-  summary: 'Nodes, partitions and storage',
-  answers: { 200: { description: 'The cluster as this node sees it', schema: Cluster } },
-  errors: brokerErrors,
-});
-
-const eventsSchema = describeRoute('cluster', {
-  operationId: 'clusterEvents',
-  summary: 'List events of nodes, leaders and replicas',
-  description:
-    'The newest thousand events of each node that answers, oldest first. Events are kept in memory, so a restart clears them. Pass the `cursor` of the last answer to get only newer events.',
-  permission: 'an admin',
-  querystring: ClusterEventsQuery,
-  answers: { 200: { description: 'The events of all reachable nodes', schema: ClusterEvents } },
-  errors: ['invalid_cursor', ...brokerErrors],
-});
-
-const drainFacts = {
-  permission: 'an admin',
-  params: NodeParams,
-  errors: ['node_not_found', 'node_alone', 'outcome_unknown', ...brokerErrors],
-} as const;
-
-const drainSchema = describeRoute('cluster', {
-  ...drainFacts,
-  operationId: 'drainNode',
-  summary: 'Drain a node',
-  description:
-    'Other nodes take over as leaders at once, and leases stay valid. After a minute the replicas move away too. Draining lasts until it is cancelled, even across restarts. Watch it with `GET /v1/cluster`.',
-  answers: { 204: { description: 'The node is draining' } },
-});
-
-const undrainSchema = describeRoute('cluster', {
-  ...drainFacts,
-  operationId: 'undrainNode',
-  summary: 'Stop draining a node',
-  answers: { 204: { description: 'The node is no longer draining' } },
-});
-
-const leaderSchema = describeRoute('cluster', {
-  operationId: 'moveLeader',
-  summary: 'Move the leadership of a partition',
-  description:
-    'The node needs an in-sync replica, and the current leader must be up. Leases stay valid, and the node becomes the preferred leader. The cluster keeps leaders balanced, so another partition may soon move the other way. If no other can, this one moves back. Partition 0 is the catalog.',
-  permission: 'an admin',
-  params: PartitionParams,
-  body: LeaderWish,
-  answers: { 204: { description: 'The node is the leader' } },
-  errors: ['partition_not_found', 'node_not_found', 'node_alone', 'not_in_sync', 'outcome_unknown', ...brokerErrors],
-});
-
-const drainPath = '/v1/cluster/nodes/:name/drain';
-
-export function clusterRoutes(app: HttpApp, { router }: HttpEdge): void {
-  const drain = (isDraining: boolean) => {
-    return async (request: FastifyRequest<{ Params: { name: string } }>, reply: FastifyReply) => {
-      await router.setDraining(identityOf(request), request.params.name, isDraining);
-      return reply.code(204).send();
-    };
-  };
-  app.post(drainPath, { schema: drainSchema }, drain(true));
-  app.delete(drainPath, { schema: undrainSchema }, drain(false));
-  app.put('/v1/cluster/partitions/:partition/leader', { schema: leaderSchema }, async (request, reply) => {
-    await router.moveLeader(identityOf(request), request.params.partition, request.body.node);
-    return reply.code(204).send();
-  });
-  app.get('/v1/cluster/events', { schema: eventsSchema }, async (request): Promise<ClusterEvents> => {
-    const { events, cursor } = await router.events(identityOf(request), request.query.cursor);
-    return { events: events.map(withInstants), cursor };
-  });
-  app.get('/v1/cluster', { schema: clusterSchema }, async (request) =>
-    toClusterJson(await router.cluster(identityOf(request))),
-  );
 }

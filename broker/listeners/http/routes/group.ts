@@ -1,134 +1,188 @@
 import type { FastifyReply } from 'fastify';
+import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import {
-  BrowsePage,
-  BrowseQuery,
-  Deliveries,
-  ReceiveRequest,
-  RedriveRequest,
-  RedriveResult,
-  SettleRequest,
-  SettleResults,
-} from '../../../../proto/http/messages.ts';
+import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
+import * as schemas from '../../../../proto/http/messages.ts';
 import { ConsumerList, PurgeRequest, PurgeResult } from '../../../../proto/http/queues.ts';
+import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { checkSettle } from '../../../router/input-checks.ts';
 import type * as api from '../../../router/router.ts';
-import {
-  brokerErrors,
-  describeRoute,
-  type GroupKind,
-  GroupMessageParams,
-  GroupParams,
-  groupKinds,
-  writeErrors,
-} from '../describe-route.ts';
+import { apiExamples } from '../api-examples.ts';
+import { MessageId, routesOf } from '../describe-route.ts';
+import type { StreamOptions } from '../events/event-stream.ts';
+import { type Source, settleOrLog } from '../events/event-stream.ts';
 import { leasesOf } from '../events/event-streams.ts';
-import type { HttpApp, HttpEdge } from '../http-edge.ts';
 import { withInstants } from '../instant.ts';
+import { messageLimit } from '../list-query.ts';
 import { browsePageJson, deliveriesJson } from '../message-json.ts';
-import { identityOf } from '../request-hooks.ts';
-import { eventRoutes } from './events.ts';
+import type { HttpEdge, Route } from '../request-handling.ts';
 
-function receiveSchemas({ noun, Noun, tag, notFound }: GroupKind) {
-  const errors = ['invalid_name', notFound] as const;
-  return {
-    receive: describeRoute(tag, {
-      operationId: `receiveFrom${Noun}`,
+/** The words in which the routes of queues and of subscriptions differ. `tag` also names the URL segment and the router calls. */
+const groupKinds = [
+  { noun: 'queue', Noun: 'Queue', tag: 'queues' },
+  { noun: 'subscription', Noun: 'Subscription', tag: 'subscriptions' },
+] as const;
+type GroupKind = (typeof groupKinds)[number];
+
+const seconds = (ms: number): string => `${ms / 1000} s`;
+
+const streamDescription = [
+  'Server-sent events (`text/event-stream`). Each event is one message: `id` is the message id, and `data` is a `Delivery` as one line of JSON. At most `max` messages are in flight. More follow as they are settled or their leases expire. An idle stream sends comments as heartbeats.',
+  `The last event is \`end\`. Its \`data\` has a \`code\` and a \`detail\` (\`shutting_down\`, \`token_expired\`, …). A consumer that stops reading does not block others: its unsent messages are released after ${seconds(limits.streamPatienceMs)}, and it is disconnected after ${seconds(limits.streamStallMs)}.`,
+  '**A broken connection loses nothing.** Unsent messages go to the next consumer at once, without counting an attempt. Sent messages stay leased: you can still settle them, or they are redelivered when the lease expires. To resume before that, reconnect to the same node with the same `consumer` and `Last-Event-ID`. The messages after that event are sent again at once.',
+  `**With \`ack=true\`** a message is acked ${seconds(limits.streamAckMs)} after it was sent, or once \`max / 2\` more messages have followed. \`Last-Event-ID\` acks all messages up to that event. A connection that fails unnoticed can then lose messages. If every message counts, settle them yourself.`,
+].join('\n\n');
+
+const Events = Type.String({
+  examples: [`retry: 1000\n\nid: 7-1234\ndata: ${JSON.stringify(apiExamples.Deliveries.messages[0])}\n\n`],
+});
+
+/** The routes that queues and subscriptions have in common. */
+export const groupRoutes = [consumerRoutes, messageRoutes, deliveryRoutes].flatMap((of) => groupKinds.flatMap(of));
+
+/** The routes that consumers use. */
+function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
+  const route = routesOf(tag);
+  return [
+    route(`POST /v1/${tag}/:name/receive`, `receiveFrom${Noun}`, {
       summary: `Receive messages of a ${noun}`,
       description:
         'Waits up to `waitMs` for at least one message. An empty list means that none came in time, that the session or token ended, or that the node is shutting down. If the consumer disconnects before the answer is sent, its messages go to the next consumer without counting an attempt.',
-      params: GroupParams,
-      body: ReceiveRequest,
-      answers: { 200: { description: 'At most `max` messages, leased to the caller', schema: Deliveries } },
-      errors: [...errors, 'limit_reached', ...brokerErrors],
+      body: schemas.ReceiveRequest,
+      answers: { 200: { description: 'At most `max` messages, leased to the caller', schema: schemas.Deliveries } },
+      errors: ['limit_reached'],
+      writes: false,
+      handle: (edge, { identity, params, body }, reply) =>
+        receive(edge, reply, { calls: edge.router[tag], identity, group: params.name }, body),
     }),
-    settle: describeRoute(tag, {
-      operationId: `settle${Noun}`,
+
+    route(`POST /v1/${tag}/:name/settle`, `settle${Noun}`, {
       summary: `Settle messages of a ${noun}: ack, nack, reject, extend, release`,
       description:
         'One result per lease, in the order ack, nack, reject, extend, release. A lease that has ended is `stale_lease` and changes nothing for the others.',
       permission: 'the holder of the leases',
-      params: GroupParams,
-      body: SettleRequest,
-      answers: { 200: { description: 'A result per lease', schema: SettleResults } },
-      errors: [...errors, ...writeErrors],
+      body: schemas.SettleRequest,
+      answers: { 200: { description: 'A result per lease', schema: schemas.SettleResults } },
+      handle: async ({ router, streams, metrics }, { identity, params, body }) => {
+        const request = checkSettle(body);
+        const results = await router[tag].settle(identity, params.name, request);
+        streams.settled(request, results);
+        for (const result of results) if ('error' in result) metrics.refusedItems(result.error.code, 1);
+        return { results: toSettleResults(request, results) };
+      },
     }),
-    consumers: describeRoute(tag, {
-      operationId: `list${Noun}Consumers`,
-      summary: `List the consumers of a ${noun}`,
-      params: GroupParams,
-      answers: { 200: { description: 'Consumers that wait or hold leases', schema: ConsumerList } },
-      errors: [...errors, ...brokerErrors],
+
+    route(`GET /v1/${tag}/:name/events`, `follow${Noun}`, {
+      summary: `Stream the messages of a ${noun}`,
+      description: streamDescription,
+      querystring: EventsQuery,
+      headers: EventsHeaders,
+      answers: {
+        200: { description: 'An endless stream of events', schema: Events, contentType: 'text/event-stream' },
+      },
+      errors: ['limit_reached'],
+      options: { exposeHeadRoute: false },
+      handle: (edge, { identity, params, query, headers }, reply) => {
+        const { ack: autoAck = false, max = limits.streamInFlightDefault, consumer = identity.user } = query;
+        const source = { path: `${tag}/${params.name}`, calls: edge.router[tag], identity, group: params.name };
+        return follow(edge, reply, { ...query, ...source, autoAck, max, consumer }, headers['last-event-id']);
+      },
     }),
-  };
+  ];
 }
 
-function storedSchemas({ noun, Noun, tag, notFound }: GroupKind) {
-  const errors = ['invalid_name', notFound] as const;
-  const busy: ErrorCode[] = noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
+/** The routes that browse, drop and redrive stored messages. */
+function messageRoutes({ noun, Noun, tag }: GroupKind): Route[] {
+  const route = routesOf(tag);
   const owner = `the owner of the ${noun} or an admin`;
-  return {
-    browse: describeRoute(tag, {
-      operationId: `browse${Noun}`,
+  const busy: ErrorCode[] = noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
+  return [
+    route(`GET /v1/${tag}/:name/messages`, `browse${Noun}`, {
       summary: `Look at the messages of a ${noun} without consuming them`,
       description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
-      params: GroupParams,
-      querystring: BrowseQuery,
-      answers: { 200: { description: 'A page', schema: BrowsePage } },
-      errors: [...errors, 'invalid_search', 'invalid_cursor', ...brokerErrors],
+      querystring: schemas.BrowseQuery,
+      answers: { 200: { description: 'A page', schema: schemas.BrowsePage } },
+      errors: ['invalid_search', 'invalid_cursor'],
+      handle: async ({ router }, { identity, params, query: { state = 'ready', limit, payloadText, ...rest } }) => {
+        const page = await router[tag].browse(identity, params.name, { ...rest, state, limit: messageLimit(limit) });
+        return browsePageJson(page, payloadText);
+      },
     }),
-    deleteMessage: describeRoute(tag, {
-      operationId: `delete${Noun}Message`,
+
+    route(`DELETE /v1/${tag}/:name/messages/:id`, `delete${Noun}Message`, {
       summary: `Drop one message of a ${noun}`,
       permission: owner,
-      params: GroupMessageParams,
+      params: exact({ name: QueueName, id: MessageId }),
       answers: { 204: { description: 'Dropped' } },
-      errors: [...errors, 'invalid_message_id', 'message_not_found', 'message_gone', ...writeErrors],
+      errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
+      handle: ({ router }, { identity, params }) => router[tag].deleteMessage(identity, params.name, params.id),
     }),
-    redrive: describeRoute(tag, {
-      operationId: `redrive${Noun}`,
+
+    route(`POST /v1/${tag}/:name/redrive`, `redrive${Noun}`, {
       summary: `Make dead letters of a ${noun} ready again`,
       description:
         'Redrives the dead letters in `ids`, or all of them. They are ready at once, even if they were not due yet.',
       permission: owner,
-      params: GroupParams,
-      body: RedriveRequest,
-      answers: { 200: { description: 'The number of messages', schema: RedriveResult } },
-      errors: [...errors, 'invalid_message_id', 'message_not_found', 'not_dead', ...busy, ...writeErrors],
+      body: schemas.RedriveRequest,
+      answers: { 200: { description: 'The number of messages', schema: schemas.RedriveResult } },
+      errors: ['invalid_message_id', 'message_not_found', 'not_dead', ...busy],
+      handle: ({ router }, { identity, params, body }) => router[tag].redrive(identity, params.name, body.ids),
     }),
-    purge: describeRoute(tag, {
-      operationId: `purge${Noun}`,
+
+    route(`POST /v1/${tag}/:name/purge`, `purge${Noun}`, {
       summary: `Drop all messages of a ${noun}`,
       permission: owner,
-      params: GroupParams,
       body: PurgeRequest,
       answers: { 200: { description: 'The number of messages', schema: PurgeResult } },
-      errors: [...errors, ...writeErrors],
+      handle: ({ router }, { identity, params, body }) =>
+        router[tag].purge(identity, params.name, body.scope ?? 'waiting'),
     }),
-  };
+  ];
 }
 
-function pauseSchemas({ noun, Noun, tag, notFound }: GroupKind) {
-  const facts = { permission: `the owner of the ${noun} or an admin`, params: GroupParams } as const;
-  const errors = ['invalid_name', notFound, ...writeErrors] as const;
-  return {
-    pause: describeRoute(tag, {
-      ...facts,
-      operationId: `pause${Noun}`,
+/** The routes that list consumers, and pause and resume delivery. */
+function deliveryRoutes({ noun, Noun, tag }: GroupKind): Route[] {
+  const route = routesOf(tag);
+  const owner = `the owner of the ${noun} or an admin`;
+  return [
+    route(`GET /v1/${tag}/:name/consumers`, `list${Noun}Consumers`, {
+      summary: `List the consumers of a ${noun}`,
+      answers: { 200: { description: 'Consumers that wait or hold leases', schema: ConsumerList } },
+      handle: async ({ router }, { identity, params }) => ({
+        consumers: (await router[tag].consumers(identity, params.name)).map(withInstants),
+      }),
+    }),
+
+    route(`POST /v1/${tag}/:name/pause`, `pause${Noun}`, {
+      permission: owner,
       summary: `Pause delivery from a ${noun}`,
       description: 'Sending and settling still work. Consumers wait.',
       answers: { 204: { description: 'Paused' } },
-      errors,
+      handle: ({ router }, { identity, params }) => router[tag].pause(identity, params.name, true),
     }),
-    resume: describeRoute(tag, {
-      ...facts,
-      operationId: `resume${Noun}`,
+
+    route(`POST /v1/${tag}/:name/resume`, `resume${Noun}`, {
+      permission: owner,
       summary: `Resume delivery from a ${noun}`,
       answers: { 204: { description: 'Resumed' } },
-      errors,
+      handle: ({ router }, { identity, params }) => router[tag].pause(identity, params.name, false),
     }),
-  };
+  ];
+}
+
+/** Waits for messages and returns the response. Messages that cannot be sent are released. */
+async function receive(edge: HttpEdge, reply: FastifyReply, source: Source, body: schemas.ReceiveRequest) {
+  const { calls, identity, group } = source;
+  const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = body;
+  using call = edge.waiting.begin(reply, identity, waitMs);
+  const deliveries = await calls.receive(identity, group, { max, waitMs, leaseMs, consumer }, call.signal);
+  // Releasing counts no attempt, and spares the next consumer the wait for the lease to expire.
+  const release = () => settleOrLog(edge.log, source, { release: deliveries.map(({ lease }) => lease) });
+  const { aborted } = call.signal;
+  if (aborted) await release();
+  else if (deliveries.length > 0) onUnsent(reply, release);
+  return deliveriesJson(aborted ? [] : deliveries, payloadText);
 }
 
 /** Calls back if the connection closes before the whole response was flushed. A later loss shows only as an expired lease. */
@@ -144,92 +198,20 @@ function toSettleResults(request: api.SettleRequest, results: readonly api.Settl
   });
 }
 
-function receiveRoutes(app: HttpApp, edge: HttpEdge, kind: GroupKind): void {
-  const calls = edge.router[kind.tag];
-  const schemas = receiveSchemas(kind);
+/** Response headers of a stream. The connection is not reused, so no request queues behind it. Proxies must not buffer. */
+const streamHeaders = { 'content-type': 'text/event-stream', connection: 'close', 'x-accel-buffering': 'no' };
 
-  app.post(`/v1/${kind.tag}/:name/receive`, { schema: schemas.receive }, async (request, reply) => {
-    const identity = identityOf(request);
-    const { name: group } = request.params;
-    const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = request.body;
-    using call = edge.waiting.begin(reply, identity, waitMs);
-    const deliveries = await calls.receive(identity, group, { max, waitMs, leaseMs, consumer }, call.signal);
-    // Releasing counts no attempt, and spares the next consumer the wait for the lease to expire.
-    const release = async () => {
-      const leases = deliveries.map(({ lease }) => lease);
-      try {
-        await calls.settle(identity, group, checkSettle({ release: leases }));
-      } catch (err) {
-        edge.log.warn({ err, group, leases: leases.length }, 'undelivered messages stay leased until their lease ends');
-      }
-    };
-    const { aborted } = call.signal;
-    if (deliveries.length > 0 && aborted) await release();
-    else if (deliveries.length > 0) onUnsent(reply, release);
-    return reply.type('application/json').send(deliveriesJson(aborted ? [] : deliveries, payloadText));
-  });
-
-  app.post(`/v1/${kind.tag}/:name/settle`, { schema: schemas.settle }, async (request) => {
-    const settle = checkSettle(request.body);
-    const results = await calls.settle(identityOf(request), request.params.name, settle);
-    edge.streams.settled(settle, results);
-    for (const result of results) if ('error' in result) edge.metrics.refusedItems(result.error.code, 1);
-    return { results: toSettleResults(settle, results) };
-  });
-
-  app.get(`/v1/${kind.tag}/:name/consumers`, { schema: schemas.consumers }, async (request) => {
-    const consumers = await calls.consumers(identityOf(request), request.params.name);
-    return { consumers: consumers.map(withInstants) };
-  });
-}
-
-function storedRoutes(app: HttpApp, { router }: HttpEdge, kind: GroupKind): void {
-  const calls = router[kind.tag];
-  const schemas = storedSchemas(kind);
-
-  app.get(`/v1/${kind.tag}/:name/messages`, { schema: schemas.browse }, async (request, reply) => {
-    const { state = 'ready', limit = limits.browsePayloadsMax, search, cursor, payloadText } = request.query;
-    const page = await calls.browse(identityOf(request), request.params.name, {
-      state,
-      ...(search === undefined ? {} : { search }),
-      limit: Math.min(limit, limits.browsePayloadsMax),
-      ...(cursor === undefined ? {} : { cursor }),
-    });
-    return reply.type('application/json').send(browsePageJson(page, payloadText));
-  });
-
-  app.delete(`/v1/${kind.tag}/:name/messages/:id`, { schema: schemas.deleteMessage }, async (request, reply) => {
-    await calls.deleteMessage(identityOf(request), request.params.name, request.params.id);
-    return reply.code(204).send();
-  });
-
-  app.post(`/v1/${kind.tag}/:name/redrive`, { schema: schemas.redrive }, (request) =>
-    calls.redrive(identityOf(request), request.params.name, request.body.ids),
-  );
-
-  app.post(`/v1/${kind.tag}/:name/purge`, { schema: schemas.purge }, (request) =>
-    calls.purge(identityOf(request), request.params.name, request.body.scope ?? 'waiting'),
-  );
-}
-
-function pauseRoutes(app: HttpApp, { router }: HttpEdge, kind: GroupKind): void {
-  const calls = router[kind.tag];
-  const schemas = pauseSchemas(kind);
-
-  for (const verb of ['pause', 'resume'] as const) {
-    app.post(`/v1/${kind.tag}/:name/${verb}`, { schema: schemas[verb] }, async (request, reply) => {
-      await calls.pause(identityOf(request), request.params.name, verb === 'pause');
-      return reply.code(204).send();
-    });
-  }
-}
-
-/** Adds the routes that queues and subscriptions have in common. */
-export function groupRoutes(app: HttpApp, edge: HttpEdge): void {
-  for (const kind of groupKinds) {
-    receiveRoutes(app, edge, kind);
-    storedRoutes(app, edge, kind);
-    pauseRoutes(app, edge, kind);
-    eventRoutes(app, edge, kind);
+/** Answers with an event stream. Resolves when the stream has ended. */
+async function follow(edge: HttpEdge, reply: FastifyReply, options: StreamOptions, lastEventId?: string) {
+  const { waiting, streams } = edge;
+  using call = waiting.begin(reply, options.identity, Number.POSITIVE_INFINITY);
+  const stream = await streams.begin({ edge, options, raw: reply.raw, signal: call.signal }, lastEventId);
+  try {
+    // Receive before the headers are sent, so that an unknown group still gets a normal error response.
+    const first = stream.capacity > 0 ? await stream.receive(0) : [];
+    reply.hijack();
+    await stream.run({ ...reply.getHeaders(), ...streamHeaders }, first);
+  } finally {
+    streams.end(stream);
   }
 }

@@ -8,6 +8,7 @@ import {
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
+import type { Identity } from '../../../auth/auth.ts';
 import {
   checkSendIdentity,
   contentTypeFault,
@@ -16,11 +17,11 @@ import {
   MessageBatch,
 } from '../../../router/input-checks.ts';
 import type { OutgoingMessage, SendResult } from '../../../router/router.ts';
-import { describeRoute, GroupParams, writeErrors } from '../describe-route.ts';
-import { sendFailure } from '../error-responses.ts';
-import type { HttpApp, HttpEdge } from '../http-edge.ts';
-import { keepPayloadText } from '../request-body.ts';
-import { identityOf } from '../request-hooks.ts';
+import { routesOf } from '../describe-route.ts';
+import { RefusedBatch } from '../error-responses.ts';
+import type { HttpEdge } from '../request-handling.ts';
+
+const route = routesOf('messages');
 
 const SendHeaders = Type.Object({
   'idempotency-key': Type.Optional(
@@ -40,6 +41,7 @@ const SendHeaders = Type.Object({
 });
 
 interface SendRequest {
+  readonly identity: Identity;
   readonly body: SendMessages;
   readonly headers: Static<typeof SendHeaders>;
 }
@@ -61,62 +63,50 @@ const facts = {
     201: { description: 'All were accepted', schema: SendResults },
     207: { description: 'Some were accepted', schema: SendResults },
   },
-  errors: [...destinationErrors, ...limitErrors, ...retryErrors, 'expires_before_due', ...writeErrors],
+  errors: [...destinationErrors, ...limitErrors, ...retryErrors, 'expires_before_due'],
 } as const;
 
-const sendMessagesSchema = describeRoute('messages', {
-  ...facts,
-  operationId: 'sendMessages',
-  summary: 'Send a batch to any number of queues and topics',
-  body: SendMessages,
-});
-
-const sendToQueueSchema = describeRoute('messages', {
-  ...facts,
-  operationId: 'sendToQueue',
-  summary: 'Send a batch to a queue',
-  params: GroupParams,
-  body: SendToQueue,
-});
-
-const publishSchema = describeRoute('messages', {
-  ...facts,
-  operationId: 'publishToTopic',
-  summary: 'Publish a batch to a topic',
-  params: GroupParams,
-  body: PublishToTopic,
-});
-
-/** Adds the routes that send messages. They need their own Fastify scope, because they replace the body parser. */
-export function sendRoutes(app: HttpApp, { router, clock, metrics }: HttpEdge): void {
-  keepPayloadText(app);
-
-  const send = async ({ body, headers }: SendRequest, reply: FastifyReply, target?: BatchTarget) => {
-    const { producerId } = body;
-    const idempotencyKey = headers['idempotency-key'];
-    const identity = { ...(producerId && { producerId }), ...(idempotencyKey && { idempotencyKey }) };
-    checkSendIdentity(identity, body.messages);
-    const incoming = body.messages as readonly IncomingMessage[];
-    const messages = toOutgoing(incoming, { target, now: clock.now(), traceparent: headers.traceparent });
-    const results = await router.send(identityOf(reply.request), messages, identity);
-    const json = results.map(toResultJson);
-    const refusals = results.filter((result) => 'error' in result);
-    for (const { error } of refusals) metrics.refusedItems(error.code, 1);
-    if (refusals.length < results.length) return reply.code(refusals.length > 0 ? 207 : 201).send({ results: json });
-    metrics.refused(refusals[0]!.error.code);
-    return sendFailure(reply, { ...refusals[0]!.error, results: json });
-  };
-
+/** The routes that send messages. They need the body parser of `keepPayloadText`. */
+export const sendRoutes = [
   // One call serves many queues. With thousands of queues, a call per queue would mean one request per message.
-  app.post('/v1/messages', { schema: sendMessagesSchema }, (request, reply) => send(request, reply));
+  route('POST /v1/messages', 'sendMessages', {
+    ...facts,
+    summary: 'Send a batch to any number of queues and topics',
+    body: SendMessages,
+    handle: send,
+  }),
 
-  app.post('/v1/queues/:name/messages', { schema: sendToQueueSchema }, (request, reply) =>
-    send(request, reply, { queue: request.params.name }),
-  );
+  route('POST /v1/queues/:name/messages', 'sendToQueue', {
+    ...facts,
+    summary: 'Send a batch to a queue',
+    body: SendToQueue,
+    handle: (edge, request, reply) => send(edge, request, reply, { queue: request.params.name }),
+  }),
 
-  app.post('/v1/topics/:name/messages', { schema: publishSchema }, (request, reply) =>
-    send(request, reply, { topic: request.params.name }),
-  );
+  route('POST /v1/topics/:name/messages', 'publishToTopic', {
+    ...facts,
+    summary: 'Publish a batch to a topic',
+    body: PublishToTopic,
+    handle: (edge, request, reply) => send(edge, request, reply, { topic: request.params.name }),
+  }),
+];
+
+async function send(edge: HttpEdge, request: SendRequest, reply: FastifyReply, target?: BatchTarget) {
+  const { router, clock, metrics } = edge;
+  const { body, headers } = request;
+  const { producerId } = body;
+  const idempotencyKey = headers['idempotency-key'];
+  const identity = { ...(producerId && { producerId }), ...(idempotencyKey && { idempotencyKey }) };
+  checkSendIdentity(identity, body.messages);
+  const incoming = body.messages as readonly IncomingMessage[];
+  const messages = toOutgoing(incoming, { target, now: clock.now(), traceparent: headers.traceparent });
+  const results = await router.send(request.identity, messages, identity);
+  const json = results.map(toResultJson);
+  const refusals = results.filter((result) => 'error' in result);
+  for (const { error } of refusals) metrics.refusedItems(error.code, 1);
+  if (refusals.length === results.length) throw new RefusedBatch({ ...refusals[0]!.error, results: json });
+  if (refusals.length > 0) reply.code(207);
+  return { results: json };
 }
 
 /** Leaves `duplicate` out of a receipt unless it is true. */

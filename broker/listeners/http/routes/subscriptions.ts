@@ -1,127 +1,84 @@
-import {
-  ListSubscriptionsQuery,
-  PutSubscription,
-  SeekRequest,
-  SeekResult,
-  Subscription,
-  SubscriptionOptionsPatch,
-  SubscriptionPage,
-  type SubscriptionStart,
-} from '../../../../proto/http/subscriptions.ts';
+import * as schemas from '../../../../proto/http/subscriptions.ts';
 import type { SubscriptionView } from '../../../router/router.ts';
-import { brokerErrors, describeRoute, GroupParams, writeErrors } from '../describe-route.ts';
-import type { HttpApp, HttpEdge } from '../http-edge.ts';
+import { routesOf } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
-import { toListGroups, toListPlace } from '../list-query.ts';
-import { identityOf } from '../request-hooks.ts';
+import { toListJson, toListQuery } from '../list-query.ts';
 
+const route = routesOf('subscriptions');
 const owner = 'the owner of the subscription or an admin';
-const tag = 'subscriptions';
+const inputErrors = ['invalid_filter', 'invalid_start', 'invalid_options'] as const;
 
-const inputErrors = ['invalid_name', 'invalid_filter', 'invalid_start', 'invalid_options'] as const;
-
-const schemas = {
-  put: describeRoute(tag, {
-    operationId: 'putSubscription',
+/** The routes that manage subscriptions. `group.ts` has the routes for their messages. */
+export const subscriptionRoutes = [
+  route('PUT /v1/subscriptions/:name', 'putSubscription', {
     summary: 'Subscribe: create a subscription, or change its options',
     description:
       'The subscription gets every matching message that is accepted after the answer. If the filter begins with a name, that topic must exist. If it begins with a wildcard, it covers all present and future topics except private ones. A subscription to a private topic is always private.',
     permission: 'any signed-in user, who becomes its owner',
-    params: GroupParams,
-    body: PutSubscription,
+    body: schemas.PutSubscription,
     answers: {
-      200: { description: 'The subscription existed, and its options were updated', schema: Subscription },
-      201: { description: 'Created', schema: Subscription },
+      200: { description: 'The subscription existed, and its options were updated', schema: schemas.Subscription },
+      201: { description: 'Created', schema: schemas.Subscription },
     },
-    errors: [...inputErrors, 'topic_not_found', 'subscription_exists', 'limit_reached', ...writeErrors],
+    errors: [...inputErrors, 'topic_not_found', 'subscription_exists', 'limit_reached'],
+    handle: async ({ router }, { identity, params, body: { filter, start, ...options } }, reply) => {
+      const reading = { filter, ...(start && { start: fromStartJson(start) }) };
+      const { isNew, view } = await router.subscriptions.put(identity, params.name, reading, options);
+      if (isNew) reply.code(201);
+      return toJson(view);
+    },
   }),
-  list: describeRoute(tag, {
-    operationId: 'listSubscriptions',
+
+  route('GET /v1/subscriptions', 'listSubscriptions', {
     summary: 'List subscriptions by name',
-    querystring: ListSubscriptionsQuery,
-    answers: { 200: { description: 'A page', schema: SubscriptionPage } },
-    errors: ['invalid_cursor', ...brokerErrors],
+    querystring: schemas.ListSubscriptionsQuery,
+    answers: { 200: { description: 'A page', schema: schemas.SubscriptionPage } },
+    errors: ['invalid_cursor'],
+    handle: async ({ router }, { identity, query }) =>
+      toListJson('subscriptions', await router.subscriptions.list(identity, toListQuery(query, identity)), toJson),
   }),
-  get: describeRoute(tag, {
-    operationId: 'getSubscription',
+
+  route('GET /v1/subscriptions/:name', 'getSubscription', {
     summary: 'A subscription: filter, options, counts, rates',
-    params: GroupParams,
-    answers: { 200: { description: 'The subscription', schema: Subscription } },
-    errors: ['invalid_name', 'subscription_not_found', ...brokerErrors],
+    answers: { 200: { description: 'The subscription', schema: schemas.Subscription } },
+    handle: async ({ router }, { identity, params }) => toJson(await router.subscriptions.get(identity, params.name)),
   }),
-  update: describeRoute(tag, {
-    operationId: 'updateSubscription',
+
+  route('PATCH /v1/subscriptions/:name', 'updateSubscription', {
     summary: 'Change options of a subscription',
     permission: owner,
-    params: GroupParams,
-    body: SubscriptionOptionsPatch,
-    answers: { 200: { description: 'The updated subscription', schema: Subscription } },
-    errors: ['invalid_name', 'invalid_options', 'subscription_not_found', ...writeErrors],
+    body: schemas.SubscriptionOptionsPatch,
+    answers: { 200: { description: 'The updated subscription', schema: schemas.Subscription } },
+    errors: ['invalid_options'],
+    handle: async ({ router }, { identity, params, body }) =>
+      toJson(await router.subscriptions.update(identity, params.name, body)),
   }),
-  seek: describeRoute(tag, {
-    operationId: 'seekSubscription',
+
+  route('POST /v1/subscriptions/:name/seek', 'seekSubscription', {
     summary: 'Move a subscription to another position',
     description:
       'Unsettled messages before the position are dropped with the reason `seek`, even leased ones. Settled messages after it are delivered again, ahead of later ones. Each counts as a new message: its attempts start again, and any deadline counts from its original publish time. Dead letters stay. The call returns when the seek is done. A partition that `offsets` does not name is not moved.',
     permission: owner,
-    params: GroupParams,
-    body: SeekRequest,
-    answers: { 200: { description: 'The number of dropped and redelivered messages', schema: SeekResult } },
-    errors: ['invalid_name', 'invalid_start', 'subscription_not_found', 'seek_in_progress', ...writeErrors],
+    body: schemas.SeekRequest,
+    answers: { 200: { description: 'The number of dropped and redelivered messages', schema: schemas.SeekResult } },
+    errors: ['invalid_start', 'seek_in_progress'],
+    handle: ({ router }, { identity, params, body }) =>
+      router.subscriptions.seek(identity, params.name, fromStartJson(body.to)),
   }),
-  delete: describeRoute(tag, {
-    operationId: 'deleteSubscription',
+
+  route('DELETE /v1/subscriptions/:name', 'deleteSubscription', {
     summary: 'Cancel a subscription',
     description: 'Its messages are dropped.',
     permission: owner,
-    params: GroupParams,
     answers: { 204: { description: 'Cancelled' } },
-    errors: ['invalid_name', 'subscription_not_found', ...writeErrors],
+    handle: ({ router }, { identity, params }) => router.subscriptions.delete(identity, params.name),
   }),
-};
+];
 
-const toJson = (view: SubscriptionView): Subscription => ({
-  ...withInstants(view),
-  start: toStartJson(view.start),
-  partitions: [...view.partitions],
-});
+const toJson = (view: SubscriptionView) => ({ ...withInstants(view), start: toStartJson(view.start) });
 
-const toStartJson = (start: SubscriptionView['start']): SubscriptionStart =>
+const toStartJson = (start: SubscriptionView['start']): schemas.SubscriptionStart =>
   typeof start === 'object' && 'time' in start ? { time: toInstant(start.time) } : start;
 
-const fromStartJson = (start: SubscriptionStart): SubscriptionView['start'] =>
+const fromStartJson = (start: schemas.SubscriptionStart): SubscriptionView['start'] =>
   typeof start === 'object' && 'time' in start ? { time: Date.parse(start.time) } : start;
-
-/** Adds the routes that manage subscriptions. `group.ts` has the routes for their messages. */
-export function subscriptionRoutes(app: HttpApp, { router }: HttpEdge): void {
-  app.put('/v1/subscriptions/:name', { schema: schemas.put }, async (request, reply) => {
-    const { filter, start, ...options } = request.body;
-    const reading = { filter, ...(start === undefined ? {} : { start: fromStartJson(start) }) };
-    const { name } = request.params;
-    const { isNew, view } = await router.subscriptions.put(identityOf(request), name, reading, options);
-    return reply.code(isNew ? 201 : 200).send(toJson(view));
-  });
-
-  app.get('/v1/subscriptions', { schema: schemas.list }, async (request): Promise<SubscriptionPage> => {
-    const identity = identityOf(request);
-    const { items, ...page } = await router.subscriptions.list(identity, toListGroups(request.query, identity));
-    return { subscriptions: items.map(toJson), ...toListPlace(page) };
-  });
-
-  app.get('/v1/subscriptions/:name', { schema: schemas.get }, async (request) =>
-    toJson(await router.subscriptions.get(identityOf(request), request.params.name)),
-  );
-
-  app.patch('/v1/subscriptions/:name', { schema: schemas.update }, async (request) =>
-    toJson(await router.subscriptions.update(identityOf(request), request.params.name, request.body)),
-  );
-
-  app.post('/v1/subscriptions/:name/seek', { schema: schemas.seek }, (request) =>
-    router.subscriptions.seek(identityOf(request), request.params.name, fromStartJson(request.body.to)),
-  );
-
-  app.delete('/v1/subscriptions/:name', { schema: schemas.delete }, async (request, reply) => {
-    await router.subscriptions.delete(identityOf(request), request.params.name);
-    return reply.code(204).send();
-  });
-}

@@ -1,102 +1,86 @@
-import type { Static } from 'typebox';
 import { PurgeResult } from '../../../../proto/http/queues.ts';
-import {
-  CreateTopic,
-  ListNamesQuery,
-  ReadTopicQuery,
-  Topic,
-  TopicMessages,
-  TopicOptionsPatch,
-  TopicPage,
-} from '../../../../proto/http/topics.ts';
+import * as schemas from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { ReadTopic } from '../../../router/router.ts';
-import { brokerErrors, describeRoute, GroupParams, writeErrors } from '../describe-route.ts';
-import type { HttpApp, HttpEdge } from '../http-edge.ts';
+import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
-import { toListNames, toListPlace } from '../list-query.ts';
+import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
-import { identityOf } from '../request-hooks.ts';
 
+const route = routesOf('topics');
 const owner = 'the owner of the topic or an admin';
-const tag = 'topics';
 
-const schemas = {
-  create: describeRoute(tag, {
-    operationId: 'createTopic',
+/** The routes that manage and read topics. Publishing is in `send.ts`. */
+export const topicRoutes = [
+  route('POST /v1/topics', 'createTopic', {
     summary: 'Create a topic',
     permission: 'any signed-in user, who becomes its owner',
-    body: CreateTopic,
-    answers: { 201: { description: 'Created', schema: Topic } },
-    errors: ['invalid_name', 'topic_exists', 'limit_reached', ...writeErrors],
+    body: schemas.CreateTopic,
+    answers: { 201: { description: 'Created', schema: schemas.Topic } },
+    errors: ['invalid_name', 'topic_exists', 'limit_reached'],
+    handle: async ({ router }, { identity, body: { name, ...options } }) =>
+      withInstants(await router.topics.create(identity, name, options)),
   }),
-  list: describeRoute(tag, {
-    operationId: 'listTopics',
+
+  route('GET /v1/topics', 'listTopics', {
     summary: 'List topics by name',
-    querystring: ListNamesQuery,
-    answers: { 200: { description: 'A page', schema: TopicPage } },
-    errors: ['invalid_cursor', ...brokerErrors],
+    querystring: schemas.ListNamesQuery,
+    answers: { 200: { description: 'A page', schema: schemas.TopicPage } },
+    errors: ['invalid_cursor'],
+    handle: async ({ router }, { identity, query }) =>
+      toListJson('topics', await router.topics.list(identity, toListQuery(query, identity))),
   }),
-  get: describeRoute(tag, {
-    operationId: 'getTopic',
+
+  route('GET /v1/topics/:name', 'getTopic', {
     summary: 'A topic: options, partitions, rate',
-    params: GroupParams,
-    answers: { 200: { description: 'The topic', schema: Topic } },
-    errors: ['invalid_name', 'topic_not_found', ...brokerErrors],
+    answers: { 200: { description: 'The topic', schema: schemas.Topic } },
+    handle: async ({ router }, { identity, params }) => withInstants(await router.topics.get(identity, params.name)),
   }),
-  update: describeRoute(tag, {
-    operationId: 'updateTopic',
+
+  route('PATCH /v1/topics/:name', 'updateTopic', {
     summary: 'Change options of a topic',
     permission: owner,
-    params: GroupParams,
-    body: TopicOptionsPatch,
-    answers: { 200: { description: 'The updated topic', schema: Topic } },
-    errors: ['invalid_name', 'topic_not_found', ...writeErrors],
+    body: schemas.TopicOptionsPatch,
+    answers: { 200: { description: 'The updated topic', schema: schemas.Topic } },
+    handle: async ({ router }, { identity, params, body }) =>
+      withInstants(await router.topics.update(identity, params.name, body)),
   }),
-  delete: describeRoute(tag, {
-    operationId: 'deleteTopic',
+
+  route('DELETE /v1/topics/:name', 'deleteTopic', {
     summary: 'Delete a topic and its messages',
     description:
       'Refused while the filter of a subscription names this topic. Subscriptions whose filter begins with a wildcard keep their messages.',
     permission: owner,
-    params: GroupParams,
     answers: { 204: { description: 'Deleted' } },
-    errors: ['invalid_name', 'topic_not_found', 'topic_in_use', ...writeErrors],
+    errors: ['topic_in_use'],
+    handle: ({ router }, { identity, params }) => router.topics.delete(identity, params.name),
   }),
-  purge: describeRoute(tag, {
-    operationId: 'purgeTopic',
+
+  route('POST /v1/topics/:name/purge', 'purgeTopic', {
     summary: 'Drop all retained messages of a topic',
     description:
       'The messages can no longer be read from the topic or replayed to a subscription. Subscriptions keep the messages that they have. If a subscription is being filled or moved, the purge waits for it.',
     permission: owner,
-    params: GroupParams,
     answers: { 200: { description: 'The number of dropped messages', schema: PurgeResult } },
-    errors: ['invalid_name', 'topic_not_found', ...writeErrors],
+    handle: ({ router }, { identity, params }) => router.topics.purge(identity, params.name),
   }),
-  read: describeRoute(tag, {
-    operationId: 'readTopic',
+
+  route('GET /v1/topics/:name/messages', 'readTopic', {
     summary: 'Read the retained messages of a topic',
     description: `Reads in order within each partition, or newest first with \`order=newest\`. Nothing is consumed. A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
-    params: GroupParams,
-    querystring: ReadTopicQuery,
-    answers: { 200: { description: 'A page', schema: TopicMessages } },
-    errors: ['invalid_name', 'topic_not_found', 'invalid_filter', 'invalid_search', 'invalid_cursor', ...brokerErrors],
+    querystring: schemas.ReadTopicQuery,
+    answers: { 200: { description: 'A page', schema: schemas.TopicMessages } },
+    errors: ['invalid_filter', 'invalid_search', 'invalid_cursor'],
+    handle: async ({ router }, { identity, params, query }) =>
+      topicMessagesJson(await router.topics.read(identity, params.name, toReadTopic(query)), query.payloadText),
   }),
-};
+];
 
-function toReadTopic(query: Static<typeof ReadTopicQuery>): ReadTopic {
-  const { from, order = 'oldest', filter, search, limit, cursor } = query;
-  if (order === 'newest' && (from ?? search ?? cursor) !== undefined)
+function toReadTopic({ from, order = 'oldest', filter, payloadText: _, ...rest }: schemas.ReadTopicQuery): ReadTopic {
+  if (order === 'newest' && (from ?? rest.search ?? rest.cursor) !== undefined)
     throw invalidField('/query/order', 'newest goes with none of from, search and cursor');
-  return {
-    order,
-    from: from === undefined ? { offset: 0 } : toStart(from),
-    filter,
-    search,
-    limit: Math.min(limit ?? limits.browsePayloadsMax, limits.browsePayloadsMax),
-    ...(cursor === undefined ? {} : { cursor }),
-  };
+  return { ...rest, order, from: toStart(from ?? '0'), filter, limit: messageLimit(rest.limit) };
 }
 
 function toStart(from: string): ReadTopic['from'] {
@@ -104,40 +88,4 @@ function toStart(from: string): ReadTopic['from'] {
   const time = /^\d{4}-\d\d-\d\dT/.test(from) ? Date.parse(from) : Number.NaN;
   if (Number.isNaN(time)) throw invalidField('/query/from', 'is no offset and no instant');
   return { time };
-}
-
-/** Adds the routes that manage and read topics. Publishing is in `send.ts`. */
-export function topicRoutes(app: HttpApp, { router }: HttpEdge): void {
-  app.post('/v1/topics', { schema: schemas.create }, async (request, reply) => {
-    const { name, ...options } = request.body;
-    return reply.code(201).send(withInstants(await router.topics.create(identityOf(request), name, options)));
-  });
-
-  app.get('/v1/topics', { schema: schemas.list }, async (request) => {
-    const identity = identityOf(request);
-    const { items, ...page } = await router.topics.list(identity, toListNames(request.query, identity));
-    return { topics: items.map(withInstants), ...toListPlace(page) };
-  });
-
-  app.get('/v1/topics/:name', { schema: schemas.get }, async (request) =>
-    withInstants(await router.topics.get(identityOf(request), request.params.name)),
-  );
-
-  app.patch('/v1/topics/:name', { schema: schemas.update }, async (request) =>
-    withInstants(await router.topics.update(identityOf(request), request.params.name, request.body)),
-  );
-
-  app.delete('/v1/topics/:name', { schema: schemas.delete }, async (request, reply) => {
-    await router.topics.delete(identityOf(request), request.params.name);
-    return reply.code(204).send();
-  });
-
-  app.post('/v1/topics/:name/purge', { schema: schemas.purge }, (request) =>
-    router.topics.purge(identityOf(request), request.params.name),
-  );
-
-  app.get('/v1/topics/:name/messages', { schema: schemas.read }, async (request, reply) => {
-    const page = await router.topics.read(identityOf(request), request.params.name, toReadTopic(request.query));
-    return reply.type('application/json').send(topicMessagesJson(page, request.query.payloadText));
-  });
 }

@@ -1,11 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestAsyncHookHandler } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ListenerContext } from '../listener.ts';
+import type { EdgeClock } from './events/event-stream.ts';
+import type { EventStreams } from './events/event-streams.ts';
 import type { WaitingCalls } from './waiting-calls.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
@@ -78,27 +80,40 @@ async function identify(auth: Auth, authorization: string): Promise<Identity> {
   }
 }
 
-/** Requires a valid token. It runs before the body is read, so an anonymous caller cannot make the node parse anything. */
-export function authenticate(auth: Auth): onRequestAsyncHookHandler {
-  return async (request) => {
-    const { authorization } = request.headers;
-    if (authorization === undefined) throw new BrokerError('unauthenticated');
-    request.identity = await identify(auth, authorization);
-  };
+/** The services that route handlers use. */
+export interface HttpEdge extends Pick<ListenerContext, 'router' | 'auth' | 'log' | 'metrics'> {
+  readonly waiting: WaitingCalls;
+  readonly streams: EventStreams;
+  readonly clock: EdgeClock;
+  readonly programs: RecentPrograms;
 }
 
-/** Allows anonymous calls, but refuses an invalid token. */
-export function authenticateIfGiven(auth: Auth): onRequestAsyncHookHandler {
-  return async (request) => {
-    const { authorization } = request.headers;
-    if (authorization !== undefined) request.identity = await identify(auth, authorization);
-  };
+/** One REST call, as `route` in `describe-route.ts` declares it. */
+export interface Route {
+  readonly options: Omit<RouteOptions, 'handler'>;
+  /** The status of a success, unless the handler sets another. */
+  readonly status: number;
+  /** `optional` refuses an invalid Authorization header. `ifBearer` ignores one that is not a bearer token. */
+  readonly token: 'required' | 'optional' | 'ifBearer' | 'none';
+  /** Returns the response body. A `Buffer` is JSON that is already serialised. */
+  handle(edge: HttpEdge, request: FastifyRequest, reply: FastifyReply): unknown;
 }
 
-/** The caller of a route that is protected by `authenticate`. */
-export function identityOf(request: FastifyRequest): Identity {
-  if (request.identity === null) throw new BrokerError('unauthenticated');
-  return request.identity;
+export function addRoute(app: FastifyInstance, edge: HttpEdge, { options, status, token, handle }: Route): void {
+  // This hook runs before the body is read, so an anonymous caller cannot make the node parse anything.
+  const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {
+    const { authorization } = request.headers;
+    if (token === 'none' || (token === 'ifBearer' && !/^bearer /i.test(authorization ?? ''))) return;
+    if (authorization !== undefined) request.identity = await identify(edge.auth, authorization);
+    else if (token === 'required') throw new BrokerError('unauthenticated');
+    if (token === 'required') edge.programs.note(request, reply);
+  };
+  const handler = async (request: FastifyRequest, reply: FastifyReply) => {
+    const body = await handle(edge, request, reply.code(status));
+    if (Buffer.isBuffer(body)) reply.type('application/json');
+    return reply.sent ? undefined : reply.send(body);
+  };
+  app.route({ ...options, onRequest, handler });
 }
 
 /** How long after its last call a program still counts. */

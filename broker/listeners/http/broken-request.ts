@@ -8,7 +8,10 @@ const failures: Readonly<Record<string, Failure>> = {
   ERR_HTTP_REQUEST_TIMEOUT: { code: 'request_timeout' },
 };
 
-/** Answers a request that is not HTTP, is too large or never arrives in full, and closes its connection. */
+/**
+ * Answers a request that is not HTTP, is too large or never arrives in full, and closes its connection. There is no
+ * Fastify reply at this point, so the response is written straight to the socket.
+ */
 export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void {
   const isClosed = error.code === 'ECONNRESET' || !socket.writable;
   if (isClosed || isUnused(socket) || isAnswering(socket) || isHandshaking(socket)) {

@@ -60,7 +60,7 @@ function connectionsOf({ server }: FastifyInstance): Promise<number> {
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Set on the routes that need a token. */
+    /** The caller. Null if the request has no token, or its route takes none. */
     identity: Identity | null;
   }
 }

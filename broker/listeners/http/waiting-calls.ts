@@ -18,7 +18,7 @@ interface WaitingCall extends Disposable {
 
 interface WaitingCallsOptions {
   readonly auth: Auth;
-  /** Milliseconds since 1970. */
+  /** The current date in ms since 1970, by which tokens expire. */
   readonly now: () => number;
 }
 

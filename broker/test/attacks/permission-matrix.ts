@@ -16,13 +16,13 @@ type Need =
 const sentences: Readonly<Record<Need, RegExp>> = {
   nothing: /^anyone\b/,
   'an account': /^any signed-in user\b/,
-  'a session': /, not with (?:such )?a token$/,
+  'a session': / not with a (?:service )?token$/,
   'to be an admin': /^an admin\b/,
   'to create': /^any signed-in user, who becomes its owner$/,
   'to subscribe': /^any signed-in user, who becomes its owner$/,
   see: /^any signed-in user$/,
   publish: /^any signed-in user$/,
-  consume: /^(?:any signed-in user|whoever holds the leases)$/,
+  consume: /^(?:any signed-in user|the holder of the leases)$/,
   admin: /^the owner of the \w+ or an admin$/,
 };
 

@@ -40,7 +40,7 @@ export const operationRoutes = [
     description:
       'A queue or subscription has its own metrics if it is among the busiest, or has waiting messages and no consumers. `match` adds others by name.',
     permission: 'anyone; private queues appear by name only for a token that may see them',
-    // A monitor may send a password that is meant for a proxy.
+    // No token is required, because Prometheus cannot refresh one. It may also send a password meant for a proxy.
     token: 'ifBearer',
     querystring: exact({ match: ListQuery.match }),
     answers: {

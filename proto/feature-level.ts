@@ -8,7 +8,7 @@ import { groupOptions, type OptionTable, topicOptions } from './options.ts';
  */
 export const supportedFeatureLevel = 2;
 
-/** The level of the first release. Its nodes and stores state no level. */
+/** The level of nodes and stores that are too old to state a level. */
 export const firstFeatureLevel = 1;
 
 /** The feature level that the cluster needs before this entry may be appended to the catalog. */

@@ -68,11 +68,12 @@ export const limits = {
   queueMetricsDefault: 300,
   queueMetricsMax: 5_000,
   partitionsMax: 1000,
-  /** Limits per queue or subscription. Each leads to a named refusal, never a silent drop. */
+  /** Limits per queue or subscription. No message is dropped silently at any of them. */
   returnedMax: 1_000_000,
   scheduledMax: 1_000_000,
   /** Messages with a time to live of their own. */
   expiriesMax: 1_000_000,
+  /** Beyond this, the oldest dead letters are dropped and counted. */
   deadMax: 1_000_000,
   leasedMax: 100_000,
   /** Messages that a leader wakes, expires or drops in one step, so that others have their turn in between. */

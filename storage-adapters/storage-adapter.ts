@@ -4,7 +4,7 @@
  * - `offset`: a position in a partition's log.
  * - `end`: the offset after the last entry.
  * - `floor`: the log is complete from this offset on. Below it only *retained rows* remain: messages still needed.
- * - `stream`: the id of the queue that a message belongs to, or 0 for entries that are not messages.
+ * - `stream`: the id of the queue or topic that a message belongs to, or 0 for entries that are not messages.
  */
 
 export interface LogRow {

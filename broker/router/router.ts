@@ -325,7 +325,7 @@ export interface ClusterView {
   readonly coordinatorReachable: boolean;
   /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
   readonly controller: string | undefined;
-  /** The configured number of replicas per partition. */
+  /** The replicas of a healthy partition: the configured number, or fewer if the cluster has too few nodes. */
   readonly copies: number;
   /** The feature level that the cluster uses. */
   readonly featureLevel?: number;

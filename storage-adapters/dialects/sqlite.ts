@@ -121,7 +121,7 @@ export class SqliteDialect implements Dialect {
         if (writer.waiting > 0 && postponed++ < postponedMax) continue;
         postponed = 0;
         const given = await writer.call('releasePages', [left]);
-        if (given.pages === 0) break; // A store of version 0.1.0 cannot give pages back.
+        if (given.pages === 0) break; // An older file without auto-vacuum cannot shrink.
         left -= given.pages;
         this.#copyWhenDue(given.wal);
       }

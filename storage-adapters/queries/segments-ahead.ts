@@ -76,7 +76,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
       this.#partition,
       ...padInList(found),
     );
-    return segments.sort((a, b) => a.lastOffset - b.lastOffset); // Cheaper than to have the server do it.
+    return segments.sort((a, b) => a.lastOffset - b.lastOffset); // Sorting here is cheaper than `order by`.
   }
 }
 

@@ -18,7 +18,7 @@ export function reasonAgainstPath(path: string): string | undefined {
 }
 
 /**
- * Name of the znode that holds the feature level, as a bare number. It stands among the nodes, because the first release
+ * Name of the znode that holds the feature level, as a bare number. It is placed among the nodes, because a level 1 release
  * reads all of them before it registers. That release stops at a znode without a JSON object and prints its name.
  * The name is too long for a node.
  */

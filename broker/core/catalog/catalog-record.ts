@@ -94,7 +94,7 @@ export interface SigningKeyRecord {
 }
 
 /**
- * The cluster's feature level. It has a checkpoint part of its own because the first release stops at an unknown part.
+ * The cluster's feature level. It has a checkpoint part of its own because a level 1 release stops at an unknown part.
  * That release would ignore a new field of the header.
  */
 export interface FeatureLevelRecord {

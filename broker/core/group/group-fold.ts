@@ -46,6 +46,7 @@ export class GroupFold implements Fold {
   /** The groups that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
   readonly producers = new ProducerTable(limits.producersMax);
+  /** Idempotency-Keys. Each acts as a producer, but in its own table, so many keys cannot evict the real producers. */
   readonly oneShots = new ProducerTable(limits.oneShotKeysMax);
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   readonly garbage = new Garbage();

@@ -10,6 +10,7 @@ export interface FoldPart {
 /**
  * The state of a partition: a pure function of its committed entries, applied in order. It is serialised in parts, so a
  * checkpoint writes only the changes. Equal logs give equal hashes on every replica, also after a restore.
+ * Anything that the fold cannot derive must be in the entry: the leader decides, and the entry states the outcome.
  */
 export interface Fold {
   apply(offset: number, entry: IEntry): void;

@@ -8,7 +8,10 @@ import type { ReplicaSettings } from './replica-settings.ts';
 export interface LocalMember extends Member {
   /** Whether to follow the leader even if the record does not list this node as a replica. */
   readonly isObserver?: boolean;
-  /** Whether followers learn of each commit at once, instead of with the next entry or heartbeat. */
+  /**
+   * Whether followers learn of each commit at once, instead of with the next entry or heartbeat. The catalog needs this,
+   * because a node that meets an unknown name waits for its own copy to catch up.
+   */
   readonly announcesCommits?: boolean;
 }
 

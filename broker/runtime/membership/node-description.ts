@@ -30,7 +30,7 @@ export interface LedPartition {
 export interface NodeDescription extends NodeAbout {
   /** Free space in the node's store; undefined if unknown, or if the node is too old to report it. */
   readonly freeBytes: number | undefined;
-  /** The highest feature level that the node offers. Nodes of the first release leave it out. */
+  /** The highest feature level that the node offers. Level 1 releases leave it out. */
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
   /** The node's events, if the call asked for them. Older nodes send none. */

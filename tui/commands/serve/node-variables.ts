@@ -22,7 +22,7 @@ export function variableName(key: string): string {
 export interface ConfigFile {
   readonly path: string;
   readonly variables: Env;
-  /** The settings as version 0.1.0 read them: a value ended at a "#". */
+  /** The settings as earlier versions read them: a value ended at a "#". */
   readonly before: Env;
 }
 

@@ -10,7 +10,7 @@ export interface DebianMachine {
   aptGet(args: readonly string[]): boolean;
 }
 
-/** Time limit of one apt-get call. */
+/** Time limit of one apt-get call, in case a mirror does not answer. */
 const installMs = 600_000;
 
 /** Whether missing packages are installed here: on Debian, as root, with `CHASQUI_INSTALL=yes` or in CI. */

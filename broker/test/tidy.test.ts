@@ -4,6 +4,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findForbiddenImports, packageOf, type Source } from './tidy/check-imports.ts';
 import { findBrokenRules, isTest, ships } from './tidy/house-rules.ts';
+import { findImportCycles } from './tidy/import-cycles.ts';
+import { rooms } from './tidy/import-rules.ts';
 import { findLongFunctions } from './tidy/long-functions.ts';
 import { reachablePackages } from './tidy/reachable-packages.ts';
 import { readImports } from './tidy/read-imports.ts';
@@ -133,6 +135,28 @@ test('a source that breaks a rule of the house is found', () => {
     findBrokenRules({ path: 'broker/x.ts', text: `// never throw new Error('x')\nthrow new BrokerError('x');` }),
     [],
   );
+});
+
+test('no files import each other in a cycle', () => {
+  expectNone(findImportCycles(sources));
+});
+
+test('a cycle is found even if it passes through an import of types', () => {
+  const cycle = [
+    { path: 'a.ts', text: `import { b } from './b.ts';` },
+    { path: 'b.ts', text: `import type { A } from './a.ts';` },
+  ];
+  assert.equal(findImportCycles(cycle), ['a.ts → b.ts → a.ts']);
+});
+
+test('no file is longer than 500 lines', () => {
+  expectNone(sources.filter(({ text }) => text.trimEnd().split('\n').length > 500).map(({ path }) => path));
+});
+
+test('every path that ARCHITECTURE.md or the import rules name exists', () => {
+  const described = readFileSync('ARCHITECTURE.md', 'utf8').match(/(?<=`)[\w-]+\/[\w/.-]*(?=`)/g)!;
+  const ruled = rooms.flatMap(({ at, ours }) => [...at, ...ours]).map((path) => path.replace(/^\w+:/, ''));
+  expectNone([...described, ...ruled].filter((path) => !existsSync(path)));
 });
 
 test(`no function is longer than ${linesMax} lines`, () => {

@@ -30,14 +30,14 @@ for (const size of [narrow, wide])
       await terminal.type('E');
       await terminal.until(/Edit and resend[\s\S]*"n": 3/);
       await terminal.press('Down', 'End', 'BSpace', '7', 'Enter');
-      await terminal.until(/✔ Sent \S+ to orders instead of/);
-      await terminal.type('hhu');
+      await terminal.until(/✔ Resent as \S+, dead letter \S+ deleted/);
+      await terminal.type('hhD');
       await terminal.until(/Drop all 2 dead letters of the queue orders/);
       await terminal.type('y');
       await terminal.until(/In \d s, unless you press u or quit: purge the dead letters of orders/);
       await terminal.type('u');
       await terminal.until(/Taken back/);
-      await terminal.type('uy');
+      await terminal.type('Dy');
       await terminal.until(/There are no dead letters in the queue orders/);
       const { counts } = await chasqui.queues.info('orders');
       assert.equal([counts.ready, counts.dead], [2, 0]);
@@ -51,7 +51,7 @@ for (const size of [narrow, wide])
 
 const byNumber = (a: unknown, b: unknown): number => (a as { n: number }).n - (b as { n: number }).n;
 
-test('a redrive at a rate shows how far it is and is stopped, and who quits before a purge is told that it was not done', () =>
+test('a redrive at a rate shows how far it is and is stopped, and quitting cancels a waiting purge with a note', () =>
   withUp(narrow, async (rig) => {
     const { terminal } = rig;
     await using chasqui = await connect();
@@ -74,7 +74,7 @@ test('a redrive at a rate shows how far it is and is stopped, and who quits befo
     const countsAfter = async () => (await chasqui.queues.info('orders')).counts;
     const { ready, dead } = await countsAfter();
     assert.equal([ready, dead], [redriven, 60 - redriven]);
-    await terminal.type('uy');
+    await terminal.type('Dy');
     await terminal.until(/In \d s, unless you press u or quit/);
     await terminal.press('C-c');
     await terminal.until(/not done because you left: purge the dead letters of orders/);

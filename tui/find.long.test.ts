@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
 import { connect } from './client/client.ts';
-import { narrow, quit, withUp } from './test/with-up.ts';
+import { confirmQuit, narrow, quit, withUp } from './test/with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
@@ -52,6 +52,7 @@ test(': runs any command by its name, and goes to a queue by its name', () =>
     await terminal.until(/✔ Deleted queue orders/);
     await terminal.type(':q');
     await terminal.press('Enter');
+    await confirmQuit(terminal);
     await terminal.until(/exit code 0/);
   }));
 

@@ -6,7 +6,7 @@ import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { connect } from './client/client.ts';
 import { spawnChasqui } from './commands/test/spawn-chasqui.ts';
 import { type TmuxTerminal, withTmuxTerminal } from './pictures/tmux-terminal.ts';
-import { assertGivenBack, main, narrow, processesOf, quit, wide, withUp } from './test/with-up.ts';
+import { assertGivenBack, confirmQuit, main, narrow, processesOf, quit, wide, withUp } from './test/with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const node = process.execPath;
@@ -32,10 +32,9 @@ test('a broker that a program uses can be kept running, until chasqui down stops
     await client.queues.create({ name: 'orders' });
     const working = client.queue('orders').work(async () => {}, { signal: program.signal });
     await terminal.until(/▸ orders/);
-    await waitUntil('the screen knows of the program', async () => {
-      await terminal.type('q');
-      return /A program uses this broker/.test(await terminal.screen());
-    });
+    // The response that listed the queue also counted the program. A second q would close the question again.
+    await terminal.type('q');
+    await terminal.until(/A program uses this broker/);
     await terminal.press('Down');
     await terminal.press('Enter');
     const said = await terminal.until(/To stop it: chasqui down --data [\s\S]*exit code 0/);
@@ -122,6 +121,7 @@ test('keys that are written at once are each heard', () =>
     await rig.terminal.type('jjj');
     await rig.terminal.until(/▸ d /);
     await rig.terminal.type('kkjq');
+    await confirmQuit(rig.terminal);
     await assertGivenBack(rig);
   }));
 
@@ -202,7 +202,7 @@ test('what strangers send cannot touch the terminal', () =>
     await terminal.until(/x-a +␛c/);
     assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');
     assert.not.match(await terminal.format('#{pane_title}'), /owned/);
-    await quit(terminal);
+    await terminal.type('q');
     await terminal.until(/▸ hostile/);
     await quit(terminal);
     await assertGivenBack(rig);

@@ -179,7 +179,10 @@ export async function readAuthority(file: string): Promise<string> {
     new X509Certificate(text);
     return text;
   } catch (cause) {
-    const detail = `${file} is not a CA certificate: ${(cause as Error).message}.`;
+    const { syscall, message } = cause as NodeJS.ErrnoException;
+    const why =
+      syscall === undefined ? 'it must be PEM text (-----BEGIN CERTIFICATE-----) in UTF-8, with line feeds' : message;
+    const detail = `${file} is not a CA certificate: ${why}.`;
     throw new ChasquiError('invalid_request', { detail, cause });
   }
 }

@@ -67,7 +67,10 @@ test('a person sees tables and sentences, a quiet one only the rows', () =>
       /^message .*attempt 1\n[\s\S]*payload +hello\n/,
     );
     assert.match((await run('stats', { terminal })).out, /1 queues, 0 messages/);
-    assert.match((await run('cluster status', { terminal })).out, /^cluster .*\ncoordinator +standalone\nnode node1 /);
+    assert.match(
+      (await run('cluster status', { terminal })).out,
+      /^cluster .*\ncoordinator +standalone\nfeatures .*\nnode node1 /,
+    );
     assert.is((await run('queue consumers q', { terminal })).out, 'This queue has no consumers.\n');
   }));
 

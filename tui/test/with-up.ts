@@ -42,7 +42,12 @@ export async function withUp(
 /** Leaves the screen with q, and stops the broker also if programs use it: the test's own client is one. */
 export async function quit(terminal: TmuxTerminal): Promise<void> {
   await terminal.type('q');
-  const screen = await terminal.until(/Stop the broker|stopp(?:ing|ed)|exit code|shell>/);
+  await confirmQuit(terminal);
+}
+
+/** Waits for the screen to close, and answers "Stop the broker" if it asks. */
+export async function confirmQuit(terminal: TmuxTerminal): Promise<void> {
+  const screen = await terminal.until(/Stop the broker|stopp(?:ing|ed)|exit code|left \d|shell>/);
   if (/Stop the broker/.test(screen)) await terminal.press('Enter');
 }
 

@@ -90,7 +90,7 @@ test('a single typed line is sent, unless it is the name of a file', () =>
 
 test('a note names the first line that is not UTF-8', () =>
   withFile('', async ({ run, file }) => {
-    await writeFile(file, 'tea\ncafé\nmaté\n', 'latin1');
+    await writeFile(file, 'tea\n["café"]\nmaté\n', 'latin1');
     assert.match((await run(`queue send q --lines -f ${file}`)).err, /^Line 2 is not valid UTF-8.*\n$/);
   }));
 

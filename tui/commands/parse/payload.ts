@@ -65,7 +65,7 @@ export function looksLikeBrokenJson(
   payload: OutgoingPayload,
   { raw, contentType }: PayloadOptions,
 ): boolean {
-  if (raw || contentType !== undefined || payload.contentType === 'application/json') return false;
+  if (raw || contentType !== undefined || !payload.contentType.startsWith('text/')) return false;
   const start = Buffer.from(bytes.subarray(0, 100)).toString('latin1');
   return /^\s*(?:[[{]|-?(?:NaN|Infinity)\s*,?\s*$)/.test(start);
 }

@@ -34,7 +34,8 @@ export class TableText<Row> {
   #widths: readonly number[] | undefined;
 
   constructor(columns: readonly Column<Row>[], options: TableOptions) {
-    this.#columns = columns;
+    // Optional columns go last, where an empty one leaves no gap.
+    this.#columns = columns.toSorted((a, b) => Number(a.isOptional ?? false) - Number(b.isOptional ?? false));
     this.#options = options;
   }
 

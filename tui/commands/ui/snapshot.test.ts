@@ -84,4 +84,11 @@ test('a snapshot that cannot be taken says why', () =>
     }
   }));
 
+test('the private queue of another user is not counted in the list', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create orders');
+    assert.is((await run('queue create wages --private yes --context bob')).exitCode, 0);
+    assert.match((await run('ui --snapshot --view queues')).out, /Queues 1 by name/);
+  }));
+
 test.run();

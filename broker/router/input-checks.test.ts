@@ -75,7 +75,9 @@ test('a payload that its sender overwrites after the call arrives unchanged', ()
   withQueue(async (router) => {
     const payload = Buffer.from('[1]');
     const receiving = router.queues.receive(ann, 'orders', untyped({ waitMs: 1000 }), signal);
-    const sending = router.send(ann, untyped([{ ...good, payload }]), {});
+    // The unknown queue makes the router catch up first, so the batch is encoded after the call returns.
+    const unknown = { ...good, queue: 'unknown' };
+    const sending = router.send(ann, untyped([{ ...good, payload }, unknown]), {});
     payload.fill('{');
     await sending;
     assert.is(Buffer.from((await receiving)[0]!.payload).toString(), '[1]');

@@ -10,11 +10,11 @@ import type { Action } from '../core/catalog/may.ts';
 import { formatLease, parseLease } from '../core/dispatch/lease-token.ts';
 import type { SipKey } from '../core/dispatch/sip-hash.ts';
 import { defaultGroupOptions, type GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
-import type { SettleAction } from '../core/partition/partition-input.ts';
+import type { SettleAction, SettleItem } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import type { Directory, Target } from './directory.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
-import { expectReply } from './partition-ports.ts';
+import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { browseMessages, storedMessage } from './read-messages.ts';
 import { type Granted, receiveMessages } from './receive-messages.ts';
 import type * as api from './router.ts';
@@ -135,19 +135,23 @@ export class RoutedGroups implements api.GroupCalls {
   }
 
   async #settle({ user }: Actor, target: Target, actions: Iterable<LeaseAction>): Promise<api.SettleResult[]> {
-    const routed = Array.from(actions, ([lease, action], index) => {
+    const batches = new Map<PartitionPort, { items: SettleItem[]; indexes: number[] }>();
+    let count = 0;
+    for (const [lease, action] of actions) {
       const token = parseLease(this.#leaseKey, lease);
-      const port = token && target.port(token.partition);
+      const known = token && target.port(token.partition);
       // A lease that belongs to no partition of the group goes to the first one, which refuses it as stale.
-      return { index, port: port ?? target.ports[0]!, item: { claim: port && token.claim, action } };
-    });
-    const results = new Array<api.SettleResult>(routed.length);
-    const byPort = Map.groupBy(routed, ({ port }) => port);
-    const settling = Array.from(byPort, async ([port, own]) => {
-      const items = own.map(({ item }) => item);
+      const port = known ?? target.ports[0]!;
+      if (!batches.has(port)) batches.set(port, { items: [], indexes: [] });
+      const { items, indexes } = batches.get(port)!;
+      items.push({ claim: known && token.claim, action });
+      indexes.push(count++);
+    }
+    const results = new Array<api.SettleResult>(count);
+    const settling = Array.from(batches, async ([port, { items, indexes }]) => {
       const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user });
       for (const [at, outcome] of expectReply('settled', reply).outcomes.entries()) {
-        results[own[at]!.index] = 'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
+        results[indexes[at]!] = 'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
       }
     });
     await Promise.all(settling);
@@ -155,13 +159,12 @@ export class RoutedGroups implements api.GroupCalls {
   }
 
   #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted): api.Delivery {
-    return {
-      ...storedMessage(partition, lease.offset, { timestamp: publishedAt, message }),
+    return Object.assign(storedMessage(partition, lease.offset, { timestamp: publishedAt, message }), {
       lease: formatLease(this.#leaseKey, partition, lease),
       attempt: lease.attempt,
       leaseUntil: lease.deadline,
       isAlone,
-    };
+    });
   }
 }
 

@@ -59,6 +59,21 @@ test('a request that does not arrive in full in time is answered with 408, an un
     }
   }));
 
+test('a request that was answered with 408 has no effect when its rest arrives', () =>
+  withHttpEdge({}, async ({ app }) => {
+    const { port } = new URL(await app.listen({ host: '127.0.0.1', port: 0 }));
+    Object.assign(app.server, { headersTimeout: 50, requestTimeout: 50 });
+    let requests = 0;
+    app.server.on('request', () => ++requests);
+    const closed = new Promise((resolve) => app.server.once('connection', (peer) => peer.once('close', resolve)));
+    const socket = connect({ port: Number(port), host: '127.0.0.1', allowHalfOpen: true }).on('error', () => {});
+    socket.write(good.slice(0, 20));
+    assert.match(String(await once(socket, 'data')), 'HTTP/1.1 408');
+    socket.end(good.slice(20));
+    await closed;
+    assert.is(requests, 0);
+  }));
+
 test('a client that reaches the request limit of a connection continues on a new one', () =>
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });

@@ -29,6 +29,8 @@ export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket
     'Connection: close',
   ];
   socket.end(`${headers.join('\r\n')}\r\n\r\n${body}`);
+  // After a timeout the parser still works, so the rest of the refused request would be executed.
+  if (failure.code === 'request_timeout') socket.pause().destroySoon();
 }
 
 /**

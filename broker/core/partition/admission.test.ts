@@ -43,6 +43,15 @@ for (const [name, by, dedupId] of ways) {
     assert.is(leader.group.accepted, 2);
   });
 
+  test(`with ${name}, a retry is recognised after a restart from a checkpoint`, () => {
+    const leader = new OneQueueLeader({ dedupWindowMs: 60_000 });
+    publish(leader, by, [0, 1], dedupId);
+    leader.checkpoint();
+    leader.restart();
+    publish(leader, by, [0, 1], dedupId);
+    assert.equal(duplicates(leader), [true, true]);
+  });
+
   test(`with ${name}, messages lost in a failover are accepted as new, after the stored ones`, () => {
     const leader = new OneQueueLeader({ dedupWindowMs: 60_000 });
     leader.slowDown();

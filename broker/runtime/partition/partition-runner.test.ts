@@ -88,6 +88,17 @@ test('a stopping node refuses new requests, and waits for open ones except long 
   assert.equal(await waiting, { type: 'refused', refused: 'shutting_down' });
 });
 
+test('a stopping node answers an appended but uncommitted request as unknown, not as refused', async () => {
+  const { log, runner, machine } = await leading();
+  const [committed, lost, unknown] = [1, 2, 3].map((count) => ({ type: 'done', count }) as const);
+  const asked = runner.request({ type: 'publish' } as never, (id) => {
+    const entries = { id, leaderEpoch: 1, first: log.logEnd, last: log.logEnd };
+    machine.last.push({ type: 'undecided', ...entries, committed: committed!, lost: lost!, unknown: unknown! });
+  });
+  runner.retire('shutting_down');
+  assert.equal(await asked, unknown);
+});
+
 test('a deposed leader answers an open request once it learns the outcome as a follower, or after a timeout', async () => {
   for (const isKept of [true, false, undefined]) {
     const rig = await leading();

@@ -202,8 +202,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'replica: a proposed in-sync set does not count',
-    find: 'return unionOfMembers(this.#record.inSync, this.#possible);',
-    replace: 'return this.#record.inSync;',
+    find: 'unionOfMembers(this.record.inSync, this.#possible)',
+    replace: 'this.record.inSync',
     killer: { simulator: 'replicas' },
   },
   {

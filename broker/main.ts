@@ -19,16 +19,15 @@ import type { Router } from './router/router.ts';
 import { EventLog } from './runtime/events/event-log.ts';
 import { queueFigures } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
-import { prepareDataFolder } from './runtime/store/data-folder.ts';
+import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
-import { NodeFiles } from './runtime/store/node-files.ts';
 import { StoreGuard } from './runtime/store/store-guard.ts';
+import { afterOn, withinTime } from './runtime/time/clock.ts';
 import { keepTime } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
-import { afterOn, withinTime } from './runtime/time/within-time.ts';
 import { localAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
-import { findListener, type ListenerOpener, openListeners } from './start/open-listeners.ts';
-import { readFiles, readPeerTls, type SettingFiles } from './start/setting-files.ts';
+import { findListener, openListeners } from './start/open-listeners.ts';
+import { readFiles, readPeerTls } from './start/setting-files.ts';
 
 export interface NodeSettings {
   readonly node: string;
@@ -95,6 +94,23 @@ export async function startNode(
   storage?: StorageAdapter,
   signal?: AbortSignal,
 ): Promise<RunningNode> {
+  const node = await assembleNode(settings, storage);
+  try {
+    await orAborted(signal, startRuntime(node));
+    return await orAborted(signal, serve(node));
+  } catch (error) {
+    node.certificates.close();
+    await recordFailure(node.guard, node.clock, error);
+    await node.runtime.close();
+    node.stopWatching();
+    throw error;
+  }
+}
+
+type NodeParts = Awaited<ReturnType<typeof assembleNode>>;
+
+/** Creates the parts of a node and connects them. The store is not opened yet. */
+async function assembleNode(settings: NodeSettings, storage: StorageAdapter | undefined) {
   const clock = new NodeClock();
   const log = pino({ level: settings.logLevel, base: { node: settings.node } }, pino.destination(2));
   const plugins = await loadPlugins(settings.plugins ?? []);
@@ -103,12 +119,16 @@ export async function startNode(
   await prepareDataFolder(settings.data);
   const onOutage = (reason: string) => log.info({ reason }, 'waiting for the database');
   const usedStorage = storage ?? openStorage(settings.store, { ...settings, onOutage });
-  const guard = await guardStore(settings, usedStorage, log);
+  const guarded = { ...settings, isAlone: settings.cluster === undefined, accepted: settings.acceptStorage, log };
+  // A store in memory needs no guard.
+  const guard = usedStorage.supports.durable ? new StoreGuard(guarded) : undefined;
+  await guard?.admit();
   const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
   const onFailure = (error: Error) => {
     log.fatal({ err: error }, 'the node cannot go on');
     recordFailure(guard, clock, error).then(() => fail(error));
   };
+  // Filled when the listeners are open.
   const addresses: string[] = [];
   const version = await programVersion();
   const startedAt = clock.now();
@@ -116,7 +136,7 @@ export async function startNode(
   const max = settings.queueMetrics ?? limits.queueMetricsDefault;
   const metrics = new NodeMetrics(
     () => runtime.figures,
-    (query) => queueFigures({ runtime, after: afterOn(clock), max }, query),
+    (query) => queueFigures(runtime, max, query),
   );
   const events = new EventLog(settings.node, clock, ({ level, code, text, facts }) =>
     log[level]({ event: code, ...facts, help: `docs/${eventHelp(code)}` }, text),
@@ -139,30 +159,8 @@ export async function startNode(
   const stopWatching = () => {
     for (const stop of watchers) stop();
   };
-  const opened = { runtime, metrics, certificates, stopWatching };
-  const open = { settings, clock, files, listeners, guard, log, failed, version, addresses, ...opened };
-  try {
-    await orAborted(signal, startRuntime(open));
-    return await orAborted(signal, serve(open));
-  } catch (error) {
-    certificates.close();
-    await recordFailure(guard, clock, error);
-    await runtime.close();
-    stopWatching();
-    throw error;
-  }
-}
-
-/** Refuses a failed, emptied or foreign store with `StoreRefusal`. A store in memory needs no guard. */
-async function guardStore(
-  { data, store, cluster, acceptStorage }: NodeSettings,
-  { supports }: StorageAdapter,
-  log: Logger,
-): Promise<StoreGuard | undefined> {
-  if (!supports.durable) return undefined;
-  const guard = new StoreGuard({ data, store, isAlone: cluster === undefined, accepted: acceptStorage, log });
-  await guard.admit();
-  return guard;
+  const services = { clock, log, guard, runtime, metrics, certificates };
+  return { ...services, settings, files, listeners, failed, version, addresses, stopWatching };
 }
 
 /** Records a store failure for the next start. It has a timeout, because the disk may hang. */
@@ -210,7 +208,7 @@ async function openCoordination(
 }
 
 /** Starts the runtime, and logs every few seconds what it is waiting for. */
-async function startRuntime({ settings, clock, guard, runtime, log, failed }: OpenNode): Promise<void> {
+async function startRuntime({ settings, clock, guard, runtime, log, failed }: NodeParts): Promise<void> {
   const stopLogging = clock.every(waitingMs, () => log.info(waitingFor(settings, runtime)));
   try {
     await Promise.race([runtime.start(), failed.then((error) => Promise.reject(error))]);
@@ -249,39 +247,21 @@ function orAborted<T>(signal: AbortSignal | undefined, work: Promise<T>): Promis
   return Promise.race([work, aborted]);
 }
 
-interface OpenNode {
-  readonly settings: NodeSettings;
-  readonly clock: NodeClock;
-  /** Stops the watchers of the machine's clock and of plugin crashes. */
-  readonly stopWatching: () => void;
-  readonly files: SettingFiles;
-  readonly listeners: readonly ListenerOpener[];
-  /** Undefined for a store in memory. */
-  readonly guard: StoreGuard | undefined;
-  readonly runtime: NodeRuntime;
-  readonly metrics: NodeMetrics;
-  readonly certificates: CertificateRenewal;
-  readonly log: Logger;
-  readonly failed: Promise<Error>;
-  readonly version: string;
-  /** Filled when the listeners are open. */
-  readonly addresses: string[];
-}
-
-async function serve(node: OpenNode): Promise<RunningNode> {
+async function serve(node: NodeParts): Promise<RunningNode> {
   const { settings, clock, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
-  const auth = await openAuth({ ...settings, adminPassword: node.files.adminPassword }, { runtime, clock, log });
+  const { data, registration, rateLimit, insecure, tls, trustedProxies } = settings;
+  const auth = await openAuth(runtime, { registration, rateLimit, clock, log }, node.files.adminPassword);
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
   const router = new NodeRouter(runtime, storageKind);
-  const { insecure, tls, trustedProxies } = settings;
   const time = { now: () => clock.now(), steady: () => clock.steady() };
   const context = { router, auth, log, ...time, version, metrics, insecure, tls, trustedProxies };
   const open = await openListeners(node.listeners, context, certificates);
   addresses.push(...open.map(({ address }) => address));
-  const files = new NodeFiles(settings.data);
   const { id: cluster } = runtime.cluster;
-  await files.write({ address: addresses[0]!, ca: node.files.ca, cluster, pid: process.pid, startedAt: clock.now() });
-  if (settings.localAdmin) await files.writeAdminToken(await localAdminToken(auth, runtime));
+  const note = { address: addresses[0]!, ca: node.files.ca, cluster, pid: process.pid, startedAt: clock.now() };
+  // Local commands find the node by this file. The cluster id stays when the address changes.
+  await writeNodeFile(data, 'node.json', JSON.stringify(note));
+  if (settings.localAdmin) await writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime));
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
   log.info({ addresses }, 'serving');
 
@@ -291,7 +271,7 @@ async function serve(node: OpenNode): Promise<RunningNode> {
     certificates.close();
     metrics.close();
     // A leftover file is harmless: readers see that its process is gone.
-    await files.remove().catch((error) => log.warn({ err: error }, 'node.json was left behind'));
+    await removeNodeFiles(data).catch((error) => log.warn({ err: error }, 'node.json was left behind'));
     await Promise.all(open.map((listener) => listener.close(closeDeadlineMs)));
     await runtime.close().catch(async (error) => {
       await recordFailure(guard, clock, error);

@@ -1,7 +1,8 @@
+import { createPrivateKey, createPublicKey, generateKeyPairSync, hkdfSync } from 'node:crypto';
 import { createSigner, createVerifier } from 'fast-jwt';
 import { BrokerError } from '../core/broker-error.ts';
-import type { AuthEnvironment } from './auth-environment.ts';
-import { newestSigningKey, noSigningKey, privateKeyPem, publicKeyPem, signingAlgorithm } from './signing-keys.ts';
+import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
+import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
 
 /** The content of an access token. It holds no rights: they are looked up at each check, so changes apply at once. */
 export interface AccessClaims {
@@ -13,13 +14,7 @@ export interface AccessClaims {
   readonly passwordMark?: string | undefined;
 }
 
-interface Payload {
-  readonly sub?: unknown;
-  readonly sid?: unknown;
-  readonly exp?: unknown;
-  readonly nbf?: unknown;
-  readonly pwm?: unknown;
-}
+type Payload = Readonly<Record<string, unknown>>;
 
 const issuer = 'chasqui';
 /** Longer tokens are refused unread. A real token has about 400 characters. */
@@ -77,7 +72,8 @@ export class AccessTokens {
   }
 
   #signer(): (payload: object) => string {
-    const key = newestSigningKey(this.#env.catalog);
+    const key = this.#env.catalog.fold.signingKeys().at(-1);
+    if (key === undefined) throw noSigningKey();
     const known = this.#signers.get(key.id);
     if (known) return known;
     const signer = createSigner({
@@ -130,3 +126,41 @@ function keyIdOf(token: string): string {
   }
   throw new BrokerError('invalid_token');
 }
+
+/** The only signature algorithm that a node uses or accepts. */
+const signingAlgorithm = 'EdDSA';
+
+/** Creates the cluster's signing key if there is none. */
+export async function ensureSigningKey({ catalog, clock, random }: AuthEnvironment): Promise<void> {
+  if (catalog.fold.signingKeys().length > 0) return;
+  const { privateKey, publicKey } = generateKeyPairSync('ed25519');
+  await catalog.append({
+    signingKeyDefined: {
+      id: Buffer.from(random(9)).toString('base64url'),
+      algorithm: signingAlgorithm,
+      privateKey: privateKey.export({ format: 'der', type: 'pkcs8' }),
+      publicKey: publicKey.export({ format: 'der', type: 'spki' }),
+      createdAt: clock.now(),
+    },
+  });
+}
+
+/** The key for deriving refresh secrets. It comes from the oldest signing key, so a new signing key ends no session. */
+export function refreshKey(catalog: CatalogWriter): Uint8Array {
+  const [oldest] = catalog.fold.signingKeys();
+  if (oldest === undefined) throw noSigningKey();
+  return new Uint8Array(hkdfSync('sha256', oldest.privateKey, '', 'chasqui refresh token', 32));
+}
+
+const privateKeyPem = (key: SigningKeyRecord): string =>
+  createPrivateKey({ key: Buffer.from(key.privateKey), format: 'der', type: 'pkcs8' })
+    .export({ format: 'pem', type: 'pkcs8' })
+    .toString();
+
+const publicKeyPem = (key: SigningKeyRecord): string =>
+  createPublicKey({ key: Buffer.from(key.publicKey), format: 'der', type: 'spki' })
+    .export({ format: 'pem', type: 'spki' })
+    .toString();
+
+const noSigningKey = (): BrokerError =>
+  new BrokerError('partition_unavailable', { detail: 'The cluster has no signing key yet.' });

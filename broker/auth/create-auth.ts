@@ -6,7 +6,7 @@ import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import { type AccessClaims, AccessTokens } from './access-tokens.ts';
+import { type AccessClaims, AccessTokens, ensureSigningKey } from './access-tokens.ts';
 import { Accounts, assertStrong, assertUnchanged } from './accounts.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
 import { type AuthEnvironment, type AuthLog, type CatalogWriter, randomText } from './auth-environment.ts';
@@ -17,7 +17,6 @@ import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from 
 import { argon2id, type DeriveKey, PasswordHasher } from './password-hasher.ts';
 import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
-import { ensureSigningKey } from './signing-keys.ts';
 import { type Allowance, Throttle } from './throttle.ts';
 
 /** A handover appends this many entries at a time, so that other writers do not wait for all of them. */
@@ -56,26 +55,12 @@ export interface Connection {
   close(): void;
 }
 
-/** `Auth` plus the methods that only the node itself calls. */
-export interface NodeAuth extends Auth {
-  connect(credentials: Credentials): Promise<Connection>;
-  /** Creates the cluster's signing key if there is none. Must run before the first log-in. */
-  ensureSigningKey(): Promise<void>;
-  /** Returns the name of an admin. If there is none, creates `admin` with this password or a random one. */
-  ensureAdmin(password?: string): Promise<string>;
-  /** Opens a session without a password, for `--local-admin`. Its refresh token is reusable. */
-  openSessionFor(username: string): Promise<IssuedTokens>;
-  /** Removes one batch of expired sessions and returns their number. */
-  removeExpiredSessions(): Promise<number>;
-  /** Ends the open calls and connections of sessions that are gone. Call it when the catalog has changed. */
-  catalogChanged(): void;
-}
-
 export function createAuth(options: AuthOptions): NodeAuth {
-  return new CatalogAuth(options);
+  return new NodeAuth(options);
 }
 
-class CatalogAuth implements NodeAuth {
+/** `Auth` plus the methods that only the node itself calls. */
+export class NodeAuth implements Auth {
   readonly grants: Grants;
   readonly serviceTokens: ServiceTokens;
   readonly #env: AuthEnvironment;
@@ -261,24 +246,29 @@ class CatalogAuth implements NodeAuth {
     return this.#live.onEnd(sessionId, listener);
   }
 
+  /** Creates the cluster's signing key if there is none. Must run before the first log-in. */
   ensureSigningKey(): Promise<void> {
     return ensureSigningKey(this.#env);
   }
 
+  /** Returns the name of an admin. If there is none, creates `admin` with this password or a random one. */
   ensureAdmin(password?: string): Promise<string> {
     return this.#accounts.ensureAdmin(password);
   }
 
+  /** Opens a session without a password, for `--local-admin`. Its refresh token is reusable. */
   async openSessionFor(username: string): Promise<IssuedTokens> {
     const user = this.#env.catalog.fold.user(username);
     if (!user || user.disabled) throw new BrokerError('invalid_credentials');
     return this.#sessions.openForMachine(user);
   }
 
+  /** Removes one batch of expired sessions and returns their number. */
   removeExpiredSessions(): Promise<number> {
     return this.#sessions.removeExpired();
   }
 
+  /** Ends the open calls and connections of sessions that are gone. Call it when the catalog has changed. */
   catalogChanged(): void {
     this.#live.notifyEnded();
     for (const check of this.#connectionChecks) check();

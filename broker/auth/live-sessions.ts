@@ -85,7 +85,11 @@ export class LiveSessions {
     const listeners = this.#listeners.get(sessionId) ?? new Set();
     this.#listeners.set(sessionId, listeners.add(call));
     if (!this.lives(sessionId)) queueMicrotask(() => this.notifyEnded());
-    return () => this.#forget(sessionId, call);
+    return () => {
+      const left = this.#listeners.get(sessionId);
+      left?.delete(call);
+      if (left?.size === 0) this.#listeners.delete(sessionId);
+    };
   }
 
   /** Calls the listeners of all sessions that have ended. */
@@ -95,12 +99,6 @@ export class LiveSessions {
       this.#listeners.delete(sessionId);
       for (const call of listeners) call();
     }
-  }
-
-  #forget(sessionId: string, call: () => void): void {
-    const listeners = this.#listeners.get(sessionId);
-    listeners?.delete(call);
-    if (listeners?.size === 0) this.#listeners.delete(sessionId);
   }
 }
 

@@ -4,8 +4,7 @@ import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type Grant, mustBeAllowed } from '../core/catalog/may.ts';
 import { randomText } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
-import { hashSecret } from './refresh-token.ts';
-import type { SessionDependencies } from './sessions.ts';
+import { hashSecret, type SessionDependencies } from './sessions.ts';
 
 export interface ServiceTokenView extends Grant {
   readonly id: string;

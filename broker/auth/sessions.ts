@@ -1,17 +1,15 @@
-import { timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { IEntry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
-import type { AccessTokens } from './access-tokens.ts';
+import { type AccessTokens, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { InOrder } from './in-order.ts';
 import type { Identity } from './known-user.ts';
 import { isUnrecorded, type LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
-import { formatRefreshToken, hashSecret, nextSecret, parseRefreshToken } from './refresh-token.ts';
-import { refreshKey } from './signing-keys.ts';
 
 /**
  * Lifetime of a token whose session could not be recorded. It is short because other nodes never learn of a log-out.
@@ -86,23 +84,25 @@ export class Sessions {
   }
 
   async refresh(refreshToken: string): Promise<IssuedTokens> {
-    const { env } = this.#deps;
-    const presented = parseRefreshToken(refreshToken);
-    if (presented === undefined) throw invalidRefreshToken();
-    const hash = hashSecret(presented.secret);
-    const successor = nextSecret(refreshKey(env.catalog), presented.secret);
-    const known = env.catalog.fold.sessions.get(presented.sessionId);
+    const { env, live } = this.#deps;
+    const [, sessionId, secret] = refreshTokenPattern.exec(refreshToken) ?? [];
+    if (sessionId === undefined || secret === undefined) throw invalidRefreshToken();
+    const hash = hashSecret(secret);
+    const successor = nextSecret(refreshKey(env.catalog), secret);
+    const known = env.catalog.fold.sessions.get(sessionId);
     const isCurrent = known !== undefined && timingSafeEqual(hash, known.refreshHash);
     // Another node may have opened the session or rotated its token. That must not count as reuse.
     if (!isCurrent) await env.catalog.catchUp();
-    const session = this.#livingSession(presented.sessionId);
+    const session = this.#livingSession(sessionId);
     if (timingSafeEqual(hash, session.refreshHash)) {
       return isMachineSession(session.id)
         ? this.open(env.catalog.fold.user(session.user)!)
         : this.#rotate(session, hash, successor);
     }
-    if (!this.#isInGrace(session, hash)) await this.#endReused(session);
-    return this.#issue(session.user, session.id, successor);
+    if (this.#isInGrace(session, hash)) return this.#issue(session.user, sessionId, successor);
+    env.log.warn({ user: session.user }, 'an old refresh token was used again: its session is ended');
+    await live.end([session], 'reused');
+    throw invalidRefreshToken(live.whyEnded(sessionId, undefined));
   }
 
   #livingSession(id: string): SessionRecord {
@@ -195,11 +195,10 @@ export class Sessions {
     const rotatedAt = env.clock.now();
     const expiresAt = rotatedAt + limits.refreshTokenMs;
     const refreshHash = hashSecret(successor);
-    const rotated: IEntry = {
-      sessionDefined: { id, user, refreshHash, previousHash, rotatedAt, expiresAt, createdAt },
-    };
     try {
-      await env.catalog.append(rotated);
+      await env.catalog.append({
+        sessionDefined: { id, user, refreshHash, previousHash, rotatedAt, expiresAt, createdAt },
+      });
     } catch (error) {
       // After a refusal the client's token is still current. After an unknown outcome the client retries, and the same
       // token gives the same successor.
@@ -216,18 +215,11 @@ export class Sessions {
     return this.#deps.env.clock.now() < rotatedAt + limits.refreshGraceMs;
   }
 
-  async #endReused({ id, user }: SessionRecord): Promise<never> {
-    const { env, live } = this.#deps;
-    env.log.warn({ user }, 'an old refresh token was used again: its session is ended');
-    await live.end([{ id }], 'reused');
-    throw invalidRefreshToken(live.whyEnded(id, undefined));
-  }
-
   #issue(user: string, sessionId: string, secret: string | undefined): IssuedTokens {
     const expiresAt = this.#expiry(limits.accessTokenMs);
     return {
       accessToken: this.#deps.tokens.issue({ user, sessionId, expiresAt }),
-      refreshToken: secret === undefined ? undefined : formatRefreshToken({ sessionId, secret }),
+      refreshToken: secret === undefined ? undefined : `${sessionId}.${secret}`,
       expiresAt,
     };
   }
@@ -283,3 +275,20 @@ const isMachineSession = (sessionId: string): boolean => sessionId.startsWith(ma
 
 /** Builds a machine session id with the length of an ordinary id. */
 const machineSessionId = (random: string): string => machinePrefix + random.slice(machinePrefix.length);
+
+/**
+ * A refresh token is `<session id>.<secret>`. The catalog stores the SHA-256 of the secret.
+ *
+ * The first secret is random. Each later one is a MAC of the previous one, under a key that only the cluster has. A
+ * token that is sent twice in the grace period (two windows, a lost answer, two nodes) therefore gets the same
+ * successor. A thief cannot compute the successor.
+ */
+const refreshTokenPattern = /^([A-Za-z0-9_-]{22})\.([A-Za-z0-9_-]{43})$/;
+
+export function hashSecret(secret: string): Uint8Array {
+  return createHash('sha256').update(secret).digest();
+}
+
+function nextSecret(key: Uint8Array, secret: string): string {
+  return createHmac('sha256', key).update(secret).digest('base64url');
+}

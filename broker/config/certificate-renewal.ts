@@ -16,7 +16,7 @@ export class CertificateRenewal {
   readonly #log: Pick<Logger, 'info'>;
   readonly #note: NoteEvent;
   readonly #pollMs: number;
-  readonly #watched: (Renewable & { readonly renew: () => void })[] = [];
+  readonly #watched: { readonly files: readonly string[]; readonly renew: () => void }[] = [];
 
   constructor(log: Pick<Logger, 'info'>, note: NoteEvent, pollMs = 5_000) {
     this.#log = log;
@@ -25,8 +25,8 @@ export class CertificateRenewal {
   }
 
   /** Reloads a certificate whenever one of its files changes. A half-written pair of files is refused. */
-  add(renewable: Renewable): void {
-    const { cert, reload } = renewable;
+  add({ cert, others, reload }: Renewable): void {
+    const files = [cert, ...others];
     const renew = () => {
       try {
         reload();
@@ -37,8 +37,8 @@ export class CertificateRenewal {
         this.#note('certificate_refused', { file: cert, reason });
       }
     };
-    this.#watched.push({ ...renewable, renew });
-    for (const file of filesOf(renewable)) watchFile(file, { interval: this.#pollMs, persistent: false }, renew);
+    this.#watched.push({ files, renew });
+    for (const file of files) watchFile(file, { interval: this.#pollMs, persistent: false }, renew);
   }
 
   /** Reloads all certificates now, changed or not. */
@@ -48,9 +48,7 @@ export class CertificateRenewal {
   }
 
   close(): void {
-    for (const renewable of this.#watched) for (const file of filesOf(renewable)) unwatchFile(file, renewable.renew);
+    for (const { files, renew } of this.#watched) for (const file of files) unwatchFile(file, renew);
     this.#watched.length = 0;
   }
 }
-
-const filesOf = ({ cert, others }: Renewable): readonly string[] => [cert, ...others];

@@ -1,7 +1,7 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { NodeFigures } from '../runtime/figures/node-figures.ts';
 import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
+import type { NodeFigures } from '../runtime/node-runtime.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 
 const metricClasses = { counter: Counter, gauge: Gauge, histogram: Histogram };

@@ -4,7 +4,7 @@ import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialect
 import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
-import { forgetStore } from '../runtime/store/store-note.ts';
+import { forgetStore } from '../runtime/store/store-guard.ts';
 
 /**
  * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the

@@ -1,17 +1,14 @@
-import { ReplicaState } from '../../proto/log-messages.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { addRows, noRows, type RowSum } from '../../storage-adapters/retained-checksum.ts';
 import {
-  type Checkpoint,
   type IndexBlock,
   type PartitionState,
   type StorageAdapter,
   StorageError,
 } from '../../storage-adapters/storage-adapter.ts';
-import { GroupFold } from '../core/group/group-fold.ts';
 import { toBatches } from '../core/log/row-batch.ts';
-import { storedBlocks } from '../runtime/store/snapshot.ts';
+import { groupsAt, storedBlocks } from '../runtime/store/snapshot.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './stopped-store.ts';
 
@@ -85,7 +82,9 @@ async function copyPartition(
     else await target.append(toBatches(rows, rows[0]!.offset).map((batch) => ({ ...batch, partition })));
   }
   if (checkpoint !== undefined) {
-    const blocks = await blocksOf(source, partition, checkpoint);
+    const fold = groupsAt(partition, checkpoint);
+    const blocks: IndexBlock[] = [];
+    if (fold) for await (const some of storedBlocks(source, partition, fold, checkpoint.offset)) blocks.push(...some);
     await target.finishInstall(partition, { floor, end, currentEpoch, epochs, retained }, checkpoint, blocks);
   } else if (currentEpoch > (epochs.at(-1)?.leaderEpoch ?? 0)) {
     const nothing = { streams: [], entries: [], crcs: [] };
@@ -93,19 +92,6 @@ async function copyPartition(
   }
   await compare(target, state, sum);
   return sum;
-}
-
-async function blocksOf(
-  source: StorageAdapter,
-  partition: number,
-  { offset, header, parts }: Checkpoint,
-): Promise<IndexBlock[]> {
-  if (partition === catalogPartition) return [];
-  const fold = new GroupFold();
-  fold.restore(ReplicaState.decode(header).fold, parts);
-  const blocks: IndexBlock[] = [];
-  for await (const some of storedBlocks(source, partition, fold, offset)) blocks.push(...some);
-  return blocks;
 }
 
 async function compare(target: StorageAdapter, state: PartitionState, expected: RowSum): Promise<void> {

@@ -1,37 +1,7 @@
 import { createHash, createPublicKey, type KeyObject, randomBytes, sign } from 'node:crypto';
 import { isIP } from 'node:net';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
-import {
-  AlgorithmIdentifier,
-  AttributeTypeAndValue,
-  AttributeValue,
-  AuthorityKeyIdentifier,
-  BasicConstraints,
-  Certificate,
-  ExtendedKeyUsage,
-  Extension,
-  Extensions,
-  GeneralName,
-  id_ce_authorityKeyIdentifier,
-  id_ce_basicConstraints,
-  id_ce_extKeyUsage,
-  id_ce_keyUsage,
-  id_ce_subjectAltName,
-  id_ce_subjectKeyIdentifier,
-  id_kp_clientAuth,
-  id_kp_serverAuth,
-  KeyIdentifier,
-  KeyUsage,
-  KeyUsageFlags,
-  Name,
-  RelativeDistinguishedName,
-  SubjectAlternativeName,
-  SubjectKeyIdentifier,
-  SubjectPublicKeyInfo,
-  TBSCertificate,
-  Validity,
-  Version,
-} from '@peculiar/asn1-x509';
+import * as x509 from '@peculiar/asn1-x509';
 
 export interface CertificateRequest {
   /** The common names of subject and issuer. */
@@ -52,25 +22,21 @@ const commonName = '2.5.4.3';
 
 /** Creates a PEM certificate signed with ECDSA. Node can read certificates but cannot create them. */
 export function signCertificate(request: CertificateRequest): string {
-  const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
-  const toBeSigned = new TBSCertificate({
-    version: Version.v3,
+  const algorithm = new x509.AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
+  const tbsCertificate = new x509.TBSCertificate({
+    version: x509.Version.v3,
     serialNumber: serialNumber(),
     signature: algorithm,
     issuer: nameOf(request.issuer),
     subject: nameOf(request.subject),
-    validity: new Validity({ notBefore: request.notBefore, notAfter: request.notAfter }),
+    validity: new x509.Validity({ notBefore: request.notBefore, notAfter: request.notAfter }),
     subjectPublicKeyInfo: keyInfo(request.publicKey),
-    extensions: new Extensions(extensionsOf(request)),
+    extensions: new x509.Extensions(extensionsOf(request)),
   });
   const signatureValue = toArrayBuffer(
-    sign('sha256', Buffer.from(AsnConvert.serialize(toBeSigned)), request.issuerKey),
+    sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), request.issuerKey),
   );
-  const certificate = new Certificate({
-    tbsCertificate: toBeSigned,
-    signatureAlgorithm: algorithm,
-    signatureValue,
-  });
+  const certificate = new x509.Certificate({ tbsCertificate, signatureAlgorithm: algorithm, signatureValue });
   const base64 = Buffer.from(AsnConvert.serialize(certificate)).toString('base64');
   return `-----BEGIN CERTIFICATE-----\n${base64.replace(/.{64}(?=.)/g, '$&\n')}\n-----END CERTIFICATE-----\n`;
 }
@@ -82,42 +48,46 @@ function serialNumber(): ArrayBuffer {
   return toArrayBuffer(bytes);
 }
 
-function extensionsOf({ uri, hosts, publicKey, issuerKey }: CertificateRequest): Extension[] {
+function extensionsOf({ uri, hosts, publicKey, issuerKey }: CertificateRequest): x509.Extension[] {
   const isAuthority = uri === undefined;
-  const usage = isAuthority ? KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign : KeyUsageFlags.digitalSignature;
+  const usage = isAuthority
+    ? x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign
+    : x509.KeyUsageFlags.digitalSignature;
   const constraints = isAuthority
-    ? new BasicConstraints({ cA: true, pathLenConstraint: 0 })
-    : new BasicConstraints({ cA: false });
-  const issuer = new KeyIdentifier(keyIdentifier(createPublicKey(issuerKey)));
+    ? new x509.BasicConstraints({ cA: true, pathLenConstraint: 0 })
+    : new x509.BasicConstraints({ cA: false });
+  const issuer = new x509.KeyIdentifier(keyIdentifier(createPublicKey(issuerKey)));
   const common = [
-    extension(id_ce_basicConstraints, constraints, true),
-    extension(id_ce_keyUsage, new KeyUsage(usage), true),
-    extension(id_ce_subjectKeyIdentifier, new SubjectKeyIdentifier(keyIdentifier(publicKey))),
-    extension(id_ce_authorityKeyIdentifier, new AuthorityKeyIdentifier({ keyIdentifier: issuer })),
+    extension(x509.id_ce_basicConstraints, constraints, true),
+    extension(x509.id_ce_keyUsage, new x509.KeyUsage(usage), true),
+    extension(x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(keyIdentifier(publicKey))),
+    extension(x509.id_ce_authorityKeyIdentifier, new x509.AuthorityKeyIdentifier({ keyIdentifier: issuer })),
   ];
   if (isAuthority) return common;
-  const names = new SubjectAlternativeName([
-    new GeneralName({ uniformResourceIdentifier: uri }),
-    ...hosts.map((host) => new GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host })),
+  const names = new x509.SubjectAlternativeName([
+    new x509.GeneralName({ uniformResourceIdentifier: uri }),
+    ...hosts.map((host) => new x509.GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host })),
   ]);
   return [
     ...common,
-    extension(id_ce_extKeyUsage, new ExtendedKeyUsage([id_kp_serverAuth, id_kp_clientAuth])),
-    extension(id_ce_subjectAltName, names),
+    extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth, x509.id_kp_clientAuth])),
+    extension(x509.id_ce_subjectAltName, names),
   ];
 }
 
-function extension(extnID: string, value: unknown, critical = false): Extension {
-  return new Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
+function extension(extnID: string, value: unknown, critical = false): x509.Extension {
+  return new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 }
 
-function nameOf(common: string): Name {
-  const value = new AttributeValue({ utf8String: common });
-  return new Name([new RelativeDistinguishedName([new AttributeTypeAndValue({ type: commonName, value })])]);
+function nameOf(common: string): x509.Name {
+  const value = new x509.AttributeValue({ utf8String: common });
+  return new x509.Name([
+    new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: commonName, value })]),
+  ]);
 }
 
-function keyInfo(key: KeyObject): SubjectPublicKeyInfo {
-  return AsnConvert.parse(key.export({ type: 'spki', format: 'der' }), SubjectPublicKeyInfo);
+function keyInfo(key: KeyObject): x509.SubjectPublicKeyInfo {
+  return AsnConvert.parse(key.export({ type: 'spki', format: 'der' }), x509.SubjectPublicKeyInfo);
 }
 
 function keyIdentifier(key: KeyObject): ArrayBuffer {

@@ -34,14 +34,8 @@ export function verifyStore(
   });
 }
 
-export interface StoreFailure {
-  readonly reason: string;
-  /** The code for `--accept-storage`. */
-  readonly code: string;
-}
-
-/** The recorded failure that keeps the node of this data folder from starting, if there is one. */
-export async function failureOf(store: string, data: string): Promise<StoreFailure | undefined> {
+/** The recorded failure that keeps the node of this data folder from starting, with its code for `--accept-storage`. */
+export async function failureOf(store: string, data: string) {
   const { failure, code } = (await noteOf(store, data)) ?? {};
   return failure === undefined || code === undefined ? undefined : { reason: failure, code };
 }

@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import type { After } from '../runtime/time/within-time.ts';
+import type { After } from '../runtime/time/clock.ts';
 import type { PeerAddress } from './peer-address.ts';
 import type { PeerSettings } from './peer-settings.ts';
 

@@ -9,8 +9,8 @@ import {
 } from '../cluster/peer-network.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
+import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
-import type { After } from '../runtime/time/within-time.ts';
 import { fetchSnapshot } from './fetch-snapshot.ts';
 import { formatPeerAddress, isUnspecified, type PeerAddress, parsePeerAddress } from './peer-address.ts';
 import type { LinkTools } from './peer-channel.ts';

@@ -1,6 +1,6 @@
 import { Client, connectivityState } from '@grpc/grpc-js';
+import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
-import type { After } from '../runtime/time/within-time.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import type { PeerIdentity } from './peer-identity.ts';

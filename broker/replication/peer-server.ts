@@ -12,7 +12,7 @@ import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import type { After } from '../runtime/time/within-time.ts';
+import type { After } from '../runtime/time/clock.ts';
 import { ConnectionGate } from './connection-gate.ts';
 import { IncomingCalls } from './incoming-calls.ts';
 import { decoded } from './malformed.ts';
@@ -22,8 +22,7 @@ import { identify, introduce, type PeerIdentity } from './peer-identity.ts';
 import { PeerNetworkError } from './peer-network-error.ts';
 import { PeerRefusal, toStatus } from './peer-refusal.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
-import type { BeginStream } from './peer-stream.ts';
-import { PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts';
+import { type BeginStream, PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts';
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {

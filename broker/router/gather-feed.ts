@@ -1,6 +1,6 @@
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { After } from '../runtime/time/within-time.ts';
+import type { After } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import { isNotFound } from './directory.ts';
 import type { FeedQuery, FeedView } from './router.ts';

@@ -2,7 +2,7 @@ import { lacksDiskSpace } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
 import { mustBeAllowed } from '../core/catalog/may.ts';
-import { warningsOf } from '../runtime/events/own-watch.ts';
+import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { clusterView } from './cluster-view.ts';
 import { Directory } from './directory.ts';

@@ -4,7 +4,7 @@ import { allowed, mayReadAll } from '../core/catalog/allowed.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { Feed, FeedEntry, FeedSubject } from '../runtime/feed/feed.ts';
 import type { FeedHub } from '../runtime/feed/feed-hub.ts';
-import type { After } from '../runtime/time/within-time.ts';
+import type { After } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import type { Directory } from './directory.ts';
 import { storedMessage } from './read-messages.ts';

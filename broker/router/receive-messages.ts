@@ -1,6 +1,6 @@
 import { BrokerError } from '../core/broker-error.ts';
 import type { Grant } from '../core/dispatch/group-dispatcher.ts';
-import { type After, withinTime } from '../runtime/time/within-time.ts';
+import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { Target } from './directory.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import type { ReceiveRequest } from './router.ts';

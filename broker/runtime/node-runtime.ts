@@ -5,8 +5,7 @@ import {
   type StorageIdentity,
   type StorageStats,
 } from '../../storage-adapters/storage-adapter.ts';
-import type { Coordinator } from '../cluster/coordinator.ts';
-import type { PeerCall, PeerNetwork } from '../cluster/peer-network.ts';
+import type { PeerCall } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterRecord } from '../core/catalog/catalog-fold.ts';
 import { Definitions } from './catalog/definitions.ts';
@@ -16,17 +15,15 @@ import { OldSeals } from './catalog/old-seals.ts';
 import { SharedCatalog } from './catalog/shared-catalog.ts';
 import { countOf } from './count-of.ts';
 import { EventLog } from './events/event-log.ts';
-import { EventWatch } from './events/event-watch.ts';
-import type { OwnState } from './events/own-watch.ts';
+import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
-import { type NodeFigures, partitionFigures, refusingSends } from './figures/node-figures.ts';
+import { partitionFigures, refusingSends } from './figures/node-figures.ts';
 import { answerPeer } from './membership/answer-peer.ts';
-import type { ClusterOptions } from './membership/enter-cluster.ts';
+import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
-import type { CatalogRunner, QueueRunner } from './partition/partition-runner.ts';
-import { ReplicaTrouble } from './partition/replica-trouble.ts';
+import { type CatalogRunner, type QueueRunner, ReplicaTrouble } from './partition/partition-runner.ts';
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
@@ -34,17 +31,9 @@ import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import { exportSnapshot, type SnapshotChunk } from './store/snapshot.ts';
 import { SpaceWatch } from './store/space-watch.ts';
-import type { Clock } from './time/clock.ts';
-import { type After, afterOn, withinTime } from './time/within-time.ts';
+import { type After, afterOn, withinTime } from './time/clock.ts';
 
-export interface RuntimeOptions {
-  readonly name: string;
-  readonly storage: StorageAdapter;
-  /** Creates the coordinator. `partitions` returns the number of partitions in the catalog. */
-  readonly coordinator: (name: string, identity: StorageIdentity, partitions: () => number) => Coordinator;
-  /** The connection to the other nodes. Undefined for a standalone node, which leads every partition. */
-  readonly cluster?: ClusterOptions;
-  readonly clock: Clock;
+export interface RuntimeOptions extends NodeBasics {
   /** Returns the facts that this node reports about itself. */
   readonly about: () => NodeAbout;
   readonly maintenance: MaintenanceSettings;
@@ -61,6 +50,9 @@ export interface RuntimeOptions {
   /** Called after each transaction of the journal, for metrics. */
   readonly onJournalWritten?: ((seconds: number, bytes: number) => void) | undefined;
 }
+
+/** A snapshot of a node's metrics. */
+export type NodeFigures = NodeRuntime['figures'];
 
 const tickMs = 50;
 /** How long a stopping node waits for its leases to be replicated. */
@@ -103,7 +95,7 @@ export class NodeRuntime {
 
   constructor(options: RuntimeOptions) {
     this.#options = options;
-    const { storage, clock, name, coordinator, cluster } = options;
+    const { storage, clock, name, cluster } = options;
     this.after = afterOn(clock);
     this.featureLevel = new FeatureLevel(this, options.maxFeatureLevel);
     this.events = options.events ?? new EventLog(name, clock);
@@ -131,20 +123,13 @@ export class NodeRuntime {
     this.definitions = new Definitions(this.#hosted, () => this.cluster.partitions, clock);
     this.#oldSeals = new OldSeals(this.#hosted, (entry) => this.sharedCatalog.append(entry));
     this.membership = new Membership({
-      ...{ name, storage, coordinator, cluster, clock },
+      ...options,
       hosted: this.#hosted,
       after: this.after,
       answer: (call, signal) => answerPeer(this, name, call, signal),
       partitions: () => this.cluster.partitions,
       onFailure,
     });
-  }
-
-  /** Creates a runtime and starts it. */
-  static async open(options: RuntimeOptions): Promise<NodeRuntime> {
-    const runtime = new NodeRuntime(options);
-    await runtime.start();
-    return runtime;
   }
 
   /** Opens the store, joins the cluster and recovers the partitions. Rejects with `StorageError` or `BrokerError`. */
@@ -173,7 +158,7 @@ export class NodeRuntime {
     return describeNode(this.#hosted, { ...this.#options.about(), freeBytes: this.freeBytes, featureLevel });
   }
 
-  get figures(): NodeFigures {
+  get figures() {
     return {
       ...partitionFigures(this.#hosted),
       isReady: this.#state === 'serving',
@@ -308,7 +293,13 @@ export class NodeRuntime {
 
   async #start(identity: StorageIdentity): Promise<void> {
     this.#stopTicking = this.#options.clock.every(tickMs, () => this.#tick());
-    if (this.#options.cluster !== undefined) this.#openNetwork(this.#options.cluster.network);
+    this.#options.cluster?.network.open({
+      receive: (from, partition, message) => this.#hosted.runnerOf(partition)?.receive(from, message),
+      connected: (node) => this.membership.connected(node),
+      disconnected: (node) => this.membership.disconnected(node),
+      answer: (from, call, signal) => answerPeer(this, from, call, signal),
+      snapshot: (partition) => this.#snapshot(partition),
+    });
     await this.membership.join(identity);
     await Promise.all([this.membership.compareClocks(), this.#hostAll()]);
     await this.#checkDiskSpace();
@@ -363,16 +354,6 @@ export class NodeRuntime {
     };
   }
 
-  #openNetwork(network: PeerNetwork): void {
-    network.open({
-      receive: (from, partition, message) => this.#hosted.runnerOf(partition)?.receive(from, message),
-      connected: (node) => this.membership.connected(node),
-      disconnected: (node) => this.membership.disconnected(node),
-      answer: (from, call, signal) => answerPeer(this, from, call, signal),
-      snapshot: (partition) => this.#snapshot(partition),
-    });
-  }
-
   async *#snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
     try {
       yield* this.#hosted.snapshot(partition);
@@ -406,7 +387,7 @@ export class NodeRuntime {
 
   #tick(): void {
     const { steadyNow } = this;
-    this.#hosted.tick(steadyNow);
+    for (const runner of this.#hosted.all) runner.tick(steadyNow);
     this.membership.tick(steadyNow, this.#spaceWatch.isFull);
     this.#eventWatch.tick(
       steadyNow,

@@ -16,19 +16,10 @@ const temporaryErrors: ReadonlySet<ErrorCode> = new Set([
 ]);
 const housekeepingMs = 3_600_000;
 
-export interface AuthSettings extends Pick<AuthOptions, 'registration' | 'rateLimit'> {
-  /** The password for the user `admin`, used only if no admin exists yet. */
-  readonly adminPassword: string | undefined;
-}
+type AuthSettings = Omit<AuthOptions, 'catalog'>;
 
-interface AuthTools {
-  readonly runtime: NodeRuntime;
-  readonly clock: Clock;
-  readonly log: Logger;
-}
-
-/** Creates auth. Resolves when users can log in. */
-export async function openAuth(settings: AuthSettings, { runtime, clock, log }: AuthTools): Promise<NodeAuth> {
+/** Creates auth. Resolves when users can log in. `adminPassword` is used only if no admin exists yet. */
+export async function openAuth(runtime: NodeRuntime, settings: AuthSettings, adminPassword?: string) {
   const catalog: CatalogWriter = {
     // A getter, because a snapshot can replace the fold.
     get fold() {
@@ -37,8 +28,7 @@ export async function openAuth(settings: AuthSettings, { runtime, clock, log }: 
     append: (entry) => runtime.sharedCatalog.append(entry),
     catchUp: () => runtime.sharedCatalog.catchUp(),
   };
-  const { adminPassword, registration, rateLimit } = settings;
-  const auth = createAuth({ catalog, clock, registration, rateLimit, log });
+  const auth = createAuth({ ...settings, catalog });
   runtime.lostRights.onChange = () => auth.catalogChanged();
   await retryUntilCommitted(runtime, async () => {
     if (catalog.fold.signingKeys().length === 0) await catalog.catchUp();

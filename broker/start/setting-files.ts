@@ -4,13 +4,6 @@ import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
 import type { PeerTls } from '../replication/peer-credentials.ts';
 
-/** The contents of the files that the settings name. */
-export interface SettingFiles {
-  readonly adminPassword: string | undefined;
-  /** The CA certificate, in PEM format. */
-  readonly ca: string | undefined;
-}
-
 interface FileSettings {
   readonly adminPasswordFile?: string | undefined;
   readonly tls?: { readonly ca?: string | undefined } | undefined;
@@ -18,7 +11,7 @@ interface FileSettings {
 }
 
 /** Reads the files before the node creates anything, so that a typo leaves nothing behind. @throws SettingError */
-export function readFiles({ adminPasswordFile: file, tls, cluster }: FileSettings): SettingFiles {
+export function readFiles({ adminPasswordFile: file, tls, cluster }: FileSettings) {
   if (cluster?.tls !== undefined) readPeerTls(cluster.tls);
   const option = 'admin-password-file';
   const adminPassword = file === undefined ? undefined : readSettingFile(option, file).trim();

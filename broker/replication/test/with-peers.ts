@@ -1,6 +1,6 @@
 import type { PeerEnd } from '../../cluster/peer-network.ts';
+import type { After } from '../../runtime/time/clock.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
-import type { After } from '../../runtime/time/within-time.ts';
 import { FaultProxy } from '../../test/rig/with-proxy.ts';
 import { GrpcPeerNetwork, type GrpcPeerOptions } from '../grpc-peer-network.ts';
 

@@ -7,7 +7,7 @@ import { countOf } from '../count-of.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { CatalogRunner } from '../partition/partition-runner.ts';
-import type { After } from '../time/within-time.ts';
+import type { After } from '../time/clock.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
 /** How long a call waits for this node's catalog to reach an offset. */

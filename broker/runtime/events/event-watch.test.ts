@@ -3,8 +3,7 @@ import * as assert from 'uvu/assert';
 import type { RegisteredNode } from '../../cluster/coordinator.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { EventLog } from './event-log.ts';
-import { type ClusterState, EventWatch } from './event-watch.ts';
-import type { OwnState } from './own-watch.ts';
+import { type ClusterState, EventWatch, type OwnState } from './event-watch.ts';
 
 const quiet: OwnState = {
   isCoordinatorReachable: true,

@@ -1,9 +1,19 @@
+import { eventText } from '../../../proto/event-table.ts';
+import type { ControllerSeat, RegisteredNodes } from '../../cluster/coordinator.ts';
+import {
+  isMember,
+  type Member,
+  type PartitionRecord,
+  type VersionedRecord,
+} from '../../core/replica/partition-record.ts';
 import type { EventLog } from './event-log.ts';
-import { type OwnState, OwnWatch } from './own-watch.ts';
-import { type PeerState, PeerWatch } from './peer-watch.ts';
-import { PlacementWatch, type Records } from './placement-watch.ts';
 
-export interface ClusterState extends PeerState {
+/** The cluster at one moment. */
+export interface ClusterState {
+  readonly nodes: RegisteredNodes;
+  /** Nodes that there is a connection to. */
+  readonly connected: ReadonlySet<string>;
+  readonly seat: ControllerSeat | undefined;
   /** Records of all partitions; undefined unless this node is the controller. */
   readonly records: Records | undefined;
   /** The records as this node found them when it became the controller. */
@@ -56,5 +66,275 @@ export class EventWatch {
     if (this.#placement?.firstRecords !== firstRecords)
       this.#placement = new PlacementWatch(this.#events, firstRecords);
     this.#placement.look(records, nodes, (node) => node === this.#node || connected.has(node), now);
+  }
+}
+
+interface KnownPeer {
+  /** Id of the node's process. */
+  readonly process: string;
+  readonly silent: Condition;
+  /** The peer was connected at some time. A peer that is still connecting is not reported as down. */
+  wasReached: boolean;
+  /** Number of outages so far. It gives each outage its own event id. */
+  losses: number;
+}
+
+/** A peer is reported as down after this long without a connection. A peer that stops on purpose unregisters sooner. */
+const lostMs = 1_000;
+
+/** Reports peers that join, stop or fail, and controller changes. Every node reports them, with the same event ids. */
+class PeerWatch {
+  readonly #own: string;
+  readonly #events: EventLog;
+  #peers: Map<string, KnownPeer> | undefined;
+  #controller: string | undefined;
+
+  constructor(own: string, events: EventLog) {
+    this.#own = own;
+    this.#events = events;
+  }
+
+  look({ nodes, connected, seat }: ClusterState, now: number): void {
+    // The state at the start is not an event.
+    const isFirst = this.#peers === undefined;
+    this.#peers ??= new Map();
+    for (const [peer, { incarnation }] of nodes) {
+      const process = processOf(incarnation);
+      if (peer === this.#own || this.#peers.get(peer)?.process === process) continue;
+      this.#peers.set(peer, { process, silent: new Condition(lostMs), wasReached: false, losses: 0 });
+      if (!isFirst) this.#events.note('node_joined', { peer }, process);
+    }
+    for (const [peer, known] of this.#peers) this.#lookAt(peer, known, { nodes, connected }, now);
+    this.#lookAtSeat(seat);
+  }
+
+  #lookAt(
+    peer: string,
+    known: KnownPeer,
+    { nodes, connected }: Pick<ClusterState, 'nodes' | 'connected'>,
+    now: number,
+  ): void {
+    known.wasReached ||= connected.has(peer);
+    const change = known.silent.look(known.wasReached && !connected.has(peer), now);
+    if (change === undefined) return;
+    if (change === 'began') known.losses += 1;
+    const occurrence = `${known.process}:${known.losses}`;
+    if (change === 'ended') this.#events.note('node_back', { peer }, occurrence);
+    else if (nodes.has(peer)) this.#events.note('node_down', { peer }, occurrence);
+    else {
+      this.#events.note('node_left', { peer }, occurrence);
+      this.#peers!.delete(peer);
+    }
+  }
+
+  #lookAtSeat(seat: ControllerSeat | undefined): void {
+    if (seat === undefined || seat.node === this.#controller) return;
+    const isFirst = this.#controller === undefined;
+    this.#controller = seat.node;
+    if (isFirst && seat.node !== this.#own) return;
+    this.#events.note('controller_changed', { peer: seat.node }, String(seat.controllerEpoch));
+  }
+}
+
+/**
+ * Strips the session number from an incarnation. The number changes after a ZooKeeper outage, but the process stays the
+ * same.
+ */
+const processOf = (incarnation: string): string => incarnation.slice(0, incarnation.lastIndexOf('-'));
+
+export type Records = ReadonlyMap<number, VersionedRecord>;
+
+/** Changes of leaders that follow each other within this are reported as one. */
+const settledMs = 1_000;
+/** A missing leader is reported after this time, which is longer than an election. */
+const leaderlessMs = 5_000;
+
+/**
+ * Reports leader changes, and replicas that lag or move. Runs only on the controller, which alone watches all records.
+ */
+class PlacementWatch {
+  readonly firstRecords: Records;
+  readonly #events: EventLog;
+  readonly #behind = new Map<string, { readonly condition: Condition; isCatchingUp: boolean }>();
+  readonly #moving = new Condition(settledMs);
+  readonly #leaderless = new Condition(leaderlessMs);
+  /** Partition → leader, as last reported. */
+  #reported: ReadonlyMap<number, string>;
+  #seen = '';
+  #seenAt = 0;
+
+  /** Leader changes count from `firstRecords`, because a new controller elects before the first comparison. */
+  constructor(events: EventLog, firstRecords: Records) {
+    this.firstRecords = firstRecords;
+    this.#reported = leadersOf(firstRecords);
+    this.#events = events;
+  }
+
+  /** `isUp`: whether the node answers. */
+  look(records: Records, nodes: RegisteredNodes, isUp: (node: string) => boolean, now: number): void {
+    const all = [...records.values()].map(({ record }) => record);
+    this.#lookAtLeaders(records, now);
+    for (const [node, { storageId }] of nodes) this.#lookAtCopies(all, { node, storageId }, isUp(node), now);
+
+    const isMoving = all.some(({ target }) => target !== undefined);
+    const moving = this.#moving.look(isMoving, now);
+    if (moving === 'began') this.#events.note('copies_moving', {});
+    if (moving === 'ended') this.#events.note('copies_moved', {});
+
+    const partitions = all.filter(({ leader }) => leader === undefined || !nodes.has(leader)).length;
+    const leaderless = this.#leaderless.look(partitions > 0, now);
+    if (leaderless === 'began') this.#events.note('leaders_missing', { partitions });
+    if (leaderless === 'ended') this.#events.note('leaders_complete', {});
+  }
+
+  /** Reports leaders once an election is over, in one line and not one for each partition. */
+  #lookAtLeaders(records: Records, now: number): void {
+    const leaders = leadersOf(records);
+    const seen = JSON.stringify([...leaders].sort(([a], [b]) => a - b));
+    if (seen !== this.#seen) {
+      this.#seen = seen;
+      this.#seenAt = now;
+    }
+    if (now - this.#seenAt < settledMs) return;
+    const partitions = [...leaders].filter(([id, leader]) => this.#reported.get(id) !== leader).length;
+    if (partitions === 0) return;
+    this.#reported = leaders;
+    const counts = [...Map.groupBy(leaders.values(), (leader) => leader)].sort(([a], [b]) => (a < b ? -1 : 1));
+    const text = counts.map(([node, { length }]) => `${node} ${length}`).join(', ');
+    this.#events.note('leaders_changed', { partitions, leaders: text });
+  }
+
+  /** Reports when a node with lagging replicas is up and catching up, and when it has caught up. */
+  #lookAtCopies(records: readonly PartitionRecord[], member: Member, isUp: boolean, now: number): void {
+    const { node: peer } = member;
+    // The new replicas of a move do not count as lagging.
+    const partitions = records.filter(
+      ({ replicas, target, inSync }) => target === undefined && replicas.includes(peer) && !isMember(inSync, member),
+    ).length;
+    const behind = this.#behind.get(peer) ?? { condition: new Condition(settledMs), isCatchingUp: false };
+    this.#behind.set(peer, behind);
+    const change = behind.condition.look(partitions > 0, now);
+    if (change === 'ended') this.#events.note('node_in_sync', { peer });
+    const isCatchingUp = behind.condition.isReported && isUp;
+    if (isCatchingUp && !behind.isCatchingUp) this.#events.note('node_catching_up', { peer, partitions });
+    behind.isCatchingUp = isCatchingUp;
+  }
+}
+
+function leadersOf(records: Records): Map<number, string> {
+  return new Map(
+    [...records].flatMap(([id, { record }]) => (record.leader === undefined ? [] : [[id, record.leader]])),
+  );
+}
+
+/** A node's view of its own health at one moment. */
+export interface OwnState {
+  readonly isCoordinatorReachable: boolean;
+  readonly isStoreAway: boolean;
+  /** The disk is too full for new messages. */
+  readonly isDiskFull: boolean;
+  /** Free space in the store, if known. */
+  readonly freeBytes: number | undefined;
+  /** The node's date differs from that of most other nodes. */
+  readonly isClockOff: boolean;
+  /** Partitions led here that refuse sends because too few copies answer. */
+  readonly refusing: number;
+  /** Snapshots installed since the process started. `fetching` counts the running ones. */
+  readonly fetched: number;
+  readonly fetching: number;
+}
+
+/** Sentences about current trouble, worded as in the events that report it. */
+export function warningsOf(state: OwnState): string[] {
+  const { isCoordinatorReachable, isDiskFull, freeBytes, isClockOff, refusing } = state;
+  return [
+    ...(isCoordinatorReachable ? [] : [eventText('coordinator_away', {})]),
+    ...(isDiskFull ? [eventText('disk_full', { freeMiB: toMiB(freeBytes) })] : []),
+    ...(isClockOff ? [eventText('clock_off', {})] : []),
+    ...(refusing > 0 ? [eventText('sends_refused', { partitions: refusing })] : []),
+  ];
+}
+
+const toMiB = (bytes = 0): number => Math.floor(bytes / 2 ** 20);
+
+/** Reports this node's own trouble: ZooKeeper, store, disk, clock, and refused sends. */
+class OwnWatch {
+  readonly #events: EventLog;
+  readonly #coordinator = new Condition(0);
+  readonly #store = new Condition(0);
+  readonly #disk = new Condition(0);
+  readonly #clock = new Condition(2_000);
+  /** Refused sends are reported only when they last longer than an election and the new leader's first commit. */
+  readonly #refusing = new Condition(5_000);
+  readonly #fetched = new Condition(2_000);
+  #fetchedBefore = 0;
+
+  constructor(events: EventLog) {
+    this.#events = events;
+  }
+
+  look(state: OwnState, now: number): void {
+    const { isCoordinatorReachable, isStoreAway, isDiskFull, freeBytes, isClockOff, refusing, fetched, fetching } =
+      state;
+    const events = this.#events;
+    const coordinator = this.#coordinator.look(!isCoordinatorReachable, now);
+    if (coordinator === 'began') events.note('coordinator_away', {});
+    if (coordinator === 'ended') events.note('coordinator_back', { seconds: this.#coordinator.seconds(now) });
+
+    const store = this.#store.look(isStoreAway, now);
+    if (store === 'began') events.note('store_away', {});
+    if (store === 'ended') events.note('store_back', { seconds: this.#store.seconds(now) });
+
+    const disk = this.#disk.look(isDiskFull, now);
+    const freeMiB = toMiB(freeBytes);
+    if (disk === 'began') events.note('disk_full', { freeMiB });
+    if (disk === 'ended') events.note('disk_has_room', { freeMiB });
+
+    const clock = this.#clock.look(isClockOff, now);
+    if (clock === 'began') events.note('clock_off', {});
+    if (clock === 'ended') events.note('clock_right', {});
+
+    const sends = this.#refusing.look(refusing > 0, now);
+    if (sends === 'began') events.note('sends_refused', { partitions: refusing });
+    if (sends === 'ended') events.note('sends_accepted', {});
+
+    const partitions = fetched - this.#fetchedBefore;
+    if (this.#fetched.look(partitions > 0 && fetching === 0, now) !== 'began') return;
+    this.#fetchedBefore = fetched;
+    events.note('copies_fetched', { partitions });
+  }
+}
+
+/** Debounces a true-or-false state, so that short changes are not reported. */
+class Condition {
+  readonly #steadyMs: number;
+  /** Whether the condition was reported, and its end was not yet. */
+  isReported = false;
+  #beganAt = 0;
+  /** Since when the observed state has differed from the reported one. */
+  #otherSince: number | undefined;
+
+  /** `steadyMs`: a change is reported when it has lasted that long. */
+  constructor(steadyMs: number) {
+    this.#steadyMs = steadyMs;
+  }
+
+  /** Takes an observation. Returns `began` or `ended` once for each change that has lasted. */
+  look(isSo: boolean, now: number): 'began' | 'ended' | undefined {
+    if (isSo === this.isReported) {
+      this.#otherSince = undefined;
+      return undefined;
+    }
+    this.#otherSince ??= now;
+    if (now - this.#otherSince < this.#steadyMs) return undefined;
+    if (isSo) this.#beganAt = this.#otherSince;
+    this.isReported = isSo;
+    this.#otherSince = undefined;
+    return isSo ? 'began' : 'ended';
+  }
+
+  /** Whole seconds since the condition last began. */
+  seconds(now: number): number {
+    return Math.round((now - this.#beganAt) / 1_000);
   }
 }

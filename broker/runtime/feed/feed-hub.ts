@@ -21,7 +21,8 @@ export class FeedHub {
   readonly #byGroup = new Map<number, Feed>();
   readonly #byFilter = new Map<string, Feed>();
   readonly #filters = new FilterTrie<Feed>();
-  #bytes = 0;
+  /** The memory used by all feeds. */
+  bytes = 0;
 
   constructor(clock: Pick<Clock, 'steady'>, tellPartitions: (input: InputOf<'watch'>) => void) {
     this.#clock = clock;
@@ -31,11 +32,6 @@ export class FeedHub {
   /** The number of open feeds. */
   get size(): number {
     return this.#feeds.size;
-  }
-
-  /** The memory used by all feeds. */
-  get bytes(): number {
-    return this.#bytes;
   }
 
   /** Returns the feed for a subject, and starts one if there is none. @throws BrokerError `limit_reached` */
@@ -101,16 +97,16 @@ export class FeedHub {
     if (feed === undefined) return;
     const before = feed.bytes;
     feed.add(shown);
-    this.#bytes += feed.bytes - before;
-    if (this.#bytes <= limits.feedsBytesMax) return;
+    this.bytes += feed.bytes - before;
+    if (this.bytes <= limits.feedsBytesMax) return;
     for (const oldest of this.#feeds.values()) {
       this.#empty(oldest);
-      if (this.#bytes <= limits.feedsBytesMax) return;
+      if (this.bytes <= limits.feedsBytesMax) return;
     }
   }
 
   #empty(feed: Feed): void {
-    this.#bytes -= feed.bytes;
+    this.bytes -= feed.bytes;
     feed.dropAll();
   }
 

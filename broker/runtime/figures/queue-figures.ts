@@ -1,10 +1,16 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { nameMatcher } from '../../../proto/name-matcher.ts';
+import { isShownTo } from '../../core/catalog/allowed.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import { chooseGroups, type HiddenSum, type QueueMetricsQuery } from '../queries/choose-groups.ts';
-import type { GroupPart, OldestMessage } from '../queries/partition-query.ts';
-import { type After, withinTime } from '../time/within-time.ts';
-
-export type { QueueMetricsQuery } from '../queries/choose-groups.ts';
+import { consumerNames } from '../queries/partition-counts.ts';
+import type { GroupPart, OldestMessage, RankedQueue } from '../queries/partition-query.ts';
+import { isBefore, Nearest } from '../queries/rank-queues.ts';
+import { withinTime } from '../time/clock.ts';
 
 /** The figures of one queue or subscription, or the sum of all that the caller may not see (`private`). */
 export interface QueueFigures {
@@ -21,25 +27,18 @@ export interface QueueFigures {
 /** How long a scrape waits for the store to read the ages of messages. */
 const timeoutMs = 1_000;
 
-interface Source {
-  readonly runtime: NodeRuntime;
-  readonly after: After;
-  /** How many of the busiest queues and subscriptions are included; 0: none at all. */
-  readonly max: number;
-}
-
 /** The figures of individual queues and subscriptions, counting only the partitions that this node leads. */
 export async function queueFigures(
-  { runtime, after, max }: Source,
+  runtime: NodeRuntime,
+  max: number,
   query: QueueMetricsQuery,
-): Promise<readonly QueueFigures[]> {
+): Promise<QueueFigures[]> {
   if (max === 0) return [];
   const led = runtime.queueRunners.filter(({ isServing }) => isServing);
-  const options = { ...query, max, now: runtime.now };
-  const { records, hidden } = await chooseGroups(led, runtime.catalog.log.fold, options);
+  const { records, hidden } = await chooseGroups(led, runtime, max, query);
   const ids = records.map(({ id }) => id);
   const oldest = await askAll(led, (runner) =>
-    withinTime(after, timeoutMs, (answer: (found: readonly OldestMessage[]) => void) =>
+    withinTime(runtime.after, timeoutMs, (answer: (found: readonly OldestMessage[]) => void) =>
       runtime.query(runner, { type: 'oldest', ids }).then(answer, () => answer([])),
     ),
   );
@@ -48,7 +47,7 @@ export async function queueFigures(
     const own = parts.get(id);
     return own === undefined ? [] : [{ kind, name, ...sumOf(own, oldest.get(id), runtime.now) }];
   });
-  return [...figures, privateFigures(hidden)];
+  return [...figures, hidden];
 }
 
 /** The answers of all partitions, by the id of the queue or subscription. */
@@ -83,6 +82,87 @@ function ageOf(oldest: readonly OldestMessage[], now: number): number {
   return Math.max(0, now - Math.min(...oldest.map(({ publishedAt }) => publishedAt))) / 1000;
 }
 
-function privateFigures({ consumers, ...messages }: HiddenSum): QueueFigures {
-  return { kind: 'private', name: 'private', messages, consumers: consumers.size };
+export interface QueueMetricsQuery {
+  /** The caller of `/metrics`. Undefined without a token. */
+  readonly caller?: Actor | undefined;
+  /** A `nameMatcher` pattern for names that are always included. */
+  readonly match?: string | undefined;
 }
+
+/** Limits the unconsumed groups, and the matching ones, that are included besides the busiest. */
+const extraMax = 500;
+
+/** The number of groups examined before other work may run. */
+const sliceSize = 1_000;
+
+interface Load {
+  readonly record: GroupRecord;
+  perSecond: number;
+  ready: number;
+  consumers: number;
+}
+
+const anyone: Actor = { user: '', admin: false };
+
+/**
+ * Chooses the queues and subscriptions that get metrics of their own: the `max` busiest, those with waiting messages and no
+ * consumers, and those that match. One pass over all groups, in slices. `hidden` sums those that the caller may not see.
+ */
+async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, max: number, query: QueueMetricsQuery) {
+  const { now } = runtime;
+  const catalog = runtime.catalog.log.fold;
+  const isOpen = isShownTo(catalog, anyone);
+  const isShown = isShownTo(catalog, query.caller ?? anyone);
+  const matches = query.match === undefined ? undefined : nameMatcher(query.match);
+  const busiest = new Nearest(max, isHigher);
+  const unconsumed = new Nearest(extraMax, isHigher);
+  const matching = new Nearest(extraMax, isHigher);
+  const rank = ({ record: { id, name }, perSecond, ready, consumers }: Load) => {
+    busiest.offer({ id, name, value: perSecond });
+    if (ready > 0 && consumers === 0) unconsumed.offer({ id, name, value: ready });
+    if (matches?.(name)) matching.offer({ id, name, value: perSecond });
+  };
+  // A subscription is ranked last, by the sum over its partitions.
+  const subscriptions = new Map<number, Load>();
+  const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
+  const hiddenConsumers = new Set<string>();
+  const count = (machine: QueuePartition, group: DeliveryGroup) => {
+    const record = catalog.groupById(group.id);
+    if (record === undefined) return;
+    const dispatcher = machine.dispatcher(group.id);
+    const consumers = consumerNames(dispatcher);
+    const leased = dispatcher?.leases.size ?? 0;
+    const ready = group.live - group.scheduled.count - leased;
+    if (!isOpen(record) && !isShown(record)) {
+      messages.ready += ready;
+      messages.leased += leased;
+      messages.scheduled += group.scheduled.count;
+      messages.dead += group.dead.count;
+      for (const consumer of consumers) hiddenConsumers.add(`${group.id} ${consumer}`);
+      return;
+    }
+    const { inPerSecond, outPerSecond } = machine.rates(group.id, now);
+    const load = subscriptions.get(group.id) ?? { record, perSecond: 0, ready: 0, consumers: 0 };
+    load.perSecond += inPerSecond + outPerSecond;
+    load.ready += ready;
+    load.consumers += consumers.length;
+    if (record.kind === 'queue') rank(load);
+    else subscriptions.set(group.id, load);
+  };
+  let looked = 0;
+  for (const runner of led) {
+    for (const group of runner.log.fold.groups.values()) {
+      looked += 1;
+      if (looked % sliceSize === 0) await nextTurn();
+      // Another node leads the partition by now.
+      if (runner.machine === undefined) break;
+      count(runner.machine, group);
+    }
+  }
+  for (const load of subscriptions.values()) rank(load);
+  const ids = new Set([busiest, unconsumed, matching].flatMap((ranked) => ranked.all()).map(({ id }) => id));
+  const hidden: QueueFigures = { kind: 'private', name: 'private', messages, consumers: hiddenConsumers.size };
+  return { records: [...ids].flatMap((id) => catalog.groupById(id) ?? []), hidden };
+}
+
+const isHigher = (a: RankedQueue, b: RankedQueue): boolean => isBefore(a, b, 'desc');

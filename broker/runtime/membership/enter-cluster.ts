@@ -5,8 +5,7 @@ import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
-import type { Clock } from '../time/clock.ts';
-import type { After } from '../time/within-time.ts';
+import type { After, Clock } from '../time/clock.ts';
 import { adoptedRecords, storedCluster } from './stored-cluster.ts';
 
 /** Options of a node that belongs to a cluster. */
@@ -29,33 +28,28 @@ export interface ClusterOptions {
 const takenAgainMs = 500;
 const takenMs = 30_000;
 
-export interface RegistrationTools {
+/** The options that a node needs to take its place in a cluster. */
+export interface NodeBasics {
   readonly name: string;
-  /** The address that other nodes use; empty for a single node. */
-  readonly address: string;
   readonly storage: StorageAdapter;
-  readonly coordinator: Coordinator;
+  /** Creates the coordinator. `partitions` returns the number of partitions in the catalog. */
+  readonly coordinator: (name: string, identity: StorageIdentity, partitions: () => number) => Coordinator;
+  /** The connection to the other nodes. Undefined for a standalone node, which leads every partition. */
+  readonly cluster?: ClusterOptions;
   readonly clock: Clock;
-  readonly after: After;
-}
-
-export interface Registered {
-  readonly incarnation: string;
-  readonly storageId: string;
-  /** The store got a new id, because its data may be damaged or lack acknowledged entries. */
-  readonly isDoubtful: boolean;
 }
 
 /**
  * Registers the node and its store. Rejects with `StorageError` (`in_use`) if the name or the store belongs to another
- * node.
+ * node. `isDoubtful` tells that the store got a new id, because its data may be damaged or lack acknowledged entries.
  */
 export async function registerNode(
   { storageId, bootSequence, boots }: StorageIdentity,
-  tools: RegistrationTools,
-): Promise<Registered> {
+  coordinator: Coordinator,
+  { name, storage, cluster, clock, after }: NodeBasics & { readonly after: After },
+) {
   let store: StoreIdentity = { storageId, bootSequence, boots, isNew: false };
-  const { address, coordinator, clock, after } = tools;
+  const address = cluster?.address ?? '';
   let deadline: number | undefined;
   for (;;) {
     const outcome = await new Promise<RegistrationOutcome>((resolve) => coordinator.register(store, address, resolve));
@@ -63,7 +57,7 @@ export async function registerNode(
       case 'registered':
         return { incarnation: outcome.incarnation, storageId: store.storageId, isDoubtful: store.isNew ?? false };
       case 'newStorageId':
-        store = { ...store, storageId: await tools.storage.renewStorageId(), isNew: true };
+        store = { ...store, storageId: await storage.renewStorageId(), isNew: true };
         break;
       case 'foreignStore':
         throw new StorageError(
@@ -73,7 +67,7 @@ export async function registerNode(
       case 'taken':
         deadline ??= clock.steady() + takenMs;
         if (clock.steady() >= deadline) {
-          throw new StorageError('in_use', `A node at ${outcome.by.address} is called ${tools.name}, too.`);
+          throw new StorageError('in_use', `A node at ${outcome.by.address} is called ${name}, too.`);
         }
         await new Promise<void>((resolve) => after(takenAgainMs, resolve));
     }
@@ -98,8 +92,12 @@ export interface JoiningNode {
  * from that data at once. Rejects with `StorageError` (`in_use`) if the store belongs to another cluster.
  */
 export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: ClusterOptions): Promise<ClusterRecord> {
-  const { name, identity, coordinator, liveNodes, news } = entry;
-  const stored = await ownCluster(entry);
+  const { name, storage, identity, isDoubtful, coordinator, liveNodes, news } = entry;
+  const stored = await storedCluster(storage, identity).catch((error) => {
+    // A corrupt catalog in a doubtful store counts as empty, because its replicas are fetched again.
+    if (isDoubtful && error instanceof StorageError && error.code === 'corrupt') return undefined;
+    throw error;
+  });
   const create = (cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>) =>
     new Promise((resolve) => coordinator.createCluster(cluster, records, resolve));
   for (;;) {
@@ -113,20 +111,6 @@ export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: C
       await create(adopted, adoptedRecords(adopted, name, identity));
     } else if (liveNodes() >= expectNodes) await create(birth(), new Map());
     else await news();
-  }
-}
-
-/**
- * Reads the store's cluster. A corrupt catalog in a doubtful store counts as empty, because its replicas are fetched
- * again.
- */
-async function ownCluster({ storage, identity, isDoubtful }: JoiningNode): ReturnType<typeof storedCluster> {
-  try {
-    return await storedCluster(storage, identity);
-  } catch (error) {
-    const isDamaged = error instanceof StorageError && error.code === 'corrupt';
-    if (!isDamaged || !isDoubtful) throw error;
-    return undefined;
   }
 }
 

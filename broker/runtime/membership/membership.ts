@@ -1,11 +1,6 @@
 import { firstFeatureLevel } from '../../../proto/feature-level.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
-import {
-  type PartitionState,
-  type StorageAdapter,
-  StorageError,
-  type StorageIdentity,
-} from '../../../storage-adapters/storage-adapter.ts';
+import { type PartitionState, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { ControllerDriver } from '../../cluster/controller-driver.ts';
 import type {
   ClusterRecord,
@@ -25,21 +20,15 @@ import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import type { ClusterState } from '../events/event-watch.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import type { Clock } from '../time/clock.ts';
+import { type After, withinTime } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
-import { type After, withinTime } from '../time/within-time.ts';
-import { type ClusterOptions, enterCluster, refuseUnfinishedCopy, registerNode } from './enter-cluster.ts';
+import { enterCluster, type NodeBasics, refuseUnfinishedCopy, registerNode } from './enter-cluster.ts';
 import { Leaders } from './leaders.ts';
 import { moveLeader } from './move-leader.ts';
 import { type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
 
-export interface MembershipOptions {
-  readonly name: string;
-  readonly storage: StorageAdapter;
-  readonly coordinator: (name: string, identity: StorageIdentity, partitions: () => number) => Coordinator;
-  readonly cluster: ClusterOptions | undefined;
-  readonly clock: Clock;
+export interface MembershipOptions extends NodeBasics {
   readonly hosted: HostedPartitions;
   /** Answers a call that this node makes to itself. */
   answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
@@ -153,14 +142,13 @@ export class Membership {
 
   /** Registers the node; in a cluster, waits until there is one. */
   async join(identity: StorageIdentity): Promise<void> {
-    const { name, coordinator: newCoordinator, partitions, cluster, storage, clock, after } = this.#options;
+    const { name, coordinator: newCoordinator, partitions, cluster, storage } = this.#options;
     this.#storageId = identity.storageId;
     const coordinator = newCoordinator(name, identity, partitions);
     this.#coordinator = coordinator;
     coordinator.open((event) => this.#onEvent(event));
     if (cluster === undefined) refuseUnfinishedCopy(identity);
-    const tools = { name, address: cluster?.address ?? '', storage, coordinator, clock, after };
-    const { incarnation, storageId, isDoubtful } = await registerNode(identity, tools);
+    const { incarnation, storageId, isDoubtful } = await registerNode(identity, coordinator, this.#options);
     this.#incarnation = incarnation;
     this.#storageId = storageId;
     this.#isDoubtful = isDoubtful;
@@ -323,7 +311,9 @@ export class Membership {
     this.isClockOff = this.#clockDoubt.isOff(this.#clockLeads, now);
     const seat = this.#seat;
     if (seat === undefined) return;
-    const health = { at: now, unreachable: this.#unreachable, isClockOff: this.isClockOff, isFull };
+    const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
+    const unreachable = new Set(others.filter((node) => !this.#connected.has(node)));
+    const health = { at: now, unreachable, isClockOff: this.isClockOff, isFull };
     const report = nodeReport(this.#options.hosted, health);
     // A lost report is replaced by the next one.
     this.calls.ask(seat.node, { type: 'report', report }).catch(() => undefined);
@@ -351,11 +341,6 @@ export class Membership {
 
   get #clockLeads(): readonly number[] {
     return this.peerClocks.map(({ clockLeadMs }) => clockLeadMs);
-  }
-
-  get #unreachable(): ReadonlySet<string> {
-    const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
-    return new Set(others.filter((node) => !this.#connected.has(node)));
   }
 
   /** Resolves with the next event of the coordinator. */

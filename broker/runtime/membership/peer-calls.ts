@@ -1,7 +1,7 @@
 import { type PeerAnswer, type PeerCall, type PeerNetwork, PeerUnreachable } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { EventPosition } from '../events/event-log.ts';
-import { type After, withinTime } from '../time/within-time.ts';
+import { type After, withinTime } from '../time/clock.ts';
 import type { Leaders } from './leaders.ts';
 import type { NodeDescription } from './node-description.ts';
 

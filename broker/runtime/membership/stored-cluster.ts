@@ -5,6 +5,7 @@ import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.t
 import { CatalogFold, type ClusterRecord } from '../../core/catalog/catalog-fold.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import { storedLog } from '../store/stored-rows.ts';
 
 const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };
 
@@ -21,14 +22,8 @@ export async function storedCluster(
     copy.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
     if (copy.fold.cluster !== undefined) return copy.fold.cluster;
   }
-  return clusterInLog(storage, checkpoint?.offset ?? 0, state.end);
-}
-
-/** Searches the catalog's log for the entry that defines the cluster. It is among the first entries. */
-async function clusterInLog(storage: StorageAdapter, start: number, end: number): Promise<ClusterRecord | undefined> {
-  for (let from = start; from < end; ) {
-    const rows = await storage.read(catalogPartition, from, end, readLimit);
-    if (rows.length === 0) return undefined;
+  // The entry that defines the cluster is among the first ones.
+  for await (const rows of storedLog(storage, catalogPartition, checkpoint?.offset ?? 0, state.end, readLimit)) {
     for (const { offset, bytes } of rows) {
       const entry = Entry.decode(bytes);
       if (!entry.clusterDefined) continue;
@@ -36,7 +31,6 @@ async function clusterInLog(storage: StorageAdapter, start: number, end: number)
       fold.apply(offset, entry);
       return fold.cluster;
     }
-    from = rows.at(-1)!.offset + 1;
   }
   return undefined;
 }

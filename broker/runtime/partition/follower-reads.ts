@@ -1,5 +1,4 @@
-import type { Clock } from '../time/clock.ts';
-import { afterOn } from '../time/within-time.ts';
+import { afterOn, type Clock } from '../time/clock.ts';
 
 interface WaitingRead {
   readonly isUrgent: boolean;

@@ -14,9 +14,8 @@ import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
-import { serveSnapshot } from '../store/serve-snapshot.ts';
-import { type SnapshotChunk, takeSnapshot } from '../store/snapshot.ts';
-import { afterOn } from '../time/within-time.ts';
+import { exportSnapshot, type SnapshotChunk, takeSnapshot } from '../store/snapshot.ts';
+import { afterOn } from '../time/clock.ts';
 import { FollowerReads } from './follower-reads.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
@@ -28,6 +27,8 @@ interface HostOptions
   readonly rowCacheBytes: number | undefined;
 }
 
+/** A snapshot that is not read for this long is cancelled, so that pruning can continue. */
+const snapshotIdleMs = 20_000;
 const rowCacheBytesDefault = 16 * 1024 * 1024;
 const readAheadBytesMax = 4 * 1024 * 1024;
 
@@ -91,16 +92,36 @@ export class HostedPartitions {
     for (const runner of this.all) runner.tellReplica(input);
   }
 
-  tick(now: number): void {
-    for (const runner of this.all) runner.tick(now);
-  }
-
-  /** Reads the snapshot of a partition for another node. */
-  snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
+  /** Streams a partition's snapshot to another node. Pruning is paused meanwhile. */
+  async *snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
     const runner = this.runnerOf(partition);
     if (!runner?.isRecovered) throw new BrokerError('partition_unavailable');
     const { storage, followerReads, clock } = this.#tools;
-    return serveSnapshot(partition, runner.log, storage, this.#maintenance, followerReads, afterOn(clock));
+    const { log } = runner;
+    const { promise: over, resolve } = Promise.withResolvers<void>();
+    let isOver = false;
+    const end = () => {
+      isOver = true;
+      resolve();
+    };
+    const begun = Promise.withResolvers<void>();
+    const paused = this.#maintenance.pause(() => {
+      begun.resolve();
+      return over;
+    });
+    paused.catch(begun.reject);
+    try {
+      await begun.promise;
+      for await (const chunk of followerReads.each(exportSnapshot(storage, partition, log))) {
+        // The receiver may have died without closing the stream.
+        const stopTimer = afterOn(clock)(snapshotIdleMs, end);
+        yield chunk;
+        stopTimer();
+        if (isOver) throw new BrokerError('timed_out');
+      }
+    } finally {
+      end();
+    }
   }
 
   async #install(network: PeerNetwork, from: string, partition: number): Promise<StoredLog> {

@@ -18,7 +18,6 @@ import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
 import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
-import { ReplicaTrouble } from './replica-trouble.ts';
 import type { CommonInput, LeaderMachine, PartitionFactory, RunnerTools } from './runner-types.ts';
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogFold, CatalogPartition>;
@@ -430,4 +429,15 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
 function isIntact({ entries, crcs }: RowBatch): boolean {
   return entries.every((entry, index) => crc32(entry) === crcs[index]);
+}
+
+/** The error with which a replica stops its node: its store has lost entries, or contradicts the cluster. */
+export class ReplicaTrouble extends Error {
+  override readonly name = 'ReplicaTrouble';
+  readonly kind: 'rotateStorage' | 'quarantine';
+
+  constructor(kind: 'rotateStorage' | 'quarantine', partition: number, reason: string) {
+    super(`Partition ${partition}: ${reason}.`);
+    this.kind = kind;
+  }
 }

@@ -1,7 +1,6 @@
 import { browseGroup } from './browse-group.ts';
 import { locateMessage, messageStatus } from './message-status.ts';
-import { oldestMessages } from './oldest-messages.ts';
-import { consumersOf, groupParts, partitionTotals, topicParts } from './partition-counts.ts';
+import { consumersOf, groupParts, oldestMessages, partitionTotals, topicParts } from './partition-counts.ts';
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { measureQueue, rankQueues } from './rank-queues.ts';

@@ -2,15 +2,16 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
 import { waitingInOrder } from './find-matches.ts';
-import type { AnswerOf, BrowsedRow, BrowseState, QueryOf } from './partition-query.ts';
-import { groupIn, type QuerySource } from './query-source.ts';
+import type { Answers, BrowsedRow, BrowseState, QueryOf } from './partition-query.ts';
 import {
   buildPage,
   type DeadLetterCause,
+  groupIn,
   type PartialPage,
+  type QuerySource,
   readDeadLetterCauses,
   searchedRow,
-} from './read-entries.ts';
+} from './query-source.ts';
 
 /** The number of messages that a search examines before it lets other work run. */
 const examinedAtOnce = 500;
@@ -19,7 +20,7 @@ const examinedAtOnce = 500;
 export async function browseGroup(
   source: QuerySource,
   { group: id, state, from: start, until, search }: QueryOf<'browse'>,
-): Promise<AnswerOf<QueryOf<'browse'>>> {
+): Promise<Answers['browse']> {
   const group = groupIn(source, id);
   const isFound = search === undefined ? undefined : parseSearch(search, source.now);
   const sliceSize = ({ rows, looks }: PartialPage<BrowsedRow>) =>
@@ -80,7 +81,7 @@ async function offsetsInState(
     const leased = [...(leases?.keys() ?? [])].filter((offset) => offset >= from);
     return leased.sort((a, b) => a - b).slice(0, limit);
   }
-  if (state !== 'ready') return take(state === 'dead' ? group.dead : group.scheduled, from, limit, () => true);
+  if (state !== 'ready') return take(state === 'dead' ? group.dead : group.scheduled, from, limit);
   if (group.live === 0) return [];
   const isFree = (offset: number) => !leases?.has(offset);
   const returned = take(group.returned, from, limit, isFree);
@@ -88,12 +89,7 @@ async function offsetsInState(
   return [...returned, ...inOrder].sort((a, b) => a - b).slice(0, limit);
 }
 
-function take(
-  set: DeliveryGroup['returned'],
-  from: number,
-  limit: number,
-  wanted: (offset: number) => boolean,
-): number[] {
+function take(set: DeliveryGroup['returned'], from: number, limit: number, wanted = (_offset: number) => true) {
   const offsets: number[] = [];
   for (let i = set.indexFrom(from); i < set.count && offsets.length < limit; i++) {
     const offset = set.offsetAt(i);

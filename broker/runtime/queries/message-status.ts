@@ -1,19 +1,17 @@
-import { Entry, type IMessage } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/group/group-fold.ts';
-import { droppedReasons } from './event-of.ts';
+import { droppedReasons, eventOf } from './event-of.ts';
 import { matchesFrom } from './find-matches.ts';
-import { beginHistory, messageHistory } from './message-history.ts';
-import type { AnswerOf, MessageState, QueryOf, StatusInGroup } from './partition-query.ts';
-import { groupIn, type QuerySource } from './query-source.ts';
-import { readDeadLetterCauses } from './read-entries.ts';
+import type { Answers, MessageEvent, MessageState, QueryOf, StatusInGroup } from './partition-query.ts';
+import { groupIn, type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 
 /** The state of a message in each of its groups. Rejects with `message_gone` or `message_not_found`. */
 export async function messageStatus(
   source: QuerySource,
   { offset, history }: QueryOf<'status'>,
-): Promise<AnswerOf<QueryOf<'status'>>> {
+): Promise<Answers['status']> {
   const { bytes, message, publishedAt } = await readMessage(source, offset);
   const { fold } = source.log;
   const { stream, address } = { stream: message.stream ?? 0, address: message.address ?? '' };
@@ -60,7 +58,8 @@ async function statusIn(
   const now = lease === undefined ? {} : { leaseUntil: lease.deadline, consumer: lease.consumer };
   const reason = await endReason(source, group, offset, state);
   const due = dueAt === undefined ? {} : { dueAt };
-  const expiry = state === 'ready' || state === 'scheduled' ? expiryOf(group, offset, publishedAt) : {};
+  const expiresAt = state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
+  const expiry = Number.isFinite(expiresAt) ? { expiresAt } : {};
   return { kind, name: group.definition.name, state, reason, attempts, ...due, ...expiry, ...now };
 }
 
@@ -68,11 +67,6 @@ async function statusIn(
 async function endReason(source: QuerySource, group: DeliveryGroup, offset: number, state: MessageState) {
   if (state === 'dropped') return droppedReasons[group.ended.outcomeAt(offset) ?? 0] ?? 'dropped';
   return state === 'dead' ? (await readDeadLetterCauses(source, group, [offset])).get(offset)?.reason : undefined;
-}
-
-function expiryOf(group: DeliveryGroup, offset: number, publishedAt: number): Pick<StatusInGroup, 'expiresAt'> {
-  const expiresAt = group.deadlineOf(offset, publishedAt);
-  return Number.isFinite(expiresAt) ? { expiresAt } : {};
 }
 
 function stateOf({ leader }: QuerySource, group: DeliveryGroup, offset: number): MessageState {
@@ -88,7 +82,7 @@ function stateOf({ leader }: QuerySource, group: DeliveryGroup, offset: number):
 export async function locateMessage(
   source: QuerySource,
   { group: id, offset }: QueryOf<'locate'>,
-): Promise<AnswerOf<QueryOf<'locate'>>> {
+): Promise<Answers['locate']> {
   const group = groupIn(source, id);
   const { message } = await readMessage(source, offset);
   if (!(await isMatch(source, group, offset, message))) throw new BrokerError('message_not_found');
@@ -127,4 +121,102 @@ async function readMessage({ partition, log, storage }: QuerySource, offset: num
   const { message, timestamp } = Entry.decode(row.bytes);
   if (!message) throw new BrokerError('message_not_found');
   return { bytes: row.bytes, message, publishedAt: timestamp ?? 0 };
+}
+
+/** The most entries that one search scans. It skips message bodies and works in slices, so other work can run. */
+const examinedMax = 50_000;
+const examinedAtOnce = 2_000;
+/** The most events reported per group. The newest are kept. */
+const eventsMax = 200;
+
+/** The search for a message's events in one group. Events after its start are not reported. */
+export interface HistorySearch {
+  readonly group: number;
+  /** The commit position at the start of the search. */
+  readonly until: number;
+  /** The offset of the entry that made the message a dead letter. */
+  readonly deadLetterEntry: number | undefined;
+  /** In a subscription the search goes on after an end: a seek or a backfill may deliver the message later. */
+  readonly isSubscription: boolean;
+  readonly events: MessageEvent[];
+  /** Whether no more events can follow. */
+  isOver: boolean;
+  /** Whether events may be missing. */
+  isIncomplete: boolean;
+}
+
+function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number): HistorySearch {
+  // A message that still waits in log order has no events.
+  const isOver = group.live > 0 && group.isWaitingInOrder(offset);
+  return {
+    group: group.id,
+    until: log.highWatermark,
+    deadLetterEntry: group.dead.get(offset)?.at,
+    isSubscription: group.isSubscription,
+    events: [],
+    isOver,
+    isIncomplete: !isOver && firstKept(log) > offset + 1,
+  };
+}
+
+/** The offset from which the store has every entry. After a copy or snapshot the floor is above the history's start. */
+const firstKept = ({ floor, fold }: QuerySource['log']): number => Math.max(floor, fold.trimmed);
+
+/**
+ * Finds a message's events in each group by scanning the entries after it. There is no index, because it would slow
+ * down every delivery, and most events follow soon after the message.
+ */
+async function messageHistory(
+  source: QuerySource,
+  searches: readonly HistorySearch[],
+  offset: number,
+): Promise<readonly Pick<StatusInGroup, 'events' | 'eventsMissing'>[]> {
+  const until = searches[0]?.until ?? 0;
+  const begin = Math.max(offset + 1, firstKept(source.log));
+  let from = begin;
+  for (let looks = 0; from < until && looks < examinedMax; looks += examinedAtOnce) {
+    if (searches.every(({ isOver }) => isOver)) break;
+    const rows = await source.storage.readStreams(source.partition, from, until, examinedAtOnce);
+    const entries = rows.filter(({ stream }) => stream === 0).map((row) => row.offset);
+    await scanEntries(source, searches, offset, entries);
+    from = rows.length < examinedAtOnce ? until : rows.at(-1)!.offset + 1;
+  }
+  for (const search of searches.filter(({ isOver }) => !isOver)) {
+    // Entries may have been pruned while others were read.
+    search.isIncomplete ||= from < until || firstKept(source.log) > begin;
+    // The fold knows the entry that made a dead letter, even beyond the scan limit.
+    if (search.deadLetterEntry !== undefined) await scanEntries(source, [search], offset, [search.deadLetterEntry]);
+  }
+  return searches.map(({ events, isIncomplete }) => ({ events, ...(isIncomplete ? { eventsMissing: true } : {}) }));
+}
+
+async function scanEntries(
+  source: QuerySource,
+  searches: readonly HistorySearch[],
+  offset: number,
+  entries: readonly number[],
+): Promise<void> {
+  for await (const { offset: entryOffset, entry } of readEntries(source, entries))
+    for (const search of searches) if (!search.isOver) note(search, offset, entryOffset, entry);
+}
+
+function note(search: HistorySearch, offset: number, entryOffset: number, entry: IEntry): void {
+  const { events, group, isIncomplete } = search;
+  // A backfill added the message only here, so earlier entries were about other messages.
+  if (entry.filled?.group === group && entry.filled.messages?.some((each) => each.offset === offset)) {
+    events.length = 0;
+    search.isIncomplete = false;
+    return;
+  }
+  const before = events.at(-1) ?? (isIncomplete ? 'unknown' : undefined);
+  const event = eventOf(entry, entryOffset, { group, offset }, before);
+  if (event === undefined) return;
+  events.push(event);
+  if (events.length > eventsMax) {
+    events.shift();
+    search.isIncomplete = true;
+  }
+  // The last event ends the message for good, or makes it the dead letter that it is now.
+  const hasEnded = event.type === 'acked' || event.type === 'expired' || event.type === 'dropped';
+  search.isOver = event.type === 'dead' ? search.deadLetterEntry === entryOffset : hasEnded && !search.isSubscription;
 }

@@ -1,7 +1,16 @@
 import type { GroupDispatcher } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
-import type { AnswerOf, ConsumerPart, GroupCounts, GroupPart, QueryOf, TopicPart } from './partition-query.ts';
-import { groupIn, type QuerySource } from './query-source.ts';
+import { waitingInOrder } from './find-matches.ts';
+import type {
+  Answers,
+  ConsumerPart,
+  GroupCounts,
+  GroupPart,
+  OldestMessage,
+  QueryOf,
+  TopicPart,
+} from './partition-query.ts';
+import { groupIn, type QuerySource, readEntries } from './query-source.ts';
 
 /** The counts of these groups in this partition. It never reads the store. */
 export function groupParts(source: QuerySource, { ids }: QueryOf<'groups'>): GroupPart[] {
@@ -24,7 +33,7 @@ function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): Gro
     bytes: liveBytes,
     inPerSecond,
     outPerSecond,
-    consumers: dispatcher === undefined ? [] : consumerNames(dispatcher),
+    consumers: consumerNames(dispatcher),
     filling: fillFrom !== undefined,
     seeking: seek !== undefined,
   };
@@ -54,7 +63,7 @@ export function topicParts({ log, leader, now }: QuerySource, { ids }: QueryOf<'
   });
 }
 
-export function partitionTotals({ log, leader, now, redelivered }: QuerySource): AnswerOf<QueryOf<'totals'>> {
+export function partitionTotals({ log, leader, now, redelivered }: QuerySource): Answers['totals'] {
   let dead = 0;
   for (const group of log.fold.groups.values()) dead += group.dead.count;
   return {
@@ -89,13 +98,55 @@ export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>
 }
 
 /** The distinct names of the consumers that wait or hold leases. */
-export function consumerNames({ waiters, leases }: GroupDispatcher): string[] {
+export function consumerNames(dispatcher: GroupDispatcher | undefined): string[] {
+  if (dispatcher === undefined) return [];
   const names = new Set<string>();
-  for (const waiter of waiters.values()) names.add(nameOf(waiter));
-  for (const lease of leases.values()) names.add(nameOf(lease));
+  for (const waiter of dispatcher.waiters.values()) names.add(nameOf(waiter));
+  for (const lease of dispatcher.leases.values()) names.add(nameOf(lease));
   return [...names];
 }
 
 function nameOf({ consumer, user }: Pick<Consumer, 'consumer' | 'user'>): string {
   return `${user}/${consumer}`;
+}
+
+interface CachedOldest {
+  readonly key: string;
+  readonly publishedAt: number;
+}
+
+/** Caches each group's oldest message, so that a backlog without consumers costs only one read. */
+const oldestCache = new WeakMap<DeliveryGroup, CachedOldest>();
+
+/** The publish time of the oldest unsettled message in each of these groups. Empty groups are left out. */
+export async function oldestMessages(source: QuerySource, { ids }: QueryOf<'oldest'>): Promise<Answers['oldest']> {
+  const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []).filter(({ live }) => live > 0);
+  const sought = groups.filter((group) => oldestCache.get(group)?.key !== cacheKey(group));
+  const found = await Promise.all(
+    sought.map(async (group) => ({ group, key: cacheKey(group), offset: await oldestOffset(source, group) })),
+  );
+  const offsets = found.flatMap(({ offset }) => offset ?? []);
+  const times = new Map<number, number>();
+  for await (const { offset, entry } of readEntries(source, offsets)) times.set(offset, entry.timestamp ?? 0);
+  for (const { group, key, offset } of found) {
+    const publishedAt = times.get(offset ?? -1);
+    if (publishedAt === undefined) oldestCache.delete(group);
+    else oldestCache.set(group, { key, publishedAt });
+  }
+  return groups.flatMap((group): OldestMessage[] => {
+    const known = oldestCache.get(group);
+    return known === undefined ? [] : [{ id: group.id, publishedAt: known.publishedAt }];
+  });
+}
+
+/** A cache key that changes whenever the group's oldest message may have changed. */
+function cacheKey({ cursor, movedAt, nextMatchFrom, returned, scheduled }: DeliveryGroup): string {
+  return [cursor, cursor < nextMatchFrom, returned.firstOffset(), scheduled.firstOffset(), movedAt].join(' ');
+}
+
+async function oldestOffset(source: QuerySource, group: DeliveryGroup): Promise<number | undefined> {
+  const inOrder = await waitingInOrder(source, group, group.cursor, 1, () => true);
+  const candidates = [group.returned.firstOffset(), group.scheduled.firstOffset(), inOrder[0]];
+  const offsets = candidates.filter((offset) => offset !== undefined);
+  return offsets.length === 0 ? undefined : Math.min(...offsets);
 }

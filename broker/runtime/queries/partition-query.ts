@@ -210,7 +210,7 @@ export interface PageOf<Row> {
   readonly next: number | undefined;
 }
 
-interface Answers {
+export interface Answers {
   /** Only the requested groups that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];

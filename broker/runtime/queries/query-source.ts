@@ -1,12 +1,17 @@
+import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import type { TopicStream } from '../../core/group/topic-stream.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
+import type { SearchedMessage } from '../../core/search/parse-search.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
+import type { PageLimits, PageOf } from './partition-query.ts';
 
 /** The state that queries read. It can change during an await, so read its properties again afterwards. */
 export interface QuerySource {
@@ -34,10 +39,7 @@ export function topicIn({ log }: QuerySource, id: number): TopicStream {
 }
 
 /** Creates the query source of a partition. It uses getters, because a leader change replaces these objects. */
-export function querySourceOf(
-  runner: QueueRunner,
-  runtime: { readonly storage: QuerySource['storage']; readonly now: number },
-): QuerySource {
+export function querySourceOf(runner: QueueRunner, runtime: Pick<QuerySource, 'storage' | 'now'>): QuerySource {
   return {
     partition: runner.partition,
     get log() {
@@ -47,11 +49,79 @@ export function querySourceOf(
       return runner.machine;
     },
     redelivered: runner.redelivered,
-    get storage() {
-      return runtime.storage;
-    },
+    storage: runtime.storage,
     get now() {
       return runtime.now;
     },
   };
+}
+
+export const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
+
+/** Reads the entries at these offsets in ascending order and skips missing ones. Slices limit the memory used. */
+export async function* readEntries(
+  { partition, storage }: Pick<QuerySource, 'partition' | 'storage'>,
+  offsets: Iterable<number>,
+): AsyncGenerator<{ readonly offset: number; readonly entry: IEntry }> {
+  let left = [...new Set(offsets)].sort((a, b) => a - b);
+  while (left.length > 0) {
+    const rows = await storage.readOffsets(partition, left, readAtOnce);
+    for (const { offset, bytes } of rows) yield { offset, entry: Entry.decode(bytes) };
+    const last = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
+    left = left.filter((offset) => offset > last);
+  }
+}
+
+/** Decodes a log row into the form that searches match against. */
+export function searchedRow(partition: number, { offset, bytes }: ReadRow, cause?: DeadLetterCause): SearchedMessage {
+  const { timestamp, message } = Entry.decode(bytes);
+  const died = cause === undefined ? '' : `${cause.reason} ${cause.error}`;
+  return { id: formatMessageId(partition, offset), timestamp, message: message ?? {}, cause: died };
+}
+
+/** Why a message became a dead letter, and its last consumer's error. Either may be empty. */
+export interface DeadLetterCause {
+  readonly reason: string;
+  readonly error: string;
+}
+
+/**
+ * Reads the causes of the dead letters among `offsets` from the log. One entry covers all messages that were settled
+ * together, so the result may have more. If a message died twice, the later entry counts.
+ */
+export async function readDeadLetterCauses(
+  source: QuerySource,
+  group: DeliveryGroup,
+  offsets: readonly number[],
+): Promise<Map<number, DeadLetterCause>> {
+  const causes = new Map<number, DeadLetterCause>();
+  const letters = offsets.flatMap((offset) => group.dead.get(offset) ?? []);
+  const entries = letters.map(({ at }) => at);
+  for await (const { entry } of readEntries(source, entries))
+    for (const { offset, reason, error } of entry.settled?.dead ?? [])
+      causes.set(offset ?? 0, { reason: reason ?? '', error: error ?? '' });
+  return causes;
+}
+
+/** A page being built: the matching rows, and the number and bytes of the rows examined. */
+export interface PartialPage<Row> {
+  readonly rows: Row[];
+  looks: number;
+  bytes: number;
+}
+
+/** Builds a page by calling `addSlice`, which returns the next offset, until the page is full or the rows end. */
+export async function buildPage<Row>(
+  start: number,
+  until: PageLimits,
+  addSlice: (from: number, page: PartialPage<Row>) => Promise<number | undefined>,
+): Promise<PageOf<Row>> {
+  const page: PartialPage<Row> = { rows: [], looks: 0, bytes: 0 };
+  let next: number | undefined = start;
+  while (next !== undefined && !isFull(page, until)) next = await addSlice(next, page);
+  return { ...page, next };
+}
+
+export function isFull<Row>({ rows, looks, bytes }: PartialPage<Row>, until: PageLimits): boolean {
+  return rows.length >= until.rows || looks >= until.looks || bytes >= until.bytes;
 }

@@ -3,7 +3,7 @@ import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { GroupDefinition } from '../../core/group/group-definition.ts';
 import { consumerNames } from './partition-counts.ts';
-import type { AnswerOf, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
+import type { Answers, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
 /** Finds the queues on both sides of a position in one pass. Only they are sorted, so every page costs the same. */
@@ -28,7 +28,7 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   return { before: before.all(), after: after.all(), preceding: preceding.length, total };
 }
 
-export function measureQueue(source: QuerySource, { group, by }: QueryOf<'measure'>): AnswerOf<QueryOf<'measure'>> {
+export function measureQueue(source: QuerySource, { group, by }: QueryOf<'measure'>): Answers['measure'] {
   const measured = source.log.fold.groups.get(group);
   return measured && measureOf(source, by)(measured);
 }
@@ -82,36 +82,23 @@ function measureOf({ leader, now }: QuerySource, by: QueueMeasure): (group: Deli
   const rates = ({ id }: DeliveryGroup) => leader?.rates(id, now) ?? { inPerSecond: 0, outPerSecond: 0 };
   // Most queues are empty, so skip the lease lookup for them.
   const leased = ({ id, live }: DeliveryGroup) => (live === 0 ? 0 : (leader?.dispatcher(id)?.leases.size ?? 0));
-  switch (by) {
-    case 'depth':
-      return ({ live }) => live;
-    case 'held':
-      return ({ live, dead }) => live + dead.count;
-    case 'bytes':
-      return ({ liveBytes }) => liveBytes;
-    case 'dead':
-      return ({ dead }) => dead.count;
-    case 'ready':
-      return (group) => group.live - group.scheduled.count - leased(group);
-    case 'leased':
-      return leased;
-    case 'scheduled':
-      return ({ scheduled }) => scheduled.count;
-    case 'consumers':
-      return ({ id }) => {
-        const dispatcher = leader?.dispatcher(id);
-        return dispatcher === undefined ? 0 : consumerNames(dispatcher).length;
-      };
-    case 'in':
-      return (group) => toHundredths(rates(group).inPerSecond);
-    case 'out':
-      return (group) => toHundredths(rates(group).outPerSecond);
-    case 'rate':
-      return (group) => {
-        const { inPerSecond, outPerSecond } = rates(group);
-        return toHundredths(inPerSecond + outPerSecond);
-      };
-  }
+  const measures: Record<QueueMeasure, (group: DeliveryGroup) => number> = {
+    depth: ({ live }) => live,
+    held: ({ live, dead }) => live + dead.count,
+    bytes: ({ liveBytes }) => liveBytes,
+    dead: ({ dead }) => dead.count,
+    ready: (group) => group.live - group.scheduled.count - leased(group),
+    leased,
+    scheduled: ({ scheduled }) => scheduled.count,
+    consumers: ({ id }) => consumerNames(leader?.dispatcher(id)).length,
+    in: (group) => toHundredths(rates(group).inPerSecond),
+    out: (group) => toHundredths(rates(group).outPerSecond),
+    rate: (group) => {
+      const { inPerSecond, outPerSecond } = rates(group);
+      return toHundredths(inPerSecond + outPerSecond);
+    },
+  };
+  return measures[by];
 }
 
 /** Rounds a rate to two decimals, so that a decaying average finally reaches 0. */

@@ -4,15 +4,11 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
 import { matchesFrom } from './find-matches.ts';
-import type { AnswerOf, QueryOf, TopicSelection } from './partition-query.ts';
-import { type QuerySource, topicIn } from './query-source.ts';
-import { buildPage, isFull, readAtOnce, searchedRow } from './read-entries.ts';
+import type { Answers, QueryOf, TopicSelection } from './partition-query.ts';
+import { buildPage, isFull, type QuerySource, readAtOnce, searchedRow, topicIn } from './query-source.ts';
 
 /** Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or `topic_not_found`. */
-export async function readTopicPage(
-  source: QuerySource,
-  query: QueryOf<'topicPage'>,
-): Promise<AnswerOf<QueryOf<'topicPage'>>> {
+export async function readTopicPage(source: QuerySource, query: QueryOf<'topicPage'>): Promise<Answers['topicPage']> {
   const { topic, until } = query;
   const isWanted = wantedBy(query, source);
   return buildPage(Math.max(query.from, topicIn(source, topic).trimmed), until, async (from, page) => {

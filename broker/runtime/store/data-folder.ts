@@ -1,5 +1,5 @@
-import { access, constants, mkdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { access, constants, mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 
 const reasons: Readonly<Record<string, string>> = {
@@ -28,4 +28,18 @@ async function nearest(folder: string): Promise<string> {
     (error: NodeJS.ErrnoException) => error.code !== 'ENOENT',
   );
   return isThere || dirname(folder) === folder ? folder : nearest(dirname(folder));
+}
+
+/** The files in the data folder that tell local commands the running node's address and an admin session. */
+const nodeFiles = ['node.json', 'admin.token'] as const;
+
+/** Writes a file atomically, readable by its owner only. */
+export async function writeNodeFile(data: string, name: (typeof nodeFiles)[number], line: string): Promise<void> {
+  const temporary = join(data, `${name}.${process.pid}`);
+  await writeFile(temporary, `${line}\n`, { mode: 0o600 });
+  await rename(temporary, join(data, name));
+}
+
+export async function removeNodeFiles(data: string): Promise<void> {
+  await Promise.all(nodeFiles.map((name) => rm(join(data, name), { force: true })));
 }

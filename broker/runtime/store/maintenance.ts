@@ -1,11 +1,10 @@
-import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type { CheckpointPart, IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { GarbageRound } from '../../core/group/garbage.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
-import type { Fold } from '../../core/log/fold.ts';
+import type { Fold, FoldPart } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { Clock } from '../time/clock.ts';
-import { type CheckpointPlan, planCheckpoint, writeCheckpoint } from './checkpoint.ts';
 import { type PrunedStorage, Pruner } from './prune.ts';
 
 export interface MaintenanceSettings {
@@ -79,7 +78,7 @@ export class Maintenance {
   /** The round that is running or queued. */
   #running: Promise<void> | undefined;
   /** Resolves when all queued work has ended. */
-  #last: Promise<void> = Promise.resolve();
+  #last: Promise<unknown> = Promise.resolve();
 
   constructor(storage: StorageAdapter, clock: Clock, settings: MaintenanceSettings) {
     this.#storage = storage;
@@ -150,10 +149,7 @@ export class Maintenance {
   /** Runs work exclusively. Two concurrent checkpoints would lose blocks, and a snapshot needs unchanging rows. */
   #exclusive<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work);
-    this.#last = result.then(
-      () => {},
-      () => {},
-    );
+    this.#last = result.catch(() => {});
     return result;
   }
 
@@ -215,7 +211,8 @@ export class Maintenance {
     const blocks = groups?.beginFlush() ?? [];
     // Take the garbage at the same instant. A group removed while its blocks are written waits for the next checkpoint.
     if (groups) progress.unpruned.push(groups.garbage.take());
-    const plan = planCheckpoint(log, blocks);
+    const parts = log.fold.takeDirtyParts(new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1])));
+    const plan = { offset: log.highWatermark, header: log.checkpointHeader(), parts, blocks };
     // Take the cursors now too. Later cursors would delete index blocks that later garbage still needs.
     const cursors = groups ? cursorsOf(plan, groups) : new Map();
     const pruner = new Pruner(this.#pruned, partition.partition);
@@ -282,4 +279,40 @@ function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, numb
     if (needed !== undefined) cursors.set(group, needed);
   }
   return cursors;
+}
+
+/** The contents of a checkpoint: the state of the fold at `offset`, captured at one instant. */
+export interface CheckpointPlan {
+  readonly offset: number;
+  readonly header: Uint8Array;
+  readonly parts: readonly FoldPart[];
+  readonly blocks: readonly IndexBlock[];
+}
+
+/** Limits of one checkpoint transaction. It should take a few milliseconds, because appends wait for it. */
+const sliceParts = 500;
+const sliceBytes = 512 * 1024;
+
+async function writeCheckpoint(storage: StorageAdapter, partition: number, plan: CheckpointPlan): Promise<void> {
+  for (const parts of slices<CheckpointPart>(plan.parts, (part) => part.state?.length ?? 0)) {
+    await storage.saveCheckpointSlice(partition, plan.offset, parts, []);
+  }
+  for (const blocks of slices(plan.blocks, (block) => block.offsets.length)) {
+    await storage.saveCheckpointSlice(partition, plan.offset, [], blocks);
+  }
+  await storage.completeCheckpoint(partition, plan.offset, plan.header);
+}
+
+function* slices<T>(items: readonly T[], size: (item: T) => number): Generator<T[]> {
+  let slice: T[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    slice.push(item);
+    bytes += size(item);
+    if (slice.length < sliceParts && bytes < sliceBytes) continue;
+    yield slice;
+    slice = [];
+    bytes = 0;
+  }
+  if (slice.length > 0) yield slice;
 }

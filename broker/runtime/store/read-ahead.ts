@@ -24,15 +24,11 @@ export class ReadAhead {
   /** Rows by partition and group. A subscription can have the same offsets in several partitions. */
   readonly #ahead = new Map<string, Ahead>();
   readonly #reading = new Map<string, Promise<void>>();
-  #bytes = 0;
+  bytes = 0;
 
   constructor(storage: Store, bytesMax: number) {
     this.#storage = storage;
     this.#bytesMax = bytesMax;
-  }
-
-  get bytes(): number {
-    return this.#bytes;
   }
 
   /** Takes the rows for the first `offsets`, after any running read. Undefined if fewer than half are here. */
@@ -74,16 +70,16 @@ export class ReadAhead {
   #keep(key: string, rows: readonly ReadRow[]): void {
     const bytes = rows.reduce((sum, row) => sum + row.bytes.length, 0);
     this.#ahead.set(key, { rows, bytes });
-    this.#bytes += bytes;
+    this.bytes += bytes;
     for (const [oldest, ahead] of this.#ahead) {
-      if (this.#bytes <= this.#bytesMax) break;
+      if (this.bytes <= this.#bytesMax) break;
       this.#forget(oldest, ahead);
     }
   }
 
   #forget(key: string, ahead: Ahead): void {
     this.#ahead.delete(key);
-    this.#bytes -= ahead.bytes;
+    this.bytes -= ahead.bytes;
   }
 }
 

@@ -45,7 +45,7 @@ export class RowCache {
   /** The chunks of all partitions, oldest first. */
   readonly #order = new ChunkQueue();
   readonly #chunks = new Map<number, ChunkQueue>();
-  #bytes = 0;
+  bytes = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -59,8 +59,8 @@ export class RowCache {
     this.#chunks.set(partition, chunks);
     chunks.push(chunk);
     this.#order.push(chunk);
-    this.#bytes += bytes;
-    while (this.#bytes > this.#bytesMax) this.#evictOldest();
+    this.bytes += bytes;
+    while (this.bytes > this.#bytesMax) this.#evictOldest();
   }
 
   get(partition: number, offset: number): Uint8Array | undefined {
@@ -94,11 +94,7 @@ export class RowCache {
 
   /** Frees a chunk's entries. Idempotent, because a removed chunk is evicted again later. */
   #forget(chunk: Chunk): void {
-    if (chunk.entries.length > 0) this.#bytes -= chunk.bytes;
+    if (chunk.entries.length > 0) this.bytes -= chunk.bytes;
     chunk.entries = [];
-  }
-
-  get bytes(): number {
-    return this.#bytes;
   }
 }

@@ -10,8 +10,7 @@ import {
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
-import type { LeaderEpochStart } from '../../core/log/epoch-history.ts';
-import type { StoredLog } from '../../core/log/partition-log.ts';
+import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
 import { storedLog } from './stored-rows.ts';
 
@@ -22,11 +21,6 @@ export type SnapshotChunk =
   | { readonly type: 'rows'; readonly rows: readonly LogRow[] }
   | { readonly type: 'manifest'; readonly manifest: SnapshotManifest };
 
-export interface SnapshotOrigin {
-  readonly leaderEpoch: number;
-  readonly epochs: { readonly starts: readonly LeaderEpochStart[] };
-}
-
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };
 const blocksAtOnce = 32;
 
@@ -34,7 +28,7 @@ const blocksAtOnce = 32;
 export async function* exportSnapshot(
   storage: StorageAdapter,
   partition: number,
-  origin: SnapshotOrigin,
+  origin: Pick<PartitionLog, 'leaderEpoch' | 'epochs'>,
 ): AsyncGenerator<SnapshotChunk> {
   const checkpoint = await storage.loadCheckpoint(partition, 'newest');
   if (checkpoint === undefined)
@@ -43,9 +37,8 @@ export async function* exportSnapshot(
   const end = checkpoint.offset;
   let retained = noRows;
   // The catalog retains no rows: its checkpoint has all its state.
-  if (partition !== catalogPartition) {
-    const fold = new GroupFold();
-    fold.restore(ReplicaState.decode(checkpoint.header).fold, checkpoint.parts);
+  const fold = groupsAt(partition, checkpoint);
+  if (fold !== undefined) {
     for await (const blocks of storedBlocks(storage, partition, fold, end)) yield { type: 'blocks', blocks };
     for await (const stored of storedLog(storage, partition, 0, end, chunkLimit)) {
       const rows = stored.filter((row) => isRowRetained(fold, row));
@@ -117,4 +110,12 @@ export async function* storedBlocks(
       from = blocks.at(-1)!.lastOffset + 1;
     }
   }
+}
+
+/** Restores the groups of a checkpoint. Undefined for the catalog. */
+export function groupsAt(partition: number, { header, parts }: Checkpoint): GroupFold | undefined {
+  if (partition === catalogPartition) return undefined;
+  const fold = new GroupFold();
+  fold.restore(ReplicaState.decode(header).fold, parts);
+  return fold;
 }

@@ -18,22 +18,14 @@ export class SpaceWatch {
   #measuredAt = Number.NEGATIVE_INFINITY;
   /** The journal's byte count at the last measurement. */
   #measuredBytes = 0;
-  #isFull = false;
-  #stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };
-
+  /** Whether the disk is too full for sends. It resets only at twice the threshold, since each change moves leaders. */
+  isFull = false;
   /** The last figures that the store reported. */
-  get stats(): StorageStats {
-    return this.#stats;
-  }
+  stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };
 
   /** The free space at the last measurement. Undefined if the store cannot tell or has not answered yet. */
   get freeBytes(): number | undefined {
-    return this.#stats.freeBytes;
-  }
-
-  /** Whether the disk is too full for sends. It resets only at twice the threshold, since each change moves leaders. */
-  get isFull(): boolean {
-    return this.#isFull;
+    return this.stats.freeBytes;
   }
 
   /** Whether the store is not answering. For a local store only writes count, because its readers may just be busy. */
@@ -57,8 +49,8 @@ export class SpaceWatch {
     this.#measuredAt = now;
     this.#measuredBytes = handedInBytes;
     try {
-      this.#stats = await this.#storage.stats();
-      this.#isFull = lacksDiskSpace(this.#isFull ? this.#space / 2 : this.#space);
+      this.stats = await this.#storage.stats();
+      this.isFull = lacksDiskSpace(this.isFull ? this.#space / 2 : this.#space);
       return this.#space;
     } finally {
       this.#isMeasuring = false;

@@ -1,8 +1,8 @@
-import { rename, stat } from 'node:fs/promises';
-import { relative, resolve } from 'node:path';
+import { randomBytes } from 'node:crypto';
+import { type FileHandle, open, readFile, rename, rm, stat } from 'node:fs/promises';
+import { join, relative, resolve } from 'node:path';
 import type { Logger } from 'pino';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { type FoundNote, readStoreNote, writeStoreNote } from './store-note.ts';
 
 export interface StoreGuardOptions {
   /** The node's data folder. */
@@ -20,10 +20,7 @@ const restoring = 'restore a backup with chasqui storage restore';
 
 /** The node refuses its store until the operator decides. The message is one sentence for the operator. */
 export class StoreRefusal extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'StoreRefusal';
-  }
+  override readonly name = 'StoreRefusal';
 }
 
 /**
@@ -60,7 +57,8 @@ export class StoreGuard {
       const file = sqliteFile(store);
       if (isAlone && note.cluster !== undefined && file !== undefined && (await isEmpty(file))) {
         this.#accept(`${file} is empty or gone, and this node had data in it`, restoring);
-        await setAside(`${file}-wal`, note.code);
+        // Keeps the leftover log, so that the operator can still inspect it.
+        await unlessMissing(rename(`${file}-wal`, `${file}-wal.${note.code}`));
       }
     }
     if (accepted !== undefined && !this.#isAccepted) log.info('there is nothing that --accept-storage would change');
@@ -146,11 +144,6 @@ async function isEmpty(file: string): Promise<boolean> {
   return found === undefined || found.size === 0;
 }
 
-/** Renames a leftover file, so that the operator can still inspect it. */
-async function setAside(file: string, code: string): Promise<void> {
-  await unlessMissing(rename(file, `${file}.${code}`));
-}
-
 async function unlessMissing<T>(work: Promise<T>): Promise<T | undefined> {
   try {
     return await work;
@@ -158,4 +151,75 @@ async function unlessMissing<T>(work: Promise<T>): Promise<T | undefined> {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
+}
+
+/** The node's record of its store, kept in `store.json` because the store itself may be lost or damaged. */
+export interface StoreNote {
+  /** The location of the store. */
+  readonly place: string | undefined;
+  /** The id of the store's cluster. A single node has one too. Undefined if no node has served from the store. */
+  readonly cluster: string | undefined;
+  /** The store failure that stopped the node. Undefined if there was none, or the operator accepted it. */
+  readonly failure: string | undefined;
+}
+
+export interface FoundNote extends StoreNote {
+  readonly writtenAt: Date;
+  /**
+   * The code for `--accept-storage`. Each note has a new one, so a restarting service cannot accept a later failure.
+   */
+  readonly code: string;
+}
+
+const pathOf = (data: string) => join(data, 'store.json');
+
+/** Reads the note. Undefined if no node has written one. An unreadable note counts as a disk failure. */
+async function readStoreNote(data: string): Promise<FoundNote | undefined> {
+  const path = pathOf(data);
+  const found = await unlessMissing(Promise.all([readFile(path, 'utf8'), stat(path)]));
+  if (found === undefined) return undefined;
+  const [text, { mtime: writtenAt }] = found;
+  return { writtenAt, ...(parse(text) ?? unreadable(path, writtenAt)) };
+}
+
+type Written = StoreNote & Pick<FoundNote, 'code'>;
+
+function parse(text: string): Written | undefined {
+  try {
+    const note = JSON.parse(text) as Written;
+    return typeof note.code === 'string' ? note : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const unreadable = (path: string, writtenAt: Date): Written => ({
+  place: undefined,
+  cluster: undefined,
+  failure: `${path} cannot be read`,
+  code: Math.floor(writtenAt.getTime()).toString(36),
+});
+
+/** Writes the note atomically. If a sync fails it still writes the note, then rejects. */
+async function writeStoreNote(data: string, note: StoreNote): Promise<void> {
+  const failures: unknown[] = [];
+  const sync = (file: FileHandle) => file.sync().catch((error) => failures.push(error));
+  const draft = `${pathOf(data)}.new`;
+  await withFile(draft, 'w+', async (file) => {
+    await file.writeFile(`${JSON.stringify({ ...note, code: randomBytes(4).toString('hex') })}\n`);
+    await sync(file);
+  });
+  await rename(draft, pathOf(data));
+  if (process.platform !== 'win32') await withFile(data, 'r', sync); // Folders cannot be opened there.
+  if (failures.length > 0) throw failures[0];
+}
+
+/** Deletes the note, so that the node accepts the next store as it is. */
+export async function forgetStore(data: string): Promise<void> {
+  await rm(pathOf(data), { force: true });
+}
+
+async function withFile(path: string, flags: string, use: (file: FileHandle) => Promise<unknown>): Promise<void> {
+  await using file = await open(path, flags, 0o600);
+  await use(file);
 }

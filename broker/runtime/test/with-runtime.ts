@@ -61,7 +61,7 @@ export async function withRuntime<T>(
   } = {},
 ): Promise<T> {
   const { storage = new MemoryStorageAdapter(), clock = new TestClock(), failures = [] } = options;
-  const runtime = await NodeRuntime.open({
+  const runtime = new NodeRuntime({
     name: 'n1',
     coordinator: options.coordinator ?? coordinateAlone,
     storage,
@@ -72,6 +72,7 @@ export async function withRuntime<T>(
     birth: () => ({ id: 'test', partitions: 3, leaseSecret: new Uint8Array(16).fill(7) }),
     onFailure: (error) => failures.push(error),
   });
+  await runtime.start();
   try {
     return await use({ runtime, router: new NodeRouter(runtime, 'memory'), clock, storage, failures });
   } catch (error) {

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import { ReplicaTrouble } from '../../runtime/partition/replica-trouble.ts';
+import { ReplicaTrouble } from '../../runtime/partition/partition-runner.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import type { Anomaly } from './checks/anomaly.ts';

@@ -19,7 +19,7 @@ const uncopiedBytesForWriter = 512 * 1024;
 /** At this size of the write-ahead log the writer copies the rest, even if writes are waiting. */
 const walBytesMax = 32 * 1024 * 1024;
 const copyPassesMax = 4;
-/** Pause between two steps that shrink the file, so that clients can write. */
+/** Pause between two steps that shrink the file, if the store was written meanwhile. An idle store does not pause. */
 const releasePauseMs = 20;
 /** After this many pauses with waiting writes the next step runs anyway: a busy store has no quiet moment. */
 const postponedMax = 50;
@@ -41,6 +41,8 @@ export class SqliteDialect implements Dialect {
   #copyingWal: Promise<void> | undefined;
   readonly #sparePages = new SparePages();
   #releasing: Promise<void> | undefined;
+  /** Whether a write arrived since the last step that shrinks the file. */
+  #wasWritten = false;
   #isClosing = false;
   #failure: StorageError | undefined;
 
@@ -81,6 +83,7 @@ export class SqliteDialect implements Dialect {
 
   async write(operation: WriteOperation, transfer: readonly ArrayBuffer[]): Promise<WriteOperation | undefined> {
     const fullSeen = this.#fullSeen;
+    this.#wasWritten = true;
     try {
       const { continueWith, wal } = await this.#openWriter().call('write', [operation, fullSeen], transfer);
       this.#copyWhenDue(wal);
@@ -116,8 +119,10 @@ export class SqliteDialect implements Dialect {
   async #releasePages(pages: number): Promise<void> {
     try {
       let postponed = 0;
-      for (let left = pages; left > 0 && !this.#isClosing; await pause(releasePauseMs)) {
+      for (let left = pages; left > 0 && !this.#isClosing; ) {
         const writer = this.#openWriter();
+        if (this.#wasWritten || writer.waiting > 0) await pause(releasePauseMs);
+        this.#wasWritten = false;
         if (writer.waiting > 0 && postponed++ < postponedMax) continue;
         postponed = 0;
         const given = await writer.call('releasePages', [left]);

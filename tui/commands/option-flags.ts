@@ -7,7 +7,7 @@ import {
   type OptionValue,
   optionHelp,
 } from '../../proto/options.ts';
-import { usageError } from './command-error.ts';
+import { CommandError } from './command-error.ts';
 import { choice, duration, integer, type Option, optionName, repeated, size, text } from './option.ts';
 import { parseHeaders } from './parse/headers.ts';
 import { safeText } from './print/safe-text.ts';
@@ -55,7 +55,7 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
 
 function checkLength(typed: string, max: number): string {
   const { length } = [...typed];
-  if (length > max) throw usageError(`At most ${max} characters, not ${length}.`);
+  if (length > max) throw new CommandError('invalid_request', `At most ${max} characters, not ${length}.`);
   return typed;
 }
 

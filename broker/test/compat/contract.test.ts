@@ -24,4 +24,13 @@ test('a field, a list item or a value that is gone is named with its path', () =
   assert.equal(missingEntries(frozen, { a: { c: ['x'] }, d: 3 }), ['/a/b', '/a/c: "y"', '/d: 2 is now 3']);
 });
 
+test('a message option that is too long fails with invalid_request', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    for (const flag of ['--key', '--dedup-id', '--content-type']) {
+      const { exitCode, err } = await run(['queue', 'send', 'q', '1', flag, 'x'.repeat(1000), '--json']);
+      assert.equal([exitCode, JSON.parse(err).error.code], [2, 'invalid_request']);
+    }
+  }));
+
 test.run();

@@ -55,4 +55,15 @@ test("another user's topic of the same name neither ends a queue's grants nor hi
     assert.is((await alice('DELETE', '/v1/grants/bob/bills')).status, 204);
   }));
 
+test('the owner filter of a list ignores case', () =>
+  withBills(async ({ alice }) => {
+    await alice('POST', '/v1/topics', { json: { name: 'wages' } });
+    await alice('PUT', '/v1/subscriptions/payroll', { json: { filter: 'wages/#' } });
+    for (const [list, more = ''] of [['queues'], ['queues', '&sort=depth'], ['topics'], ['subscriptions']] as const) {
+      const count = async (owner: string) =>
+        (await alice('GET', `/v1/${list}?owner=${owner}${more}`)).body[list].length;
+      assert.equal([await count('ALICE'), await count('BOB'), await count('nobody')], [1, 0, 0]);
+    }
+  }));
+
 test.run();

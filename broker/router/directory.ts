@@ -11,7 +11,7 @@ import type { ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { checkName } from './input-checks.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
-import type { Actor } from './router.ts';
+import type { Actor, ListNames } from './router.ts';
 
 interface Records {
   readonly queue: QueueRecord;
@@ -76,6 +76,12 @@ export class Directory {
 
   records<K extends Kind>(kind: K): NamedRecords<RecordOf<K>> {
     return this.catalog[plurals[kind]] as NamedRecords<RecordOf<K>>;
+  }
+
+  /** Spells the owner filter as the user registered it, because user names ignore case. */
+  resolveOwner<Q extends ListNames>(query: Q): Q {
+    const user = this.catalog.users.find(query.owner ?? '');
+    return user === undefined ? query : { ...query, owner: user.name };
   }
 
   /** Looks a name up in this node's catalog. Throws if the name is unknown or the actor may not do `action`. */

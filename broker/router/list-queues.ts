@@ -11,7 +11,8 @@ import type { Actor, ListMeasure, ListPage, ListQueues, QueueView } from './rout
 import { queueViews } from './views.ts';
 
 /** Lists a page of queues. A cursor holds a sort value, not an index, so it stays valid while queues change. */
-export async function listQueues(directory: Directory, actor: Actor, query: ListQueues): Promise<ListPage<QueueView>> {
+export async function listQueues(directory: Directory, actor: Actor, given: ListQueues): Promise<ListPage<QueueView>> {
+  const query = directory.resolveOwner(given);
   const { sort } = query;
   const { items, ...page } =
     sort === 'name'

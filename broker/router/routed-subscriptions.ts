@@ -48,7 +48,7 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
   async list(actor: Actor, query: api.ListGroups): Promise<api.ListPage<api.SubscriptionView>> {
     this.#directory.mustServe();
     const { catalog, ports } = this.#directory;
-    const page = pageOfNames(catalog.subscriptions, query, isShownTo(catalog, actor));
+    const page = pageOfNames(catalog.subscriptions, this.#directory.resolveOwner(query), isShownTo(catalog, actor));
     const records = page.items.map((record) => withTopicPrivacy(catalog, record));
     return { ...page, items: await subscriptionViews(ports, records, query.oldest) };
   }

@@ -38,7 +38,7 @@ export class RoutedTopics implements api.TopicCalls {
   async list(actor: Actor, query: api.ListNames): Promise<api.ListPage<api.TopicView>> {
     this.#directory.mustServe();
     const { catalog, ports } = this.#directory;
-    const page = pageOfNames(catalog.topics, query, isShownTo(catalog, actor));
+    const page = pageOfNames(catalog.topics, this.#directory.resolveOwner(query), isShownTo(catalog, actor));
     return { ...page, items: await topicViews(ports, page.items) };
   }
 

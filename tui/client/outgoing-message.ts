@@ -14,6 +14,20 @@ export interface OutgoingMessage extends MessageOptions {
   readonly payload: unknown;
   /** Deliver the message at this time or later. Use either this or `delayMs`. */
   readonly deliverAt?: Date | string | undefined;
+
+  // The fields below are inherited. They are repeated only so that editors show their documentation.
+  /** The subject of the message, such as `order-42`. A topic keeps messages of one key in order. */
+  readonly key?: MessageOptions['key'];
+  /** Deliver the message only after this many milliseconds. */
+  readonly delayMs?: MessageOptions['delayMs'];
+  /** The message expires at this age, in milliseconds. */
+  readonly ttlMs?: MessageOptions['ttlMs'];
+  /** Names and text values that travel with the message. */
+  readonly headers?: MessageOptions['headers'];
+  /** Default: `application/json`, or `application/octet-stream` for bytes. */
+  readonly contentType?: MessageOptions['contentType'];
+  /** Within the dedup window, a second message with this id is not stored and gets the first one's receipt. */
+  readonly dedupId?: MessageOptions['dedupId'];
 }
 
 /**

@@ -1,7 +1,11 @@
 #!/usr/bin/env node
-// The first file: nothing is imported before Node's version is known, because native modules crash an old one without a word.
+// The first file. It loads no package before Node's version is known, because native modules silently crash an old Node.
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 const newEnough = major > 24 || (major === 24 && minor >= 7);
+
+// Before the branch, because an old Node stays in the process list as the parent of the newer one.
+const { hidePasswordArguments } = await import('./commands/storage/without-password.ts');
+hidePasswordArguments();
 
 if (newEnough) {
   process.env.NODE_ENV ??= 'production'; // React's development build costs twice the CPU.

@@ -1,5 +1,10 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { spawnChasqui } from '../test/spawn-chasqui.ts';
 import { withoutPassword } from './without-password.ts';
 
 test('the URL of a store is shown without its password, also one that is not escaped', () => {
@@ -17,5 +22,28 @@ test('the URL of a store is shown without its password, also one that is not esc
     assert.is(withoutPassword(store), shown);
   }
 });
+
+test('the process list does not show the password of a store', () =>
+  withTemporaryFolder(async (data) => {
+    await using database = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
+    await once(database, 'listening');
+    const place = `127.0.0.1:${(database.address() as AddressInfo).port}/x`;
+    const store = `postgres://ana:secret@${place}`;
+    for (const args of [
+      ['serve', '--listen', 'http://127.0.0.1:0', '--data', data, '--store', store],
+      ['storage', 'info', `--store=${store}`],
+    ]) {
+      const { child, pid, ended } = spawnChasqui(args);
+      try {
+        await Promise.race([once(database, 'connection'), ended]);
+        const shown = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
+        assert.match(shown, `postgres://ana@${place}`);
+        assert.not.match(shown, 'secret');
+      } finally {
+        child.kill('SIGKILL');
+        await ended;
+      }
+    }
+  }));
 
 test.run();

@@ -8,3 +8,10 @@ export function withoutPassword(store: string): string {
   const user = credentials === undefined ? '' : `${credentials.replace(/:.*/s, '')}@`;
   return `${scheme}${user}${host}${rest}`;
 }
+
+/** Removes the passwords of URL arguments from the process list. `process.argv` keeps them. */
+export function hidePasswordArguments(): void {
+  const args = process.argv.slice(2);
+  const shown = args.map((arg) => arg.replace(/[a-z]:\/\/.*(?:@|password=).*/is, withoutPassword));
+  if (shown.some((arg, index) => arg !== args[index])) process.title = ['chasqui', ...shown].join(' ');
+}

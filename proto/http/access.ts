@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { exact, Instant, oneOf, optionalInteger, optionalString, PageQuery, QueueName } from './shared.ts';
+import { component, exact, Instant, oneOf, optionalInteger, optionalString, PageQuery, QueueName } from './shared.ts';
 import { Username } from './users.ts';
 
 /** Selects queues, topics and subscriptions by name. */
@@ -18,17 +18,16 @@ const Rights = Type.Array(oneOf(['publish', 'consume', 'admin']), {
 });
 
 export const GrantParams = exact({ username: Username, pattern: Pattern });
-export const GrantRequest = exact({ rights: Rights }, { $id: 'GrantRequest' });
+export const GrantRequest = component('GrantRequest', { rights: Rights });
 export type GrantRequest = Static<typeof GrantRequest>;
-export const Grant = exact(
-  { username: Type.String(), pattern: Type.String(), rights: Rights, createdAt: Instant },
-  { $id: 'Grant' },
-);
+export const Grant = component('Grant', {
+  username: Type.String(),
+  pattern: Type.String(),
+  rights: Rights,
+  createdAt: Instant,
+});
 export type Grant = Static<typeof Grant>;
-export const GrantPage = exact(
-  { grants: Type.Array(Type.Ref('Grant')), cursor: optionalString() },
-  { $id: 'GrantPage' },
-);
+export const GrantPage = component('GrantPage', { grants: Type.Array(Type.Ref('Grant')), cursor: optionalString() });
 export type GrantPage = { grants: Grant[]; cursor?: string };
 export const ListGrantsQuery = exact({
   username: Type.Optional(Username),
@@ -45,27 +44,21 @@ const serviceToken = {
   createdAt: Instant,
   expiresAt: Instant,
 };
-export const ServiceToken = exact(serviceToken, { $id: 'ServiceToken' });
+export const ServiceToken = component('ServiceToken', serviceToken);
 export type ServiceToken = Static<typeof ServiceToken>;
-export const ServiceTokenList = exact({ tokens: Type.Array(Type.Ref('ServiceToken')) }, { $id: 'ServiceTokenList' });
+export const ServiceTokenList = component('ServiceTokenList', { tokens: Type.Array(Type.Ref('ServiceToken')) });
 export type ServiceTokenList = { tokens: ServiceToken[] };
-export const NewServiceToken = exact(
-  {
-    ...serviceToken,
-    token: Type.String({ description: 'Send it in the Authorization header. It is shown only once' }),
-  },
-  { $id: 'NewServiceToken' },
-);
+export const NewServiceToken = component('NewServiceToken', {
+  ...serviceToken,
+  token: Type.String({ description: 'Send it in the Authorization header. It is shown only once' }),
+});
 export type NewServiceToken = Static<typeof NewServiceToken>;
-export const CreateServiceToken = exact(
-  {
-    name: Type.String({ pattern: limits.namePattern, description: 'The purpose of the token' }),
-    pattern: Type.Optional({ ...Pattern, default: '*' }),
-    rights: Rights,
-    lifetimeMs: optionalInteger({ minimum: 60_000, maximum: limits.serviceTokenMsMax, description: 'Default 90 days' }),
-  },
-  { $id: 'CreateServiceToken' },
-);
+export const CreateServiceToken = component('CreateServiceToken', {
+  name: Type.String({ pattern: limits.namePattern, description: 'The purpose of the token' }),
+  pattern: Type.Optional({ ...Pattern, default: '*' }),
+  rights: Rights,
+  lifetimeMs: optionalInteger({ minimum: 60_000, maximum: limits.serviceTokenMsMax, description: 'Default 90 days' }),
+});
 export type CreateServiceToken = Static<typeof CreateServiceToken>;
 export const ServiceTokenParams = exact({
   token: Type.String({ pattern: '^[A-Za-z0-9_-]{1,64}$', examples: ['mS2dQ0s6R1yqgIhJtQm9aQ'] }),

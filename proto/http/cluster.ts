@@ -1,86 +1,76 @@
 import { type Static, Type } from 'typebox';
-import { Counter, exact, Instant } from './shared.ts';
+import { Counter, component, exact, Instant, optionalInteger, optionalString } from './shared.ts';
 
-export const Cluster = exact(
-  {
-    id: Type.String(),
-    coordinator: Type.String({ description: '`standalone`, or the scheme of its URL' }),
-    coordinatorReachable: Type.Boolean({
-      description: 'While it is unreachable, messages still flow, but a node that fails is not replaced',
+export const Cluster = component('Cluster', {
+  id: Type.String(),
+  coordinator: Type.String({ description: '`standalone`, or the scheme of its URL' }),
+  coordinatorReachable: Type.Boolean({
+    description: 'While it is unreachable, messages still flow, but a node that fails is not replaced',
+  }),
+  controller: optionalString({ description: 'The node that elects leaders and places copies' }),
+  featureLevel: optionalInteger({
+    minimum: 1,
+    description: 'Rises when all nodes offer a higher level. Absent from older nodes',
+  }),
+  /** Number of data partitions. The SDK needs it to compute the partition of a queue. */
+  partitionCount: Counter,
+  underReplicated: Type.Integer({ minimum: 0, description: 'Partitions that lack a copy in sync, or a leader' }),
+  refusingSends: optionalInteger({
+    minimum: 0,
+    description:
+      'Data partitions that refuse sends because they have no leader, too few live copies or no disk space. Absent from older nodes',
+  }),
+  nodes: Type.Array(
+    exact({
+      name: Type.String(),
+      address: Type.String({ description: 'URL for clients; empty while the node is down' }),
+      version: Type.String(),
+      featureLevel: optionalInteger({
+        minimum: 1,
+        description: 'The highest feature level that the node offers; absent while it is down',
+      }),
+      startedAt: Type.Optional(Instant),
+      live: Type.Boolean(),
+      draining: Type.Boolean({ description: 'Its leaders and copies move to other nodes' }),
+      leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
+      replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
+      freeBytes: optionalInteger({ minimum: 0, description: 'Free space in its store; absent if unknown' }),
     }),
-    controller: Type.Optional(Type.String({ description: 'The node that elects leaders and places copies' })),
-    featureLevel: Type.Optional(
-      Type.Integer({ minimum: 1, description: 'Rises when all nodes offer a higher level. Absent from older nodes' }),
-    ),
-    /** Number of data partitions. The SDK needs it to compute the partition of a queue. */
-    partitionCount: Counter,
-    underReplicated: Type.Integer({ minimum: 0, description: 'Partitions that lack a copy in sync, or a leader' }),
-    refusingSends: Type.Optional(
-      Type.Integer({
-        minimum: 0,
-        description:
-          'Data partitions that refuse sends because they have no leader, too few live copies or no disk space. Absent from older nodes',
-      }),
-    ),
-    nodes: Type.Array(
-      exact({
-        name: Type.String(),
-        address: Type.String({ description: 'URL for clients; empty while the node is down' }),
-        version: Type.String(),
-        featureLevel: Type.Optional(
-          Type.Integer({
-            minimum: 1,
-            description: 'The highest feature level that the node offers; absent while it is down',
-          }),
-        ),
-        startedAt: Type.Optional(Instant),
-        live: Type.Boolean(),
-        draining: Type.Boolean({ description: 'Its leaders and copies move to other nodes' }),
-        leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
-        replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
-        freeBytes: Type.Optional(
-          Type.Integer({ minimum: 0, description: 'Free space in its store; absent if unknown' }),
-        ),
-      }),
-      {
-        description:
-          'All nodes of the cluster. Any node serves every request. The SDK uses them all beside the address it was given, and refreshes the list periodically and when a node fails. It never sends its token to a less protected address: not from https to http, and not from loopback to the network',
-      },
-    ),
-    partitions: Type.Array(
-      exact({
-        partition: Counter,
-        leader: Type.String({ description: 'Empty: none at the moment' }),
-        leaderEpoch: Counter,
-        replicas: Type.Array(
-          exact({
-            node: Type.String(),
-            inSync: Type.Boolean(),
-            lag: Type.Optional(
-              Type.Integer({ minimum: 0, description: 'Entries that the copy lags behind; absent if unknown' }),
-            ),
-          }),
-        ),
-        target: Type.Optional(
-          Type.Array(Type.String(), { description: 'The nodes that will have its copies after the running move' }),
-        ),
-        minInSync: Counter,
-        highWatermark: Counter,
-        logEnd: Counter,
-      }),
-    ),
-    storage: exact({
-      kind: Type.String(),
-      bytes: Counter,
-      freeBytes: Type.Optional(Counter),
-      full: Type.Boolean({ description: 'Sends are refused with storage_full. The remaining space is kept for acks' }),
-      durability: Type.Record(Type.String(), Type.String(), {
-        description: 'Durability settings of the store; "weak" lists the settings that may lose confirmed messages',
-      }),
+    {
+      description:
+        'All nodes of the cluster. Any node serves every request. The SDK uses them all beside the address it was given, and refreshes the list periodically and when a node fails. It never sends its token to a less protected address: not from https to http, and not from loopback to the network',
+    },
+  ),
+  partitions: Type.Array(
+    exact({
+      partition: Counter,
+      leader: Type.String({ description: 'Empty: none at the moment' }),
+      leaderEpoch: Counter,
+      replicas: Type.Array(
+        exact({
+          node: Type.String(),
+          inSync: Type.Boolean(),
+          lag: optionalInteger({ minimum: 0, description: 'Entries that the copy lags behind; absent if unknown' }),
+        }),
+      ),
+      target: Type.Optional(
+        Type.Array(Type.String(), { description: 'The nodes that will have its copies after the running move' }),
+      ),
+      minInSync: Counter,
+      highWatermark: Counter,
+      logEnd: Counter,
     }),
-  },
-  { $id: 'Cluster' },
-);
+  ),
+  storage: exact({
+    kind: Type.String(),
+    bytes: Counter,
+    freeBytes: Type.Optional(Counter),
+    full: Type.Boolean({ description: 'Sends are refused with storage_full. The remaining space is kept for acks' }),
+    durability: Type.Record(Type.String(), Type.String(), {
+      description: 'Durability settings of the store; "weak" lists the settings that may lose confirmed messages',
+    }),
+  }),
+});
 export type Cluster = Static<typeof Cluster>;
 
 export const NodeName = Type.String({
@@ -89,47 +79,39 @@ export const NodeName = Type.String({
   examples: ['n2'],
 });
 
-export const LeaderWish = exact({ node: NodeName }, { $id: 'LeaderWish' });
+export const LeaderWish = component('LeaderWish', { node: NodeName });
 export type LeaderWish = Static<typeof LeaderWish>;
 
 export const ClusterEventsQuery = exact({
-  cursor: Type.Optional(
-    Type.String({
-      maxLength: 8_192,
-      description: 'The cursor of the last answer, to get only newer events. Any node accepts it',
-    }),
-  ),
+  cursor: optionalString({
+    maxLength: 8_192,
+    description: 'The cursor of the last answer, to get only newer events. Any node accepts it',
+  }),
 });
 export type ClusterEventsQuery = Static<typeof ClusterEventsQuery>;
 
-export const ClusterEvents = exact(
-  {
-    events: Type.Array(
-      exact({
-        id: Type.String({ description: 'Nodes that report the same occurrence give it the same id' }),
-        at: Instant,
-        node: Type.String({ description: 'The node that reports it' }),
-        code: Type.String({ description: 'Stable; the events page of the documentation lists them' }),
-        level: Type.String({ description: '`info`, `warn` or `error`' }),
-        text: Type.String({ description: 'What happened, for a person' }),
-        facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
-          description: 'The values in the text, by name',
-        }),
+export const ClusterEvents = component('ClusterEvents', {
+  events: Type.Array(
+    exact({
+      id: Type.String({ description: 'Nodes that report the same occurrence give it the same id' }),
+      at: Instant,
+      node: Type.String({ description: 'The node that reports it' }),
+      code: Type.String({ description: 'Stable; the events page of the documentation lists them' }),
+      level: Type.String({ description: '`info`, `warn` or `error`' }),
+      text: Type.String({ description: 'What happened, for a person' }),
+      facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
+        description: 'The values in the text, by name',
       }),
-      { description: 'Oldest first' },
-    ),
-    cursor: Type.String(),
-  },
-  { $id: 'ClusterEvents' },
-);
+    }),
+    { description: 'Oldest first' },
+  ),
+  cursor: Type.String(),
+});
 export type ClusterEvents = Static<typeof ClusterEvents>;
 
-export const Health = exact(
-  {
-    status: Type.Union([Type.Literal('ok'), Type.Literal('unavailable')]),
-    reason: Type.Optional(Type.String()),
-    warning: Type.Optional(Type.String({ description: 'A problem that does not stop the node from serving' })),
-  },
-  { $id: 'Health' },
-);
+export const Health = component('Health', {
+  status: Type.Union([Type.Literal('ok'), Type.Literal('unavailable')]),
+  reason: optionalString(),
+  warning: optionalString({ description: 'A problem that does not stop the node from serving' }),
+});
 export type Health = Static<typeof Health>;

@@ -2,6 +2,7 @@ import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import {
   Counter,
+  component,
   exact,
   Instant,
   MessageFields,
@@ -32,30 +33,24 @@ export const FeedQuery = exact({
 });
 export type FeedQuery = Static<typeof FeedQuery>;
 
-export const FeedMessage = exact(
-  {
-    ...MessageFields,
-    queue: optionalString({ description: 'The queue of the message, if it was sent to one' }),
-    dueAt: Type.Optional(Instant),
-  },
-  { $id: 'FeedMessage' },
-);
+export const FeedMessage = component('FeedMessage', {
+  ...MessageFields,
+  queue: optionalString({ description: 'The queue of the message, if it was sent to one' }),
+  dueAt: Type.Optional(Instant),
+});
 export type FeedMessage = Static<typeof FeedMessage>;
 
-export const FeedPage = exact(
-  {
-    messages: Type.Array(Type.Ref('FeedMessage')),
-    cursor: Type.String(),
-    dropped: {
-      ...Counter,
-      description: 'Messages that were skipped since the last poll, because they arrived faster than they were fetched',
-    },
-    gap: Type.Optional(
-      Type.Literal(true, {
-        description: 'The cursor has expired. An unknown number of messages is missing before `messages`',
-      }),
-    ),
+export const FeedPage = component('FeedPage', {
+  messages: Type.Array(Type.Ref('FeedMessage')),
+  cursor: Type.String(),
+  dropped: {
+    ...Counter,
+    description: 'Messages that were skipped since the last poll, because they arrived faster than they were fetched',
   },
-  { $id: 'FeedPage' },
-);
+  gap: Type.Optional(
+    Type.Literal(true, {
+      description: 'The cursor has expired. An unknown number of messages is missing before `messages`',
+    }),
+  ),
+});
 export type FeedPage = { messages: FeedMessage[]; cursor: string; dropped: number; gap?: true };

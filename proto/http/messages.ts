@@ -3,6 +3,7 @@ import { limits } from '../limits.ts';
 import { messageOptions } from '../options.ts';
 import {
   Counter,
+  component,
   exact,
   Instant,
   Looked,
@@ -34,10 +35,10 @@ const batch = {
 };
 
 /** `POST /v1/queues/{queue}/messages` */
-export const SendToQueue = exact(
-  { messages: Type.Array(exact(outgoing), { minItems: 1, maxItems: limits.batchMessagesMax }), ...batch },
-  { $id: 'SendToQueue' },
-);
+export const SendToQueue = component('SendToQueue', {
+  messages: Type.Array(exact(outgoing), { minItems: 1, maxItems: limits.batchMessagesMax }),
+  ...batch,
+});
 /** The extra fields of a message to a topic. */
 const place = {
   path: optionalString({
@@ -52,46 +53,42 @@ const place = {
   }),
 };
 /** `POST /v1/topics/{topic}/messages` */
-export const PublishToTopic = exact(
-  {
-    messages: Type.Array(exact({ ...place, ...outgoing }), { minItems: 1, maxItems: limits.batchMessagesMax }),
-    ...batch,
-  },
-  { $id: 'PublishToTopic' },
-);
+export const PublishToTopic = component('PublishToTopic', {
+  messages: Type.Array(exact({ ...place, ...outgoing }), { minItems: 1, maxItems: limits.batchMessagesMax }),
+  ...batch,
+});
 /**
  * `POST /v1/messages`: one batch for any number of queues and topics. With 10,000 queues, a call per queue would be a
  * request per message, and HTTP would limit the throughput.
  */
-export const SendMessages = exact(
-  {
-    messages: Type.Array(
-      exact({ queue: Type.Optional(QueueName), topic: Type.Optional(QueueName), ...place, ...outgoing }),
-      {
-        minItems: 1,
-        maxItems: limits.batchMessagesMax,
-        description: 'Each names a queue, or a topic and perhaps a path',
-      },
-    ),
-    ...batch,
-  },
-  { $id: 'SendMessages' },
-);
+export const SendMessages = component('SendMessages', {
+  messages: Type.Array(
+    exact({ queue: Type.Optional(QueueName), topic: Type.Optional(QueueName), ...place, ...outgoing }),
+    {
+      minItems: 1,
+      maxItems: limits.batchMessagesMax,
+      description: 'Each names a queue, or a topic and perhaps a path',
+    },
+  ),
+  ...batch,
+});
 export type SendMessages = Static<typeof SendMessages>;
 export type OutgoingJson = SendMessages['messages'][number];
 
-export const Receipt = exact(
-  { id: Type.String(), partition: Counter, offset: Counter, copies: Counter, duplicate: optionalBoolean() },
-  { $id: 'Receipt' },
-);
+export const Receipt = component('Receipt', {
+  id: Type.String(),
+  partition: Counter,
+  offset: Counter,
+  copies: Counter,
+  duplicate: optionalBoolean(),
+});
 export type Receipt = Static<typeof Receipt>;
-export const Refused = exact({ error: Type.Ref('ItemError') }, { $id: 'Refused' });
+export const Refused = component('Refused', { error: Type.Ref('ItemError') });
 export type Refused = { error: { code: string; detail?: string; retryAfterMs?: number } };
 /** Status 201 if all messages were accepted, 207 if some were. If none was, the response is a Problem with `results`. */
-export const SendResults = exact(
-  { results: Type.Array(Type.Union([Type.Ref('Receipt'), Type.Ref('Refused')])) },
-  { $id: 'SendResults' },
-);
+export const SendResults = component('SendResults', {
+  results: Type.Array(Type.Union([Type.Ref('Receipt'), Type.Ref('Refused')])),
+});
 export type SendResults = { results: (Receipt | Refused)[] };
 
 /** The fields that a receive call and an event stream share. */
@@ -110,30 +107,24 @@ export const consumerFields = {
 };
 
 /** `POST /v1/queues/{queue}/receive` */
-export const ReceiveRequest = exact(
-  {
-    max: optionalInteger({ minimum: 1, maximum: limits.receiveMax, description: 'default 1' }),
-    waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),
-    ...consumerFields,
-  },
-  { $id: 'ReceiveRequest' },
-);
+export const ReceiveRequest = component('ReceiveRequest', {
+  max: optionalInteger({ minimum: 1, maximum: limits.receiveMax, description: 'default 1' }),
+  waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),
+  ...consumerFields,
+});
 export type ReceiveRequest = Static<typeof ReceiveRequest>;
-export const Delivery = exact(
-  {
-    ...MessageFields,
-    lease: Type.String(),
-    attempt: Type.Integer({ minimum: 1 }),
-    leaseUntil: Instant,
-    alone: optionalBoolean({
-      description:
-        'true: the leases of this message ran out repeatedly. Handle it alone, or another crash costs other messages an attempt too',
-    }),
-  },
-  { $id: 'Delivery' },
-);
+export const Delivery = component('Delivery', {
+  ...MessageFields,
+  lease: Type.String(),
+  attempt: Type.Integer({ minimum: 1 }),
+  leaseUntil: Instant,
+  alone: optionalBoolean({
+    description:
+      'true: the leases of this message ran out repeatedly. Handle it alone, or another crash costs other messages an attempt too',
+  }),
+});
 export type Delivery = Static<typeof Delivery>;
-export const Deliveries = exact({ messages: Type.Array(Type.Ref('Delivery')) }, { $id: 'Deliveries' });
+export const Deliveries = component('Deliveries', { messages: Type.Array(Type.Ref('Delivery')) });
 export type Deliveries = { messages: Delivery[] };
 
 const lease = Type.String({ minLength: 1, maxLength: 256 });
@@ -162,22 +153,18 @@ export const SettleRequest = exact(
   { $id: 'SettleRequest', description: 'release gives a message back unhandled: no attempt is counted.' },
 );
 export type SettleRequest = Static<typeof SettleRequest>;
-export const Settled = exact(
-  {
-    outcome: oneOf(['acked', 'returned', 'dead', 'released', 'extended']),
-    leaseUntil: Type.Optional(Instant),
-    delayMs: optionalInteger({ minimum: 1, description: 'After a temporary nack: the pause before the next delivery' }),
-  },
-  { $id: 'Settled' },
-);
+export const Settled = component('Settled', {
+  outcome: oneOf(['acked', 'returned', 'dead', 'released', 'extended']),
+  leaseUntil: Type.Optional(Instant),
+  delayMs: optionalInteger({ minimum: 1, description: 'After a temporary nack: the pause before the next delivery' }),
+});
 export type Settled = Static<typeof Settled>;
-export const SettleRefused = exact({ lease: Type.String(), error: Type.Ref('ItemError') }, { $id: 'SettleRefused' });
+export const SettleRefused = component('SettleRefused', { lease: Type.String(), error: Type.Ref('ItemError') });
 export type SettleRefused = { lease: string; error: { code: string; detail?: string } };
 /** One result per lease, in the order ack, nack, reject, extend, release. The status is 200 even if some leases are stale. */
-export const SettleResults = exact(
-  { results: Type.Array(Type.Union([Type.Ref('Settled'), Type.Ref('SettleRefused')])) },
-  { $id: 'SettleResults' },
-);
+export const SettleResults = component('SettleResults', {
+  results: Type.Array(Type.Union([Type.Ref('Settled'), Type.Ref('SettleRefused')])),
+});
 export type SettleResults = { results: (Settled | SettleRefused)[] };
 
 export const BrowseState = oneOf(['ready', 'leased', 'scheduled', 'dead']);
@@ -189,32 +176,29 @@ export const BrowseQuery = exact({
   ...PageQuery,
 });
 export type BrowseQuery = Static<typeof BrowseQuery>;
-export const BrowsedMessage = exact(
-  {
-    ...MessageFields,
-    state: BrowseState,
-    attempts: Counter,
-    dueAt: Type.Optional(Instant),
-    leaseUntil: Type.Optional(Instant),
-    consumer: optionalString(),
-    reason: optionalString(),
-    error: optionalString(),
-  },
-  { $id: 'BrowsedMessage' },
-);
+export const BrowsedMessage = component('BrowsedMessage', {
+  ...MessageFields,
+  state: BrowseState,
+  attempts: Counter,
+  dueAt: Type.Optional(Instant),
+  leaseUntil: Type.Optional(Instant),
+  consumer: optionalString(),
+  reason: optionalString(),
+  error: optionalString(),
+});
 export type BrowsedMessage = Static<typeof BrowsedMessage>;
-export const BrowsePage = exact(
-  { messages: Type.Array(Type.Ref('BrowsedMessage')), looked: Looked, cursor: optionalString() },
-  { $id: 'BrowsePage' },
-);
+export const BrowsePage = component('BrowsePage', {
+  messages: Type.Array(Type.Ref('BrowsedMessage')),
+  looked: Looked,
+  cursor: optionalString(),
+});
 export type BrowsePage = { messages: BrowsedMessage[]; looked?: number; cursor?: string };
 
 /** Without `ids`: every dead letter of the queue. */
-export const RedriveRequest = exact(
-  { ids: Type.Optional(Type.Array(Type.String(), { minItems: 1, maxItems: limits.settleMax })) },
-  { $id: 'RedriveRequest' },
-);
-export const RedriveResult = exact({ redriven: Counter }, { $id: 'RedriveResult' });
+export const RedriveRequest = component('RedriveRequest', {
+  ids: Type.Optional(Type.Array(Type.String(), { minItems: 1, maxItems: limits.settleMax })),
+});
+export const RedriveResult = component('RedriveResult', { redriven: Counter });
 export type RedriveResult = Static<typeof RedriveResult>;
 
 /** One event in a message's history in one group. */
@@ -238,30 +222,27 @@ export const MessageStatusQuery = exact({
   payloadText: PayloadText,
 });
 export type MessageStatusQuery = Static<typeof MessageStatusQuery>;
-export const MessageStatus = exact(
-  {
-    ...MessageFields,
-    groups: Type.Array(
-      exact({
-        kind: oneOf(['queue', 'subscription']),
-        name: Type.String(),
-        state: Type.Union([BrowseState, Type.Literal('acked'), Type.Literal('expired'), Type.Literal('dropped')]),
-        reason: optionalString(),
-        attempts: Counter,
-        dueAt: Type.Optional(Instant),
-        expiresAt: optionalString({ format: 'date-time', description: 'When the waiting message expires' }),
-        leaseUntil: Type.Optional(Instant),
-        consumer: optionalString({ description: 'The consumer that holds the lease' }),
-        events: Type.Optional(
-          Type.Array(event, { description: 'With `history=true`: the history of the message, oldest first' }),
-        ),
-        eventsMissing: optionalBoolean({
-          description: 'Events may be missing, because the log was trimmed or is too long to search',
-        }),
+export const MessageStatus = component('MessageStatus', {
+  ...MessageFields,
+  groups: Type.Array(
+    exact({
+      kind: oneOf(['queue', 'subscription']),
+      name: Type.String(),
+      state: Type.Union([BrowseState, Type.Literal('acked'), Type.Literal('expired'), Type.Literal('dropped')]),
+      reason: optionalString(),
+      attempts: Counter,
+      dueAt: Type.Optional(Instant),
+      expiresAt: optionalString({ format: 'date-time', description: 'When the waiting message expires' }),
+      leaseUntil: Type.Optional(Instant),
+      consumer: optionalString({ description: 'The consumer that holds the lease' }),
+      events: Type.Optional(
+        Type.Array(event, { description: 'With `history=true`: the history of the message, oldest first' }),
+      ),
+      eventsMissing: optionalBoolean({
+        description: 'Events may be missing, because the log was trimmed or is too long to search',
       }),
-    ),
-  },
-  { $id: 'MessageStatus' },
-);
+    }),
+  ),
+});
 export type MessageStatus = Static<typeof MessageStatus>;
 export type MessageEvent = NonNullable<MessageStatus['groups'][number]['events']>[number];

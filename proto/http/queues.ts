@@ -3,6 +3,7 @@ import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import {
   Counter,
+  component,
   exact,
   Instant,
   ListPlace,
@@ -16,9 +17,9 @@ import {
   QueueName,
 } from './shared.ts';
 
-export const QueueOptionsPatch = exact(optionInputs(groupOptions), { $id: 'QueueOptionsPatch' });
+export const QueueOptionsPatch = component('QueueOptionsPatch', optionInputs(groupOptions));
 export type QueueOptionsPatch = Static<typeof QueueOptionsPatch>;
-export const CreateQueue = exact({ name: QueueName, ...optionInputs(groupOptions) }, { $id: 'CreateQueue' });
+export const CreateQueue = component('CreateQueue', { name: QueueName, ...optionInputs(groupOptions) });
 export type CreateQueue = Static<typeof CreateQueue>;
 
 export const Counts = exact(
@@ -53,10 +54,11 @@ export const groupView = {
   }),
 };
 
-export const Queue = exact(
-  { ...groupView, partition: Counter, options: exact(optionOutputs(groupOptions)) },
-  { $id: 'Queue' },
-);
+export const Queue = component('Queue', {
+  ...groupView,
+  partition: Counter,
+  options: exact(optionOutputs(groupOptions)),
+});
 export type Queue = Static<typeof Queue>;
 
 /** The query fields that lists of queues and of subscriptions share. */
@@ -78,34 +80,28 @@ export const ListQueuesQuery = exact({
   ...ListQuery,
 });
 export type ListQueuesQuery = Static<typeof ListQueuesQuery>;
-export const QueuePage = exact({ queues: Type.Array(Type.Ref('Queue')), ...ListPlace }, { $id: 'QueuePage' });
+export const QueuePage = component('QueuePage', { queues: Type.Array(Type.Ref('Queue')), ...ListPlace });
 export type QueuePage = { queues: Queue[] } & ListPlace;
 
 export const DeleteQueueQuery = exact({ ifEmpty: optionalBoolean() });
-export const PurgeRequest = exact(
-  {
-    scope: Type.Optional(
-      oneOf(['waiting', 'dead', 'all'], 'waiting (default): ready, leased and scheduled; dead: dead letters'),
-    ),
-  },
-  { $id: 'PurgeRequest' },
-);
+export const PurgeRequest = component('PurgeRequest', {
+  scope: Type.Optional(
+    oneOf(['waiting', 'dead', 'all'], 'waiting (default): ready, leased and scheduled; dead: dead letters'),
+  ),
+});
 export type PurgeRequest = Static<typeof PurgeRequest>;
-export const PurgeResult = exact({ dropped: Counter }, { $id: 'PurgeResult' });
+export const PurgeResult = component('PurgeResult', { dropped: Counter });
 export type PurgeResult = Static<typeof PurgeResult>;
 
-export const Consumer = exact(
-  {
-    consumer: Type.String(),
-    user: Type.String(),
-    waiting: Counter,
-    leased: Counter,
-    leaseUntil: Type.Optional(Instant),
-  },
-  { $id: 'Consumer' },
-);
+export const Consumer = component('Consumer', {
+  consumer: Type.String(),
+  user: Type.String(),
+  waiting: Counter,
+  leased: Counter,
+  leaseUntil: Type.Optional(Instant),
+});
 export type Consumer = Static<typeof Consumer>;
-export const ConsumerList = exact({ consumers: Type.Array(Type.Ref('Consumer')) }, { $id: 'ConsumerList' });
+export const ConsumerList = component('ConsumerList', { consumers: Type.Array(Type.Ref('Consumer')) });
 export type ConsumerList = { consumers: Consumer[] };
 
 export const StatsQuery = exact({
@@ -118,22 +114,19 @@ export const StatsQuery = exact({
   waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax }),
 });
 export type StatsQuery = Static<typeof StatsQuery>;
-export const Stats = exact(
-  {
-    cursor: Type.String(),
-    at: Instant,
-    node: exact({
-      queues: Counter,
-      messages: Counter,
-      dead: Type.Integer({ minimum: 0, description: 'Dead letters of all queues and subscriptions' }),
-      inPerSecond: Type.Number(),
-      outPerSecond: Type.Number(),
-      redeliveredPerSecond: Type.Number({ description: 'Deliveries of messages that had been delivered before' }),
-      rssBytes: Counter,
-      programs: optionalInteger({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
-    }),
-    queues: Type.Array(Type.Ref('Queue')),
-  },
-  { $id: 'Stats' },
-);
+export const Stats = component('Stats', {
+  cursor: Type.String(),
+  at: Instant,
+  node: exact({
+    queues: Counter,
+    messages: Counter,
+    dead: Type.Integer({ minimum: 0, description: 'Dead letters of all queues and subscriptions' }),
+    inPerSecond: Type.Number(),
+    outPerSecond: Type.Number(),
+    redeliveredPerSecond: Type.Number({ description: 'Deliveries of messages that had been delivered before' }),
+    rssBytes: Counter,
+    programs: optionalInteger({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
+  }),
+  queues: Type.Array(Type.Ref('Queue')),
+});
 export type Stats = Omit<Static<typeof Stats>, 'queues'> & { queues: Queue[] };

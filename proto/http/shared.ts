@@ -23,6 +23,9 @@ import {
 export const exact = <P extends TProperties>(properties: P, options: { $id?: string; description?: string } = {}) =>
   Type.Object(properties, { additionalProperties: false, ...options });
 
+/** An exact object that the OpenAPI document lists as a component. `Type.Ref` finds it by its name. */
+export const component = <P extends TProperties>(name: string, properties: P) => exact(properties, { $id: name });
+
 export const optionalString = (options?: TStringOptions) => Type.Optional(Type.String(options));
 export const optionalInteger = (options?: TNumberOptions) => Type.Optional(Type.Integer(options));
 export const optionalBoolean = (options?: TSchemaOptions) => Type.Optional(Type.Boolean(options));
@@ -77,21 +80,18 @@ export const QueueName = Type.String({
 export const Instant = Type.String({ format: 'date-time', description: 'RFC 3339, UTC' });
 export const Counter = Type.Integer({ minimum: 0 });
 
-export const Problem = exact(
-  {
-    type: Type.String({ description: 'about:blank' }),
-    title: Type.String({ description: 'The standard message for the code' }),
-    status: Type.Integer(),
-    code: Type.String({ description: 'Stable; see the error catalogue' }),
-    detail: optionalString({ description: 'Details about this case' }),
-    retryAfterMs: optionalInteger(),
-    requestId: optionalString(),
-    issues: Type.Optional(Type.Array(exact({ path: Type.String(), message: Type.String() }))),
-    /** The outcome of each message of a batch in which none was accepted. */
-    results: Type.Optional(Type.Array(Type.Unknown())),
-  },
-  { $id: 'Problem' },
-);
+export const Problem = component('Problem', {
+  type: Type.String({ description: 'about:blank' }),
+  title: Type.String({ description: 'The standard message for the code' }),
+  status: Type.Integer(),
+  code: Type.String({ description: 'Stable; see the error catalogue' }),
+  detail: optionalString({ description: 'Details about this case' }),
+  retryAfterMs: optionalInteger(),
+  requestId: optionalString(),
+  issues: Type.Optional(Type.Array(exact({ path: Type.String(), message: Type.String() }))),
+  /** The outcome of each message of a batch in which none was accepted. */
+  results: Type.Optional(Type.Array(Type.Unknown())),
+});
 export type Problem = Static<typeof Problem>;
 
 export const ItemError = exact(

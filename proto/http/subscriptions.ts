@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { groupView, listGroupsQuery } from './queues.ts';
-import { Counter, exact, Instant, ListPlace, optionInputs, optionOutputs } from './shared.ts';
+import { Counter, component, exact, Instant, ListPlace, optionInputs, optionOutputs } from './shared.ts';
 import { listNamesQuery } from './topics.ts';
 
 export const SubscriptionStart = Type.Union(
@@ -19,51 +19,42 @@ export const SubscriptionStart = Type.Union(
 );
 export type SubscriptionStart = Static<typeof SubscriptionStart>;
 
-export const PutSubscription = exact(
-  {
-    filter: Type.String({
-      minLength: 1,
-      maxLength: limits.addressBytesMax,
-      description: 'Levels between slashes; `*` or `+`: exactly one level, `#`: any number of them. Never changes',
-    }),
-    start: Type.Optional(SubscriptionStart),
-    ...optionInputs(groupOptions),
-  },
-  { $id: 'PutSubscription' },
-);
+export const PutSubscription = component('PutSubscription', {
+  filter: Type.String({
+    minLength: 1,
+    maxLength: limits.addressBytesMax,
+    description: 'Levels between slashes; `*` or `+`: exactly one level, `#`: any number of them. Never changes',
+  }),
+  start: Type.Optional(SubscriptionStart),
+  ...optionInputs(groupOptions),
+});
 export type PutSubscription = Static<typeof PutSubscription>;
-export const SubscriptionOptionsPatch = exact(optionInputs(groupOptions), { $id: 'SubscriptionOptionsPatch' });
+export const SubscriptionOptionsPatch = component('SubscriptionOptionsPatch', optionInputs(groupOptions));
 export type SubscriptionOptionsPatch = Static<typeof SubscriptionOptionsPatch>;
 
-export const Subscription = exact(
-  {
-    ...groupView,
-    options: exact(optionOutputs(groupOptions)),
-    filter: Type.String(),
-    start: SubscriptionStart,
-    filling: Type.Boolean(),
-    seeking: Type.Boolean({ description: 'A seek is still running' }),
-    partitions: Type.Array(Counter),
-  },
-  { $id: 'Subscription' },
-);
+export const Subscription = component('Subscription', {
+  ...groupView,
+  options: exact(optionOutputs(groupOptions)),
+  filter: Type.String(),
+  start: SubscriptionStart,
+  filling: Type.Boolean(),
+  seeking: Type.Boolean({ description: 'A seek is still running' }),
+  partitions: Type.Array(Counter),
+});
 export type Subscription = Static<typeof Subscription>;
 export const ListSubscriptionsQuery = exact({ ...listNamesQuery, ...listGroupsQuery });
 export type ListSubscriptionsQuery = Static<typeof ListSubscriptionsQuery>;
-export const SubscriptionPage = exact(
-  { subscriptions: Type.Array(Type.Ref('Subscription')), ...ListPlace },
-  { $id: 'SubscriptionPage' },
-);
+export const SubscriptionPage = component('SubscriptionPage', {
+  subscriptions: Type.Array(Type.Ref('Subscription')),
+  ...ListPlace,
+});
 export type SubscriptionPage = { subscriptions: Subscription[] } & ListPlace;
 
-export const SeekRequest = exact({ to: SubscriptionStart }, { $id: 'SeekRequest' });
+export const SeekRequest = component('SeekRequest', { to: SubscriptionStart });
 export type SeekRequest = Static<typeof SeekRequest>;
-export const SeekResult = exact(
-  {
-    dropped: Counter,
-    again: Type.Integer({ minimum: 0, description: 'Messages that had ended and are delivered again' }),
-    seeking: Type.Boolean({ description: 'The seek is not finished. It continues as consumers settle messages' }),
-  },
-  { $id: 'SeekResult' },
-);
+export const SeekResult = component('SeekResult', {
+  dropped: Counter,
+  again: Type.Integer({ minimum: 0, description: 'Messages that had ended and are delivered again' }),
+  seeking: Type.Boolean({ description: 'The seek is not finished. It continues as consumers settle messages' }),
+});
 export type SeekResult = Static<typeof SeekResult>;

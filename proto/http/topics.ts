@@ -3,6 +3,7 @@ import { limits } from '../limits.ts';
 import { changeableTopicOptions, newTopicOptions, topicOptions } from '../options.ts';
 import {
   Counter,
+  component,
   exact,
   Instant,
   ListPlace,
@@ -19,29 +20,26 @@ import {
   SearchQuery,
 } from './shared.ts';
 
-export const TopicOptionsPatch = exact(optionInputs(changeableTopicOptions), { $id: 'TopicOptionsPatch' });
+export const TopicOptionsPatch = component('TopicOptionsPatch', optionInputs(changeableTopicOptions));
 export type TopicOptionsPatch = Static<typeof TopicOptionsPatch>;
-export const CreateTopic = exact({ name: QueueName, ...optionInputs(newTopicOptions) }, { $id: 'CreateTopic' });
+export const CreateTopic = component('CreateTopic', { name: QueueName, ...optionInputs(newTopicOptions) });
 export type CreateTopic = Static<typeof CreateTopic>;
 
-export const Topic = exact(
-  {
-    name: Type.String(),
-    id: Counter,
-    owner: Type.String(),
-    createdAt: Instant,
-    partitions: Type.Array(Counter),
-    options: exact(optionOutputs(topicOptions)),
-    accepted: { ...Counter, description: 'Messages that were ever published' },
-    kept: { ...Counter, description: 'The number of retained messages' },
-    bytes: { ...Counter, description: 'The size of the retained messages' },
-    inPerSecond: Type.Number(),
-    pending: Type.Boolean(),
-  },
-  { $id: 'Topic' },
-);
+export const Topic = component('Topic', {
+  name: Type.String(),
+  id: Counter,
+  owner: Type.String(),
+  createdAt: Instant,
+  partitions: Type.Array(Counter),
+  options: exact(optionOutputs(topicOptions)),
+  accepted: { ...Counter, description: 'Messages that were ever published' },
+  kept: { ...Counter, description: 'The number of retained messages' },
+  bytes: { ...Counter, description: 'The size of the retained messages' },
+  inPerSecond: Type.Number(),
+  pending: Type.Boolean(),
+});
 export type Topic = Static<typeof Topic>;
-export const TopicPage = exact({ topics: Type.Array(Type.Ref('Topic')), ...ListPlace }, { $id: 'TopicPage' });
+export const TopicPage = component('TopicPage', { topics: Type.Array(Type.Ref('Topic')), ...ListPlace });
 export type TopicPage = { topics: Topic[] } & ListPlace;
 
 export const listNamesQuery = {
@@ -72,10 +70,11 @@ export const ReadTopicQuery = exact({
   ...PageQuery,
 });
 export type ReadTopicQuery = Static<typeof ReadTopicQuery>;
-export const TopicMessage = exact({ ...MessageFields, offset: Counter }, { $id: 'TopicMessage' });
+export const TopicMessage = component('TopicMessage', { ...MessageFields, offset: Counter });
 export type TopicMessage = Static<typeof TopicMessage>;
-export const TopicMessages = exact(
-  { messages: Type.Array(Type.Ref('TopicMessage')), looked: Looked, cursor: optionalString() },
-  { $id: 'TopicMessages' },
-);
+export const TopicMessages = component('TopicMessages', {
+  messages: Type.Array(Type.Ref('TopicMessage')),
+  looked: Looked,
+  cursor: optionalString(),
+});
 export type TopicMessages = { messages: TopicMessage[]; looked?: number; cursor?: string };

@@ -1,16 +1,13 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { exact, Instant, ListPlace, ListQuery, optionalBoolean, optionalString } from './shared.ts';
+import { component, exact, Instant, ListPlace, ListQuery, optionalBoolean, optionalString } from './shared.ts';
 
 export const Username = Type.String({ pattern: limits.usernamePattern, examples: ['ann'] });
 
-export const Credentials = exact(
-  {
-    username: Username,
-    password: Type.String({ minLength: 1, maxLength: limits.passwordBytesMax }),
-  },
-  { $id: 'Credentials' },
-);
+export const Credentials = component('Credentials', {
+  username: Username,
+  password: Type.String({ minLength: 1, maxLength: limits.passwordBytesMax }),
+});
 export type Credentials = Static<typeof Credentials>;
 
 const user = {
@@ -19,40 +16,31 @@ const user = {
   disabled: Type.Boolean({ description: 'The user cannot log in or use tokens' }),
   createdAt: Instant,
 };
-export const User = exact(user, { $id: 'User' });
+export const User = component('User', user);
 export type User = Static<typeof User>;
 
-export const AlteredUser = exact(
-  {
-    ...user,
-    endedTokens: Type.Integer({ minimum: 0, description: 'Tokens for programs that ended with the change' }),
-  },
-  { $id: 'AlteredUser' },
-);
+export const AlteredUser = component('AlteredUser', {
+  ...user,
+  endedTokens: Type.Integer({ minimum: 0, description: 'Tokens for programs that ended with the change' }),
+});
 export type AlteredUser = Static<typeof AlteredUser>;
 
-export const Tokens = exact(
-  {
-    accessToken: Type.String(),
-    /** Absent only while the catalog cannot commit. */
-    refreshToken: optionalString(),
-    expiresAt: Instant,
-  },
-  { $id: 'Tokens' },
-);
+export const Tokens = component('Tokens', {
+  accessToken: Type.String(),
+  /** Absent only while the catalog cannot commit. */
+  refreshToken: optionalString(),
+  expiresAt: Instant,
+});
 export type Tokens = Static<typeof Tokens>;
 
-export const RefreshRequest = exact({ refreshToken: Type.String({ maxLength: 512 }) }, { $id: 'RefreshRequest' });
-export const PasswordChange = exact(
-  {
-    currentPassword: optionalString({ maxLength: limits.passwordBytesMax, description: 'An admin may leave it out' }),
-    newPassword: Type.String({ maxLength: limits.passwordBytesMax }),
-  },
-  { $id: 'PasswordChange' },
-);
+export const RefreshRequest = component('RefreshRequest', { refreshToken: Type.String({ maxLength: 512 }) });
+export const PasswordChange = component('PasswordChange', {
+  currentPassword: optionalString({ maxLength: limits.passwordBytesMax, description: 'An admin may leave it out' }),
+  newPassword: Type.String({ maxLength: limits.passwordBytesMax }),
+});
 export type PasswordChange = Static<typeof PasswordChange>;
 
-export const UserPage = exact({ users: Type.Array(Type.Ref('User')), ...ListPlace }, { $id: 'UserPage' });
+export const UserPage = component('UserPage', { users: Type.Array(Type.Ref('User')), ...ListPlace });
 export type UserPage = { users: User[] } & ListPlace;
 
 export const ListUsersQuery = exact({ prefix: optionalString({ maxLength: 64 }), ...ListQuery });
@@ -73,9 +61,7 @@ export type UserPatch = Static<typeof UserPatch>;
 export const Handover = Type.Object(
   {
     to: { ...Username, description: 'The new owner' },
-    pattern: Type.Optional(
-      Type.String({ pattern: limits.grantPattern, description: 'A name, or a prefix and `*`. Default: all' }),
-    ),
+    pattern: optionalString({ pattern: limits.grantPattern, description: 'A name, or a prefix and `*`. Default: all' }),
   },
   { additionalProperties: false, examples: [{ to: 'bob', pattern: 'bills*' }] },
 );

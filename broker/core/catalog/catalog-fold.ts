@@ -74,17 +74,13 @@ export class CatalogFold implements Fold {
   readonly #recent: RecentChanges;
   /** A marker that is replaced after each entry that may revoke a right. It is not part of the stored state. */
   rightsMark: object = {};
-  #cluster: ClusterRecord | undefined;
+  /** The cluster's identity, or undefined before the cluster is created. */
+  cluster: ClusterRecord | undefined;
   #featureLevel: FeatureLevelRecord | undefined;
 
   /** `recentMax` is the number of definition changes to remember. Tests lower it. */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
     this.#recent = new RecentChanges(recentMax);
-  }
-
-  /** The cluster's identity, or undefined before the cluster is created. */
-  get cluster(): ClusterRecord | undefined {
-    return this.#cluster;
   }
 
   get featureLevel(): number {
@@ -179,7 +175,7 @@ export class CatalogFold implements Fold {
   }
 
   header(): Uint8Array {
-    return Entry.encode(this.#cluster ? { clusterDefined: this.#cluster } : {}).finish();
+    return Entry.encode(this.cluster ? { clusterDefined: this.cluster } : {}).finish();
   }
 
   restore(header: Uint8Array, parts: Iterable<{ readonly group: number; readonly state: Uint8Array }>): void {
@@ -278,7 +274,7 @@ export class CatalogFold implements Fold {
   }
 
   #applyCluster(definition: NonNullable<IEntry['clusterDefined']>): void {
-    this.#cluster ??= {
+    this.cluster ??= {
       id: definition.id ?? '',
       partitions: definition.partitions ?? 0,
       leaseSecret: new Uint8Array(definition.leaseSecret ?? []),
@@ -321,7 +317,7 @@ export class CatalogFold implements Fold {
     this.#dirty.clear();
     this.#recent.forget();
     this.rightsMark = {};
-    this.#cluster = undefined;
+    this.cluster = undefined;
     this.#featureLevel = undefined;
   }
 }

@@ -1,19 +1,13 @@
-import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { ClockSet, PartitionEffect } from '../partition/partition-input.ts';
+import type { InputOf, PartitionEffect, Refused } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';
 import { CatalogFold } from './catalog-fold.ts';
-import { completeEntry, type EntryRefusal } from './complete-entry.ts';
+import { completeEntry } from './complete-entry.ts';
 
 export type CatalogInput =
   | { readonly type: 'append'; readonly id: number; readonly entry: IEntry }
-  | { readonly type: 'committed'; readonly end: number }
-  | { readonly type: 'notStored'; readonly from: number; readonly code: ErrorCode }
-  | { readonly type: 'replicas'; readonly areEnough: boolean }
-  | { readonly type: 'trim'; readonly below: number }
-  | ClockSet
-  | { readonly type: 'tick' };
+  | InputOf<'committed' | 'notStored' | 'replicas' | 'trim' | 'clockSet' | 'tick'>;
 
 /** The state machine of the catalog's leader. It appends entries in order and replies with each committed offset. */
 export class CatalogPartition {
@@ -21,16 +15,13 @@ export class CatalogPartition {
   /** This leader's own epoch. At step-down the log already has a higher one. */
   readonly #leaderEpoch: number;
   readonly #pending = new PendingOperations((id, value) => this.#effects.push({ type: 'reply', id, value }));
-  #effects: PartitionEffect[] = [];
+  readonly nextDeadline = Number.POSITIVE_INFINITY;
+  readonly #effects: PartitionEffect[] = [];
   #hasEnoughReplicas = true;
 
   constructor(log: PartitionLog<CatalogFold>) {
     this.log = log;
     this.#leaderEpoch = log.leaderEpoch;
-  }
-
-  get nextDeadline(): number {
-    return Number.POSITIVE_INFINITY;
   }
 
   becomeLeader(): PartitionEffect[] {
@@ -45,7 +36,9 @@ export class CatalogPartition {
       this.#pending.abort(input.from, input.code);
     } else if (input.type === 'replicas') this.#hasEnoughReplicas = input.areEnough;
     else if (input.type === 'trim') this.log.append({ timestamp: now, trimmed: { below: input.below } }, 0);
-    return this.#takeEffects();
+    const effects = this.#effects.splice(0);
+    const batch = this.log.takeBatch();
+    return batch === undefined ? effects : [{ type: 'append', batch }, ...effects];
   }
 
   /** Gives up leadership. Entries that are already appended may still commit. */
@@ -68,7 +61,7 @@ export class CatalogPartition {
     });
   }
 
-  #refusalOf(entry: IEntry): EntryRefusal | undefined {
+  #refusalOf(entry: IEntry): Refused | undefined {
     if (!this.#hasEnoughReplicas) return { refused: 'not_enough_replicas' };
     if (CatalogFold.takes(entry)) return undefined;
     return { refused: 'catalog_unavailable', detail: 'The node that leads the catalog is of an older version.' };
@@ -77,13 +70,5 @@ export class CatalogPartition {
   #advance(end: number): void {
     this.log.advance(end, () => {});
     this.#pending.commit(this.log.highWatermark);
-  }
-
-  #takeEffects(): PartitionEffect[] {
-    const effects = this.#effects;
-    this.#effects = [];
-    const batch = this.log.takeBatch();
-    if (batch !== undefined) effects.unshift({ type: 'append', batch });
-    return effects;
   }
 }

@@ -1,19 +1,14 @@
 import { Entry, type IEntry, type IGrant } from '../../../proto/log-messages.ts';
 import { decodeOptions, type TopicOptions, topicOptions } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
+import { type Identity, identityOf } from '../group/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { type Grant, isRight } from './may.ts';
 
-/** The definition of a queue or subscription. Its id is the catalog offset of its creation. */
-export interface GroupRecord {
+/** The definition of a queue or subscription. */
+export interface GroupRecord extends Identity {
   readonly kind: 'queue' | 'subscription';
-  readonly id: number;
-  readonly name: string;
-  readonly owner: string;
   readonly options: GroupOptions;
-  readonly createdAt: number;
-  /** Offset of the entry that last changed the record. A partition that has this version need not copy it again. */
-  readonly catalogOffset: number;
   /** A subscription's filter in canonical form. Empty for a queue. */
   readonly filter: string;
   /** The start position of a subscription that also gets messages from before its creation. */
@@ -32,16 +27,11 @@ export interface SubscriptionStart {
 export type QueueRecord = GroupRecord & { readonly kind: 'queue' };
 export type SubscriptionRecord = GroupRecord & { readonly kind: 'subscription' };
 
-export interface TopicRecord {
+export interface TopicRecord extends Identity {
   readonly kind: 'topic';
-  readonly id: number;
-  readonly name: string;
-  readonly owner: string;
   readonly options: TopicOptions;
   /** Number of partitions that hold the topic's messages. It never changes. */
   readonly partitions: number;
-  readonly createdAt: number;
-  readonly catalogOffset: number;
 }
 
 export interface UserRecord {
@@ -121,12 +111,8 @@ export function groupOf(definition: Definition<'groupDefined'>, id: number, cata
   const filter = definition.filter ?? '';
   return {
     kind: filter === '' ? 'queue' : 'subscription',
-    id,
-    name: definition.name ?? '',
-    owner: definition.owner ?? '',
+    ...identityOf(definition, id, catalogOffset),
     options: decodeGroupOptions(definition.options),
-    createdAt: definition.createdAt ?? 0,
-    catalogOffset,
     filter,
     start: startOf(definition.start),
   };
@@ -148,13 +134,9 @@ export function definedAnew({ id, name, owner, createdAt, filter, options, catal
 export function topicOf(definition: Definition<'topicDefined'>, id: number, catalogOffset: number): TopicRecord {
   return {
     kind: 'topic',
-    id,
-    name: definition.name ?? '',
-    owner: definition.owner ?? '',
+    ...identityOf(definition, id, catalogOffset),
     options: decodeOptions(topicOptions, definition.options),
     partitions: definition.partitions ?? 1,
-    createdAt: definition.createdAt ?? 0,
-    catalogOffset,
   };
 }
 

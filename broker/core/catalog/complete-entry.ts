@@ -1,20 +1,14 @@
-import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import type { Refused } from '../partition/partition-input.ts';
 import type { CatalogFold } from './catalog-fold.ts';
-
-/** The leader's reason for refusing an entry. */
-export interface EntryRefusal {
-  readonly refused: ErrorCode;
-  readonly detail?: string;
-}
 
 /**
  * Returns the entries that the leader appends together with a writer's entry, or a refusal. It also reads uncommitted
  * entries, so that writers at other nodes cannot race. These rules are not in the fold, because nodes of every release
  * must fold the same log alike.
  */
-export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | EntryRefusal {
+export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | Refused {
   const { userDefined, groupRemoved, topicRemoved } = entry;
   if (userDefined && !userDefined.id) return refuseTakenName(log, userDefined.name ?? '') ?? [];
   if (groupRemoved || topicRemoved) return endedGrants(log, entry);
@@ -37,7 +31,7 @@ function refuseSharedName(fold: CatalogFold, definition: IEntry['groupDefined'] 
 }
 
 /** Refuses a new user whose name differs from an existing one only by case. */
-function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): EntryRefusal | undefined {
+function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): Refused | undefined {
   const isSame = ({ entry }: { entry: IEntry }) =>
     entry.userDefined?.name?.toLowerCase() === name.toLowerCase() && !entry.userDefined.id;
   const taken = log.fold.users.taken(name) ?? log.suffix().find(isSame)?.entry.userDefined?.name;

@@ -1,10 +1,9 @@
-import type { GroupDefinition } from '../group/group-definition.ts';
+import { type GroupDefinition, identityOf } from '../group/group-definition.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { TopicDefinition } from '../group/topic-stream.ts';
 import { placesOf } from '../routing/place.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, SubscriptionStart, TopicRecord } from './catalog-record.ts';
-import type { RecentChange } from './recent-changes.ts';
 
 type Record = GroupRecord | TopicRecord;
 
@@ -49,20 +48,13 @@ const changesMax = 1_000;
  * new leader with an older catalog copy from bringing it back.
  */
 export function definitionChanges(
-  catalog: CatalogCopy,
+  copy: CatalogCopy,
   target: DefinitionTarget,
   max: number = changesMax,
 ): DefinitionChanges {
-  const recent = catalog.fold.changesSince(target.since);
-  return recent === undefined ? compareAll(catalog, target, max) : compareRecent(catalog, target, recent, max);
-}
-
-function compareRecent(
-  { fold: catalog, highWatermark }: CatalogCopy,
-  target: DefinitionTarget,
-  recent: readonly RecentChange[],
-  max: number,
-): DefinitionChanges {
+  const { fold: catalog, highWatermark } = copy;
+  const recent = catalog.changesSince(target.since);
+  if (recent === undefined) return compareAll(copy, target, max);
   const changes: DefinitionChange[] = [];
   const seen = new Set<number>();
   for (const { offset, id, removedBy } of recent) {
@@ -122,8 +114,7 @@ export function appliedOffset(fold: GroupFold, { kind, id }: Record): number {
 }
 
 function definitionOf(record: Record, partition: number): DefinitionChange {
-  const { id, name, owner, createdAt, catalogOffset } = record;
-  const common = { id, name, owner, createdAt, catalogOffset };
+  const common = identityOf(record);
   if (record.kind === 'topic') {
     const definition: TopicDefinition = { ...common, ...record.options, partitions: record.partitions };
     return { type: 'defineTopic', definition };

@@ -40,10 +40,7 @@ export interface Grant {
 }
 
 /** The facts that an entry needs to end a message. */
-export interface EndingMessage {
-  readonly offset: number;
-  /** The group's previous match plus one. */
-  readonly from: number;
+export interface EndingMessage extends Candidate {
   readonly size: number;
   /** The message is in an exception set, not in log order. */
   readonly isReturned: boolean;
@@ -60,8 +57,8 @@ export interface DispatchHost {
   /** A planned leader change is under way, so no leases are granted. */
   readonly isHandingOver: boolean;
   nextNonce(): number;
-  /** The number of consecutive times that the message's lease ran out. */
-  timesLost(message: Pick<Lease, 'group' | 'offset'>): number;
+  /** Counts the consecutive times that a message's lease ran out. */
+  readonly lastEnds: { lost(lease: Lease): number };
   /** Requests matches from stored index blocks. The result arrives through `scanned`. */
   scan(group: number, from: number, limit: number): void;
   /** Requests the rows at these ascending offsets. The result arrives through `rowsRead`. */
@@ -454,7 +451,7 @@ export class GroupDispatcher {
 
   /** One lost lease usually means that a machine stopped. So a message is isolated only after two, or for its last attempt. */
   #isAlone(lease: Lease, host: DispatchHost): boolean {
-    const times = host.timesLost(lease);
+    const times = host.lastEnds.lost(lease);
     return times > 1 || (times === 1 && lease.attempt >= this.group.definition.maxAttempts);
   }
 }

@@ -12,35 +12,27 @@ export class MatchWindow {
   readonly #runs: MatchRun[] = [];
   /** The position in the first run. */
   #index = 0;
-  #left = 0;
-  #end = 0;
-
   /** The number of buffered matches. */
-  get left(): number {
-    return this.#left;
-  }
-
+  left = 0;
   /** The offset at which the next scan must continue. */
-  get end(): number {
-    return this.#end;
-  }
+  end = 0;
 
   /** Appends the next run of the index. It must not be empty. */
   add(run: MatchRun): void {
     this.#runs.push(run);
-    this.#left += run.offsets.length;
-    this.#end = run.offsets.at(-1)! + 1;
+    this.left += run.offsets.length;
+    this.end = run.offsets.at(-1)! + 1;
   }
 
   nothingBelow(offset: number): void {
-    this.#end = Math.max(this.#end, offset);
+    this.end = Math.max(this.end, offset);
   }
 
   take(): Candidate | undefined {
     const [run] = this.#runs;
     if (run === undefined) return undefined;
     const index = this.#index++;
-    this.#left -= 1;
+    this.left -= 1;
     if (this.#index === run.offsets.length) {
       this.#runs.shift();
       this.#index = 0;

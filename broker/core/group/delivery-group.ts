@@ -2,6 +2,7 @@ import {
   type IFilledMessage,
   type ILeaseState,
   type ILeases,
+  type IRedriven,
   type IReturned,
   type ISeekBegun,
   type ISettled,
@@ -131,7 +132,7 @@ export class DeliveryGroup {
   /** Adds this group's memory use to `size`. Must be cheap: there may be 100,000 groups, most of them empty. */
   addSize(size: FoldSize): void {
     if (!this.settled.isEmpty) {
-      size.intervals += this.settled.size;
+      size.intervals += this.settled.count;
       size.packedBytes += this.settled.memoryBytes;
     }
     this.#sets.addSize(size);
@@ -273,14 +274,12 @@ export class DeliveryGroup {
   }
 
   /** Makes dead letters ready again, with the new deadline `expiresAt` (0 for none). */
-  redrive(offsets: readonly number[], expiresAt: number, entryOffset: number): void {
+  redrive({ offsets, expiresAt }: IRedriven, entryOffset: number): void {
     this.redrivenAt = entryOffset;
     // The attempts restart at 0, so an old handed-over lease would look valid again.
     const redriven = new Set(offsets);
     this.handedOver = this.handedOver.filter(({ offset }) => !redriven.has(offset ?? 0));
-    for (const offset of offsets) {
-      this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt);
-    }
+    for (const offset of offsets ?? []) this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt ?? 0);
   }
 
   /** Drops all live messages and ends a running seek. */
@@ -369,13 +368,10 @@ export class DeliveryGroup {
 
   /** Tells the observer that the group was removed and needs none of its rows. */
   end(): void {
-    for (const set of [this.returned, this.scheduled]) {
+    for (const set of [this.returned, this.scheduled, this.dead]) {
       for (const { offset } of set) this.#observer.messageEnded(offset);
     }
-    for (const { offset, at } of this.dead) {
-      this.#observer.messageEnded(offset);
-      this.#observer.deadLetters(at, -1);
-    }
+    for (const { at } of this.dead) this.#observer.deadLetters(at, -1);
     if (this.live > 0) for (const [from, to] of this.#gaps()) this.#observer.intervalEnded(this.id, from, to);
   }
 
@@ -433,8 +429,7 @@ export class DeliveryGroup {
   }
 
   #addDeadLetters(entry: ISettled, entryOffset: number): void {
-    for (const letter of entry.dead ?? []) {
-      const { offset, attempts, size } = letter;
+    for (const { offset, attempts, size } of entry.dead ?? []) {
       this.#sets.add('dead', offset ?? 0, { attempts: attempts ?? 0, size: size ?? 0, at: entryOffset });
       this.#observer.deadLetters(entryOffset, 1);
     }

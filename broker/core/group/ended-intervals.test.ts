@@ -48,7 +48,7 @@ test('the set knows the outcome of every offset, and uses as few intervals as po
           outcomes.fill(step.outcome, step.from, step.from + step.length);
         }
         assert.equal([...ended], runs(outcomes));
-        assert.is(ended.size, runs(outcomes).length);
+        assert.is(ended.count, runs(outcomes).length);
       }
       outcomes.forEach((outcome, offset) => {
         assert.is(ended.outcomeAt(offset), outcome);

@@ -1,6 +1,6 @@
 import { assert } from '../assert.ts';
 import { PackedRows } from './packed-rows.ts';
-import { VarintReader, VarintWriter } from './varint.ts';
+import { VarintReader } from './varint.ts';
 
 export interface ExceptionDetails {
   /** The number of failed deliveries. */
@@ -21,15 +21,11 @@ const EMPTY: Columns = [new Float64Array(0), new Uint16Array(0), new Uint32Array
 
 /** A group's returned, scheduled or dead messages, sorted by offset. Each takes 22 bytes. */
 export class ExceptionSet extends PackedRows<Columns> {
-  #bytes = 0;
+  /** The total size of the messages. */
+  bytes = 0;
 
   constructor() {
     super(EMPTY);
-  }
-
-  /** The total size of the messages. */
-  get bytes(): number {
-    return this.#bytes;
   }
 
   add(offset: number, details: ExceptionDetails): void {
@@ -56,7 +52,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     assert(this.isAt(index, offset), `offset ${offset} is not in the set`);
     const removed = this.at(index);
     this.removeRange(index, index + 1);
-    this.#bytes -= removed.size;
+    this.bytes -= removed.size;
     return removed;
   }
 
@@ -68,7 +64,7 @@ export class ExceptionSet extends PackedRows<Columns> {
       return this.at(place);
     });
     this.removeEach(places);
-    for (const { size } of removed) this.#bytes -= size;
+    for (const { size } of removed) this.bytes -= size;
     return removed;
   }
 
@@ -84,43 +80,28 @@ export class ExceptionSet extends PackedRows<Columns> {
   /** The message at this index, from 0 to count - 1. */
   at(index: number): Exception {
     const row = this.head + index;
-    assert(index >= 0 && index < this.rows, `no element ${index} of ${this.rows}`);
+    assert(index >= 0 && index < this.count, `no element ${index} of ${this.count}`);
     const [offset, attempts, size, at] = this.columns;
     return { offset: offset[row]!, attempts: attempts[row]!, size: size[row]!, at: at[row]! };
   }
 
   offsetAt(index: number): number {
-    assert(index >= 0 && index < this.rows, `no element ${index} of ${this.rows}`);
+    assert(index >= 0 && index < this.count, `no element ${index} of ${this.count}`);
     return this.columns[0][this.head + index]!;
   }
 
   /** A copy of all offsets, ascending. */
   offsets(): Float64Array {
-    return this.columns[0].slice(this.head, this.head + this.rows);
+    return this.columns[0].slice(this.head, this.head + this.count);
   }
 
   firstOffset(): number | undefined {
-    return this.rows === 0 ? undefined : this.columns[0][this.head]!;
+    return this.count === 0 ? undefined : this.columns[0][this.head]!;
   }
 
   /** The set must not change during the iteration. */
   *[Symbol.iterator](): Generator<Exception> {
-    for (let index = 0; index < this.rows; index++) yield this.at(index);
-  }
-
-  /** Equal sets give equal bytes. */
-  encode(): Uint8Array {
-    const writer = new VarintWriter(this.rows * 8);
-    let previous = 0;
-    for (let index = 0; index < this.rows; index++) {
-      const { offset, attempts, size, at } = this.at(index);
-      writer.write(offset - previous);
-      writer.write(attempts);
-      writer.write(size);
-      writer.write(at);
-      previous = offset;
-    }
-    return writer.finish();
+    for (let index = 0; index < this.count; index++) yield this.at(index);
   }
 
   static decode(bytes: Uint8Array): ExceptionSet {
@@ -153,7 +134,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.columns[1][row] = attempts;
     this.columns[2][row] = size;
     this.columns[3][row] = at;
-    this.#bytes += size;
+    this.bytes += size;
   }
 }
 

@@ -1,6 +1,6 @@
 import { assert } from '../assert.ts';
 import { PackedRows } from './packed-rows.ts';
-import { VarintReader, VarintWriter } from './varint.ts';
+import { VarintReader } from './varint.ts';
 
 /** A live message with its own deadline. It holds all that the expiring entry needs, so expiry reads no rows. */
 export interface Expiry {
@@ -26,7 +26,7 @@ export class ExpirySet extends PackedRows<Columns> {
   }
 
   get nextAt(): number {
-    return this.rows === 0 ? Number.POSITIVE_INFINITY : this.#nextAt;
+    return this.count === 0 ? Number.POSITIVE_INFINITY : this.#nextAt;
   }
 
   add({ offset, from, size, at }: Expiry): void {
@@ -39,7 +39,7 @@ export class ExpirySet extends PackedRows<Columns> {
     this.columns[1][row] = Math.min(offset - from, 0xffffffff);
     this.columns[2][row] = size;
     this.columns[3][row] = at;
-    if (at < this.#nextAt || this.rows === 1) this.#nextAt = at;
+    if (at < this.#nextAt || this.count === 1) this.#nextAt = at;
   }
 
   /** Removes the deadlines of the offsets in [from, to). */
@@ -57,7 +57,7 @@ export class ExpirySet extends PackedRows<Columns> {
     const due: Expiry[] = [];
     const ats = this.columns[3];
     let nextAt = Number.POSITIVE_INFINITY;
-    for (let index = 0; index < this.rows; index++) {
+    for (let index = 0; index < this.count; index++) {
       if (due.length >= max) return due;
       const at = ats[this.head + index]!;
       if (at < nextAt) nextAt = at;
@@ -65,21 +65,6 @@ export class ExpirySet extends PackedRows<Columns> {
     }
     this.#nextAt = nextAt;
     return due;
-  }
-
-  /** Equal sets give equal bytes. */
-  encode(): Uint8Array {
-    const writer = new VarintWriter(this.rows * 12);
-    let previous = 0;
-    for (let index = 0; index < this.rows; index++) {
-      const { offset, from, size, at } = this.#at(index);
-      writer.write(offset - previous);
-      writer.write(offset - from);
-      writer.write(size);
-      writer.write(at);
-      previous = offset;
-    }
-    return writer.finish();
   }
 
   static decode(bytes: Uint8Array): ExpirySet {

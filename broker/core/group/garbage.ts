@@ -73,15 +73,10 @@ export class Garbage implements EndObserver {
     this.sharedEnded += Math.max(0, Math.min(to, this.floor) - from);
   }
 
-  /** Marks a queue's rows and index for deletion. */
-  queueRemoved(group: number): void {
-    this.#intervals.delete(group);
-    this.#removedGroups.push({ group, hasRows: true });
-  }
-
-  /** Marks the index of a subscription or topic for deletion. Its rows are shared, and stay. */
-  sharerRemoved(group: number): void {
-    this.#removedGroups.push({ group, hasRows: false });
+  /** Marks an index for deletion, and a queue's rows. The rows of a subscription or topic are shared, and stay. */
+  removed(removed: RemovedGroup): void {
+    this.#intervals.delete(removed.group);
+    this.#removedGroups.push(removed);
   }
 
   /** Whether the entry at this offset holds the reason of a dead letter. */

@@ -1,12 +1,26 @@
 import type { IGroupDefined } from '../../../proto/log-messages.ts';
 import { decodeGroupOptions, type GroupOptions } from './group-options.ts';
 
-export interface GroupDefinition extends GroupOptions {
+/** The fields that every queue, subscription and topic has, in the catalog and in the partitions. */
+export interface Identity {
+  /** The catalog offset of its creation. */
   readonly id: number;
   readonly name: string;
   readonly owner: string;
   readonly createdAt: number;
+  /** The catalog offset of its last change. A partition that has this version need not copy it again. */
   readonly catalogOffset: number;
+}
+
+export function identityOf(
+  defined: Pick<IGroupDefined, keyof Identity>,
+  id = defined.id ?? 0,
+  catalogOffset = defined.catalogOffset ?? 0,
+): Identity {
+  return { id, name: defined.name ?? '', owner: defined.owner ?? '', createdAt: defined.createdAt ?? 0, catalogOffset };
+}
+
+export interface GroupDefinition extends Identity, GroupOptions {
   /** A subscription's filter in canonical form. Empty for a queue. */
   readonly filter: string;
   /** Set if the subscription starts in the past. It gets messages from offset `from` on, published at or after `time`. */
@@ -15,12 +29,8 @@ export interface GroupDefinition extends GroupOptions {
 
 export function decodeDefinition(defined: IGroupDefined): GroupDefinition {
   return {
-    id: defined.id ?? 0,
-    name: defined.name ?? '',
-    owner: defined.owner ?? '',
+    ...identityOf(defined),
     ...decodeGroupOptions(defined.options),
-    createdAt: defined.createdAt ?? 0,
-    catalogOffset: defined.catalogOffset ?? 0,
     filter: defined.filter ?? '',
     fill: defined.fill ? { from: defined.fill.from ?? 0, time: defined.fill.time ?? 0 } : undefined,
   };

@@ -422,10 +422,10 @@ test('of 31 queues in a partition the one acked in order keeps one interval at m
   for (let index = 1; index < sent.length; index++) {
     const interval = [sent[index - 1]! + 1, sent[index]! + 1];
     append({ settled: { group: 7, outcome: Outcome.ACKED, intervals: interval, count: 1, bytes: 1 } });
-    assert.is(group.settled.size, 1);
+    assert.is(group.settled.count, 1);
   }
   append({ settled: { group: 7, outcome: Outcome.ACKED, intervals: [0, sent[0]! + 1], count: 1, bytes: 1 } });
-  assert.is(group.settled.size, 0);
+  assert.is(group.settled.count, 0);
   assert.is(group.live, 0);
 });
 

@@ -8,10 +8,7 @@ import {
   type IGroupSealed,
   type ILeases,
   type IMessage,
-  type IPartState,
-  type IRedriven,
   type ITopicDefined,
-  type ITopicRemoved,
   PartState,
   PurgeScope,
 } from '../../../proto/log-messages.ts';
@@ -65,26 +62,22 @@ export class GroupFold implements Fold {
     else if (entry.settled) this.#group(entry.settled.group).settle(entry.settled, offset);
     else if (entry.returned) this.#group(entry.returned.group).giveBack(entry.returned);
     else if (entry.due) this.#group(entry.due.group).due(entry.due.offsets ?? []);
-    else if (entry.redriven) this.#redrive(offset, entry.redriven);
+    else if (entry.redriven) this.#group(entry.redriven.group).redrive(entry.redriven, offset);
+    else if (entry.purged) this.#purge(entry.purged.group, entry.purged.scope ?? PurgeScope.PURGE_WAITING);
+    else if (entry.groupDefined) this.#define(offset, entry.groupDefined);
+    else if (entry.groupRemoved) this.#remove(entry.groupRemoved);
+    else if (entry.groupSealed) this.#seal(entry.groupSealed, entry.timestamp ?? 0);
     else this.#applyRare(offset, entry);
   }
 
   #applyRare(offset: number, entry: IEntry): void {
-    if (entry.purged) this.#purge(entry.purged.group, entry.purged.scope ?? PurgeScope.PURGE_WAITING);
-    else if (entry.groupDefined) this.#define(offset, entry.groupDefined);
-    else if (entry.groupRemoved) this.#remove(entry.groupRemoved);
-    else if (entry.groupSealed) this.#seal(entry.groupSealed, entry.timestamp ?? 0);
-    else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
-    else this.#applyToTopic(offset, entry);
-  }
-
-  #applyToTopic(offset: number, entry: IEntry): void {
     const { topicDefined, topicRemoved, topicTrimmed, filled, seekBegun, sought } = entry;
     if (filled) this.#fill(offset, filled);
     else if (seekBegun || sought) this.#seek(offset, entry);
     else if (topicDefined) this.#defineTopic(topicDefined);
-    else if (topicRemoved) this.#removeTopic(topicRemoved);
+    else if (topicRemoved) this.#remove(topicRemoved);
     else if (topicTrimmed) this.#trimTopic(topicTrimmed.topic ?? 0, topicTrimmed.below ?? 0);
+    else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
     else if (entry.leases) this.#handOver(entry.leases);
     else if (entry.epochStart) this.#takeOverLeases();
     else assert(false, `entry ${offset} is of a kind this program does not know`);
@@ -175,8 +168,11 @@ export class GroupFold implements Fold {
     this.oneShots.restore(state.oneShots);
     this.dedup.restore(state.dedup);
     for (const part of parts) {
-      const { id, storedUntil } = this.#restorePart(PartState.decode(part.state));
-      if (storedUntil > 0) this.matches.setStored(id, storedUntil);
+      const { topic, group } = PartState.decode(part.state);
+      const decoded = topic ? TopicStream.decode(topic) : decodeGroupState(group ?? new Uint8Array(), this.#observerOf);
+      if ('topic' in decoded) this.topics.set(decoded.topic.id, decoded.topic);
+      else this.#add(decoded.group);
+      if (decoded.storedUntil > 0) this.matches.setStored(part.group, decoded.storedUntil);
     }
   }
 
@@ -196,22 +192,7 @@ export class GroupFold implements Fold {
     return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
   }
 
-  #restorePart(state: IPartState): { readonly id: number; readonly storedUntil: number } {
-    if (state.topic) {
-      const { topic, storedUntil } = TopicStream.decode(state.topic);
-      this.topics.set(topic.id, topic);
-      return { id: topic.id, storedUntil };
-    }
-    const { group, storedUntil } = decodeGroupState(state.group ?? new Uint8Array(), (definition) =>
-      this.#observerOf(definition),
-    );
-    this.#add(group);
-    return { id: group.id, storedUntil };
-  }
-
-  #observerOf({ filter }: GroupDefinition): EndObserver {
-    return filter === '' ? this.garbage : this.garbage.shared;
-  }
+  readonly #observerOf = ({ filter }: GroupDefinition): EndObserver => (filter ? this.garbage.shared : this.garbage);
 
   #add(group: DeliveryGroup): void {
     this.groups.set(group.id, group);
@@ -225,7 +206,7 @@ export class GroupFold implements Fold {
       const table = message.oneShot ? this.oneShots : this.producers;
       table.record(message.producer, message.sequence ?? 0, offset, message.fingerprint ?? 0);
     }
-    if (message.dedupId) this.#recordId(offset, message, timestamp);
+    if (message.dedupId) this.recordDedupId(this.dedup, offset, message, timestamp);
     const size = messageSize(message);
     this.reached = message.address
       ? this.#acceptInTopic(offset, message, size, timestamp)
@@ -237,14 +218,10 @@ export class GroupFold implements Fold {
     }
   }
 
-  #recordId(offset: number, { stream, dedupId }: IMessage, timestamp: number): void {
-    const until = timestamp + this.dedupWindowOf(stream ?? 0);
-    this.dedup.record({ stream: stream ?? 0, id: dedupId!, offset, until }, timestamp);
-  }
-
-  /** How long a queue or topic remembers a dedup id, in ms. */
-  dedupWindowOf(stream: number): number {
-    return this.groups.get(stream)?.definition.dedupWindowMs ?? limits.dedupWindowMsDefault;
+  /** Records a message's dedup id in `table`, for the window of its queue or topic. */
+  recordDedupId(table: DedupTable, offset: number, { stream, dedupId }: IMessage, at: number): void {
+    const windowMs = this.groups.get(stream ?? 0)?.definition.dedupWindowMs ?? limits.dedupWindowMsDefault;
+    table.record({ stream: stream ?? 0, id: dedupId!, offset, until: at + windowMs }, at);
   }
 
   #queueOf(offset: number, { stream }: IMessage): DeliveryGroup {
@@ -283,20 +260,11 @@ export class GroupFold implements Fold {
     }
   }
 
-  #redrive(offset: number, { group, offsets, expiresAt }: IRedriven): void {
-    this.#group(group).redrive(offsets ?? [], expiresAt ?? 0, offset);
-  }
-
   #purge(id: number | null | undefined, scope: number): void {
     const group = this.#group(id);
     if (scope !== PurgeScope.PURGE_DEAD) group.purgeWaiting();
     this.#classify(group);
     if (scope !== PurgeScope.PURGE_WAITING) group.purgeDead();
-  }
-
-  #removed(id: number, upTo: number | null | undefined): void {
-    this.#applied(upTo);
-    if (id > this.catalogApplied) this.#removedEarly.add(id);
   }
 
   #applied(upTo: number | null | undefined): void {
@@ -362,21 +330,9 @@ export class GroupFold implements Fold {
     const definition = decodeTopicDefinition(defined);
     this.#applied(defined.catalogApplied);
     const known = this.topics.get(definition.id);
-    if (known !== undefined) known.definition = definition;
+    if (known !== undefined) known.define(definition);
     else this.topics.set(definition.id, new TopicStream(definition));
     this.#dirty.add(definition.id);
-  }
-
-  #removeTopic({ id: removed, catalogApplied }: ITopicRemoved): void {
-    const id = removed ?? 0;
-    this.#removed(id, catalogApplied);
-    const topic = this.topics.get(id);
-    if (topic === undefined) return;
-    this.garbage.sharedRangeEnded(topic.trimmed, topic.nextMatchFrom);
-    this.garbage.sharerRemoved(id);
-    this.topics.delete(id);
-    this.matches.remove(id);
-    this.#dirty.add(id);
   }
 
   #trimTopic(id: number, below: number): void {
@@ -387,18 +343,21 @@ export class GroupFold implements Fold {
     this.#dirty.add(id);
   }
 
+  /** Removes a group or a topic. Their ids never collide, because both are catalog offsets. */
   #remove({ id: removed, catalogApplied }: IGroupRemoved): void {
     const id = removed ?? 0;
-    this.#removed(id, catalogApplied);
+    this.#applied(catalogApplied);
+    if (id > this.catalogApplied) this.#removedEarly.add(id);
     const group = this.groups.get(id);
-    if (group === undefined) return;
-    group.end();
-    if (group.isSubscription) {
-      this.garbage.sharerRemoved(id);
-      this.#subscriptions.remove(group.definition.filter.split('/'), group);
-    } else this.garbage.queueRemoved(id);
-    this.groups.delete(id);
-    for (const set of [this.filling, this.seeking, this.sealed, this.leasing]) set.delete(group);
+    const topic = this.topics.get(id);
+    if (group !== undefined) {
+      group.end();
+      if (group.isSubscription) this.#subscriptions.remove(group.definition.filter.split('/'), group);
+      for (const set of [this.filling, this.seeking, this.sealed, this.leasing]) set.delete(group);
+    } else if (topic !== undefined) this.garbage.sharedRangeEnded(topic.trimmed, topic.nextMatchFrom);
+    else return;
+    this.garbage.removed({ group: id, hasRows: group?.isSubscription === false });
+    (group ? this.groups : this.topics).delete(id);
     this.matches.remove(id);
     this.#dirty.add(id);
   }
@@ -407,7 +366,7 @@ export class GroupFold implements Fold {
     assert(below >= this.trimmed, `history trimmed below ${below} after ${this.trimmed}`);
     this.trimmed = below;
     for (const group of this.groups.values()) {
-      if (group.ended.size === 0) continue;
+      if (group.ended.isEmpty) continue;
       group.trim(below);
       this.#dirty.add(group.id);
     }

@@ -47,12 +47,12 @@ export class GroupSets {
 
   forgetEnd(offset: number): void {
     this.ended?.remove(offset);
-    if (this.ended?.size === 0) this.ended = undefined;
+    if (this.ended?.count === 0) this.ended = undefined;
   }
 
   trimEnds(below: number): void {
     this.ended?.trim(below);
-    if (this.ended?.size === 0) this.ended = undefined;
+    if (this.ended?.count === 0) this.ended = undefined;
   }
 
   setDeadline(expiry: Expiry): void {

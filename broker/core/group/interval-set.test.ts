@@ -43,7 +43,7 @@ test('the set holds exactly the added offsets, as merged intervals', () => {
         [...set].map(([from, to]) => [from - base, to - base]),
         expected,
       );
-      assert.is(set.size, expected.length);
+      assert.is(set.count, expected.length);
       assert.is(set.isEmpty, expected.length === 0);
       settled.forEach((value, offset) => {
         const around = expected.find(([from, to]) => from <= offset && offset < to);
@@ -130,7 +130,7 @@ test('acked in order, 31 queues that share a log keep one interval', () => {
     set.add(previous, offset + 1);
     previous = offset + 1;
   }
-  assert.is(set.size, 1);
+  assert.is(set.count, 1);
 });
 
 test('a cleared set is empty and can be filled again', () => {

@@ -9,16 +9,12 @@ const WITH_OUTCOME: Columns = [...PLAIN, new Uint8Array(0)];
 
 /** Sorted, disjoint, half-open intervals [from, to) of offsets. Neighbours are merged if their outcomes are equal. */
 abstract class Intervals extends PackedRows<Columns> {
-  get size(): number {
-    return this.rows;
-  }
-
   /** The interval must not overlap the set, because a message ends only once. */
   add(from: number, to: number, outcome = 0): void {
     const isInterval = Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to;
     assert(isInterval, `no interval: [${from}, ${to})`);
     const index = this.firstEndingAfter(from);
-    const nextFrom = index < this.rows ? this.from(index) : Number.POSITIVE_INFINITY;
+    const nextFrom = index < this.count ? this.from(index) : Number.POSITIVE_INFINITY;
     assert(nextFrom >= to, `interval [${from}, ${to}) is in the set already, in part or whole`);
     const joinsLeft = index > 0 && this.to(index - 1) === from && this.outcome(index - 1) === outcome;
     const joinsRight = nextFrom === to && this.outcome(index) === outcome;
@@ -40,9 +36,9 @@ abstract class Intervals extends PackedRows<Columns> {
   }
 
   /** Equal sets give equal bytes. */
-  encode(): Uint8Array {
-    const writer = new VarintWriter(this.rows * 5);
-    for (let index = 0; index < this.rows; index++) {
+  override encode(): Uint8Array {
+    const writer = new VarintWriter(this.count * 5);
+    for (let index = 0; index < this.count; index++) {
       writer.write(this.from(index) - (index === 0 ? 0 : this.to(index - 1)));
       writer.write(this.to(index) - this.from(index));
       if (this.#hasOutcomes) writer.write(this.outcome(index));
@@ -64,7 +60,7 @@ abstract class Intervals extends PackedRows<Columns> {
   /** The index of the interval that contains the offset, or -1. */
   protected indexOf(offset: number): number {
     const index = this.firstEndingAfter(offset);
-    return index < this.rows && this.from(index) <= offset ? index : -1;
+    return index < this.count && this.from(index) <= offset ? index : -1;
   }
 
   protected firstEndingAfter(offset: number): number {
@@ -113,7 +109,7 @@ export class IntervalSet extends Intervals {
   takeUntil(cursor: number): number {
     let taken = 0;
     let reached = cursor;
-    for (; taken < this.rows && this.from(taken) <= reached; taken++) {
+    for (; taken < this.count && this.from(taken) <= reached; taken++) {
       const to = this.to(taken);
       assert(to > reached, `interval [${this.from(taken)}, ${to}) lies below the cursor ${reached}`);
       reached = to;
@@ -127,7 +123,7 @@ export class IntervalSet extends Intervals {
   }
 
   *[Symbol.iterator](): Generator<readonly [from: number, to: number]> {
-    for (let index = 0; index < this.rows; index++) yield [this.from(index), this.to(index)];
+    for (let index = 0; index < this.count; index++) yield [this.from(index), this.to(index)];
   }
 }
 
@@ -164,10 +160,10 @@ export class EndedIntervals extends Intervals {
   /** Forgets everything below the offset. */
   trim(below: number): void {
     this.removeRange(0, this.firstEndingAfter(below));
-    if (this.rows > 0 && this.from(0) < below) this.columns[0][this.head] = below;
+    if (this.count > 0 && this.from(0) < below) this.columns[0][this.head] = below;
   }
 
   *[Symbol.iterator](): Generator<{ readonly from: number; readonly to: number; readonly outcome: number }> {
-    for (let i = 0; i < this.rows; i++) yield { from: this.from(i), to: this.to(i), outcome: this.outcome(i) };
+    for (let i = 0; i < this.count; i++) yield { from: this.from(i), to: this.to(i), outcome: this.outcome(i) };
   }
 }

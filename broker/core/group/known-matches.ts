@@ -6,8 +6,7 @@ export interface MatchRun {
   readonly offsets: readonly number[];
 }
 
-interface OwnRun {
-  readonly from: number;
+interface OwnRun extends MatchRun {
   readonly offsets: number[];
 }
 
@@ -84,10 +83,10 @@ export class KnownMatches {
     for (const [group, run] of this.#flushing) {
       const needed = firstNeeded(group);
       if (needed === undefined) continue;
-      const first = run.offsets.findIndex((offset) => offset >= needed);
-      if (first < 0) continue;
-      for (let start = first; start < run.offsets.length; start += blockMatchesMax) {
-        blocks.push(blockOf(group, run, start, start + blockMatchesMax));
+      for (let start = firstAtLeast(run.offsets, needed); start < run.offsets.length; start += blockMatchesMax) {
+        const { from, offsets } = slice(run, run.offsets[start]!, blockMatchesMax)!;
+        const [firstOffset, lastOffset] = [offsets[0]!, offsets.at(-1)!];
+        blocks.push({ group, lane: 0, from, firstOffset, lastOffset, offsets: packOffsets(offsets) });
       }
     }
     return blocks;
@@ -97,19 +96,6 @@ export class KnownMatches {
     for (const { group, lastOffset } of blocks) this.#storedUntil.set(group, lastOffset + 1);
     this.#flushing.clear();
   }
-}
-
-function blockOf(group: number, run: MatchRun, start: number, end: number): MatchBlock {
-  const offsets = run.offsets.slice(start, end);
-  const from = start === 0 ? run.from : run.offsets[start - 1]! + 1;
-  return {
-    group,
-    lane: 0,
-    from,
-    firstOffset: offsets[0]!,
-    lastOffset: offsets.at(-1)!,
-    offsets: packOffsets(offsets),
-  };
 }
 
 function slice(run: OwnRun | undefined, from: number, limit: number): MatchRun | undefined {

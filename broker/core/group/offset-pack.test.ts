@@ -16,12 +16,11 @@ test('packed offsets unpack unchanged', () => {
   );
 });
 
-test('from and limit cut as they would cut the array', () => {
+test('unpacking from an offset leaves out the earlier ones', () => {
   fc.assert(
-    fc.property(ascending, fc.nat(400), fc.nat(20), (offsets, from, limit) => {
+    fc.property(ascending, fc.nat(400), (offsets, from) => {
       const above = offsets.filter((offset) => offset >= from);
       assert.equal(unpackOffsets(packOffsets(offsets), { from }), above);
-      assert.equal(unpackOffsets(packOffsets(offsets), { from, limit }), above.slice(0, limit));
     }),
   );
 });

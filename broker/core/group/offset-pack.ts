@@ -14,15 +14,12 @@ export function packOffsets(offsets: ArrayLike<number>): Uint8Array {
   return writer.finish();
 }
 
-/** The packed offsets ≥ `from`, at most `limit` of them. */
-export function unpackOffsets(
-  bytes: Uint8Array,
-  { from = 0, limit = Number.POSITIVE_INFINITY }: { readonly from?: number; readonly limit?: number } = {},
-): number[] {
+/** The packed offsets ≥ `from`. */
+export function unpackOffsets(bytes: Uint8Array, { from = 0 } = {}): number[] {
   const reader = new VarintReader(bytes);
   const offsets: number[] = [];
   let offset = -1;
-  while (!reader.done && offsets.length < limit) {
+  while (!reader.done) {
     offset += reader.read() + 1;
     if (offset >= from) offsets.push(offset);
   }

@@ -9,16 +9,14 @@ interface Run {
 }
 
 interface Producer {
-  lastSequence: number;
-  fingerprint: number;
+  readonly fingerprint: number;
+  /** Oldest first, and never empty. */
   readonly runs: Run[];
 }
 
 export type SequenceVerdict =
-  | { readonly kind: 'new' }
-  | { readonly kind: 'duplicate'; readonly offset: number }
-  | { readonly kind: 'stale' }
-  | { readonly kind: 'unknown' };
+  | { readonly kind: 'new' | 'stale' | 'unknown' }
+  | { readonly kind: 'duplicate'; readonly offset: number };
 
 /**
  * Maps each producer's sequence numbers to offsets, so that a retry finds its first try. The number of producers and of
@@ -45,7 +43,7 @@ export class ProducerTable {
   judge(producer: string, sequence: number): SequenceVerdict {
     const known = this.#producers.get(producer);
     if (known === undefined) return { kind: sequence === 0 ? 'new' : 'unknown' };
-    if (sequence > known.lastSequence) return { kind: 'new' };
+    if (sequence > known.runs.at(-1)!.lastSequence) return { kind: 'new' };
     const run = known.runs.findLast((one) => sequence >= one.firstSequence && sequence <= one.lastSequence);
     return run ? { kind: 'duplicate', offset: run.firstOffset + sequence - run.firstSequence } : { kind: 'stale' };
   }
@@ -54,12 +52,11 @@ export class ProducerTable {
     const known = this.#producers.get(producer);
     if (known === undefined) {
       const runs = [{ firstSequence: sequence, lastSequence: sequence, firstOffset: offset }];
-      this.#newest = { lastSequence: sequence, fingerprint, runs };
+      this.#newest = { fingerprint, runs };
       this.#producers.set(producer, this.#newest);
       if (this.#producers.size > this.#max) this.#producers.delete(this.#producers.keys().next().value!);
       return;
     }
-    known.lastSequence = sequence;
     extendRuns(known.runs, sequence, offset);
     if (known === this.#newest) return;
     this.#producers.delete(producer); // moves it to the end of the map
@@ -68,9 +65,9 @@ export class ProducerTable {
   }
 
   encode(): IProducerState[] {
-    return [...this.#producers].map(([producer, { lastSequence, fingerprint, runs }]) => ({
+    return [...this.#producers].map(([producer, { fingerprint, runs }]) => ({
       producer,
-      lastSequence,
+      lastSequence: runs.at(-1)!.lastSequence,
       fingerprint,
       runs: runs.flatMap((run) => [run.firstSequence, run.lastSequence, run.firstOffset]),
     }));
@@ -85,22 +82,14 @@ export class ProducerTable {
       for (let i = 0; i < flat.length; i += 3) {
         runs.push({ firstSequence: flat[i]!, lastSequence: flat[i + 1]!, firstOffset: flat[i + 2]! });
       }
-      this.#producers.set(state.producer ?? '', {
-        lastSequence: state.lastSequence ?? 0,
-        fingerprint: state.fingerprint ?? 0,
-        runs,
-      });
+      this.#producers.set(state.producer ?? '', { fingerprint: state.fingerprint ?? 0, runs });
     }
   }
 }
 
 function extendRuns(runs: Run[], sequence: number, offset: number): void {
-  const last = runs.at(-1);
-  if (
-    last !== undefined &&
-    sequence === last.lastSequence + 1 &&
-    offset === last.firstOffset + (sequence - last.firstSequence)
-  ) {
+  const last = runs.at(-1)!;
+  if (sequence === last.lastSequence + 1 && offset === last.firstOffset + (sequence - last.firstSequence)) {
     last.lastSequence = sequence;
     return;
   }

@@ -2,26 +2,18 @@ import { type ITopicDefined, TopicState } from '../../../proto/log-messages.ts';
 import { changeableTopicOptions, decodeOptions, type OptionValues } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { HistorySpan } from '../log/history-span.ts';
+import { type Identity, identityOf } from './group-definition.ts';
 
-export interface TopicDefinition extends OptionValues<typeof changeableTopicOptions> {
-  readonly id: number;
-  readonly name: string;
-  readonly owner: string;
+export interface TopicDefinition extends Identity, OptionValues<typeof changeableTopicOptions> {
   /** The number of partitions of the topic. */
   readonly partitions: number;
-  readonly createdAt: number;
-  readonly catalogOffset: number;
 }
 
 export function decodeTopicDefinition(defined: ITopicDefined): TopicDefinition {
   return {
-    id: defined.id ?? 0,
-    name: defined.name ?? '',
-    owner: defined.owner ?? '',
+    ...identityOf(defined),
     ...decodeOptions(changeableTopicOptions, defined.options),
     partitions: defined.partitions ?? 1,
-    createdAt: defined.createdAt ?? 0,
-    catalogOffset: defined.catalogOffset ?? 0,
   };
 }
 
@@ -34,7 +26,8 @@ const samples = 64;
 
 /** The retained messages of one topic in one partition. Part of the fold. */
 export class TopicStream {
-  #definition: TopicDefinition;
+  /** Change it with `define`. */
+  definition!: TopicDefinition;
   accepted = 0;
   acceptedBytes = 0;
   /** The offset of the last message, plus one. */
@@ -45,21 +38,17 @@ export class TopicStream {
   #newestAt = 0;
 
   constructor(definition: TopicDefinition) {
-    this.#definition = definition;
-    this.#sample();
+    this.define(definition);
   }
 
-  get definition(): TopicDefinition {
-    return this.#definition;
-  }
-
-  set definition(definition: TopicDefinition) {
-    this.#definition = definition;
-    this.#sample();
+  define(definition: TopicDefinition): void {
+    this.definition = definition;
+    this.#span.sampleBytes = Math.ceil(definition.retentionBytes / samples);
+    this.#span.sampleMs = Math.ceil(definition.retentionMs / samples);
   }
 
   get id(): number {
-    return this.#definition.id;
+    return this.definition.id;
   }
 
   get hasMessages(): boolean {
@@ -86,7 +75,7 @@ export class TopicStream {
   /** The offset below which messages exceed the retention, or undefined if none do. */
   trimBelow(now: number): number | undefined {
     if (!this.hasMessages) return undefined;
-    const { retentionMs, retentionBytes } = this.#definition;
+    const { retentionMs, retentionBytes } = this.definition;
     if (now - this.#newestAt > retentionMs) return this.nextMatchFrom;
     const below = this.#span.lastBeyond({ bytes: retentionBytes, ms: retentionMs }, now);
     return below !== undefined && below > this.trimmed ? below : undefined;
@@ -100,7 +89,7 @@ export class TopicStream {
 
   encode(storedUntil: number): Uint8Array {
     return TopicState.encode({
-      definition: encodeTopicDefinition(this.#definition),
+      definition: encodeTopicDefinition(this.definition),
       accepted: this.accepted,
       acceptedBytes: this.acceptedBytes,
       nextMatchFrom: this.nextMatchFrom,
@@ -130,10 +119,5 @@ export class TopicStream {
     }));
     topic.#span.restore(read, state.acceptedBytes, state.accepted);
     return { topic, storedUntil: state.storedUntil };
-  }
-
-  #sample(): void {
-    this.#span.sampleBytes = Math.ceil(this.#definition.retentionBytes / samples);
-    this.#span.sampleMs = Math.ceil(this.#definition.retentionMs / samples);
   }
 }

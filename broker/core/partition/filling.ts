@@ -34,7 +34,7 @@ export class Filling {
     const group = this.#leader.liveGroup(id);
     if (group?.fillFrom === undefined || this.#busy.has(id)) return;
     this.#busy.add(id);
-    this.#leader.readLog(id, group.fillFrom, this.#leader.log.highWatermark);
+    this.#leader.emit({ type: 'readLog', group: id, from: group.fillFrom, until: this.#leader.log.highWatermark });
   }
 
   logRead({ group: id, rows, next }: InputOf<'logRead'>): void {
@@ -50,7 +50,7 @@ export class Filling {
     const done = next >= highWatermark;
     if (!done && messages.length === 0) {
       // An empty slice gets no entry. Otherwise many parallel fills could grow the log faster than they read it.
-      this.#leader.readLog(id, next, highWatermark);
+      this.#leader.emit({ type: 'readLog', group: id, from: next, until: highWatermark });
       return;
     }
     if (done) {

@@ -1,7 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { ILeaseState } from '../../../proto/log-messages.ts';
 import type { Lease } from '../dispatch/group-dispatcher.ts';
-import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
@@ -67,7 +65,9 @@ export class HandOver {
   adopt(): void {
     for (const group of this.#leader.fold.leasing) {
       for (const state of group.adopted) {
-        const lease = leaseOf(state, group);
+        const stored = stateOf(state as Lease); // No field is missing, because protobuf decodes an absent one as 0 or ''.
+        const isReturned = group.returned.has(stored.offset);
+        const lease = { ...stored, group: group.id, isReturned, settling: undefined };
         if (group.attemptsOfLive(lease.offset) !== lease.attempt - 1 || group.scheduled.has(lease.offset)) continue;
         this.#leader.dispatcherOf(group).leases.set(lease.offset, lease);
         this.#leader.leaseDeadlines.add(lease, lease.deadline);
@@ -87,24 +87,7 @@ export class HandOver {
   }
 }
 
-function stateOf({ offset, from, size, attempt, leaderEpoch, nonce, deadline, consumer, user }: Lease): ILeaseState {
+/** The fields of a lease that the log stores. */
+function stateOf({ offset, from, size, attempt, leaderEpoch, nonce, deadline, consumer, user }: Lease) {
   return { offset, from, size, attempt, leaderEpoch, nonce, deadline, consumer, user };
-}
-
-function leaseOf(state: ILeaseState, group: DeliveryGroup): Lease {
-  const offset = state.offset ?? 0;
-  return {
-    group: group.id,
-    offset,
-    from: state.from ?? 0,
-    size: state.size ?? 0,
-    attempt: state.attempt ?? 0,
-    leaderEpoch: state.leaderEpoch ?? 0,
-    nonce: state.nonce ?? 0,
-    deadline: state.deadline ?? 0,
-    consumer: state.consumer ?? '',
-    user: state.user ?? '',
-    isReturned: group.returned.has(offset),
-    settling: undefined,
-  };
 }

@@ -91,20 +91,12 @@ export class LeaderState implements DispatchHost {
     return this.#nonce;
   }
 
-  timesLost(message: Pick<Lease, 'group' | 'offset'>): number {
-    return this.lastEnds.lost(message);
-  }
-
   scan(group: number, from: number, limit: number, reader: Reader = 'dispatcher'): void {
     this.#effects.push({ type: 'scan', group, from, limit, reader });
   }
 
   rows(group: number, offsets: readonly number[], inOrder: boolean, reader: Reader = 'dispatcher'): void {
     this.#effects.push({ type: 'rows', group, offsets, inOrder, reader });
-  }
-
-  readLog(group: number, from: number, until: number): void {
-    this.#effects.push({ type: 'readLog', group, from, until });
   }
 
   granted(waiter: Waiter, grants: readonly Grant[]): void {

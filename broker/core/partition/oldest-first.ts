@@ -22,7 +22,7 @@ export class OldestFirst {
   /** The oldest messages in log order, without gaps. Some may no longer be free. */
   #known: EndingMessage[] = [];
   /** The offset at which the unread matches begin, or undefined if all are known. */
-  #unreadFrom: number | undefined;
+  unreadFrom: number | undefined;
   /** Uncommitted messages that follow the unread matches. */
   #suffix: EndingMessage[] = [];
   #scheduledSuffix: EndingMessage[] = [];
@@ -40,7 +40,7 @@ export class OldestFirst {
     this.#group = group;
     this.#log = log;
     this.#nextMatchFrom = group.nextMatchFrom;
-    this.#unreadFrom = group.live > 0 ? group.cursor : undefined;
+    this.unreadFrom = group.live > 0 ? group.cursor : undefined;
   }
 
   /** The offset after the last entry that this object has seen. */
@@ -48,15 +48,11 @@ export class OldestFirst {
     return Math.max(this.#nextMatchFrom, this.#purgedBelow, this.#filledEnd);
   }
 
-  get unreadFrom(): number | undefined {
-    return this.#unreadFrom;
-  }
-
   accepted(offset: number, size: number, isScheduled: boolean): void {
     const message = { offset, from: this.#nextMatchFrom, size, isReturned: isScheduled };
     this.#nextMatchFrom = offset + 1;
     if (isScheduled) this.#scheduledSuffix.push(message);
-    else if (this.#unreadFrom === undefined) this.#known.push(message);
+    else if (this.unreadFrom === undefined) this.#known.push(message);
     else this.#suffix.push(message);
   }
 
@@ -68,7 +64,7 @@ export class OldestFirst {
   /** Notes a fill entry. `last` is the offset of its last message. */
   filled(entryOffset: number, last: number | null | undefined): void {
     this.#filledEnd = entryOffset + 1;
-    this.#unreadFrom ??= this.#nextMatchFrom;
+    this.unreadFrom ??= this.#nextMatchFrom;
     this.#nextMatchFrom = Math.max(this.#nextMatchFrom, (last ?? -1) + 1);
   }
 
@@ -76,7 +72,7 @@ export class OldestFirst {
     if (this.#log.highWatermark >= this.#purgedBelow) this.#purgedBelow = 0;
     this.#scheduledSuffix = this.#uncommitted(this.#scheduledSuffix);
     this.#suffix = this.#uncommitted(this.#suffix);
-    if (this.#unreadFrom === undefined && this.#known.length > knownMax) this.#forgetNewer();
+    if (this.unreadFrom === undefined && this.#known.length > knownMax) this.#forgetNewer();
   }
 
   /** Notes that the entry at `offset` ends all messages. */
@@ -85,14 +81,14 @@ export class OldestFirst {
     this.#known = [];
     this.#suffix = [];
     this.#scheduledSuffix = [];
-    this.#unreadFrom = undefined;
+    this.unreadFrom = undefined;
   }
 
   /** Notes that the message's lease was released. */
   putBack(message: EndingMessage): void {
     const { offset } = message;
     if (message.isReturned) this.noteReturn();
-    else if (this.#unreadFrom === undefined || offset < this.#unreadFrom) {
+    else if (this.unreadFrom === undefined || offset < this.unreadFrom) {
       const before = this.#known.findLastIndex((other) => other.offset <= offset);
       if (this.#known[before]?.offset !== offset) this.#known.splice(before + 1, 0, message);
     }
@@ -107,19 +103,19 @@ export class OldestFirst {
   /** Adds messages that were read. The read covered the log up to `until`. */
   found(messages: readonly EndingMessage[], until: number): void {
     this.#known.push(...messages);
-    this.#unreadFrom = until;
+    this.unreadFrom = until;
   }
 
   /** Notes that all committed messages have been read. */
   foundAll(): void {
     this.#known.push(...this.#suffix);
     this.#suffix = [];
-    this.#unreadFrom = undefined;
+    this.unreadFrom = undefined;
   }
 
   /** Whether this amount can be dropped without a read, or nothing is left to read. */
   knows({ count, bytes }: Amount, isFree: (offset: number) => boolean): boolean {
-    if (this.#unreadFrom === undefined) return true;
+    if (this.unreadFrom === undefined) return true;
     let [countLeft, bytesLeft] = [count, bytes];
     for (const { offset, size } of this.#known) {
       if (countLeft <= 0 && bytesLeft <= 0) return true;
@@ -134,12 +130,12 @@ export class OldestFirst {
   take(isFree: (offset: number) => boolean): EndingMessage | undefined {
     const inOrder = this.#firstInOrder(isFree);
     const returned = this.#firstReturned(isFree);
-    if (returned !== undefined && returned.offset < (inOrder?.offset ?? this.#unreadFrom ?? Number.POSITIVE_INFINITY)) {
+    if (returned !== undefined && returned.offset < (inOrder?.offset ?? this.unreadFrom ?? Number.POSITIVE_INFINITY)) {
       this.#returnedFrom = returned.offset + 1;
       return returned;
     }
     if (inOrder !== undefined) return this.#known.shift();
-    return this.#unreadFrom === undefined ? this.#takeScheduled(isFree) : undefined;
+    return this.unreadFrom === undefined ? this.#takeScheduled(isFree) : undefined;
   }
 
   #firstInOrder(isFree: (offset: number) => boolean): EndingMessage | undefined {
@@ -201,7 +197,7 @@ export class OldestFirst {
     this.#known = known;
     const first = newer[0];
     if (first === undefined) return;
-    this.#unreadFrom = first.from;
+    this.unreadFrom = first.from;
     this.#suffix = this.#uncommitted(newer);
   }
 }

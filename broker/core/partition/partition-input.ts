@@ -131,7 +131,7 @@ export type ReplyValue =
   | { readonly type: 'settled'; readonly outcomes: readonly SettleOutcome[] }
   | { readonly type: 'done'; readonly count: number }
   | ({ readonly type: 'sought' } & Moved)
-  | { readonly type: 'refused'; readonly refused: ErrorCode; readonly detail?: string };
+  | ({ readonly type: 'refused' } & Refused);
 
 /** Work for the runtime. It must perform the effects of a step in order. */
 export type PartitionEffect = Variants<{

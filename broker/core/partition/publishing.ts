@@ -152,11 +152,9 @@ export class Publishing {
 
   /** Records the sequence number and the dedup id of an appended message. */
   #remember(message: IMessage, offset: number, at: number): void {
-    const { stream, dedupId, producer } = message;
+    const { dedupId, producer } = message;
     if (producer) this.#table(message).record(producer, message.sequence ?? 0, offset, message.fingerprint ?? 0);
-    if (!dedupId) return;
-    const until = at + this.#leader.fold.dedupWindowOf(stream ?? 0);
-    this.#dedup.record({ stream: stream ?? 0, id: dedupId, offset, until }, at);
+    if (dedupId) this.#leader.fold.recordDedupId(this.#dedup, offset, message, at);
   }
 
   #table({ oneShot }: Pick<IMessage, 'oneShot'>): ProducerTable {

@@ -26,7 +26,6 @@ import { Schedule } from './schedule.ts';
 import { Seeking } from './seeking.ts';
 import { endLeases, expireLeases, settle } from './settling.ts';
 import { TopicOperations } from './topic-operations.ts';
-import { Watching } from './watching.ts';
 
 export interface GroupRates {
   readonly in: RateMeter;
@@ -55,7 +54,8 @@ export class QueuePartition {
   readonly #seeking: Seeking;
   readonly #schedule: Schedule;
   readonly #expiry: Expiry;
-  readonly #watching: Watching;
+  /** The groups that feeds watch, or `addresses` for all topics. Never logged. While empty, feeds cost a message one check. */
+  readonly #watched = new Set<number | 'addresses'>();
   readonly #rates = new Map<number, GroupRates>();
 
   /** `log` must already contain everything that earlier leaders committed. */
@@ -71,7 +71,6 @@ export class QueuePartition {
     this.#filling = new Filling(this.#leader);
     this.#schedule = new Schedule(this.#leader);
     this.#expiry = new Expiry(this.#leader);
-    this.#watching = new Watching(this.#leader);
   }
 
   get log(): PartitionLog<GroupFold> {
@@ -178,7 +177,7 @@ export class QueuePartition {
     committed: ({ end }) => this.#advance(end),
     notStored: ({ from, code }) => this.#notStored(from, code),
     trim: ({ below }) => this.#leader.append({ trimmed: { below } }),
-    watch: (input) => this.#watching.watch(input),
+    watch: ({ what, on }) => (on ? this.#watched.add(what) : this.#watched.delete(what)),
     tick: () => this.#tick(),
     clockSet: ({ byMs }) => this.#clockSet(byMs),
     room: ({ freeBytes }) => {
@@ -226,20 +225,24 @@ export class QueuePartition {
   #committed(offset: number, entry: IEntry): void {
     if (entry.message) {
       this.#messageCommitted(offset, entry.message, entry.timestamp ?? 0);
-      if (this.#watching.isWatched) this.#watching.accepted(offset, entry);
+      if (this.#watched.size > 0) this.#reportToFeeds(offset, entry);
     } else if (entry.settled) this.#settledCommitted(entry.settled);
     else if (entry.returned) this.#returnedCommitted(entry.returned);
     else if (entry.due) this.#ready(entry.due.group, entry.due.offsets);
     else if (entry.redriven) this.#ready(entry.redriven.group, entry.redriven.offsets);
     else if (entry.groupDefined) this.#groupDefined(entry.groupDefined.id ?? 0);
     else if (entry.filled) this.#filledCommitted(entry.filled.group, entry.filled.messages);
-    else this.#rareCommitted(entry);
+    else if (entry.sought) this.#filledCommitted(entry.sought.group, entry.sought.again);
+    else if (entry.groupRemoved) this.#groupRemoved(entry.groupRemoved.id!);
+    else if (entry.topicRemoved) this.#rates.delete(entry.topicRemoved.id!);
   }
 
-  #rareCommitted({ sought, groupRemoved, topicRemoved }: IEntry): void {
-    if (sought) this.#filledCommitted(sought.group, sought.again);
-    else if (groupRemoved) this.#groupRemoved(groupRemoved.id ?? 0);
-    else if (topicRemoved) this.#rates.delete(topicRemoved.id ?? 0);
+  /** Reports the message that the fold has just applied, if it is watched. */
+  #reportToFeeds(offset: number, entry: IEntry): void {
+    const groups: number[] = [];
+    for (const { id } of this.#leader.fold.reached) if (this.#watched.has(id)) groups.push(id);
+    const isAddressed = this.#watched.has('addresses') && Boolean(entry.message?.address);
+    if (groups.length > 0 || isAddressed) this.#leader.emit({ type: 'accepted', offset, entry, groups });
   }
 
   #messageCommitted(offset: number, { stream, address, dueAt, expiresAt }: IMessage, publishedAt: number): void {
@@ -309,7 +312,7 @@ export class QueuePartition {
 
   #groupRemoved(group: number): void {
     this.#rates.delete(group);
-    this.#watching.groupRemoved(group);
+    if (this.#watched.delete(group)) this.#leader.emit({ type: 'watchEnded', group });
     this.#leader.headChecks.delete(group);
     this.#leader.limited.removed(group);
     const dispatcher = this.#leader.dispatchers.get(group);

@@ -68,8 +68,7 @@ export class Receiving {
 
   #endEarly(waiter: Waiter): void {
     this.#early.delete(waiter.id);
-    this.#leader.waiterDeadlines.remove(waiter, waiter.deadline);
-    this.#leader.reply(waiter.id, { type: 'received', grants: [] });
+    this.#leader.granted(waiter, []);
   }
 
   #waiterOf({ id, group, max, leaseMs, waitMs, consumer, user, token }: InputOf<'receive'>): Waiter {
@@ -81,8 +80,7 @@ export class Receiving {
 
   #endWait(waiter: Waiter, dispatcher: GroupDispatcher): void {
     if (!dispatcher.waiters.delete(waiter.id)) return;
-    this.#leader.waiterDeadlines.remove(waiter, waiter.deadline);
-    this.#leader.reply(waiter.id, { type: 'received', grants: [] });
+    this.#leader.granted(waiter, []);
     this.#leader.dropIfIdle(dispatcher);
   }
 

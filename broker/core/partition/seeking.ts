@@ -109,7 +109,7 @@ export class Seeking {
     }
     this.#leader.seeking.add(id);
     this.#readFor.set(id, group.seek);
-    this.#leader.readLog(id, group.seek.next, group.seek.until);
+    this.#leader.emit({ type: 'readLog', group: id, from: group.seek.next, until: group.seek.until });
   }
 
   /** Processes a slice that was read. `matches` holds the group's matches in it below `knownEnd`. */

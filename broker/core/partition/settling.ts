@@ -44,7 +44,7 @@ export function settle(leader: LeaderState, { id, group: groupId, items, by }: I
     return;
   }
   const refused = (code: ErrorCode) =>
-    outcomes.map((one) => ('refused' in one || isImmediate(one) ? one : { refused: code }));
+    outcomes.map((one, index) => ('refused' in one || needsNoEntry(items[index]!) ? one : { refused: code }));
   leader.pending.answer({
     ...{ id, first, last },
     committed: () => ({ type: 'settled', outcomes }),
@@ -213,12 +213,7 @@ function isStale({ offset }: LeaseClaim, { group, purgedBelow, deleting, ending 
   return offset < group.redrivenAt && group.returned.has(offset);
 }
 
-/** Extend and release write no entry, so the next leader would miss them during a hand-over. */
+/** Extend and release write no entry, so a failed commit cannot undo them, and a hand-over would lose them. */
 function needsNoEntry({ action }: SettleItem): boolean {
   return action.kind === 'extend' || action.kind === 'release';
-}
-
-/** Whether the outcome needed no entry, so that a failed commit cannot undo it. */
-function isImmediate(outcome: SettleOutcome): boolean {
-  return 'outcome' in outcome && (outcome.outcome === 'extended' || outcome.outcome === 'released');
 }

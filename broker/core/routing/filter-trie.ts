@@ -16,18 +16,14 @@ interface TrieNode<Value> {
  */
 export class FilterTrie<Value> {
   readonly #root = newNode<Value>(false);
-  #size = 0;
-
-  get size(): number {
-    return this.#size;
-  }
+  size = 0;
 
   add(filter: Levels, value: Value): void {
     let node = this.#root;
     for (const level of filter) node = childOf(node, level) ?? addChild(node, level);
     if (node.values.has(value)) return;
     node.values.add(value);
-    this.#size += 1;
+    this.size += 1;
   }
 
   remove(filter: Levels, value: Value): void {
@@ -38,7 +34,7 @@ export class FilterTrie<Value> {
       way.push(next);
     }
     if (!way.at(-1)!.values.delete(value)) return;
-    this.#size -= 1;
+    this.size -= 1;
     for (let depth = filter.length; depth > 0 && isEmpty(way[depth]!); depth--) {
       removeChild(way[depth - 1]!, filter[depth - 1]!);
     }

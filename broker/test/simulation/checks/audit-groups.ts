@@ -39,7 +39,7 @@ export async function auditGroup(simulation: Audited, group: LiveGroup): Promise
 
 /** Checks that messages settled out of order use no more intervals than necessary. */
 function auditIntervals({ foldOf, ledger }: Audited, partition: number, queue: NaiveQueue): void {
-  const found = foldOf(partition)?.groups.get(queue.id)?.settled.size;
+  const found = foldOf(partition)?.groups.get(queue.id)?.settled.count;
   const needed = intervalsNeeded(queue);
   ledger.checks += 1;
   if (found !== needed) ledger.report('leaked', `${queue.name} keeps ${found} settled intervals and needs ${needed}`);

@@ -36,14 +36,10 @@ export interface Auth {
   refresh(refreshToken: string): Promise<IssuedTokens>;
   logOut(identity: Identity): Promise<void>;
   /**
-   * Changes the caller's password and ends the user's other sessions. Service tokens stay, and `keptTokens` counts
-   * them. An admin may leave out the current password.
+   * Changes the caller's password and ends the user's other sessions. Service tokens stay.
+   * An admin may leave out the current password.
    */
-  changePassword(
-    identity: Identity,
-    currentPassword: string | undefined,
-    newPassword: string,
-  ): Promise<{ readonly keptTokens: number }>;
+  changePassword(identity: Identity, currentPassword: string | undefined, newPassword: string): Promise<void>;
   /** Checks the token's signature and expiry, its session and user, and the user's rate limit. */
   verify(accessToken: string): Identity;
   /**

@@ -146,11 +146,7 @@ export class NodeAuth implements Auth {
     return this.#sessions.end(identity);
   }
 
-  async changePassword(
-    identity: Identity,
-    currentPassword: string | undefined,
-    newPassword: string,
-  ): Promise<{ readonly keptTokens: number }> {
+  async changePassword(identity: Identity, currentPassword: string | undefined, newPassword: string): Promise<void> {
     mustBeAllowed(identity, 'changePassword');
     assertStrong(newPassword);
     // An admin can reset any password anyway, and nobody knows the password of a node's first admin.
@@ -162,7 +158,6 @@ export class NodeAuth implements Auth {
       assertUnchanged(this.#env.catalog.fold, user);
       return this.#sessions.endAll(user.name, 'newPassword', identity.sessionId);
     });
-    return { keptTokens: this.#tokensOf(user.name) };
   }
 
   verify(accessToken: string): Identity {

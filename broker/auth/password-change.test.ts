@@ -23,10 +23,12 @@ const withPeople = (body: (people: People) => Promise<void>) =>
     await body({ ...rig, logIn, program: token });
   });
 
-test('a password change keeps and counts service tokens, and ends other sessions', () =>
+test('a password change keeps service tokens, and ends other sessions', () =>
   withPeople(async ({ auth, logIn, program }) => {
     const [own, other] = [await logIn('ada'), await logIn('ada')];
-    assert.equal(await auth.changePassword(auth.verify(own), password, 'another horse'), { keptTokens: 1 });
+    // Plugins rely on the return type.
+    await (auth.changePassword(auth.verify(own), password, 'another horse') satisfies Promise<void>);
+    assert.is(auth.serviceTokens.list(auth.verify(own)).length, 1);
     auth.verify(own);
     auth.verify(program);
     assert.match((await refusal(() => auth.verify(other))).detail ?? '', /password was changed/);

@@ -327,7 +327,8 @@ test('users register, log in, refresh, see themselves, change their password and
     logIn: async () => tokens,
     refresh: async () => ({ ...tokens, refreshToken: undefined }),
     user: () => user,
-    changePassword: async () => ({ keptTokens: 2 }),
+    changePassword: async () => {},
+    serviceTokens: { list: () => [{}, {}] } as never,
     logOut: async () => {},
   };
   return withHttpEdge({ auth }, async ({ call }) => {

@@ -71,8 +71,8 @@ export const userRoutes = [
     errors: ['weak_password', 'invalid_credentials'],
     options: smallBody,
     handle: async ({ auth }, { identity, body }, reply) => {
-      const { keptTokens } = await auth.changePassword(identity, body.currentPassword, body.newPassword);
-      reply.header('kept-tokens', keptTokens);
+      await auth.changePassword(identity, body.currentPassword, body.newPassword);
+      reply.header('kept-tokens', auth.serviceTokens.list(identity).length);
     },
   }),
 

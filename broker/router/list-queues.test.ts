@@ -145,4 +145,14 @@ test("a name conflict does not reveal the filter of another user's private subsc
     assert.equal([error.code, error.detail], ['subscription_exists', undefined]);
   }));
 
+test("deleting a topic does not reveal the name of another user's private subscription", () =>
+  withRuntime(async ({ router: { topics, subscriptions } }) => {
+    const eve = { user: 'eve', admin: false };
+    await topics.create(eve, 'news', {});
+    await subscriptions.put(ann, 'layoffs', { filter: 'news/#' }, { private: true });
+    const error = await topics.delete(eve, 'news').catch((e) => e);
+    assert.is(error.code, 'topic_in_use');
+    assert.not.match(error.detail, 'layoffs');
+  }));
+
 test.run();

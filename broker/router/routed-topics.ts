@@ -53,10 +53,10 @@ export class RoutedTopics implements api.TopicCalls {
 
   delete(actor: Actor, name: string): Promise<void> {
     return this.#directory.remove(actor, 'topic', name, async ({ id }) => {
-      this.#mustBeUnused(name);
+      this.#mustBeUnused(actor, name);
       const offset = await this.#directory.append({ topicRemoved: { id, by: actor.user } });
       // The catalog ignores the removal if a new subscription came first in the log.
-      if (this.#directory.catalog.topicById(id) !== undefined) this.#mustBeUnused(name);
+      if (this.#directory.catalog.topicById(id) !== undefined) this.#mustBeUnused(actor, name);
       return offset;
     });
   }
@@ -73,8 +73,12 @@ export class RoutedTopics implements api.TopicCalls {
   }
 
   /** Throws if a subscription names the topic. Deleting the topic would destroy that subscriber's messages. */
-  #mustBeUnused(name: string): void {
+  #mustBeUnused(actor: Actor, name: string): void {
     const reader = this.#directory.catalog.subscriptionOf(name);
-    if (reader) throw new BrokerError('topic_in_use', { detail: `The subscription ${reader.name} reads it.` });
+    if (reader === undefined) return;
+    const detail = isShownTo(this.#directory.catalog, actor)(reader)
+      ? `The subscription ${reader.name} reads it.`
+      : "Another user's private subscription reads it. An admin can delete that.";
+    throw new BrokerError('topic_in_use', { detail });
   }
 }

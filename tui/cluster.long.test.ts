@@ -4,7 +4,7 @@ import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
 import { zookeeperPackages } from '../broker/test/rig/with-zookeeper.ts';
 import { type TmuxTerminal, withTmuxTerminal } from './pictures/tmux-terminal.ts';
 import { type TestCluster, withCluster } from './test/with-cluster.ts';
-import { main, narrow, quit, wide } from './test/with-up.ts';
+import { main, narrow, wide } from './test/with-up.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
@@ -39,7 +39,7 @@ async function drainAndEnd(terminal: TmuxTerminal): Promise<void> {
   await terminal.type('n2');
   await terminal.press('Enter');
   await terminal.until(/n2 +● live/);
-  await quit(terminal);
+  await terminal.type('q');
 }
 
 async function killAndReturn({ kill, start }: TestCluster, terminal: TmuxTerminal): Promise<void> {

@@ -7,6 +7,7 @@ import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { connect } from './client/client.ts';
 import { spawnChasqui } from './commands/test/spawn-chasqui.ts';
+import { isReady, readNote } from './commands/up/local-node.ts';
 import { withTmuxTerminal } from './pictures/tmux-terminal.ts';
 import { assertGivenBack, main, narrow, processesOf, processOf, quit, wide, withUp } from './test/with-up.ts';
 
@@ -53,7 +54,10 @@ test('a node that dies is told, started again, and its return is seen', () =>
     await terminal.until(/● live/);
     process.kill(serve, 'SIGKILL');
     // It may be back before the screen misses it.
-    await waitUntil('another node serves', () => ![serve, Number.NaN].includes(processOf(folder, 'serve')));
+    await waitUntil('another node serves', async () => {
+      const node = await readNote(`${folder}/data`);
+      return node !== undefined && node.pid !== serve && (await isReady(node.address));
+    });
     await terminal.type('corders\r');
     await terminal.until(/● live[\s\S]*✔ Created queue orders/);
     await terminal.type('@');

@@ -40,7 +40,7 @@ const idOfFirst = async ({ run }: CommandRig): Promise<string> => (await run('qu
 
 /** Codes that a command line can bring about by itself, each against a real node. */
 const provoked: Partial<Record<ErrorCode, Provoke>> = {
-  invalid_request: withQueue(({ run }) => run(`queue send q 1 --key ${'k'.repeat(300)} --json`)),
+  invalid_request: withQueue(({ run }) => run(`queue send q 1 --key ${'é'.repeat(200)} --json`)),
   invalid_options: ({ run }) => run('queue create q --overflow drop-oldest --json'),
   queue_full: async ({ run }) => {
     await run('queue create q --max-length 1');
@@ -141,5 +141,10 @@ test('timed_out, when a node does not answer', () =>
     () => {},
     async (url) => agrees('timed_out', await runCommandLine(`whoami --url ${url} --token x --timeout 200ms --json`)),
   ));
+
+test('a key that the command itself finds too long has the same code as at a node', () =>
+  withCommands(async ({ run }) => {
+    assert.match((await run(`queue send q 1 --key ${'k'.repeat(300)} --json`)).err, '"code":"invalid_request"');
+  }));
 
 test.run();

@@ -5,7 +5,7 @@ import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
 import { openStorage } from '../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
-import { coordinateAlone } from './cluster/standalone/coordinate-alone.ts';
+import { coordinateAlone } from './cluster/standalone/standalone-coordinator.ts';
 import { parseZooKeeperUrl } from './cluster/zookeeper/parse-zookeeper-url.ts';
 import { ZooKeeperCoordinator } from './cluster/zookeeper/zookeeper-coordinator.ts';
 import { CertificateRenewal } from './config/certificate-renewal.ts';

@@ -1,23 +1,40 @@
 import { encodeEach, encodeReusing } from '../../proto/encode-entries.ts';
+import { isErrorCode } from '../../proto/error-catalogue.ts';
 import { Entry, Message } from '../../proto/log-messages.ts';
 import {
+  CallAnswer,
   CallRequest,
+  type ICallAnswer,
+  type ICallError,
   type ICallRequest,
+  type IGrant,
   type ILeaseClaim,
   type IPartitionRequest,
   type IPublish,
+  type IPublishOutcome,
   type IReceive,
+  type IRefused,
   type ISettle,
   type ISettleItem,
+  type ISettleOutcome,
 } from '../../proto/peer-messages.ts';
-import type { PeerCall } from '../cluster/peer-network.ts';
+import type { PeerAnswer, PeerCall } from '../cluster/peer-network.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { LeaseClaim } from '../core/dispatch/lease-token.ts';
-import type { PublishMessage, SettleAction, SettleItem } from '../core/partition/partition-input.ts';
+import type {
+  PublishMessage,
+  PublishOutcome,
+  Refused,
+  SettleAction,
+  SettleItem,
+  SettleOutcome,
+} from '../core/partition/partition-input.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
+import type { TravellingReply } from '../runtime/membership/travelling-reply.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';
-import { toNodeReport, toPlainInput } from './plain-request.ts';
 
 type Input = Extract<PeerCall, { type: 'request' }>['input'];
 type InputOf<T extends Input['type']> = Extract<Input, { type: T }>;
@@ -167,7 +184,7 @@ function toAction({ ack, nack, reject, extend, release }: ISettleItem): SettleAc
   throw new Malformed('Unknown kind of settlement.');
 }
 
-export function fromClaim(claim: ILeaseClaim): LeaseClaim {
+function fromClaim(claim: ILeaseClaim): LeaseClaim {
   const { group, offset, from, size, attempt, leaderEpoch, nonce } = claim;
   return {
     group: numberOf(group),
@@ -178,4 +195,172 @@ export function fromClaim(claim: ILeaseClaim): LeaseClaim {
     leaderEpoch: numberOf(leaderEpoch),
     nonce: numberOf(nonce),
   };
+}
+
+/** Requests that are sent as plain data, because they have no protobuf message. */
+type PlainInput = Exclude<Input, { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' }>;
+
+type Check = (value: unknown) => boolean;
+const isNatural: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+const isNumber: Check = (value) => typeof value === 'number' && !Number.isNaN(value);
+const isText: Check = (value) => typeof value === 'string';
+const areOffsets: Check = (value) => value === undefined || (Array.isArray(value) && value.every(isNatural));
+
+type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
+
+/**
+ * Checks for the fields of each request. A leader writes these fields to its log unchanged, and an entry that cannot be
+ * encoded or decoded would stop every replica. So even a peer's requests are checked.
+ */
+const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput, { type: T }>> } = {
+  purgeTopic: { topic: isNatural, by: isText },
+  seal: { group: isNatural, definedAt: isNatural },
+  handOver: {},
+  purge: { group: isNatural, scope: (value) => ['waiting', 'dead', 'all'].includes(value as string), by: isText },
+  redrive: { group: isNatural, offsets: areOffsets, by: isText },
+  seek: { group: isNatural, from: isNatural, time: isNumber, by: isText },
+  deleteMessage: { group: isNatural, offset: isNatural, from: isNatural, size: isNatural, by: isText },
+};
+
+const isMaybeTrue: Check = (value) => value === undefined || typeof value === 'boolean';
+
+const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
+  at: isNumber,
+  isClockOff: isMaybeTrue,
+  isFull: isMaybeTrue,
+  unreachable: (value) => value instanceof Set,
+  logs: (value) => value instanceof Map,
+  cannotCommit: (value) => value instanceof Set,
+};
+
+/** Throws `Malformed`. */
+function toPlainInput(value: unknown): Input {
+  const type = fieldOf(value, 'type');
+  if (typeof type !== 'string' || !Object.hasOwn(requests, type)) {
+    throw new Malformed('Unknown kind of request.');
+  }
+  checkFields(value, requests[type as PlainInput['type']]);
+  return value as Input;
+}
+
+/** Throws `Malformed`. */
+function toNodeReport(value: unknown): NodeReport {
+  checkFields(value, reportFields);
+  return value as NodeReport;
+}
+
+const fieldOf = (value: unknown, name: string): unknown => (value as Readonly<Record<string, unknown>> | null)?.[name];
+
+function checkFields(value: unknown, fields: Readonly<Record<string, Check>>): void {
+  const wrong = Object.entries(fields).find(([name, fits]) => !fits(fieldOf(value, name)));
+  if (wrong !== undefined) throw new Malformed(`The field ${wrong[0]} is invalid.`);
+}
+
+type Grants = Extract<TravellingReply, { type: 'received' }>['grants'];
+
+/** Encodes the answer to a call. `isReply` says that the call was a `request`, whose answer is a `TravellingReply`. */
+export function encodeAnswer(answer: PeerAnswer, isReply: boolean): Uint8Array {
+  const message = isReply ? toReply(answer as TravellingReply) : { plain: encodePlain(answer) };
+  return encodeReusing((writer) => CallAnswer.encode(message, writer));
+}
+
+export function encodeError(error: BrokerError): Uint8Array {
+  return CallAnswer.encode({ error: toCallError(error) }).finish();
+}
+
+export function toCallError({ code, detail, retryAfterMs }: BrokerError): ICallError {
+  return { code, ...(detail !== undefined && { detail }), ...(retryAfterMs !== undefined && { retryAfterMs }) };
+}
+
+function toReply(reply: TravellingReply): ICallAnswer {
+  switch (reply.type) {
+    case 'published':
+      return {
+        published: { outcomes: reply.outcomes.map((outcome) => unlessRefused(outcome)), copies: reply.copies },
+      };
+    case 'received':
+      return { received: { grants: reply.grants.map(toGrant) } };
+    case 'settled':
+      return { settled: { outcomes: reply.outcomes.map((outcome) => unlessRefused(outcome)) } };
+    default:
+      return { plain: encodePlain(reply) };
+  }
+}
+
+function unlessRefused<T extends object>(outcome: T | Refused): T | { refused: IRefused } {
+  if (!('refused' in outcome)) return outcome;
+  const { refused: code, detail } = outcome;
+  return { refused: { code, ...(detail !== undefined && { detail }) } };
+}
+
+function toGrant({ lease, message, publishedAt, isAlone }: Grants[number]): IGrant {
+  const { consumer, user, isReturned, deadline, settling } = lease;
+  return {
+    lease: { claim: lease, consumer, user, isReturned, deadline, ...(settling !== undefined && { settling }) },
+    message,
+    publishedAt,
+    ...(isAlone && { isAlone }),
+  };
+}
+
+/** Decodes an answer into a value or the peer's error. Throws `Malformed`. */
+export function decodeAnswer(bytes: Uint8Array): { readonly value: PeerAnswer } | { readonly error: BrokerError } {
+  return decoded(() => {
+    const answer: ICallAnswer = CallAnswer.decode(bytes);
+    return answer.error ? { error: fromCallError(answer.error) } : { value: toValue(answer) };
+  });
+}
+
+function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnswer {
+  if (received) return { type: 'received', grants: (received.grants ?? []).map(fromGrant) };
+  if (settled) return { type: 'settled', outcomes: (settled.outcomes ?? []).map(fromSettled) };
+  if (published) {
+    const { outcomes, copies } = published;
+    return { type: 'published', outcomes: (outcomes ?? []).map(fromPublished), copies: numberOf(copies) };
+  }
+  if (plain) return decodePlain(plain) as PeerAnswer;
+  throw new Malformed('Unknown kind of answer.');
+}
+
+function fromPublished({ offset, duplicate, refused }: IPublishOutcome): PublishOutcome {
+  return refused ? fromRefused(refused) : { offset: numberOf(offset), duplicate: duplicate ?? false };
+}
+
+const outcomes = ['acked', 'returned', 'dead', 'released'] as const;
+
+function fromSettled({ outcome, leaseUntil, delayMs, refused }: ISettleOutcome): SettleOutcome {
+  if (refused) return fromRefused(refused);
+  if (outcome === 'extended') return { outcome, leaseUntil: numberOf(leaseUntil) };
+  const known = outcomes.find((name) => name === outcome);
+  if (known === undefined) throw new Malformed('Unknown outcome.');
+  return known === 'returned' && delayMs ? { outcome: known, delayMs: numberOf(delayMs) } : { outcome: known };
+}
+
+function fromRefused({ code, detail }: IRefused): Refused {
+  const named = code ?? '';
+  if (!isErrorCode(named)) return { refused: 'internal', detail: `The other node refused: ${named}.` };
+  return { refused: named, ...(detail !== null && detail !== undefined && { detail }) };
+}
+
+function fromGrant({ lease, message, publishedAt, isAlone }: IGrant): Grants[number] {
+  const { claim, consumer, user, isReturned, deadline, settling } = lease ?? {};
+  return {
+    lease: {
+      ...fromClaim(claim ?? {}),
+      consumer: consumer ?? '',
+      user: user ?? '',
+      isReturned: isReturned ?? false,
+      deadline: numberOf(deadline),
+      settling: settling ? { action: settling.action ?? '', entryOffset: numberOf(settling.entryOffset) } : undefined,
+    },
+    message: message ?? new Uint8Array(),
+    publishedAt: numberOf(publishedAt),
+    ...(isAlone && { isAlone }),
+  };
+}
+
+export function fromCallError(error: ICallError): BrokerError {
+  const { refused, ...detail } = fromRefused(error);
+  const { retryAfterMs } = error;
+  return new BrokerError(refused, { ...detail, ...(typeof retryAfterMs === 'number' && { retryAfterMs }) });
 }

@@ -3,11 +3,6 @@ import type { After } from '../runtime/time/clock.ts';
 import type { PeerAddress } from './peer-address.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
-interface GateTools {
-  readonly settings: Pick<PeerSettings, 'connectionsMax' | 'introductionMs'>;
-  readonly after: After;
-}
-
 /**
  * Accepts TCP connections for the gRPC server. It limits their number and closes those that make no call in time. gRPC
  * does neither, so a client without a certificate could use up the node's file descriptors.
@@ -17,7 +12,7 @@ export class ConnectionGate {
   /** Connections without a call so far, by remote address. */
   readonly #unused = new Map<string, { readonly socket: Socket; readonly stopTimer: () => void }>();
 
-  constructor({ settings, after }: GateTools, take: (socket: Socket) => void) {
+  constructor(settings: PeerSettings, after: After, take: (socket: Socket) => void) {
     this.#server = createServer({ noDelay: true }, (socket) => {
       const peer = nameOf(socket);
       const stopTimer = after(settings.introductionMs, () => socket.destroy());

@@ -11,14 +11,17 @@ import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
-import { fetchSnapshot } from './fetch-snapshot.ts';
-import { formatPeerAddress, isUnspecified, type PeerAddress, parsePeerAddress } from './peer-address.ts';
-import type { LinkTools } from './peer-channel.ts';
+import type { LinkTools } from './outgoing-calls.ts';
+import {
+  formatPeerAddress,
+  isUnspecified,
+  type PeerAddress,
+  PeerNetworkError,
+  parsePeerAddress,
+} from './peer-address.ts';
 import { PeerCredentials, type PeerTls } from './peer-credentials.ts';
-import type { PeerIdentity } from './peer-identity.ts';
+import { PeerRefusal } from './peer-identity.ts';
 import { PeerLink } from './peer-link.ts';
-import { PeerNetworkError } from './peer-network-error.ts';
-import { PeerRefusal } from './peer-refusal.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings } from './peer-settings.ts';
 import type { BeginStream } from './peer-stream.ts';
@@ -40,7 +43,6 @@ export interface GrpcPeerOptions {
   readonly after: After;
   readonly log: Pick<Logger, 'info' | 'warn' | 'error'>;
   readonly settings?: Partial<PeerSettings>;
-  readonly random?: () => number;
 }
 
 /**
@@ -53,7 +55,6 @@ export class GrpcPeerNetwork implements PeerNetwork {
   readonly address: string;
   /** The bound address, with the real port. */
   readonly listening: string;
-  readonly #identity: PeerIdentity;
   readonly #tools: LinkTools;
   readonly #log: GrpcPeerOptions['log'];
   readonly #server: PeerServer;
@@ -73,21 +74,18 @@ export class GrpcPeerNetwork implements PeerNetwork {
     if (advertise !== undefined) parsePeerAddress(advertise);
     else checkReachable(wanted);
     const vitals = () => ({ clock: clock.now(), machineClock: clock.machineNow(), freeBytes: freeBytes?.() });
-    const streams = { settings, clock, vitals };
-    const { after } = options;
-    const server = new PeerServer({ ...streams, after });
+    const tools = { settings, clock, vitals, after: options.after };
+    const server = new PeerServer(tools);
     const port = await server.listen(wanted, credentials);
     const listening = formatPeerAddress({ ...wanted, port });
     const address = advertise ?? listening;
     const identity = { node, address, clusterId: options.clusterId, isSecure: credentials.isSecure };
-    const tools = { ...streams, identity, credentials, after, random: options.random ?? Math.random };
-    return new GrpcPeerNetwork(listening, tools, server, options.log);
+    return new GrpcPeerNetwork(listening, { ...tools, identity, credentials }, server, options.log);
   }
 
   private constructor(listening: string, tools: LinkTools, server: PeerServer, log: GrpcPeerOptions['log']) {
     this.listening = listening;
     this.#tools = tools;
-    this.#identity = tools.identity;
     this.address = tools.identity.address;
     this.#server = server;
     this.#log = log;
@@ -100,7 +98,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   open(end: PeerEnd): void {
     this.#end = end;
-    this.#server.open(this.#identity, end, {
+    this.#server.open(this.#tools.identity, end, {
       opened: (from, address, begin) => this.#accept(from, address, begin),
       refused: (refusal) => this.#refused(refusal),
       failed: (from, error) => this.#log.error({ err: error, peer: from }, 'failed to answer a call of another node'),
@@ -131,7 +129,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
       link.close();
     }
     for (const [node, address] of nodes) {
-      if (node !== this.#identity.node && !this.#links.has(node)) this.#begin(node, address);
+      if (node !== this.#tools.identity.node && !this.#links.has(node)) this.#begin(node, address);
     }
   }
 
@@ -144,9 +142,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk> {
-    const link = this.#links.get(from);
-    if (link === undefined) return unreachable(from);
-    return fetchSnapshot({ node: from, address: link.address }, partition, link.abandoned, this.#tools);
+    return this.#links.get(from)?.snapshot(partition) ?? unreachable(from);
   }
 
   #begin(node: string, address: string): void {
@@ -158,7 +154,8 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const link = new PeerLink({ node, address }, this.#tools, {
       receive: (partition, message) => this.#end?.receive(node, partition, message),
       connected: () => {
-        this.#forgetLogged(node);
+        // The next outage of this peer is logged again.
+        for (const key of this.#refusals) if (key.startsWith(`unreachable ${node} `)) this.#refusals.delete(key);
         this.#log.info({ peer: node }, 'connected to node');
         this.#end?.connected(node);
       },
@@ -176,19 +173,15 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   #accept(from: string, address: string, begin: BeginStream): void {
     const link = this.#links.get(from);
+    const { node } = this.#tools.identity;
     if (link === undefined || link.address !== address || link.isOpener) {
-      throw new PeerRefusal('unknown_peer', `Node ${from} at ${address} is not known to node ${this.#identity.node}.`);
+      throw new PeerRefusal('unknown_peer', `Node ${from} at ${address} is not known to node ${node}.`);
     }
     link.opened(begin);
   }
 
   #refused(refusal: PeerRefusal): void {
     if (!refusal.isTemporary) this.#logOnce(refusal.reason, '', refusal.message);
-  }
-
-  /** Lets the next outage of this peer be logged again. */
-  #forgetLogged(peer: string): void {
-    for (const key of this.#refusals) if (key.startsWith(`unreachable ${peer} `)) this.#refusals.delete(key);
   }
 
   /** Logs a problem only once, because peers retry constantly. */

@@ -1,15 +1,116 @@
-import { type Client, type ClientUnaryCall, type ServiceError, status } from '@grpc/grpc-js';
+import {
+  Client,
+  type ClientReadableStream,
+  type ClientUnaryCall,
+  connectivityState,
+  type ServiceError,
+  status,
+} from '@grpc/grpc-js';
+import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import { type PeerAnswer, type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { decodeAnswer } from './answer-codec.ts';
-import { encodeCall } from './call-codec.ts';
-import { Malformed } from './malformed.ts';
-import type { LinkTools, PeerTarget } from './peer-channel.ts';
-import { PeerChannel } from './peer-channel.ts';
-import { introduce } from './peer-identity.ts';
-import { PeerNetworkError } from './peer-network-error.ts';
-import { type PeerRefusal, refusalIn } from './peer-refusal.ts';
-import { asBuffer, peerService, raw } from './peer-service.ts';
+import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
+import type { After } from '../runtime/time/clock.ts';
+import type { NodeClock } from '../runtime/time/node-clock.ts';
+import { decodeAnswer, encodeCall } from './call-codec.ts';
+import { PartJoiner } from './frame-codec.ts';
+import { decoded, Malformed } from './malformed.ts';
+import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
+import type { PeerCredentials } from './peer-credentials.ts';
+import { introduce, type PeerIdentity, type PeerRefusal, refusalIn } from './peer-identity.ts';
+import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
+import type { StreamTools } from './peer-stream.ts';
+import { ChunkDecoder } from './snapshot-codec.ts';
+
+export interface PeerTarget {
+  readonly node: string;
+  readonly address: string;
+}
+
+export interface LinkTools extends StreamTools {
+  readonly clock: NodeClock;
+  readonly identity: PeerIdentity;
+  readonly credentials: PeerCredentials;
+  readonly after: After;
+}
+
+/** Minimum pause after a failed connection attempt. */
+const againMs = 100;
+
+/**
+ * A connection to a peer, opened on demand. It returns a client only when the connection is established. So a caller
+ * that gets none knows that the peer received nothing.
+ */
+class PeerChannel {
+  readonly #target: PeerTarget;
+  readonly #tools: LinkTools;
+  #client: Client | undefined;
+  #connecting: Promise<Client> | undefined;
+  #failedAt = Number.NEGATIVE_INFINITY;
+  #isClosed = false;
+
+  constructor(target: PeerTarget, tools: LinkTools) {
+    this.#target = target;
+    this.#tools = tools;
+  }
+
+  /** The client, if its connection is established now. */
+  get connected(): Client | undefined {
+    const client = this.#client;
+    return client?.getChannel().getConnectivityState(false) === connectivityState.READY ? client : undefined;
+  }
+
+  /**
+   * Connects, or rejects with `PeerUnreachable`. Rejects with `PeerNetworkError` if the address needs TLS and
+   * there is none.
+   */
+  connect(): Promise<Client> {
+    this.#connecting ??= this.#connect().finally(() => {
+      this.#connecting = undefined;
+    });
+    return this.#connecting;
+  }
+
+  /** Closes the connection. The next call opens a new one. */
+  discard(): void {
+    this.#client?.close();
+    this.#client = undefined;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.discard();
+  }
+
+  async #connect(): Promise<Client> {
+    const { settings, credentials, clock } = this.#tools;
+    const { node, address } = this.#target;
+    credentials.allow(parsePeerAddress(address).host);
+    if (this.#isClosed || performance.now() - this.#failedAt < againMs) throw new PeerUnreachable(node, false);
+    this.discard();
+    const client = new Client(address, credentials.channelTo(node), clientOptions(settings));
+    this.#client = client;
+    if ((await isReady(client, clock.machineNow() + settings.connectMs)) && this.#client === client) return client;
+    this.#failedAt = performance.now();
+    client.close();
+    throw new PeerUnreachable(node, false);
+  }
+}
+
+/** Waits until the client is connected. Resolves with false at the first failure or at `deadline` (machine's clock). */
+function isReady(client: Client, deadline: number): Promise<boolean> {
+  const channel = client.getChannel();
+  return new Promise((resolve) => {
+    const look = (late?: Error) => {
+      if (late !== undefined) return resolve(false);
+      const state = channel.getConnectivityState(true);
+      if (state === connectivityState.READY) return resolve(true);
+      if (state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) return resolve(false);
+      channel.watchConnectivityState(state, deadline, look);
+    };
+    look();
+  });
+}
 
 type Settle = (error: ServiceError | null, bytes?: Buffer) => void;
 
@@ -90,16 +191,10 @@ export class OutgoingCalls {
   }
 
   /** Connects to the peer. A failure here means that the call was certainly not received. */
-  async #connect(): Promise<Client> {
-    const { node } = this.#target;
-    try {
-      const client = await this.#channel.connect();
-      if (client !== undefined) return client;
-    } catch (cause) {
-      if (!(cause instanceof PeerNetworkError)) throw cause;
-      throw new PeerUnreachable(node, false, cause);
-    }
-    throw new PeerUnreachable(node, false);
+  #connect(): Promise<Client> {
+    return this.#channel.connect().catch((cause: unknown) => {
+      throw cause instanceof PeerNetworkError ? new PeerUnreachable(this.#target.node, false, cause) : cause;
+    });
   }
 
   #ask(client: Client, bytes: Buffer, deadline: number, signal: AbortSignal | undefined): Promise<Buffer> {
@@ -109,10 +204,8 @@ export class OutgoingCalls {
     const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
     const settle: Settle = (error, answer) => (error === null ? resolve(answer!) : reject(this.#errorOf(error)));
     if (signal === undefined) {
-      return this.#track(
-        client.makeUnaryRequest(ask.path, raw, raw, bytes, introduction, { deadline }, settle),
-        promise,
-      );
+      const call = client.makeUnaryRequest(ask.path, raw, raw, bytes, introduction, { deadline }, settle);
+      return this.#track(call, promise);
     }
     const call = client.makeClientStreamRequest(askWhileWanted.path, raw, raw, introduction, { deadline }, settle);
     let stopTimer = () => {};
@@ -172,4 +265,65 @@ function tooMany(node: string, max: number): BrokerError {
 function deadlineOf(call: PeerCall, { settings: { callMs, receiveMarginMs }, clock }: LinkTools): number {
   const isReceive = call.type === 'request' && call.input.type === 'receive';
   return clock.machineNow() + (isReceive ? call.input.waitMs + receiveMarginMs : callMs);
+}
+
+/**
+ * Fetches a snapshot over its own connection, so no other traffic waits behind it. `abandoned` aborts when the peer is
+ * lost.
+ */
+export async function* fetchSnapshot(
+  target: PeerTarget,
+  partition: number,
+  abandoned: AbortSignal,
+  tools: LinkTools,
+): AsyncGenerator<SnapshotChunk> {
+  const { node } = target;
+  const channel = new PeerChannel(target, tools);
+  const close = () => channel.close();
+  abandoned.addEventListener('abort', close, { once: true });
+  try {
+    if (abandoned.aborted) throw new PeerUnreachable(node, false);
+    const client = await channel.connect();
+    const request = asBuffer(SnapshotRequest.encode({ partition }).finish());
+    const introduction = introduce(tools.identity, node);
+    const call = client.makeServerStreamRequest(peerService.snapshot.path, raw, raw, request, introduction);
+    yield* chunksOf(call, abandoned, tools);
+  } catch (error) {
+    if (error instanceof PeerUnreachable || error instanceof BrokerError) throw error;
+    throw new PeerUnreachable(node, true, error);
+  } finally {
+    abandoned.removeEventListener('abort', close);
+    channel.close();
+  }
+}
+
+type Call = ClientReadableStream<Buffer>;
+
+async function* chunksOf(call: Call, abandoned: AbortSignal, tools: LinkTools): AsyncGenerator<SnapshotChunk> {
+  const { after, settings } = tools;
+  const cancel = () => call.cancel();
+  abandoned.addEventListener('abort', cancel, { once: true });
+  // The iterator misses an error that arrives together with the last buffered data.
+  const { promise: over, resolve, reject } = Promise.withResolvers<void>();
+  over.catch(() => {});
+  call.on('error', (error: ServiceError) => reject(error));
+  call.on('status', () => resolve());
+  const joiner = new PartJoiner(settings.snapshotPieceBytesMax);
+  const decoder = new ChunkDecoder();
+  const parts: AsyncIterator<Buffer> = call[Symbol.asyncIterator]();
+  try {
+    for (;;) {
+      const stopTimer = after(settings.snapshotIdleMs, cancel);
+      const next = await parts.next().finally(stopTimer);
+      if (next.done) break;
+      const { bytes, isLast } = decoded(() => Part.decode(next.value));
+      const piece = joiner.add(bytes, isLast);
+      const chunk = piece && decoder.decode(piece);
+      if (chunk !== undefined) yield chunk;
+    }
+    await over;
+  } finally {
+    abandoned.removeEventListener('abort', cancel);
+    call.cancel();
+  }
 }

@@ -1,5 +1,4 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { PeerNetworkError } from './peer-network-error.ts';
 
 export interface PeerAddress {
   /** Host name or IP address, without the brackets of IPv6. */
@@ -30,4 +29,17 @@ export function isLoopback(host: string): boolean {
 /** Whether the host is a wildcard: a server can listen on it, but no peer can connect to it. */
 export function isUnspecified(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
+}
+
+type Reason = 'bad_address' | 'cleartext' | 'bad_certificate' | 'address_in_use' | 'address_unavailable';
+
+/** Why a node cannot take part in the network of a cluster, as one sentence for the operator. */
+export class PeerNetworkError extends Error {
+  override readonly name = 'PeerNetworkError';
+  readonly reason: Reason;
+
+  constructor(reason: Reason, message: string, options: { readonly cause?: unknown } = {}) {
+    super(message, options);
+    this.reason = reason;
+  }
 }

@@ -2,8 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { ChannelCredentials, experimental, ServerCredentials } from '@grpc/grpc-js';
 import { nodeUri } from '../../proto/node-uri.ts';
-import { isLoopback } from './peer-address.ts';
-import { PeerNetworkError } from './peer-network-error.ts';
+import { isLoopback, PeerNetworkError } from './peer-address.ts';
 
 /** Contents of PEM files. The certificate names its node as `URI:chasqui://node/NAME` (see `nodeUri`). */
 export interface PeerTls {
@@ -67,12 +66,12 @@ export class PeerCredentials {
   /**
    * Returns the credentials for a connection to `node`. Calls `refused` if the peer's certificate names another node.
    */
-  channelTo(node: string, refused: () => void): ChannelCredentials {
+  channelTo(node: string, refused?: () => void): ChannelCredentials {
     if (this.#context === undefined) return ChannelCredentials.createInsecure();
     return ChannelCredentials.createFromSecureContext(this.#context, {
       checkServerIdentity: (_host, { subjectaltname }) => {
         if (isCertificateOf(node, subjectaltname)) return undefined;
-        refused();
+        refused?.();
         return new PeerNetworkError('bad_certificate', `The certificate does not name node ${node}.`);
       },
     });

@@ -1,6 +1,5 @@
-import { Metadata, type ServerUnaryCall } from '@grpc/grpc-js';
+import { Metadata, type ServerUnaryCall, type ServiceError, type StatusObject, status } from '@grpc/grpc-js';
 import { isCertificateOf } from './peer-credentials.ts';
-import { PeerRefusal } from './peer-refusal.ts';
 
 /**
  * Version of the peer protocol. Nodes with different versions refuse each other, so add features by feature level
@@ -14,6 +13,7 @@ const keys = {
   from: 'chasqui-from',
   to: 'chasqui-to',
   address: 'chasqui-address',
+  refused: 'chasqui-refused',
 } as const;
 
 /** The facts with which a node introduces itself to its peers. */
@@ -26,7 +26,7 @@ export interface PeerIdentity {
   readonly isSecure: boolean;
 }
 
-type Caller = Pick<ServerUnaryCall<Buffer, Buffer>, 'metadata' | 'getAuthContext'>;
+export type Caller = Pick<ServerUnaryCall<Buffer, Buffer>, 'metadata' | 'getAuthContext' | 'getPeer'>;
 
 /** Builds the metadata of each call, stream and handshake answer: protocol version, cluster, sender and recipient. */
 export function introduce({ node, address, clusterId }: PeerIdentity, to: string): Metadata {
@@ -90,4 +90,47 @@ function textOf(metadata: Metadata, key: string): string {
   } catch {
     return '';
   }
+}
+
+/** Reasons for which a node refuses a peer. The first five last until an operator changes the configuration. */
+const reasons = [
+  'unknown_protocol',
+  'wrong_cluster',
+  'wrong_node',
+  'wrong_certificate',
+  'cleartext',
+  'not_ready',
+  'unknown_peer',
+  'too_many_calls',
+] as const;
+type PeerRefusalReason = (typeof reasons)[number];
+
+/** A node refused a call or a stream before it did anything. */
+export class PeerRefusal extends Error {
+  override readonly name = 'PeerRefusal';
+  readonly reason: PeerRefusalReason;
+
+  constructor(reason: PeerRefusalReason, message: string) {
+    super(message);
+    this.reason = reason;
+  }
+
+  /**
+   * Whether the refusal ends by itself: a node does not know its cluster yet, or has not seen the peer's registration.
+   */
+  get isTemporary(): boolean {
+    return this.reason === 'not_ready' || this.reason === 'unknown_peer';
+  }
+}
+
+export function toStatus({ reason, message }: PeerRefusal): StatusObject {
+  const metadata = new Metadata();
+  metadata.set(keys.refused, reason);
+  return { code: status.FAILED_PRECONDITION, details: encodeURIComponent(message), metadata };
+}
+
+/** Extracts the peer's refusal from a gRPC error; undefined for other errors. */
+export function refusalIn({ metadata, details }: ServiceError): PeerRefusal | undefined {
+  const reason = reasons.find((known) => known === metadata.get(keys.refused)[0]);
+  return reason && new PeerRefusal(reason, decodeURIComponent(details));
 }

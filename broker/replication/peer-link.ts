@@ -1,12 +1,10 @@
 import { Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import type { PeerVitals } from '../cluster/peer-network.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import { OutgoingCalls } from './outgoing-calls.ts';
-import { parsePeerAddress } from './peer-address.ts';
-import type { LinkTools, PeerTarget } from './peer-channel.ts';
-import { checkWelcome, introduce } from './peer-identity.ts';
-import { PeerNetworkError } from './peer-network-error.ts';
-import { PeerRefusal, refusalIn } from './peer-refusal.ts';
+import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
+import { fetchSnapshot, type LinkTools, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
+import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
+import { checkWelcome, introduce, PeerRefusal, refusalIn } from './peer-identity.ts';
 import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
 import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
 
@@ -46,9 +44,9 @@ export class PeerLink {
     this.calls = new OutgoingCalls(target, tools, owner.refused);
   }
 
-  /** A signal that aborts when the current stream to the peer ends. */
-  get abandoned(): AbortSignal {
-    return this.#abandoned.signal;
+  /** Fetches a snapshot. The transfer fails when the current stream to the peer ends. */
+  snapshot(partition: number): AsyncIterable<SnapshotChunk> {
+    return fetchSnapshot(this.#target, partition, this.#abandoned.signal, this.#tools);
   }
 
   /** Opens the stream if this node is the opener. Reconnects with backoff until the link is closed. */
@@ -108,7 +106,7 @@ export class PeerLink {
   };
 
   #retry(delayMs: number): void {
-    this.#cancel = this.#tools.after(delayMs * (1 - this.#tools.random() / 2), () => this.begin());
+    this.#cancel = this.#tools.after(delayMs * (1 - Math.random() / 2), () => this.begin());
   }
 
   #over(end: StreamEnd, detail: string | undefined): void {

@@ -7,9 +7,8 @@ import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
 import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { isLoopback, parsePeerAddress } from './peer-address.ts';
+import { isLoopback, PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { isCertificateOf, type PeerTls } from './peer-credentials.ts';
-import { PeerNetworkError } from './peer-network-error.ts';
 import { withRawPeer } from './test/raw-peer.ts';
 import { introduceAll, startPeer, stopPeer, type TestPeer, withPeers } from './test/with-peers.ts';
 

@@ -13,14 +13,12 @@ import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
+import { decodeCall, encodeAnswer, encodeError } from './call-codec.ts';
 import { ConnectionGate } from './connection-gate.ts';
-import { IncomingCalls } from './incoming-calls.ts';
-import { decoded } from './malformed.ts';
-import { formatPeerAddress, type PeerAddress } from './peer-address.ts';
+import { decoded, Malformed } from './malformed.ts';
+import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
-import { identify, introduce, type PeerIdentity } from './peer-identity.ts';
-import { PeerNetworkError } from './peer-network-error.ts';
-import { PeerRefusal, toStatus } from './peer-refusal.ts';
+import { type Caller, identify, introduce, type PeerIdentity, PeerRefusal, toStatus } from './peer-identity.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
 import { type BeginStream, PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts';
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
@@ -38,17 +36,16 @@ export interface PeerServerTools extends StreamTools {
   readonly after: After;
 }
 
-type Caller = Pick<ServerUnaryCall<Buffer, Buffer>, 'metadata' | 'getAuthContext' | 'getPeer'>;
-
 /** The gRPC server for other nodes. It refuses every call until `open`. */
 export class PeerServer {
   readonly #server: Server;
   readonly #tools: PeerServerTools;
+  /** The open calls of each peer. */
+  readonly #calls = new Map<string, Set<AbortController>>();
   readonly #snapshots = new Map<string, number>();
   #identity: PeerIdentity | undefined;
   #owner: PeerServerOwner | undefined;
   #end: PeerEnd | undefined;
-  #calls: IncomingCalls | undefined;
   #gate: ConnectionGate | undefined;
 
   constructor(tools: PeerServerTools) {
@@ -67,8 +64,9 @@ export class PeerServer {
 
   /** Resolves with the bound port. Rejects with `PeerNetworkError`. */
   async listen(address: PeerAddress, credentials: PeerCredentials): Promise<number> {
+    const { settings, after } = this.#tools;
     const connections = this.#server.createConnectionInjector(credentials.server);
-    this.#gate = new ConnectionGate(this.#tools, (socket) => connections.injectConnection(socket));
+    this.#gate = new ConnectionGate(settings, after, (socket) => connections.injectConnection(socket));
     try {
       return await this.#gate.listen(address);
     } catch (cause) {
@@ -84,17 +82,16 @@ export class PeerServer {
     this.#identity = identity;
     this.#owner = owner;
     this.#end = end;
-    this.#calls = new IncomingCalls(end, { settings: this.#tools.settings, failed: owner.failed });
   }
 
   /** Aborts the open calls of a peer whose connection is lost. */
   abandon(from: string): void {
-    this.#calls?.abandon(from);
+    for (const controller of this.#calls.get(from) ?? []) controller.abort();
   }
 
   /** Refuses new calls, sends finished answers for up to `partingMs`, then closes all connections. */
   async close(): Promise<void> {
-    this.#calls?.abandonAll();
+    for (const from of this.#calls.keys()) this.abandon(from);
     this.#end = undefined;
     this.#gate?.close();
     const { after, settings } = this.#tools;
@@ -159,11 +156,46 @@ export class PeerServer {
 
   #answer(caller: Caller, bytes: Buffer, answer: sendUnaryData<Buffer>, onEnd: (abort: () => void) => void): void {
     try {
-      const call = this.#admit(caller, (from) => this.#calls!.begin(from, bytes));
-      onEnd(call.abort);
-      call.answer.then((encoded) => answer(null, asBuffer(encoded)));
+      this.#admit(caller, (from) => {
+        const controller = new AbortController();
+        const open = this.#openCallsOf(from).add(controller);
+        this.#encodedAnswer(from, bytes, controller.signal)
+          .finally(() => open.delete(controller))
+          .then((encoded) => answer(null, asBuffer(encoded)));
+        onEnd(() => {
+          if (open.has(controller)) controller.abort();
+        });
+      });
     } catch (error) {
       answer(statusOf(error));
+    }
+  }
+
+  /** Returns a peer's open calls. Throws `PeerRefusal` if one more would be too many. */
+  #openCallsOf(from: string): Set<AbortController> {
+    const { peersMax, callsPerPeerMax } = this.#tools.settings;
+    const calls = this.#calls;
+    if (!calls.has(from) && calls.size >= peersMax) {
+      for (const [peer, { size }] of calls) if (size === 0) calls.delete(peer);
+      if (calls.size >= peersMax) throw new PeerRefusal('too_many_calls', `More than ${peersMax} nodes ask at once.`);
+    }
+    if (!calls.has(from)) calls.set(from, new Set());
+    const open = calls.get(from)!;
+    if (open.size < callsPerPeerMax) return open;
+    throw new PeerRefusal('too_many_calls', `Node ${from} has more than ${callsPerPeerMax} open calls.`);
+  }
+
+  async #encodedAnswer(from: string, bytes: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
+    try {
+      const call = decodeCall(bytes);
+      const encoded = encodeAnswer(await this.#end!.answer(from, call, signal), call.type === 'request');
+      return encoded.length <= this.#tools.settings.callBytesMax ? encoded : encodeError(tooLarge(encoded.length));
+    } catch (error) {
+      if (error instanceof BrokerError) return encodeError(error);
+      this.#owner!.failed(from, error);
+      const detail =
+        error instanceof Malformed ? `The call cannot be read: ${error.message}` : 'The node that was asked failed.';
+      return encodeError(new BrokerError('internal', { detail }));
     }
   }
 
@@ -233,4 +265,8 @@ async function sendSnapshot(
 
 function drained(call: SnapshotCall): Promise<void> {
   return new Promise((resolve) => call.once('drain', resolve));
+}
+
+function tooLarge(bytes: number): BrokerError {
+  return new BrokerError('limit_reached', { detail: `The answer of the other node is too large: ${bytes} bytes.` });
 }

@@ -2,7 +2,7 @@ import { type ISnapshotManifest, type ISnapshotPiece, SnapshotPiece } from '../.
 import type { IndexBlock, LogRow, SnapshotManifest } from '../../storage-adapters/storage-adapter.ts';
 import type { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import { fromCallError, toCallError } from './answer-codec.ts';
+import { fromCallError, toCallError } from './call-codec.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
@@ -60,7 +60,10 @@ export class ChunkDecoder {
       this.#partsLeft = numberOf(parts);
     } else if (piece.parts) this.#add(piece.parts.parts ?? []);
     else return toChunk(piece);
-    return this.#whole();
+    const checkpoint = this.#checkpoint;
+    if (checkpoint === undefined || this.#partsLeft > 0) return undefined;
+    this.#checkpoint = undefined;
+    return { type: 'checkpoint', checkpoint };
   }
 
   #add(parts: readonly { readonly group?: number | null; readonly state?: Uint8Array | null }[]): void {
@@ -68,13 +71,6 @@ export class ChunkDecoder {
       throw new Malformed('A checkpoint part was not announced.');
     for (const part of parts) this.#checkpoint.parts.push(scalarsOf(part));
     this.#partsLeft -= parts.length;
-  }
-
-  #whole(): SnapshotChunk | undefined {
-    const checkpoint = this.#checkpoint;
-    if (checkpoint === undefined || this.#partsLeft > 0) return undefined;
-    this.#checkpoint = undefined;
-    return { type: 'checkpoint', checkpoint };
   }
 }
 

@@ -77,11 +77,9 @@ function nodesOf(described: ClusterDescription, partitions: readonly Placement[]
   const named = partitions.flatMap(({ replicas }) => replicas);
   const missing = [...new Set(named)].filter((name) => !registered.has(name));
   const leads = Map.groupBy(partitions, ({ leader }) => leader);
-  const countOf = (name: string) => ({
-    leads: leads.get(name)?.length ?? 0,
-    replicas: partitions.filter(({ replicas }) => replicas.includes(name)).length,
-  });
-  const living = described.nodes.map(({ name, isDraining, description }) => {
+  const gone = missing.map((name) => ({ name, isDraining: false, description: undefined }));
+  const all = [...described.nodes, ...gone].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return all.map(({ name, isDraining, description }) => {
     const { address = '', version = '', startedAt, freeBytes } = description ?? {};
     return {
       name,
@@ -91,13 +89,9 @@ function nodesOf(described: ClusterDescription, partitions: readonly Placement[]
       ...(description && { featureLevel: description.featureLevel ?? firstFeatureLevel }),
       live: description !== undefined,
       draining: isDraining,
-      ...countOf(name),
+      leads: leads.get(name)?.length ?? 0,
+      replicas: partitions.filter(({ replicas }) => replicas.includes(name)).length,
       freeBytes,
     };
   });
-  const gone = missing.map((name) => {
-    const unknown = { address: '', version: '', startedAt: undefined, freeBytes: undefined };
-    return { name, ...unknown, live: false, draining: false, ...countOf(name) };
-  });
-  return [...living, ...gone].sort((a, b) => (a.name < b.name ? -1 : 1));
 }

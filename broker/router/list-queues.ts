@@ -3,12 +3,13 @@ import { isShownTo } from '../core/catalog/allowed.ts';
 import type { QueueRecord } from '../core/catalog/catalog-record.ts';
 import type { QueryOf, RankedPart, RankedQueue, Ranking, RankPlace } from '../runtime/queries/partition-query.ts';
 import { isBefore, Nearest } from '../runtime/queries/rank-queues.ts';
-import { formatCursor, parseCursor } from './cursor.ts';
+import { formatCursor, parseCursor, parseNumberCursor } from './cursor.ts';
 import type { Directory } from './directory.ts';
 import { pageOfNames } from './page-of-names.ts';
 import { type PartitionPorts, plainActor } from './partition-ports.ts';
-import type { Actor, ListMeasure, ListPage, ListQueues, QueueView } from './router.ts';
-import { queueViews } from './views.ts';
+import { waitFor } from './poll-feed.ts';
+import type { Actor, ListMeasure, ListPage, ListQueues, QueueView, StatsQuery, StatsView } from './router.ts';
+import { queueViews, sumFields } from './views.ts';
 
 /** Lists a page of queues. A cursor holds a sort value, not an index, so it stays valid while queues change. */
 export async function listQueues(directory: Directory, actor: Actor, given: ListQueues): Promise<ListPage<QueueView>> {
@@ -114,13 +115,50 @@ async function nearestOf(
 function mergeRankings(parts: readonly RankedPart[], { order, ...count }: Counts & Pick<Ranking, 'order'>): RankedPart {
   const before = new Nearest(count.before, (a, b) => isBefore(b, a, order));
   const after = new Nearest(count.after, (a, b) => isBefore(a, b, order));
-  let preceding = 0;
-  let total = 0;
   for (const part of parts) {
     for (const queue of part.before) before.offer(queue);
     for (const queue of part.after) after.offer(queue);
-    preceding += part.preceding;
-    total += part.total;
   }
-  return { before: before.all(), after: after.all(), preceding, total };
+  return { before: before.all(), after: after.all(), ...sumFields(parts, ['preceding', 'total']) };
+}
+
+/** Waits for a change since `cursor`, then returns rates and depths. It reads only memory, never the store. */
+export async function statistics(
+  directory: Directory,
+  actor: Actor,
+  query: StatsQuery,
+  signal: AbortSignal,
+): Promise<StatsView> {
+  const { runtime } = directory;
+  const seen = query.cursor === undefined ? undefined : parseNumberCursor('v', query.cursor);
+  if (seen === runtime.version && query.waitMs > 0) {
+    await waitFor(runtime.after, query.waitMs, signal, (callback) => runtime.onChange(callback));
+  }
+  // Take the version before asking the partitions, so that the next call sees any change made meanwhile.
+  const { now, version } = runtime;
+  const [node, queues] = await Promise.all([nodeTotals(directory, actor), chosenQueues(directory, actor, query)]);
+  return { cursor: formatCursor('v', version), at: now, node, queues: await queueViews(directory.ports, queues) };
+}
+
+async function chosenQueues(
+  directory: Directory,
+  actor: Actor,
+  { scope, names, limit }: StatsQuery,
+): Promise<readonly QueueRecord[]> {
+  if (scope === 'names') {
+    const named = names.map((name) => directory.catalog.queues.get(name)).filter((record) => record !== undefined);
+    return named.filter(isShownTo(directory.catalog, actor));
+  }
+  const all = { owner: undefined, prefix: '', match: undefined };
+  const ranking = { by: 'held', order: 'desc', shownTo: actor, ...all } as const;
+  return (await rankedQueues(directory, ranking, { from: 'first', limit })).records;
+}
+
+async function nodeTotals({ catalog, ports }: Directory, actor: Actor): Promise<StatsView['node']> {
+  const totals = await Promise.all(ports.all.map((port) => port.query({ type: 'totals' })));
+  return {
+    queues: catalog.queues.sorted().filter(isShownTo(catalog, actor)).length,
+    ...sumFields(totals, ['messages', 'dead', 'inPerSecond', 'outPerSecond', 'redeliveredPerSecond']),
+    rssBytes: process.memoryUsage.rss(),
+  };
 }

@@ -9,7 +9,7 @@ import { Directory } from './directory.ts';
 import { type EventSources, gatherEvents } from './gather-events.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
 import { checkSend } from './input-checks.ts';
-import { listQueues } from './list-queues.ts';
+import { listQueues, statistics } from './list-queues.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
 import { feedName, mustReadFeed, pollFeed } from './poll-feed.ts';
 import { messageStatus } from './read-messages.ts';
@@ -19,7 +19,6 @@ import { RoutedTopics } from './routed-topics.ts';
 import type * as api from './router.ts';
 import type { Actor } from './router.ts';
 import { sendMessages } from './send-messages.ts';
-import { statistics } from './statistics.ts';
 import { queueView, queueViews } from './views.ts';
 
 /** The router of one node. It passes each call to the leaders of the partitions involved, on this node or another. */

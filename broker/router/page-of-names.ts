@@ -4,16 +4,19 @@ import { formatCursor, parseCursor } from './cursor.ts';
 import type { ListNames, ListPage, ListPart } from './router.ts';
 
 type Listed = { readonly name: string; readonly owner?: string };
-type Query = ListNames & { readonly order?: 'asc' | 'desc' };
+type Range = readonly [from: number, to: number];
+type Order = 'asc' | 'desc';
 
 /** Returns a page of records sorted by name: the page after the cursor, or the requested part of the list. */
 export function pageOfNames<R extends Listed>(
   records: NamedRecords<R>,
-  query: Query,
+  query: ListNames & { readonly order?: Order },
   isShown: (record: R) => boolean = () => true,
 ): ListPage<R> {
-  const isWanted = wantedBy(query, isShown);
-  const { cursor, limit, order = 'asc', part, prefix = '' } = query;
+  const { cursor, limit, order = 'asc', part, prefix = '', owner, match } = query;
+  const fits = match === undefined ? undefined : nameMatcher(match);
+  const isWanted = (record: R) =>
+    (owner === undefined || record.owner === owner) && (fits === undefined || fits(record.name)) && isShown(record);
   const [from, to] = rangeOf(records, prefix);
   if (part !== undefined) {
     const found = records.sorted().slice(from, to).filter(isWanted);
@@ -25,7 +28,7 @@ export function pageOfNames<R extends Listed>(
     return { items, cursor: next, place: { start, total } };
   }
   const items: R[] = [];
-  for (const record of inOrder(records, { from, to, order, after: cursor && parseCursor('n', cursor) })) {
+  for (const record of inOrder(records, [from, to], order, cursor && parseCursor('n', cursor))) {
     if (!isWanted(record)) continue;
     if (items.length === limit) return { items, cursor: formatCursor('n', items.at(-1)!.name) };
     items.push(record);
@@ -33,29 +36,14 @@ export function pageOfNames<R extends Listed>(
   return { items, cursor: undefined };
 }
 
-function wantedBy<R extends Listed>({ owner, match }: Query, isShown: (record: R) => boolean): (record: R) => boolean {
-  const fits = match === undefined ? undefined : nameMatcher(match);
-  return (record) =>
-    (owner === undefined || record.owner === owner) && (fits === undefined || fits(record.name)) && isShown(record);
-}
-
 /** The index range of the names that have this prefix. */
-function rangeOf(records: NamedRecords<Listed>, prefix: string): readonly [from: number, to: number] {
+function rangeOf(records: NamedRecords<Listed>, prefix: string): Range {
   if (prefix === '') return [0, records.size];
   // Every name with the prefix sorts before the prefix followed by the highest code unit.
   return [records.indexFrom(prefix), records.indexFrom(`${prefix}\uffff`)];
 }
 
-function* inOrder<R extends Listed>(
-  records: NamedRecords<R>,
-  range: {
-    readonly from: number;
-    readonly to: number;
-    readonly order: 'asc' | 'desc';
-    readonly after: string | undefined;
-  },
-): Generator<R> {
-  const { after, from, order, to } = range;
+function* inOrder<R extends Listed>(records: NamedRecords<R>, [from, to]: Range, order: Order, after?: string) {
   const sorted = records.sorted();
   if (order === 'desc') {
     const end = after === undefined ? to : Math.min(to, records.indexFrom(after));
@@ -68,7 +56,7 @@ function* inOrder<R extends Listed>(
 }
 
 /** The index on which the requested part of a sorted list is centred. */
-function centreOf(records: readonly Listed[], part: ListPart, order: Query['order']): number {
+function centreOf(records: readonly Listed[], part: ListPart, order: Order): number {
   if (typeof part === 'string') return part === 'first' ? 0 : records.length;
   return records.findLastIndex(({ name }) => (order === 'asc' ? name < part.around : name > part.around)) + 1;
 }

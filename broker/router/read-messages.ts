@@ -169,15 +169,11 @@ async function pageOverPartitions<Row, Item>(
     if (page === undefined) continue;
     isKnown = true;
     for (const row of page.rows) items.push(toItem(port.partition, row));
-    left = remainingLimits(left, page);
+    left = { rows: left.rows - page.rows.length, looks: left.looks - page.looks, bytes: left.bytes - page.bytes };
     if (page.next !== undefined) return endPage(formatCursor(kind, `${number}-${page.next}`));
   }
   if (!isKnown) await target.mustExist();
   return endPage();
-}
-
-function remainingLimits(limits: PageLimits, { rows, looks, bytes }: PageOf<unknown>): PageLimits {
-  return { rows: limits.rows - rows.length, looks: limits.looks - looks, bytes: limits.bytes - bytes };
 }
 
 function isSpent({ rows, looks, bytes }: PageLimits): boolean {

@@ -107,21 +107,13 @@ async function awaitReplies(waits: readonly Promise<void>[], cancelled: AbortSig
 }
 
 /** Waits up to `graceMs` for a reply. After that it resolves with undefined, and late messages are released. */
-async function withinGrace(
-  answer: Promise<Granted[] | undefined>,
-  { after, giveBack }: ReceiveCall,
-): Promise<Granted[] | undefined> {
-  let isLate = false;
-  const given = answer.then((granted) => {
-    if (isLate && granted !== undefined) giveBack(granted);
-    return granted;
-  });
-  const result = await withinTime<PromiseSettledResult<Granted[] | undefined>>(after, graceMs, (hear) =>
-    Promise.allSettled([given]).then(([end]) => hear(end)),
+async function withinGrace(answer: Promise<Granted[] | undefined>, { after, giveBack }: ReceiveCall) {
+  const isInTime = await withinTime<true>(after, graceMs, (hear) =>
+    Promise.allSettled([answer]).then(() => hear(true)),
   );
-  isLate = result === undefined;
-  if (result?.status === 'rejected') throw result.reason;
-  return result?.value;
+  if (isInTime) return answer;
+  answer.then((granted) => granted && giveBack(granted)).catch(() => undefined);
+  return undefined;
 }
 
 async function receiveIn(

@@ -1,3 +1,4 @@
+import type { StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { assert } from '../../core/assert.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
@@ -164,4 +165,17 @@ export class StandaloneCoordinator implements Coordinator {
       if (this.#hear !== undefined) happen();
     });
   }
+}
+
+/**
+ * Creates the coordinator of a single node. `partitions` returns the number of data partitions once the catalog is
+ * read.
+ */
+export function coordinateAlone(
+  node: string,
+  identity: StorageIdentity,
+  partitions: () => number,
+): StandaloneCoordinator {
+  const storedEpochs = new Map(identity.partitions.map(({ partition, currentEpoch }) => [partition, currentEpoch]));
+  return new StandaloneCoordinator({ node, partitions, storedEpochs, later: queueMicrotask });
 }

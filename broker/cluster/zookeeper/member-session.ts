@@ -1,16 +1,16 @@
 import type { CoordinatorEvent, RegistrationOutcome } from '../coordinator.ts';
-import { nothing } from './cluster-changes.ts';
-import { ClusterWatch } from './cluster-watch.ts';
+import { nothing, seatChanges, seatRemoval } from './cluster-changes.ts';
+import { readNodes, readOrAwait, registeredNodes, versionedRecord } from './cluster-reads.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
+import { Watched } from './watched.ts';
 import { ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
+import { decodeSeat } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
 import { type SessionNews, type SessionOptions, ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface MemberOptions {
   readonly paths: ZnodePaths;
   readonly node: string;
-  /** Unique id of this process. */
-  readonly process: string;
   readonly session: Pick<SessionOptions, 'servers' | 'timeoutMs' | 'secret'>;
   readonly tell: (event: CoordinatorEvent) => void;
   /** Receives all errors, including `ZooKeeperUnreachable`. */
@@ -22,12 +22,15 @@ const reconcileMs = 30_000;
 
 /**
  * Keeps a process registered across ZooKeeper sessions. In a new session it registers again before it emits other
- * events.
+ * events. It watches nodes, controller, placement and partition records, and emits an event when one has changed.
  */
 export class MemberSession {
   readonly registration: NodeRegistration;
   readonly #options: MemberOptions;
-  readonly watches: ClusterWatch;
+  /** Subject → its watch. */
+  readonly #watches = new Map<string, Watched>();
+  /** Subject → value of its last event. */
+  readonly #told = new Map<string, string | number>();
   #session: ZooKeeperSession;
   #sessionNumber = 1;
   #registered: OwnRegistration | undefined;
@@ -43,20 +46,14 @@ export class MemberSession {
 
   constructor(options: MemberOptions) {
     this.#options = options;
-    const { paths, node, process } = options;
-    this.registration = new NodeRegistration(paths, node, process);
+    const { paths, node, onFailure } = options;
+    this.registration = new NodeRegistration(paths, node);
     this.#session = this.#newSession();
-    this.watches = new ClusterWatch({
-      paths,
-      node,
-      session: () => this.#session,
-      incarnation: () => this.#incarnation,
-      tell: options.tell,
-      unregistered: () => this.#beginAgain(),
-      failed: options.onFailure,
-    });
+    this.#watches.set('nodes', new Watched((changed) => this.#readNodes(changed), onFailure));
+    this.#watches.set('controller', new Watched((changed) => this.#readSeat(changed), onFailure));
+    this.#watches.set('placement', new Watched((changed) => this.#readPlacement(changed), onFailure));
     this.#reconcileTimer = setInterval(() => {
-      if (this.#isReady) this.watches.refresh();
+      if (this.#isReady) this.#refreshWatches();
     }, reconcileMs);
   }
 
@@ -77,7 +74,7 @@ export class MemberSession {
     if (outcome.type === 'registered') {
       this.#registered = own;
       this.#incarnation = outcome.incarnation;
-      this.watches.refresh();
+      this.#refreshWatches();
     }
     return outcome;
   }
@@ -92,6 +89,71 @@ export class MemberSession {
         if (!(error instanceof ZooKeeperUnreachable)) throw error;
       }
     }
+  }
+
+  watch(partition: number): void {
+    if (this.#watches.has(`record ${partition}`)) return;
+    const watched = new Watched((changed) => this.#readRecord(partition, changed), this.#options.onFailure);
+    this.#watches.set(`record ${partition}`, watched);
+    watched.refresh();
+  }
+
+  /** Replaces the controller of this epoch. All nodes, this one too, learn the result from their watch. */
+  async replaceController(controllerEpoch: number): Promise<void> {
+    const { paths, node } = this.#options;
+    if (this.#incarnation === undefined) return;
+    const seat = { node, incarnation: this.#incarnation, controllerEpoch: controllerEpoch + 1 };
+    await this.#session.change([...seatRemoval(paths, controllerEpoch), ...seatChanges(paths, seat)]);
+  }
+
+  #refreshWatches(): void {
+    for (const watched of this.#watches.values()) watched.refresh();
+  }
+
+  async #readNodes(changed: () => void): Promise<void> {
+    const { paths, node } = this.#options;
+    const own = this.#incarnation;
+    const readings = await readNodes(this.#session, paths, changed);
+    const nodes = registeredNodes(readings);
+    this.#tellIfNew('nodes', JSON.stringify([...nodes]), { type: 'nodes', nodes });
+    // A read that began before this process registered proves nothing.
+    if (own === undefined || own !== this.#incarnation || readings.get(node)?.live.has(own)) return;
+    // Another process replaced the registration, or an operator deleted it. Registering again in a new session shows
+    // whether this process may continue.
+    this.#session.close();
+    this.#heard('expired');
+  }
+
+  /** Reads the controller, and tries to become it if there is none. The first node wins; the others see that in their watch. */
+  async #readSeat(changed: () => void): Promise<void> {
+    const { paths, node } = this.#options;
+    const znode = await readOrAwait(this.#session, paths.seat, changed);
+    const seat = znode && decodeSeat(paths.seat, znode.data);
+    this.#tellIfNew('controller', JSON.stringify(seat ?? null), { type: 'controller', seat });
+    const incarnation = this.#incarnation;
+    if (seat !== undefined || incarnation === undefined) return;
+    const epoch = await this.#session.read(paths.controllerEpoch);
+    if (epoch === undefined) return;
+    await this.#session.change(seatChanges(paths, { node, incarnation, controllerEpoch: epoch.version + 1 }));
+  }
+
+  async #readPlacement(changed: () => void): Promise<void> {
+    const znode = await readOrAwait(this.#session, this.#options.paths.placement, changed);
+    if (znode !== undefined) this.#tellIfNew('placement', znode.version, { type: 'placement' });
+  }
+
+  async #readRecord(partition: number, changed: () => void): Promise<void> {
+    const path = this.#options.paths.partition(partition);
+    const znode = await readOrAwait(this.#session, path, changed);
+    if (znode === undefined) return;
+    const versioned = versionedRecord(path, znode);
+    this.#tellIfNew(`record ${partition}`, versioned.version, { type: 'record', partition, versioned });
+  }
+
+  #tellIfNew(subject: string, value: string | number, event: CoordinatorEvent): void {
+    if (this.#told.get(subject) === value) return;
+    this.#told.set(subject, value);
+    this.#options.tell(event);
   }
 
   #incarnationOf({ store }: OwnRegistration): string {
@@ -129,15 +191,6 @@ export class MemberSession {
   }
 
   /**
-   * Starts a new session after the registration has vanished. Registering again shows whether this process may
-   * continue.
-   */
-  #beginAgain(): void {
-    this.#session.close();
-    this.#heard('expired');
-  }
-
-  /**
    * Sets up a new connection: creates missing znodes, registers again if necessary, then resumes waiting calls and
    * watches.
    */
@@ -162,7 +215,9 @@ export class MemberSession {
     this.#options.tell({ type: 'session', state: 'reachable' });
     for (const wake of this.#waiting) wake();
     this.#waiting.clear();
-    this.watches.tellAll();
+    // After a reconnect, all events are emitted again, also for unchanged values.
+    this.#told.clear();
+    this.#refreshWatches();
   }
 
   /** Creates the znodes that every cluster needs. Other nodes may do so at the same time. */

@@ -1,8 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { ownerOfForeignStore, reasonForNewStorageId, type StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
 import { seatRemoval, writeChange } from './cluster-changes.ts';
 import { type NodeReading, readNode, readNodes } from './cluster-reads.ts';
-import type { ZnodeChange } from './znode.ts';
 import { ZooKeeperRefusal } from './znode.ts';
 import { decodeSeat, encode, type NodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
@@ -25,12 +25,11 @@ export class NodeRegistration {
   readonly #paths: ZnodePaths;
   readonly #node: string;
   /** Unique id of this process. After a lost answer, it tells our own registration from one by a copy of our store. */
-  readonly #process: string;
+  readonly #process = randomUUID();
 
-  constructor(paths: ZnodePaths, node: string, process: string) {
+  constructor(paths: ZnodePaths, node: string) {
     this.#paths = paths;
     this.#node = node;
-    this.#process = process;
   }
 
   /** Registers the process for the first time. Safe to repeat after a lost answer. */
@@ -120,13 +119,9 @@ export class NodeRegistration {
     const { storageId, bootSequence, boots } = store;
     const registered = { storageId, bootSequence, boot: boots?.at(-1), isPoisoned: false };
     const entered = { ...contents, store: registered, process: this.#process };
-    const changes = [
-      writeChange(this.#paths.node(this.#node), encode(entered), version),
-      ...[...live.keys()].map(
-        (old): ZnodeChange => ({ type: 'remove', path: this.#paths.incarnation(this.#node, old) }),
-      ),
-      ...(seat?.node === this.#node ? seatRemoval(this.#paths, seat.controllerEpoch) : []),
-    ];
+    const changes = [writeChange(this.#paths.node(this.#node), encode(entered), version)];
+    for (const old of live.keys()) changes.push({ type: 'remove', path: this.#paths.incarnation(this.#node, old) });
+    if (seat?.node === this.#node) changes.push(...seatRemoval(this.#paths, seat.controllerEpoch));
     const path = this.#paths.incarnation(this.#node, incarnation);
     changes.push({ type: 'create', path, data: encode({ storageId, address }), isEphemeral: true });
     return (await session.change(changes)) === 'done';

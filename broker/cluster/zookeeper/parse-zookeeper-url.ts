@@ -40,15 +40,11 @@ export function parseZooKeeperUrl(url: string): ZooKeeperPlace {
 }
 
 function parseServer(text: string, refuse: (reason: string) => never): ServerAddress {
-  const { host = '', port } = /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>.*))?$/.exec(text)?.groups ?? {};
+  const { host = '', port = String(defaultPort) } =
+    /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>.*))?$/.exec(text)?.groups ?? {};
   if (text === '') return refuse('a server is missing between commas');
   if (host === '' || host === '[]') return refuse(`"${text}" has no host`);
-  if (port === undefined) return { host: unbracketed(host), port: defaultPort };
   const number = /^\d{1,5}$/.test(port) ? Number(port) : 0;
   if (number < 1 || number > 65_535) return refuse(`"${port}" is no port: 1 to 65535`);
-  return { host: unbracketed(host), port: number };
-}
-
-function unbracketed(host: string): string {
-  return host.startsWith('[') ? host.slice(1, -1) : host;
+  return { host: host.startsWith('[') ? host.slice(1, -1) : host, port: number };
 }

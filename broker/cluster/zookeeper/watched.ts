@@ -1,4 +1,4 @@
-import { inOrder } from './in-order.ts';
+import { inOrder } from './znode.ts';
 
 /**
  * Repeats a read whenever its znodes change. A ZooKeeper watch fires only once, carries no data and may merge quick

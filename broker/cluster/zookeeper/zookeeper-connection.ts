@@ -2,9 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import zookeeper, { type Client, type Event, type Exception, type Stat } from 'node-zookeeper-client';
 import { assert } from '../../core/assert.ts';
-import { inOrder } from './in-order.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
-import { type Znode, type ZnodeChange, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
+import { inOrder, type Znode, type ZnodeChange, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
 
 /** The credentials that resume a session on a new connection. */
 export interface SessionKey {

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { assert } from '../../core/assert.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
@@ -6,18 +5,14 @@ import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, Coordinator, CoordinatorEvent, OnOutcome, RegistrationOutcome } from '../coordinator.ts';
 import { clusterChanges, proposalChanges, writeChange } from './cluster-changes.ts';
 import { readRecords, versionedRecord } from './cluster-reads.ts';
-import { inOrder } from './in-order.ts';
 import { MemberSession } from './member-session.ts';
-import type { ServerAddress } from './parse-zookeeper-url.ts';
-import { ZooKeeperUnreachable } from './znode.ts';
+import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
+import { inOrder, ZooKeeperUnreachable } from './znode.ts';
 import { decodeCluster } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
-export interface ZooKeeperOptions {
-  readonly servers: readonly ServerAddress[];
-  /** Root of the cluster's znodes. */
-  readonly path: string;
+export interface ZooKeeperOptions extends ZooKeeperPlace {
   readonly node: string;
   /** The secret that all nodes share. Without it, the znodes can be neither read nor changed. */
   readonly secret: string;
@@ -52,14 +47,8 @@ export class ZooKeeperCoordinator implements Coordinator {
     assert(this.#member === undefined, 'the coordinator is opened twice');
     this.#hear = hear;
     const { servers, node, secret, sessionTimeoutMs: timeoutMs = sessionTimeoutMs } = this.#options;
-    this.#member = new MemberSession({
-      paths: this.#paths,
-      node,
-      process: randomUUID(),
-      session: { servers, secret, timeoutMs },
-      tell: (event) => this.#told(event),
-      onFailure: this.#failed,
-    });
+    const session = { servers, secret, timeoutMs };
+    this.#member = new MemberSession({ paths: this.#paths, node, session, tell: this.#told, onFailure: this.#failed });
   }
 
   close(): void {
@@ -112,11 +101,11 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   replaceController(controllerEpoch: number): void {
-    this.#opened.watches.replaceController(controllerEpoch).catch(this.#failed);
+    this.#opened.replaceController(controllerEpoch).catch(this.#failed);
   }
 
   watch(partition: number): void {
-    this.#opened.watches.watch(partition);
+    this.#opened.watch(partition);
   }
 
   read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
@@ -185,10 +174,10 @@ export class ZooKeeperCoordinator implements Coordinator {
     result.then((value) => this.#later(() => answer(value)), this.#failed);
   }
 
-  #told(event: CoordinatorEvent): void {
+  readonly #told = (event: CoordinatorEvent): void => {
     if (event.type === 'record') this.#learn(event.partition, event.versioned);
     this.#later(() => this.#hear?.(event));
-  }
+  };
 
   #learn(partition: number, versioned: VersionedRecord): VersionedRecord {
     this.#known.set(partition, versioned);

@@ -1,7 +1,6 @@
-import { inOrder } from './in-order.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { ServerTurns } from './server-turns.ts';
-import type { Znode, ZnodeChange } from './znode.ts';
+import { inOrder, type Znode, type ZnodeChange } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
 /**
@@ -128,14 +127,14 @@ export class ZooKeeperSession {
     this.#timeoutMs = connection.timeoutMs;
     this.#key = connection.session;
     this.#confirmedAt = connection.confirmedAt;
-    this.#tellReachable();
+    this.#setReachable(true);
   }
 
   #lost(connection: ZooKeeperConnection): void {
     if (this.#isOver) return;
     // There is no session to resume before the first handshake.
     if (this.#key !== undefined) this.#key = newerKey(this.#key, connection.session);
-    this.#tellSuspended();
+    this.#setReachable(false);
     this.#nextTimer = setTimeout(() => this.#connect(), this.#turns.pauseMs());
   }
 
@@ -150,8 +149,8 @@ export class ZooKeeperSession {
     if (this.#key === undefined) return;
     const silentMs = now - this.#confirmedAt;
     if (silentMs >= this.#timeoutMs) this.#expire();
-    else if (silentMs > this.#timeoutMs * shares.suspended) this.#tellSuspended();
-    else if (connection.isOpen) this.#tellReachable();
+    else if (silentMs > this.#timeoutMs * shares.suspended) this.#setReachable(false);
+    else if (connection.isOpen) this.#setReachable(true);
   }
 
   #watchOver(connection: ZooKeeperConnection, now: number): void {
@@ -165,16 +164,12 @@ export class ZooKeeperSession {
     connection.exists(this.#options.heartbeatPath).catch(() => {});
   }
 
-  #tellReachable(): void {
-    if (this.#isReachable) return;
-    this.#isReachable = true;
-    this.#tell('reachable');
-  }
-
-  #tellSuspended(): void {
-    if (!this.#isReachable) return;
-    this.#isReachable = false;
-    this.#tell('suspended');
+  #setReachable(isReachable: boolean): void {
+    if (this.#isReachable === isReachable) return;
+    this.#isReachable = isReachable;
+    inOrder(() => {
+      if (!this.#isOver) this.#options.hear(isReachable ? 'reachable' : 'suspended');
+    });
   }
 
   #expire(): void {
@@ -183,12 +178,6 @@ export class ZooKeeperSession {
     this.#connection.destroy();
     this.#isReachable = false;
     inOrder(() => this.#options.hear('expired'));
-  }
-
-  #tell(news: SessionNews): void {
-    inOrder(() => {
-      if (!this.#isOver) this.#options.hear(news);
-    });
   }
 
   #stop(): void {

@@ -6,6 +6,7 @@ import type * as queues from '../../../proto/http/queues.ts';
 import type * as subscriptions from '../../../proto/http/subscriptions.ts';
 import type * as topics from '../../../proto/http/topics.ts';
 import type * as users from '../../../proto/http/users.ts';
+import { groupOptions, withDefaults } from '../../../proto/options.ts';
 
 /** A timestamp on the day of the examples. In all examples, ann has a queue `orders` and a topic `shop`. */
 const at = (time: string): string => `2026-03-14T${time}.000Z`;
@@ -26,17 +27,7 @@ const serviceToken: access.ServiceToken = {
   ...{ id: 'mS2dQ0s6R1yqgIhJtQm9aQ', name: 'shop', pattern: 'orders.*', rights: ['publish'] },
   ...{ createdAt: at('08:01:00'), expiresAt: '2026-06-12T08:01:00.000Z' },
 };
-const options: queues.Queue['options'] = {
-  leaseMs: 30_000,
-  maxAttempts: 5,
-  ttlMs: 0,
-  expiredTo: 'drop',
-  dedupWindowMs: 300_000,
-  maxLength: 0,
-  maxBytes: 0,
-  overflow: 'reject',
-  private: false,
-};
+const options = withDefaults(groupOptions);
 const group = {
   id: 12,
   owner: 'ann',

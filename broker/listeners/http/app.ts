@@ -3,8 +3,7 @@ import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest, 
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
 import { describeApi } from './api-document.ts';
-import { answerBrokenRequest } from './broken-request.ts';
-import { handleErrors, sendFailure } from './error-responses.ts';
+import { answerBrokenRequest, handleErrors, sendFailure } from './error-responses.ts';
 import { EventStreams } from './events/event-streams.ts';
 import { referencePages } from './reference-pages.ts';
 import { buildExactValidator, keepPayloadText, limitUploads, parseJsonBodies } from './request-body.ts';

@@ -1,3 +1,6 @@
+import { randomUUID } from 'node:crypto';
+import { type ServerResponse, STATUS_CODES } from 'node:http';
+import type { Socket } from 'node:net';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { FastifySchemaValidationError } from 'fastify/types/schema.js';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
@@ -132,17 +135,13 @@ function toIssue(place: string, error: FastifySchemaValidationError): Issue {
 
 /** Merges the errors for a union of literals, one per literal and one overall, into one error that lists the choices. */
 function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySchemaValidationError[] {
-  const choices = new Map<string, string[]>();
-  for (const { keyword, instancePath, params } of errors) {
-    if (keyword !== 'const') continue;
-    const values = choices.get(instancePath) ?? [];
-    values.push(JSON.stringify(params.allowedValue));
-    choices.set(instancePath, values);
-  }
+  const literals = errors.filter(({ keyword }) => keyword === 'const');
+  const choices = Map.groupBy(literals, ({ instancePath }) => instancePath);
   return errors
     .filter(({ keyword }) => keyword !== 'const')
     .map((error) => {
-      const values = error.keyword === 'anyOf' ? choices.get(error.instancePath) : undefined;
+      const own = error.keyword === 'anyOf' ? choices.get(error.instancePath) : undefined;
+      const values = own?.map(({ params }) => JSON.stringify(params.allowedValue));
       return values === undefined ? error : { ...error, message: `must be one of ${values.join(', ')}` };
     });
 }
@@ -167,4 +166,54 @@ function toValidationFailure(context: string, errors: readonly FastifySchemaVali
     return { path: path.slice(0, pathLengthMax), message };
   });
   return { code: codes.size === 1 && only !== undefined ? only : 'invalid_request', issues };
+}
+
+const socketFailures: Readonly<Record<string, Failure>> = {
+  HPE_HEADER_OVERFLOW: { code: 'headers_too_large' },
+  ERR_HTTP_REQUEST_TIMEOUT: { code: 'request_timeout' },
+};
+
+/**
+ * Answers a request that is not HTTP, is too large or never arrives in full, and closes its connection. There is no
+ * Fastify reply at this point, so the response is written straight to the socket.
+ */
+export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void {
+  const isClosed = error.code === 'ECONNRESET' || !socket.writable;
+  if (isClosed || isUnused(socket) || isAnswering(socket) || isHandshaking(socket)) {
+    socket.destroy();
+    return;
+  }
+  const failure = socketFailures[error.code ?? ''] ?? {
+    code: 'invalid_request',
+    detail: 'This is not an HTTP/1.1 request.',
+  };
+  const problem = toProblem(failure, randomUUID());
+  const body = JSON.stringify(problem);
+  const headers = [
+    `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}`,
+    'Content-Type: application/problem+json',
+    `Content-Length: ${Buffer.byteLength(body)}`,
+    `X-Request-Id: ${problem.requestId}`,
+    'Connection: close',
+  ];
+  socket.end(`${headers.join('\r\n')}\r\n\r\n${body}`);
+  // After a timeout the parser still works, so the rest of the refused request would be executed.
+  if (failure.code === 'request_timeout') socket.pause().destroySoon();
+}
+
+/**
+ * Whether nothing was received. Browsers and proxies connect in advance, and would take an error for their next
+ * response.
+ */
+const isUnused = ({ bytesRead }: Socket): boolean => bytesRead === 0;
+
+/** Whether the TLS handshake is unfinished. A write would wait for it for ever and keep the connection open. */
+function isHandshaking(socket: Socket): boolean {
+  return (socket as { readonly secureConnecting?: boolean }).secureConnecting === true;
+}
+
+/** Whether a response has begun, so that a second one would corrupt it. Node checks the same internal field. */
+function isAnswering(socket: Socket): boolean {
+  const { _httpMessage: answer } = socket as { readonly _httpMessage?: ServerResponse | null };
+  return answer?.headersSent === true;
 }

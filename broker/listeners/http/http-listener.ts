@@ -31,16 +31,6 @@ function addressOf(app: FastifyInstance, { protocol }: URL): string {
   return `${protocol}//${family === 'IPv6' ? `[${address}]` : address}:${port}`;
 }
 
-/** Closes the server. Fastify waits for every response, so connections still open at the deadline are cut. */
-async function close(app: FastifyInstance, deadlineMs: number): Promise<void> {
-  const timer = setTimeout(() => app.server.closeAllConnections(), deadlineMs);
-  try {
-    await app.close();
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
 async function open(url: URL, context: ListenerContext, files?: TlsFiles): Promise<OpenListener> {
   const at = toListenAddress(url, context);
   const app = buildApp(context, files && readServerTls(files));
@@ -56,7 +46,9 @@ async function open(url: URL, context: ListenerContext, files?: TlsFiles): Promi
     address: addressOf(app, url),
     close: (deadlineMs) => {
       handshakes?.close();
-      return close(app, deadlineMs);
+      // Fastify waits for every response, so connections still open at the deadline are cut.
+      const timer = setTimeout(() => app.server.closeAllConnections(), deadlineMs);
+      return app.close().finally(() => clearTimeout(timer));
     },
     ...(renewTls === undefined ? {} : { renewTls }),
   };

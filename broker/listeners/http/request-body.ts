@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { findValues, isNestedDeeper, type Span } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -15,23 +15,18 @@ export function limitUploads(app: FastifyInstance, maxBytes: number = limits.bod
   let taken = 0;
   const free = new WeakMap<FastifyRequest, () => void>();
 
-  const take = (request: FastifyRequest, reply: FastifyReply, bytes: number) => {
+  app.addHook('preParsing', (request, reply, _payload, done) => {
+    const bytes = announcedBytes(request);
+    if (bytes <= countedFrom) return done();
+    if (taken + bytes > maxBytes) {
+      throw new BrokerError('too_many_requests', { detail: 'Too many large uploads at once.', retryAfterMs: 250 });
+    }
     taken += bytes;
     const giveBack = () => {
       if (free.delete(request)) taken -= bytes;
     };
     free.set(request, giveBack);
     reply.raw.once('close', giveBack); // Covers aborted and refused uploads.
-  };
-
-  app.addHook('preParsing', (request, reply, _payload, done) => {
-    const bytes = announcedBytes(request);
-    if (bytes > countedFrom) {
-      if (taken + bytes > maxBytes) {
-        throw new BrokerError('too_many_requests', { detail: 'Too many large uploads at once.', retryAfterMs: 250 });
-      }
-      take(request, reply, bytes);
-    }
     done();
   });
   app.addHook('preValidation', (request, _reply, done) => {

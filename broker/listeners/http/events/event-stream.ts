@@ -147,7 +147,7 @@ export class EventStream {
   /** Waits briefly for the socket to drain. Returns whether more can be written. */
   async #isReady(): Promise<boolean> {
     const until = this.#edge.clock.steady() + limits.streamPatienceMs;
-    while (!this.#isOver && this.#raw.writableNeedDrain && this.#edge.clock.steady() < until) await this.#untilWoken();
+    while (!this.#isOver && this.#raw.writableNeedDrain && this.#edge.clock.steady() < until) await this.#woken.promise;
     return !this.#isOver && !this.#raw.writableNeedDrain;
   }
 
@@ -172,7 +172,7 @@ export class EventStream {
     while (!this.#isOver) {
       if (this.options.autoAck) await this.#ackBeyondHalf();
       if (this.capacity > 0 && !this.#raw.writableNeedDrain) return;
-      await this.#untilWoken();
+      await this.#woken.promise;
     }
   }
 
@@ -228,10 +228,6 @@ export class EventStream {
     }
     this.#edge.log.error({ err: reason, group: this.options.group }, 'an event stream failed');
     return { code: 'internal', detail: errorCatalogue.internal.sentence };
-  }
-
-  #untilWoken(): Promise<void> {
-    return this.#woken.promise;
   }
 
   #wake(): void {

@@ -31,7 +31,7 @@ test('after a hand-over, leases last until their deadline and then count an atte
   leader.send({});
   assert.equal(saidBy(leader.settle(leader.receive(9), ack)), ['acked'], 'what nobody holds');
   leader.pass(999);
-  assert.equal(leader.receive(9), []);
+  assert.is(leader.receive(9).length, 0);
   leader.pass(300);
   const again = leader.receive(9);
   assert.equal(offsetsOf(again), offsetsOf(grants));
@@ -61,7 +61,7 @@ test('the next leader settles and extends adopted leases', () => {
 test('during a hand-over the leader still settles leases, but does not grant or extend them', () => {
   const { leader, grants } = handedOver(2, (before, given) => {
     before.send({});
-    assert.equal(before.receive(9), []);
+    assert.is(before.receive(9).length, 0);
     assert.equal(saidBy(before.settle(given, extend)), ['partition_unavailable', 'partition_unavailable']);
     assert.equal(saidBy(before.settle(given, release)), ['partition_unavailable', 'partition_unavailable']);
     assert.equal(saidBy(before.settle(given.slice(0, 1), ack)), ['acked']);
@@ -95,7 +95,7 @@ test('a leader that nobody replaces grants again', () => {
   leader.ask({ type: 'handOver' });
   leader.send({});
   leader.pass(9_000);
-  assert.equal(leader.receive(9), []);
+  assert.is(leader.receive(9).length, 0);
   leader.pass(1_000);
   assert.is(leader.receive(9).length, 2);
 });
@@ -129,7 +129,7 @@ test('leases of messages purged after the hand-over are not adopted', () => {
   assert.equal(saidBy(leader.settle(grants, ack)), ['stale_lease', 'stale_lease']);
   assert.is(leader.group.droppedTotal, 2);
   leader.pass(5_000);
-  assert.equal(leader.receive(9), []);
+  assert.is(leader.receive(9).length, 0);
 });
 
 test('leases of messages redriven after the hand-over are not adopted, and the others are', () => {
@@ -155,7 +155,7 @@ test('many leases are written in slices', () => {
   assert.equal(leader.ask({ type: 'handOver' }), { type: 'done', count: 1_200 });
   leader.failOver();
   assert.is(leader.group.adopted.length, 1_200);
-  assert.equal(leader.receive(9), []);
+  assert.is(leader.receive(9).length, 0);
   assert.is(leader.log.filter(({ leases }) => leases != null).length, 2);
   leader.settle(grants, ack);
   assert.is(leader.group.acked, 1_200);

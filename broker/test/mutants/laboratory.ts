@@ -90,7 +90,8 @@ export class Laboratory {
         compileCache: this.#compileCache,
       });
       if (failure === undefined) continue;
-      const title = /FAIL\s+(.*)/.exec(output)?.[1];
+      // uvu prints titles last, so only a cross shows a failure if a later test hangs.
+      const title = /FAIL\s+(.*)/.exec(output)?.[1] ?? /✘/.exec(output)?.[0];
       if (title === undefined) throw new Error(`${source} ${failure}:\n${output.slice(-2_000)}`);
       return { detail: `${source}: ${title}` };
     }

@@ -76,8 +76,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'checkpoint: one group is not written',
-    find: 'log.fold.takeDirtyParts(stored)',
-    replace: 'log.fold.takeDirtyParts(stored).slice(1)',
+    find: '[group, lastOffset + 1])))',
+    replace: '[group, lastOffset + 1]))).slice(1)',
     killer: { simulator: 'standalone' },
   },
   {

@@ -58,11 +58,16 @@ test('a node that dies is told, started again, and its return is seen', () =>
       const node = await readNote(`${folder}/data`);
       return node !== undefined && node.pid !== serve && (await isReady(node.address));
     });
+    // The screen refuses keys while it is disconnected. A new queue shows that it has reached the new process.
+    await using chasqui = await connect({ context: 'local' });
+    await chasqui.queues.create({ name: 'after-restart' });
+    await terminal.until(/● live[\s\S]*after-restart/);
     await terminal.type('corders\r');
     await terminal.until(/● live[\s\S]*✔ Created queue orders/);
     await terminal.type('@');
     await terminal.until(/The node has ended, and is started again: SIGKILL ended it/);
-    await terminal.type('qq');
+    await terminal.type('q');
+    await quit(terminal);
     await terminal.until(/node stopped, data kept[\s\S]*exit code/);
   }));
 

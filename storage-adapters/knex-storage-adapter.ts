@@ -12,7 +12,7 @@ import {
   invalid,
 } from './partition-rules.ts';
 import type { WriteOperation } from './queries/log-store.ts';
-import type { ReadKind, ReadOperationOf, Reads } from './queries/read-operation.ts';
+import type { ReadKind, ReadOperation, ReadResult } from './queries/read-operation.ts';
 import {
   type AppendBatch,
   type Checkpoint,
@@ -25,6 +25,7 @@ import {
   type SnapshotManifest,
   type StorageAdapter,
   StorageError,
+  type StorageErrorCode,
   type StorageIdentity,
   type StorageStats,
 } from './storage-adapter.ts';
@@ -34,6 +35,10 @@ import {
  * `failed`, or a write finds corruption, the contents are unknown and all calls fail until it is closed.
  */
 type Phase = 'closed' | 'opening' | 'open' | 'closing';
+
+const fatalForWrites = ['failed', 'doubtful', 'corrupt'] as const;
+/** A damaged row fails only the read that finds it. Other rows may still be readable. */
+const fatalForReads = ['failed', 'doubtful'] as const;
 
 /** A store in an SQL database. The statements are in `queries/`, and the dialect runs them. */
 export class KnexStorageAdapter implements StorageAdapter {
@@ -111,12 +116,7 @@ export class KnexStorageAdapter implements StorageAdapter {
     return this.#read({ kind: 'offsets', partition, offsets, limit });
   }
 
-  async readStreams(
-    partition: number,
-    from: number,
-    until: number,
-    rows: number,
-  ): Promise<{ offset: number; stream: number }[]> {
+  async readStreams(partition: number, from: number, until: number, rows: number): Promise<ReadResult<'streams'>> {
     checkRange(from, until);
     checkLimit({ rows, bytes: 0 });
     return this.#read({ kind: 'streams', partition, from, until, rows });
@@ -189,39 +189,30 @@ export class KnexStorageAdapter implements StorageAdapter {
     return this.#call(() => this.#dialect.stats());
   }
 
-  #read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']> {
-    return this.#call(async () => {
-      try {
-        return await this.#dialect.read(operation);
-      } catch (error) {
-        // A damaged row fails only this read. Other rows may still be readable.
-        if (error instanceof StorageError && isFinal(error) && error.code !== 'corrupt') this.#failure ??= error;
-        throw error;
-      }
-    });
+  #read<Kind extends ReadKind>(operation: ReadOperation & { kind: Kind }): Promise<ReadResult<Kind>> {
+    return this.#call(() => this.#dialect.read(operation) as Promise<ReadResult<Kind>>, fatalForReads);
   }
 
   /** Runs an operation. A long one takes several transactions, and other writes may run between them. */
   #write(operation: WriteOperation, transfer: readonly ArrayBuffer[] = []): Promise<void> {
     if ('partition' in operation) checkPartition(operation.partition);
     return this.#call(async () => {
-      try {
-        let rest = await this.#dialect.write(operation, transfer);
-        while (rest !== undefined) rest = await this.#dialect.write(rest, []);
-      } catch (error) {
-        if (error instanceof StorageError && isFinal(error)) this.#failure ??= error;
-        throw error;
-      }
-    });
+      let rest = await this.#dialect.write(operation, transfer);
+      while (rest !== undefined) rest = await this.#dialect.write(rest, []);
+    }, fatalForWrites);
   }
 
-  async #call<Result>(action: () => Promise<Result>): Promise<Result> {
+  /** Runs a call on the open store. After an error with a `fatal` code, all later calls fail. */
+  async #call<Result>(action: () => Promise<Result>, fatal: readonly StorageErrorCode[] = []): Promise<Result> {
     if (this.#phase !== 'open') throw new StorageError('closed', 'the store is not open');
     if (this.#failure !== undefined) throw new StorageError('failed', this.#failure.message, this.#failure);
     const call = action();
     this.#calls.add(call);
     try {
       return await call;
+    } catch (error) {
+      if (error instanceof StorageError && fatal.includes(error.code)) this.#failure ??= error;
+      throw error;
     } finally {
       this.#calls.delete(call);
     }
@@ -232,8 +223,4 @@ export class KnexStorageAdapter implements StorageAdapter {
     await this.#dialect.close();
     this.#phase = 'closed';
   }
-}
-
-function isFinal({ code }: StorageError): boolean {
-  return code === 'failed' || code === 'doubtful' || code === 'corrupt';
 }

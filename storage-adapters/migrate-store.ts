@@ -1,6 +1,5 @@
 import type { Knex } from 'knex';
-import { databaseKind, type Migration } from '../migrations/migration.ts';
-import { migrationSource, migrations, tablesOfStore } from '../migrations/migrations.ts';
+import { databaseKind, type Migration, migrationSource, migrations, tablesOfStore } from '../migrations/migrations.ts';
 import { StorageError } from './storage-adapter.ts';
 
 /**

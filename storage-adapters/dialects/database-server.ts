@@ -1,8 +1,9 @@
 import type { EventEmitter } from 'node:events';
 import type { Knex } from 'knex';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
-import type { StorageStats } from '../storage-adapter.ts';
-import { serverError } from './server-errors.ts';
+import { StorageError, type StorageStats } from '../storage-adapter.ts';
+import type { ServerAddress } from './server-address.ts';
+import { ServerError, serverError } from './server-errors.ts';
 
 /** A statement that takes longer ends the connection: the server or the network is assumed to be down. */
 export const queryTimeoutMs = 30_000;
@@ -64,20 +65,26 @@ export interface ServerSettings {
 }
 
 /** The differences between database servers. Common code is in `server-dialect.ts` and `server-writer.ts`. */
-export interface DatabaseServer {
+export abstract class DatabaseServer {
   /** The URL without user and password, for messages. */
   readonly place: string;
   /** SQL that begins a transaction. A write sees the latest commits. A read sees one snapshot. */
-  readonly beginWrite: string;
-  readonly beginRead: string;
+  abstract readonly beginWrite: string;
+  abstract readonly beginRead: string;
   /** The Knex configuration for migrations. */
-  readonly migrations: Knex.Config;
+  abstract readonly migrations: Knex.Config;
   /** SQL that selects the size of the database as `bytes`. */
-  readonly sizeQuery: string;
+  abstract readonly sizeQuery: string;
   /** Whether `sizeQuery` is exact at once. MySQL updates its sizes only now and then. */
-  readonly knowsSize: boolean;
+  abstract readonly knowsSize: boolean;
+  protected readonly address: ServerAddress;
 
-  connect(): Promise<ServerConnection>;
+  constructor(address: ServerAddress) {
+    this.address = address;
+    this.place = address.place;
+  }
+
+  abstract connect(): Promise<ServerConnection>;
   /**
    * Rejects with a StorageError when a connection pooler shares the session with other clients. The lock of the store would not
    * protect it then.
@@ -87,11 +94,19 @@ export interface DatabaseServer {
    * Rejects with a StorageError when the server is too old or cannot store the largest row. Rejects with a `temporary`
    * ServerError when it is read-only, for example during a planned switch-over.
    */
-  readSettings(connection: ServerConnection): Promise<ServerSettings>;
+  abstract readSettings(connection: ServerConnection): Promise<ServerSettings>;
   /** SQL that selects each table's `name`. */
-  readonly tablesQuery: string;
+  abstract readonly tablesQuery: string;
   /** Tries to lock the database and returns whether it succeeded. The lock lasts until the session ends. */
-  takeLock(connection: ServerConnection): Promise<boolean>;
+  abstract takeLock(connection: ServerConnection): Promise<boolean>;
   /** Kills an older session of this process if it still holds the lock. */
-  endSession(connection: ServerConnection, session: number): Promise<void>;
+  abstract endSession(connection: ServerConnection, session: number): Promise<void>;
+
+  protected takesNoWrites(why: string): ServerError {
+    return new ServerError('temporary', `${this.place} ${why}`);
+  }
+
+  protected unfit(why: string): StorageError {
+    return new StorageError('failed', `${this.place} ${why}`);
+  }
 }

@@ -1,5 +1,5 @@
 import type { WriteOperation } from '../queries/log-store.ts';
-import type { ReadKind, ReadOperationOf, Reads } from '../queries/read-operation.ts';
+import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-adapter.ts';
 
 /**
@@ -19,7 +19,7 @@ export interface Dialect {
    */
   write(operation: WriteOperation, transfer: readonly ArrayBuffer[]): Promise<WriteOperation | undefined>;
   /** Runs a read that sees all writes completed before the call. */
-  read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']>;
+  read(operation: ReadOperation): Promise<ReadResult>;
   stats(): Promise<StorageStats>;
 }
 

@@ -5,14 +5,14 @@ import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { StorageError } from '../storage-adapter.ts';
 import {
   connectMs,
-  type DatabaseServer,
+  DatabaseServer,
   type Outcome,
   queryTimeoutMs,
   ServerConnection,
   type ServerSettings,
 } from './database-server.ts';
-import { type ServerAddress, tlsOptions } from './server-address.ts';
-import { ServerError, serverError } from './server-errors.ts';
+import { tlsOptions } from './server-address.ts';
+import { serverError } from './server-errors.ts';
 
 /** The server ends a session that is idle for this long. That releases the lock of a node whose machine died. */
 const idleTimeoutSeconds = 60;
@@ -104,20 +104,13 @@ interface Reported {
 }
 
 /** MySQL 8 or MariaDB. Both understand all the SQL that the store uses. */
-export class MysqlServer implements DatabaseServer {
-  readonly place: string;
+export class MysqlServer extends DatabaseServer {
   readonly beginWrite = 'start transaction read write';
   readonly beginRead = 'start transaction with consistent snapshot, read only';
   readonly knowsSize = false;
   readonly sizeQuery =
     'select sum(data_length + index_length) as "bytes" from information_schema.tables where table_schema = database()';
   readonly tablesQuery = 'select table_name as "name" from information_schema.tables where table_schema = database()';
-  readonly #address: ServerAddress;
-
-  constructor(address: ServerAddress) {
-    this.#address = address;
-    this.place = address.place;
-  }
 
   get migrations(): Knex.Config {
     return { client: 'mysql2', connection: this.#config() as unknown as Knex.MySql2ConnectionConfig };
@@ -163,18 +156,16 @@ export class MysqlServer implements DatabaseServer {
     const [major = 0, minor = 0] = version.split('.').map(Number.parseFloat);
     const isMariadb = version.includes('MariaDB');
     const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
-    if (isOld) throw this.#unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
-    if (!isOff(readOnly)) {
-      throw new ServerError('temporary', `${this.place} is read-only, as replicas are; name the primary server`);
-    }
+    if (isOld) throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
+    if (!isOff(readOnly)) throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
     if (packetBytes < packetBytesMin) {
-      throw this.#unfit(`has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`);
+      throw this.unfit(`has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`);
     }
   }
 
   #config(): ConnectionOptions {
-    const { host, port, socket, user, password, database } = this.#address;
-    const ssl = tlsOptions(this.#address);
+    const { host, port, socket, user, password, database } = this.address;
+    const ssl = tlsOptions(this.address);
     // For an IP address the driver checks the certificate against "localhost". Anyone with a certificate for that name
     // could impersonate the server.
     if (ssl?.rejectUnauthorized === true && isIP(host) !== 0) {
@@ -190,10 +181,6 @@ export class MysqlServer implements DatabaseServer {
       ...(ssl === undefined && { allowPublicKeyRetrieval: true }),
       ...(ssl !== undefined && { ssl: { ...ssl, verifyIdentity: ssl.rejectUnauthorized === true } as never }),
     };
-  }
-
-  #unfit(what: string): StorageError {
-    return new StorageError('failed', `${this.place} ${what}`);
   }
 }
 

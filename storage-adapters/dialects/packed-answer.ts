@@ -1,4 +1,4 @@
-import type { ReadKind, Reads } from '../queries/read-operation.ts';
+import type { ReadKind, ReadResult } from '../queries/read-operation.ts';
 import type { LogRow } from '../storage-adapter.ts';
 
 /** Log rows as two buffers for transfer between threads. One object per row would be far slower to receive. */
@@ -9,20 +9,19 @@ interface PackedRows {
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
-type AnyAnswer = Reads[ReadKind]['answer'];
-type StreamPlace = Reads['streams']['answer'][number];
+type StreamPlace = ReadResult<'streams'>[number];
 
 const returnsRows = (kind: ReadKind): boolean => kind === 'range' || kind === 'offsets' || kind === 'retained';
 
-export function packAnswer(kind: ReadKind, answer: AnyAnswer): unknown {
+export function packAnswer(kind: ReadKind, answer: ReadResult): unknown {
   if (returnsRows(kind)) return packRows(answer as LogRow[]);
   if (kind !== 'streams') return answer;
   return Float64Array.from((answer as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]));
 }
 
-export function unpackAnswer(kind: ReadKind, value: unknown): AnyAnswer {
+export function unpackAnswer(kind: ReadKind, value: unknown): ReadResult {
   if (returnsRows(kind)) return unpackRows(value as PackedRows);
-  return kind === 'streams' ? unpackStreams(value as Float64Array) : (value as AnyAnswer);
+  return kind === 'streams' ? unpackStreams(value as Float64Array) : (value as ReadResult);
 }
 
 /** The buffers of a packed answer. They move to the other thread without being copied. */

@@ -2,17 +2,16 @@ import type { Socket } from 'node:net';
 import type { Knex } from 'knex';
 import type { Client, ClientConfig } from 'pg';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
-import { StorageError } from '../storage-adapter.ts';
 import {
   connectMs,
-  type DatabaseServer,
+  DatabaseServer,
   type Outcome,
   queryTimeoutMs,
   ServerConnection,
   type ServerSettings,
 } from './database-server.ts';
-import { type ServerAddress, tlsOptions } from './server-address.ts';
-import { ServerError, serverError } from './server-errors.ts';
+import { tlsOptions } from './server-address.ts';
+import { serverError } from './server-errors.ts';
 
 /** Drops query plans. Plans from when the tables were short would scan whole tables later. */
 export const planAgain = 'discard plans';
@@ -146,19 +145,12 @@ interface Reported {
   readonly synchronous_commit: string;
 }
 
-export class PostgresServer implements DatabaseServer {
-  readonly place: string;
+export class PostgresServer extends DatabaseServer {
   readonly beginWrite = 'begin isolation level read committed read write';
   readonly beginRead = 'begin isolation level repeatable read read only';
   readonly knowsSize = true;
   readonly sizeQuery = 'select pg_database_size(current_database()) as "bytes"';
   readonly tablesQuery = 'select tablename::text as "name" from pg_tables where schemaname = current_schema()';
-  readonly #address: ServerAddress;
-
-  constructor(address: ServerAddress) {
-    this.#address = address;
-    this.place = address.place;
-  }
 
   get migrations(): Knex.Config {
     return { client: 'pg', connection: this.#config() as Knex.PgConnectionConfig };
@@ -184,14 +176,14 @@ export class PostgresServer implements DatabaseServer {
     }
   }
 
-  async requireOwnSession(connection: PostgresConnection): Promise<void> {
+  override async requireOwnSession(connection: PostgresConnection): Promise<void> {
     if (!connection.isPooled) return;
     const isKept = await connection.keepsSession();
     const other = await this.connect();
     await other.close();
     // A pooler in transaction mode gives the idle session to the next client, so both would see the same id.
     if (isKept && other.session !== connection.session) return;
-    throw this.#unfit(
+    throw this.unfit(
       'is behind a pooler (PgBouncer?) in transaction mode, so the node cannot lock its store; name the address of the server itself, or set pool_mode = session',
     );
   }
@@ -206,9 +198,9 @@ export class PostgresServer implements DatabaseServer {
     );
     const { version, isReplica, readOnly, ...durability } = rows[0] as unknown as Reported;
     const major = Math.floor(version / 10_000);
-    if (major < oldestVersion) throw this.#unfit(`is PostgreSQL ${major}; ${oldestVersion} or newer is needed`);
-    if (isReplica === 1) throw this.#takesNoWrites('is a replica, which takes no writes; name the primary server');
-    if (readOnly === 'on') throw this.#takesNoWrites('is read-only (default_transaction_read_only is on)');
+    if (major < oldestVersion) throw this.unfit(`is PostgreSQL ${major}; ${oldestVersion} or newer is needed`);
+    if (isReplica === 1) throw this.takesNoWrites('is a replica, which takes no writes; name the primary server');
+    if (readOnly === 'on') throw this.takesNoWrites('is read-only (default_transaction_read_only is on)');
     const weak = Object.entries(durability).filter(([, value]) => value === 'off');
     return { durability, weak: weak.map(([name]) => `${name} is off and must be on`) };
   }
@@ -229,21 +221,13 @@ export class PostgresServer implements DatabaseServer {
   }
 
   #config(): ClientConfig {
-    const { host, port, socket, user, password, database } = this.#address;
+    const { host, port, socket, user, password, database } = this.address;
     return {
-      ...{ host: socket ?? host, port, user, database, ssl: tlsOptions(this.#address) ?? false },
+      ...{ host: socket ?? host, port, user, database, ssl: tlsOptions(this.address) ?? false },
       ...(password !== '' && { password }),
       application_name: 'chasqui',
       connectionTimeoutMillis: connectMs,
       keepAlive: true,
     };
-  }
-
-  #takesNoWrites(why: string): ServerError {
-    return new ServerError('temporary', `${this.place} ${why}`);
-  }
-
-  #unfit(what: string): StorageError {
-    return new StorageError('failed', `${this.place} ${what}`);
   }
 }

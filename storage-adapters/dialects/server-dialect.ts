@@ -1,5 +1,5 @@
 import type { WriteOperation } from '../queries/log-store.ts';
-import { performReadAhead, type ReadKind, type ReadOperationOf, type Reads } from '../queries/read-operation.ts';
+import { performReadAhead, type ReadOperation, type ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import type { Dialect, StorageOptions } from './dialect.ts';
@@ -12,6 +12,7 @@ const readerCount = 3;
 /** A store in a database server. One session writes, in call order. Other sessions read at the same time. */
 export class ServerDialect implements Dialect {
   readonly statsKnow: Dialect['statsKnow'];
+  readonly #server: DatabaseServer;
   readonly #writer: ServerWriter;
   readonly #readers: readonly ServerReader[];
   #earlier: Promise<unknown> = Promise.resolve();
@@ -19,6 +20,7 @@ export class ServerDialect implements Dialect {
   #isOpen = false;
 
   constructor(server: DatabaseServer, options: StorageOptions) {
+    this.#server = server;
     this.statsKnow = { freeBytes: false, exactBytes: server.knowsSize };
     const retries = new Retries(server.place, options.onOutage);
     this.#writer = new ServerWriter(server, retries, options);
@@ -59,12 +61,14 @@ export class ServerDialect implements Dialect {
     });
   }
 
-  read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']> {
-    return this.#idlestReader().read(operation);
+  read(operation: ReadOperation): Promise<ReadResult> {
+    const { beginRead } = this.#server;
+    return this.#idlestReader().run((connection) => runRead(connection, beginRead, performReadAhead(operation)));
   }
 
   async stats(): Promise<StorageStats> {
-    return { bytes: await this.#idlestReader().size(), freeBytes: undefined, durability: this.#writer.durability };
+    const { rows } = await this.#idlestReader().run((connection) => connection.run(this.#server.sizeQuery, []));
+    return { bytes: Number(rows[0]?.bytes), freeBytes: undefined, durability: this.#writer.durability };
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -92,19 +96,6 @@ class ServerReader {
     this.#retries = retries;
   }
 
-  read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']> {
-    const { beginRead: begin } = this.#server;
-    return this.#inTurn((connection) => runRead(connection, begin, performReadAhead(operation)));
-  }
-
-  /** The size of the database in bytes. */
-  size(): Promise<number> {
-    return this.#inTurn(async (connection) => {
-      const { rows } = await connection.run(this.#server.sizeQuery, []);
-      return Number(rows[0]?.bytes);
-    });
-  }
-
   /** Closes the session. The next call opens a new one. */
   disconnect(): void {
     this.#connection?.destroy();
@@ -116,7 +107,7 @@ class ServerReader {
     this.#connection = undefined;
   }
 
-  async #inTurn<T>(ask: (connection: ServerConnection) => Promise<T>): Promise<T> {
+  async run<T>(ask: (connection: ServerConnection) => Promise<T>): Promise<T> {
     this.waiting += 1;
     const answer = this.#earlier.then(() => this.#retries.run(async () => ask(await this.#connected())));
     this.#earlier = answer.catch(() => {});

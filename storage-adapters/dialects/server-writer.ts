@@ -30,7 +30,7 @@ export class ServerWriter {
   #store: LogStore | undefined;
   /** The number of the last committed write. */
   #lastWrite = 0;
-  #durability: StorageStats['durability'] = {};
+  durability: StorageStats['durability'] = {};
   /** Called when the connection breaks. */
   onLost = () => {};
   /** Called after a reconnect, before the next write. */
@@ -40,10 +40,6 @@ export class ServerWriter {
     this.#server = server;
     this.#retries = retries;
     this.#options = options;
-  }
-
-  get durability(): StorageStats['durability'] {
-    return this.#durability;
   }
 
   async open(): Promise<StorageIdentity> {
@@ -142,7 +138,7 @@ export class ServerWriter {
           `${this.#server.place} may lose what it has confirmed: ${weak.join(', ')}; or start with --accept-weak-durability`,
         );
       }
-      this.#durability = weak.length === 0 ? durability : { ...durability, weak: weak.join(', ') };
+      this.durability = weak.length === 0 ? durability : { ...durability, weak: weak.join(', ') };
       return connection;
     } catch (error) {
       connection.destroy();

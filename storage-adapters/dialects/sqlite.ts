@@ -4,7 +4,7 @@ import { dirname, extname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { WriteOperation } from '../queries/log-store.ts';
-import type { ReadKind, ReadOperationOf, Reads } from '../queries/read-operation.ts';
+import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import type { Dialect } from './dialect.ts';
 import { unpackAnswer } from './packed-answer.ts';
@@ -94,7 +94,7 @@ export class SqliteDialect implements Dialect {
     }
   }
 
-  async read<Kind extends ReadKind>(operation: ReadOperationOf<Kind>): Promise<Reads[Kind]['answer']> {
+  async read(operation: ReadOperation): Promise<ReadResult> {
     const answer = await this.#idlestReader().call('read', [operation]);
     return unpackAnswer(operation.kind, answer);
   }

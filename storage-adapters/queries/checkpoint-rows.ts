@@ -18,13 +18,19 @@ import {
 import { readMarks } from './partition-rows.ts';
 import { execute, inList, inLists, insertAll, type Query, select, selectFirst } from './query.ts';
 
+/** Inserts parts and blocks of a checkpoint. The parts replace its earlier parts for the same groups. */
 export function* insertSlice(
   partition: number,
   checkpoint: number,
   parts: readonly CheckpointPart[],
   blocks: readonly IndexBlock[],
 ): Query<void> {
-  yield* insertParts(partition, checkpoint, parts);
+  yield* deleteParts(partition, parts, '=', checkpoint);
+  const values = (part: CheckpointPart) => [
+    ...[partition, part.group, checkpoint, part.state ?? null],
+    partChecksum({ partition, checkpoint }, part),
+  ];
+  yield* insertAll('checkpoint_parts (partition_id, group_id, checkpoint_offset, state, crc)', parts.map(values));
   yield* insertBlocks(partition, checkpoint, blocks);
 }
 
@@ -64,14 +70,7 @@ export function* deleteSuperseded({ partition, newestCheckpoint, previousCheckpo
     partition,
     previousCheckpoint,
   );
-  for (const some of inLists(groups.map(({ group }) => group))) {
-    yield* execute(
-      `delete from checkpoint_parts where partition_id = ? and group_id in (${inList}) and ${unindexedCheckpoint} < ?`,
-      partition,
-      ...some,
-      previousCheckpoint,
-    );
-  }
+  yield* deleteParts(partition, groups, '<', previousCheckpoint);
   yield* execute(
     'delete from checkpoint_parts where partition_id = ? and checkpoint_offset = ? and state is null',
     partition,
@@ -79,7 +78,10 @@ export function* deleteSuperseded({ partition, newestCheckpoint, previousCheckpo
   );
 }
 
-export function* loadCheckpoint(partition: number, which: 'newest' | 'previous'): Query<Checkpoint | undefined> {
+export function* loadCheckpoint(
+  partition: number,
+  { which }: { which: 'newest' | 'previous' },
+): Query<Checkpoint | undefined> {
   const marks = yield* readMarks(partition);
   const offset = which === 'newest' ? marks?.newestCheckpoint : marks?.previousCheckpoint;
   if (offset === undefined) return undefined;
@@ -120,21 +122,12 @@ function* loadParts(partition: number, checkpoint: number): Query<Checkpoint['pa
   });
 }
 
-/** Inserts the parts of a checkpoint. They replace its earlier parts for the same groups. */
-function* insertParts(partition: number, checkpoint: number, parts: readonly CheckpointPart[]): Query<void> {
-  for (const some of inLists(parts.map(({ group }) => group))) {
-    yield* execute(
-      `delete from checkpoint_parts where partition_id = ? and group_id in (${inList}) and ${unindexedCheckpoint} = ?`,
-      partition,
-      ...some,
-      checkpoint,
-    );
-  }
-  const values = (part: CheckpointPart) => [
-    ...[partition, part.group, checkpoint, part.state ?? null],
-    partChecksum({ partition, checkpoint }, part),
-  ];
-  yield* insertAll('checkpoint_parts (partition_id, group_id, checkpoint_offset, state, crc)', parts.map(values));
+/** Selects rows by their checkpoint: those before a given one, up to it, or exactly at it. */
+type Comparison = '<' | '<=' | '=';
+
+function* deleteParts(partition: number, parts: readonly { group: number }[], is: Comparison, checkpoint: number) {
+  const sql = `delete from checkpoint_parts where partition_id = ? and group_id in (${inList}) and ${unindexedCheckpoint} ${is} ?`;
+  for (const groups of inLists(parts.map(({ group }) => group))) yield* execute(sql, partition, ...groups, checkpoint);
 }
 
 type BlockPlace = Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>;
@@ -148,13 +141,7 @@ const blockKey = 'partition_id = ? and group_id = ? and lane = ? and first_offse
 
 /** Inserts the blocks of a checkpoint. They replace its blocks with the same group, lane and first offset. */
 function* insertBlocks(partition: number, checkpoint: number, blocks: readonly IndexBlock[]): Query<void> {
-  for (const block of blocks) {
-    yield* execute(
-      `delete from index_blocks where ${blockKey} and ${unindexedCheckpoint} = ?`,
-      ...blockKeyValues(partition, block),
-      checkpoint,
-    );
-  }
+  yield* deleteBlocks(partition, blocks, '=', checkpoint);
   yield* insertAll(
     `index_blocks
       (partition_id, group_id, lane, first_offset, last_offset, from_offset, offsets, checkpoint_offset, crc)`,
@@ -173,21 +160,12 @@ function* deleteReplacedBlocks(partition: number, checkpoint: number): Query<voi
     partition,
     checkpoint,
   );
-  for (const block of blocks) {
-    yield* execute(
-      `delete from index_blocks where ${blockKey} and ${unindexedCheckpoint} < ?`,
-      ...blockKeyValues(partition, block),
-      checkpoint,
-    );
-  }
+  yield* deleteBlocks(partition, blocks, '<', checkpoint);
 }
 
 export function* readBlocks(
   partition: number,
-  group: number,
-  lane: number,
-  from: number,
-  limit: number,
+  { group, lane, from, limit }: { group: number; lane: number; from: number; limit: number },
 ): Query<IndexBlock[]> {
   const newest = (yield* readMarks(partition))?.newestCheckpoint;
   if (newest === undefined) return [];
@@ -210,7 +188,7 @@ export function* readBlocks(
 }
 
 export function* pruneBlocks(partition: number, newestCheckpoint: number, slice: PruneSlice): Query<void> {
-  for (const block of slice.blocksRemoved) yield* deleteBlock(partition, newestCheckpoint, block);
+  yield* deleteBlocks(partition, slice.blocksRemoved, '<=', newestCheckpoint);
   for (const rewritten of slice.blocksRewritten) {
     const found = yield* selectFirst<{ checkpoint: number }>(
       `select checkpoint_offset as "checkpoint" from index_blocks where ${blockKey} and ${unindexedCheckpoint} <= ?`,
@@ -218,17 +196,14 @@ export function* pruneBlocks(partition: number, newestCheckpoint: number, slice:
       newestCheckpoint,
     );
     if (found === undefined) throw invalid(`no index block begins at ${rewritten.firstOffset}`);
-    yield* deleteBlock(partition, newestCheckpoint, rewritten);
+    yield* deleteBlocks(partition, [rewritten], '<=', newestCheckpoint);
     yield* insertBlocks(partition, found.checkpoint, [rewritten.block]);
   }
 }
 
-function deleteBlock(partition: number, newestCheckpoint: number, block: BlockPlace): Query<void> {
-  return execute(
-    `delete from index_blocks where ${blockKey} and ${unindexedCheckpoint} <= ?`,
-    ...blockKeyValues(partition, block),
-    newestCheckpoint,
-  );
+function* deleteBlocks(partition: number, blocks: readonly BlockPlace[], is: Comparison, checkpoint: number) {
+  const sql = `delete from index_blocks where ${blockKey} and ${unindexedCheckpoint} ${is} ?`;
+  for (const block of blocks) yield* execute(sql, ...blockKeyValues(partition, block), checkpoint);
 }
 
 function blockKeyValues(partition: number, { group, lane, firstOffset }: BlockPlace): number[] {

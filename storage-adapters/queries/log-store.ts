@@ -38,8 +38,7 @@ import { deleteIncomplete, deleteSuperseded, insertHeader, insertSlice, pruneBlo
 import { deleteOlderBoots, guardBootSequence, type NodeIdentity, setStorageId } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
 import { execute, insertAll, type Query, type SqlValue, selectFirst } from './query.ts';
-import { headColumns, selectSegment } from './read-log.ts';
-import { SegmentsAhead } from './segments-ahead.ts';
+import { headColumns, SegmentsAhead, selectSegment } from './read-operation.ts';
 
 /** Turns write operations into statements, and keeps the committed record of each partition in memory. */
 export class LogStore {
@@ -241,10 +240,7 @@ function* deleteFrom(partition: number, end: number): Query<void> {
   const straddling = yield* selectSegment(partition, end);
   if (straddling === undefined) return;
   yield* execute('delete from log_segments where partition_id = ? and last_offset >= ?', partition, end);
-  yield* insertRows(
-    partition,
-    keptRows(straddling, (offset) => offset < end),
-  );
+  yield* insertKept(straddling, (offset) => offset < end);
 }
 
 /** The most bytes that one transaction deletes. All other writes wait for it. */
@@ -312,16 +308,17 @@ function* deleteSegments(partition: number, neighbours: SegmentRun | undefined):
 function* rewriteSegment(partition: number, last: number, isKept: (offset: number) => boolean): Query<void> {
   const segment = yield* selectSegment(partition, last);
   yield* deleteSegments(partition, { first: last, last });
-  if (segment !== undefined) yield* insertRows(partition, keptRows(segment, isKept));
+  if (segment !== undefined) yield* insertKept(segment, isKept);
 }
 
-function keptRows(segment: StoredSegment, isKept: (offset: number) => boolean): LogRow[] {
+/** Stores the remaining entries of a deleted segment again. */
+function insertKept(segment: StoredSegment, isKept: (offset: number) => boolean): Query<void> {
   const open = new OpenSegment(segment);
   const rows: LogRow[] = [];
   for (let i = 0; i < open.count; i++) {
     if (isKept(open.offsetAt(i))) rows.push(open.row(i));
   }
-  return rows;
+  return insertRows(segment.partition, rows);
 }
 
 function segmentValues(partition: number, segment: LogSegment): SqlValue[] {

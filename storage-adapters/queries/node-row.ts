@@ -2,11 +2,7 @@ import { withBoot } from '../known-boots.ts';
 import { StorageError, type StorageIdentity } from '../storage-adapter.ts';
 import { execute, type Query, select, selectFirst } from './query.ts';
 
-interface NodeRow {
-  readonly storageId: string;
-  readonly bootSequence: number;
-}
-
+type NodeRow = Pick<StorageIdentity, 'storageId' | 'bootSequence'>;
 export type NodeIdentity = Omit<StorageIdentity, 'partitions'>;
 
 /** Records that a process opens the store: raises the boot sequence. The first start creates the storage id. */

@@ -49,7 +49,10 @@ type PartitionMarks = Pick<PartitionRecord, 'floor' | 'newestCheckpoint' | 'prev
 /** Reads floor and checkpoint offsets. Undefined if the partition is missing, or is being installed or removed. */
 export function* readMarks(partition: number): Query<PartitionMarks | undefined> {
   const row = yield* selectFirst<PartitionRow>(`select ${columns} from partitions where partition_id = ?`, partition);
-  if (row === undefined || row.installing !== 0) return undefined;
+  return row?.installing === 0 ? marksOf(row) : undefined;
+}
+
+function marksOf(row: PartitionRow): PartitionMarks {
   return {
     floor: row.floor,
     newestCheckpoint: row.newestCheckpoint ?? undefined,
@@ -73,15 +76,8 @@ function* readRecord(row: PartitionRow): Query<PartitionRecord> {
   if (row.crc !== null && recordChecksum(marks, epochs) !== row.crc) throw damaged(partition);
   const unfinished = unfinishedStates[row.installing];
   if (unfinished !== undefined) return { ...empty, currentEpoch, unfinished };
-  const record: PartitionRecord = {
-    ...empty,
-    floor,
-    currentEpoch,
-    epochs,
-    end: Math.max(floor, yield* readLogEnd(partition)),
-    newestCheckpoint: row.newestCheckpoint ?? undefined,
-    previousCheckpoint: row.previousCheckpoint ?? undefined,
-  };
+  const end = Math.max(floor, yield* readLogEnd(partition));
+  const record = { ...empty, ...marksOf(row), currentEpoch, epochs, end };
   if (row.installing !== 0 || !isPossible(record)) throw damaged(partition);
   return record;
 }

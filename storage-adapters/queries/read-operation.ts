@@ -1,69 +1,240 @@
-import type {
-  Checkpoint,
-  IndexBlock,
-  LogRow,
-  PartitionState,
-  ReadLimit,
-  SnapshotManifest,
-} from '../storage-adapter.ts';
+import { OpenHeads, OpenSegment, type StoredHeads, type StoredSegment } from '../log-segment.ts';
+import { type RowSum, retainedChecksum } from '../retained-checksum.ts';
+import type { LogRow, ReadLimit } from '../storage-adapter.ts';
 import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
-import { readState } from './partition-rows.ts';
-import type { Query } from './query.ts';
-import { readOffsets, readRange, readRetained, readStreams, summarizeRows } from './read-log.ts';
-import { SegmentsAhead } from './segments-ahead.ts';
+import { readMarks, readState } from './partition-rows.ts';
+import { inList, inListLength, padInList, type Query, select, selectFirst } from './query.ts';
 
-/** The arguments and result of each kind of read. They are plain data, because they may go to another thread. */
-export interface Reads {
-  readonly state: { ask: object; answer: PartitionState | undefined };
-  readonly range: { ask: { from: number; until: number; limit: ReadLimit }; answer: LogRow[] };
-  readonly offsets: { ask: { offsets: readonly number[]; limit: ReadLimit }; answer: LogRow[] };
-  readonly retained: { ask: { from: number; limit: ReadLimit }; answer: LogRow[] };
-  readonly streams: {
-    ask: { from: number; until: number; rows: number };
-    answer: { offset: number; stream: number }[];
-  };
-  readonly summary: { ask: { from: number; until: number }; answer: SnapshotManifest['retained'] };
-  readonly checkpoint: { ask: { which: 'newest' | 'previous' }; answer: Checkpoint | undefined };
-  readonly blocks: {
-    ask: { group: number; lane: number; from: number; limit: number };
-    answer: IndexBlock[];
-  };
-}
+/** The query for each kind of read. It takes the partition and the other fields of the operation. */
+const reads = {
+  state: readState,
+  range: readRange,
+  offsets: readOffsets,
+  retained: readRetained,
+  streams: readStreams,
+  summary: summarizeRows,
+  checkpoint: loadCheckpoint,
+  blocks: readBlocks,
+};
 
-export type ReadKind = keyof Reads;
-export type ReadOperation = {
-  [Kind in ReadKind]: { readonly kind: Kind; readonly partition: number } & Readonly<Reads[Kind]['ask']>;
-}[ReadKind];
-export type ReadOperationOf<Kind extends ReadKind> = Extract<ReadOperation, { kind: Kind }>;
+export type ReadKind = keyof typeof reads;
+type Fields<Read> = Read extends (partition: number, fields: infer Taken) => unknown ? Taken : never;
+type Operations = { [Kind in ReadKind]: { kind: Kind; partition: number } & Fields<(typeof reads)[Kind]> };
+/** A request to read. Requests and results are plain data, because they may go to another thread. */
+export type ReadOperation = Operations[ReadKind];
+export type ReadResult<Kind extends ReadKind = ReadKind> = ResultOf<ReturnType<(typeof reads)[Kind]>>;
+type ResultOf<Read> = Read extends Query<infer Result> ? Result : never;
 
 /** The statements of one read transaction. */
-export function performRead(operation: ReadOperation): Query<Reads[ReadKind]['answer']> {
-  const { partition } = operation;
-  switch (operation.kind) {
-    case 'state':
-      return readState(partition);
-    case 'range':
-      return readRange(partition, operation);
-    case 'offsets':
-      return readOffsets(partition, operation);
-    case 'retained':
-      return readRetained(partition, operation.from, operation.limit);
-    case 'streams':
-      return readStreams(partition, operation.from, operation.until, operation.rows);
-    case 'summary':
-      return summarizeRows(partition, operation.from, operation.until);
-    case 'checkpoint':
-      return loadCheckpoint(partition, operation.which);
-    case 'blocks':
-      return readBlocks(partition, operation.group, operation.lane, operation.from, operation.limit);
-  }
+export function performRead(operation: ReadOperation): Query<ReadResult> {
+  return reads[operation.kind](operation.partition, operation as never);
 }
 
 /** `performRead` for database servers: it reads segments ahead to save round trips. */
-export function performReadAhead(operation: ReadOperation): Query<Reads[ReadKind]['answer']> {
+export function performReadAhead(operation: ReadOperation): Query<ReadResult> {
   const { kind, partition } = operation;
   if (kind !== 'range' && kind !== 'offsets') return performRead(operation);
   const ahead = new SegmentsAhead(partition, operation);
   const find = (offset: number) => ahead.reaching(offset);
   return kind === 'range' ? readRange(partition, operation, find) : readOffsets(partition, operation, find);
 }
+
+type Range = { readonly from: number; readonly until: number };
+
+export const headColumns = `partition_id as "partition", first_offset as "firstOffset", last_offset as "lastOffset",
+  leader_epoch as "leaderEpoch", heads, heads_crc as "headsCrc"`;
+const segmentColumns = `${headColumns}, bodies`;
+const place = 'from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit 1';
+
+/** Selects the segment that contains `offset`, or else the next segment. */
+export function selectSegment(partition: number, offset: number): Query<StoredSegment | undefined> {
+  return selectFirst<StoredSegment>(`select ${segmentColumns} ${place}`, partition, offset);
+}
+
+/** Collects rows up to a limit. Takes at least one row, and includes the row that reaches the byte limit. */
+class BoundedRows {
+  readonly rows: LogRow[] = [];
+  #bytes = 0;
+  readonly #limit: ReadLimit;
+
+  constructor(limit: ReadLimit) {
+    this.#limit = limit;
+  }
+
+  get isFull(): boolean {
+    return this.rows.length > 0 && (this.rows.length >= this.#limit.rows || this.#bytes >= this.#limit.bytes);
+  }
+
+  add(row: LogRow): void {
+    this.rows.push(row);
+    this.#bytes += row.bytes.length;
+  }
+}
+
+/** Finds the segment that contains an offset, or else the next segment. Offsets ascend from call to call. */
+type FindSegment = (offset: number) => Query<StoredSegment | undefined>;
+
+function* readRange(
+  partition: number,
+  { from, until, limit }: Range & { readonly limit: ReadLimit },
+  find: FindSegment = (offset) => selectSegment(partition, offset),
+): Query<LogRow[]> {
+  const result = new BoundedRows(limit);
+  if ((yield* readMarks(partition)) === undefined) return [];
+  for (let next = from; next < until && !result.isFull; ) {
+    const segment = yield* find(next);
+    if (segment === undefined) break;
+    const open = new OpenSegment(segment);
+    const end = open.indexOf(until);
+    for (let i = open.indexOf(next); i < end && !result.isFull; i++) result.add(open.verifiedRow(i));
+    next = segment.lastOffset + 1;
+  }
+  return result.rows;
+}
+
+function* readRetained(partition: number, { from, limit }: { from: number; limit: ReadLimit }): Query<LogRow[]> {
+  const marks = yield* readMarks(partition);
+  return marks === undefined ? [] : yield* readRange(partition, { from, until: marks.floor, limit });
+}
+
+function* readOffsets(
+  partition: number,
+  { offsets, limit }: { readonly offsets: readonly number[]; readonly limit: ReadLimit },
+  find: FindSegment = (offset) => selectSegment(partition, offset),
+): Query<LogRow[]> {
+  const result = new BoundedRows(limit);
+  if ((yield* readMarks(partition)) === undefined) return [];
+  for (let at = 0; at < offsets.length && !result.isFull; ) {
+    const segment = yield* find(offsets[at]!);
+    if (segment === undefined) break;
+    const open = new OpenSegment(segment);
+    for (; at < offsets.length && offsets[at]! <= segment.lastOffset && !result.isFull; at++) {
+      const i = open.indexOf(offsets[at]!);
+      if (open.offsetAt(i) === offsets[at]) result.add(open.verifiedRow(i));
+    }
+  }
+  return result.rows;
+}
+
+/** Calls `visit` for the head of each entry in [from, until), until it returns false. No body is read. */
+function* scanHeads(partition: number, from: number, until: number, visit: (heads: OpenHeads, i: number) => boolean) {
+  for (let next = from; next < until; ) {
+    const segment = yield* selectFirst<StoredHeads>(`select ${headColumns} ${place}`, partition, next);
+    if (segment === undefined) return;
+    const heads = new OpenHeads(segment);
+    const end = heads.indexOf(until);
+    for (let i = heads.indexOf(next); i < end; i++) if (!visit(heads, i)) return;
+    next = segment.lastOffset + 1;
+  }
+}
+
+function* readStreams(partition: number, { from, until, rows }: Range & { readonly rows: number }) {
+  const result: { offset: number; stream: number }[] = [];
+  if ((yield* readMarks(partition)) === undefined) return result;
+  yield* scanHeads(partition, from, until, (heads, i) => {
+    result.push({ offset: heads.offsetAt(i), stream: heads.streamAt(i) });
+    return result.length < rows;
+  });
+  return result;
+}
+
+/** Summarises [from, until) for comparison with a snapshot's manifest. The bodies were verified on arrival. */
+function* summarizeRows(partition: number, { from, until }: Range): Query<RowSum> {
+  const summary = { rows: 0, bytes: 0, checksum: 0 };
+  yield* scanHeads(partition, from, until, (open, i) => {
+    summary.rows += 1;
+    summary.bytes += open.lengthAt(i);
+    summary.checksum = retainedChecksum(summary.checksum, open.offsetAt(i), open.crcAt(i));
+    return true;
+  });
+  return summary;
+}
+
+/** About how many bytes are read ahead, estimated from the largest segment of the last fetch. */
+const bytesAhead = 512 * 1024;
+
+type Wanted = { readonly offsets: readonly number[] } | { readonly until: number };
+
+/**
+ * Prefetches the segments that a read will need, because a round trip costs more than an index lookup. `offsets` must
+ * ascend. If they are close together, the whole range is read.
+ */
+export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
+  readonly #partition: number;
+  readonly #columns: string;
+  readonly #offsets: readonly number[] | undefined;
+  readonly #until: number;
+  #fetched: Row[] = [];
+  #atOnce = 4;
+  /** The average number of offsets per segment in the last fetch. */
+  #span = 1;
+
+  constructor(partition: number, wanted: Wanted, columns = segmentColumns) {
+    this.#partition = partition;
+    this.#columns = columns;
+    if ('until' in wanted) {
+      this.#until = wanted.until;
+      return;
+    }
+    const [first = 0, last = 0] = [wanted.offsets[0], wanted.offsets.at(-1)];
+    this.#until = last + 1;
+    if (last - first > 2 * wanted.offsets.length) this.#offsets = wanted.offsets;
+  }
+
+  /** Returns the segment that contains `offset`, or the next one. Call it with wanted offsets, in ascending order. */
+  *reaching(offset: number): Query<Row | undefined> {
+    const next = this.#fetched.findIndex(({ lastOffset }) => lastOffset >= offset);
+    this.#fetched = next < 0 ? yield* this.#fetch(offset) : this.#fetched.slice(next);
+    return this.#fetched[0];
+  }
+
+  *#fetch(offset: number): Query<Row[]> {
+    const segments =
+      this.#offsets === undefined
+        ? yield* this.#fetchRange(offset)
+        : yield* this.#fetchScattered(this.#offsets, offset);
+    if (segments.length === 0) return segments;
+    const largest = Math.max(...segments.map(bytesOf));
+    this.#atOnce = Math.max(1, Math.min(inListLength, Math.floor(bytesAhead / largest)));
+    this.#span = (segments.at(-1)!.lastOffset + 1 - segments[0]!.firstOffset) / segments.length;
+    return segments;
+  }
+
+  /** Fetches the next segments. A condition on `first_offset` has no index and would scan the rest of the log. */
+  #fetchRange(offset: number): Query<Row[]> {
+    return select<Row>(
+      `select ${this.#columns} from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit ?`,
+      this.#partition,
+      offset,
+      Math.min(this.#atOnce, Math.ceil((this.#until - offset) / this.#span)),
+    );
+  }
+
+  /** Fetches the segments of the next offsets in two steps: first their keys, then the rows. */
+  *#fetchScattered(offsets: readonly number[], offset: number): Query<Row[]> {
+    const wanted = offsets.slice(offsets.indexOf(offset)).slice(0, this.#atOnce);
+    const ends = yield* selectFirst<Record<string, number | null>>(
+      `select ${findEnds}`,
+      ...padInList(wanted).flatMap((each) => [this.#partition, each]),
+    );
+    const found = [...new Set(Object.values(ends ?? {}))].filter((end) => end !== null);
+    if (found.length === 0) return [];
+    const segments = yield* select<Row>(
+      `select ${this.#columns} from log_segments where partition_id = ? and last_offset in (${inList})`,
+      this.#partition,
+      ...padInList(found),
+    );
+    return segments.sort((a, b) => a.lastOffset - b.lastOffset); // Sorting here is cheaper than `order by`.
+  }
+}
+
+const bytesOf = ({ heads, bodies }: StoredHeads & Partial<StoredSegment>): number =>
+  heads.length + (bodies?.length ?? 0);
+
+// SQL that finds the segment key for each offset. It avoids `min()`: PostgreSQL would plan that as a full scan while
+// the table is small, and keep the plan.
+const findEnds = Array.from(
+  { length: inListLength },
+  (_, i) =>
+    `(select last_offset from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit 1) as "end${i}"`,
+).join(', ');

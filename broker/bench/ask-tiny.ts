@@ -3,13 +3,12 @@ import type { Answer, Question, Scale } from './question.ts';
 import { reportAnswer } from './report.ts';
 
 /** A scale that runs every line of a bench, but is far too small for real figures. */
-export const tinyScale: Scale = {
+const tinyScale: Scale = {
   seconds: 0.2,
   rounds: 1,
   queues: 40,
   partitions: 16,
   backlog: 3_000,
-  stores: ['sqlite', 'postgres', 'mysql'],
   maintenance: {
     checkpointEntries: 100,
     checkpointMs: 20,
@@ -21,12 +20,11 @@ export const tinyScale: Scale = {
 };
 
 /** Runs a bench at the tiny scale and checks the parts that all answers share. */
-export async function askTiny(question: Question, scale = tinyScale): Promise<Answer> {
-  const answer = await question.answer(scale);
+export async function askTiny(question: Question): Promise<Answer> {
+  const answer = await question.answer(tinyScale);
   for (const row of answer.rows) {
     assert.ok(row.perSecond > 0, `${row.work}: ${row.perSecond}/s`);
     assert.ok(row.clientMicros > 0 && row.nodeMicros.main > 0, `${row.work}: CPU was read`);
-    assert.ok(row.rssBytes > 2 ** 20, `${row.work}: RSS was read`);
   }
   for (const { what, value } of answer.findings) assert.ok(Number.isFinite(value), `${what}: ${value}`);
   assert.equal(answer.durability.synchronous, 'FULL', 'figures are of durable messages');

@@ -115,22 +115,13 @@ export function inSync(client: Chasqui): Promise<Cluster> {
   return waitUntil('all copies are in sync', look, { deadlineMs: 120_000 });
 }
 
-export interface ClusterPlan {
-  /** Names the nodes and the path in ZooKeeper. It must differ between clusters. */
-  readonly name: string;
-  readonly nodes?: number;
-  readonly copies?: number;
-  readonly minInSync?: number;
-  readonly partitions?: number;
-}
-
-export function startCluster(scale: Scale, ensemble: ZooKeeperEnsemble, plan: ClusterPlan): Promise<BenchBroker> {
-  const { name, nodes = 3, copies = nodes, minInSync = 2, partitions = limits.partitionsDefault } = plan;
+/** Starts three nodes that confirm with two of three copies. `name` is the path in ZooKeeper and must be new. */
+export function startCluster(scale: Scale, ensemble: ZooKeeperEnsemble, name: string, partitions?: number) {
   const peers = { peerListen: '127.0.0.1:0', peerAdvertise: undefined, secret: 'only for measuring', tls: undefined };
-  const cluster = { ...peers, coordinator: ensemble.url(`/${name}`), expectNodes: nodes, copies, minInSync };
+  const cluster = { ...peers, coordinator: ensemble.url(`/${name}`), expectNodes: 3, copies: 3, minInSync: 2 };
   // At any other log level the nodes would report each node that the bench kills.
-  const shared = { partitions, logLevel: 'fatal', cluster };
-  const settings = Array.from({ length: nodes }, (_, index) => ({ ...shared, node: `${name}${index + 1}` }));
+  const shared = { partitions: partitions ?? limits.partitionsDefault, logLevel: 'fatal', cluster };
+  const settings = Array.from({ length: 3 }, (_, index) => ({ ...shared, node: `${name}${index + 1}` }));
   return startBroker(scale, settings);
 }
 

@@ -13,7 +13,7 @@ test('send: every measurement sends, and the storage writer has its own CPU figu
   for (const { work, nodeMicros } of rows) assert.ok(nodeMicros.writer > 0, `${work}: the writer's CPU was read`);
 });
 
-test('receive: every way of receiving takes the whole backlog', async () => {
+test('receive: one consumer and four take the whole backlog', async () => {
   await askTiny(receive);
 });
 

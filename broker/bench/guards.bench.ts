@@ -54,9 +54,9 @@ async function answer(scale: Scale): Promise<Answer> {
   const turns = Math.ceil(turnsPerSecond * scale.seconds * scale.rounds);
   const findings: Finding[] = [];
   const rows: Row[] = [];
-  for (const [what, work] of Object.entries(works)) {
+  for (const what of Object.keys(works)) {
     scale.note(what);
-    const measured = await takeTurns(node, kinds, { what, work, turns });
+    const measured = await takeTurns(node, kinds, what, turns);
     rows.push(...measured.map((each) => median(each, cpuOf)));
     findings.push(...compared(kinds, measured, what));
   }
@@ -107,19 +107,13 @@ function connected(name: string, url: string, token: string, ca?: string): Guard
   };
 }
 
-interface Turns {
-  readonly what: string;
-  readonly work: Work;
-  readonly turns: number;
-}
-
 /** Measures each node turn by turn, in alternating order. An extra tenth of the turns warms up first. */
-async function takeTurns(node: BenchBroker, kinds: readonly Guarded[], { what, work, turns }: Turns): Promise<Row[][]> {
+async function takeTurns(node: BenchBroker, kinds: readonly Guarded[], what: string, turns: number): Promise<Row[][]> {
   const rows = kinds.map((): Row[] => []);
   for (let turn = -Math.ceil(turns / 10); turn < turns; turn++) {
     const order = [...kinds.entries()];
     for (const [index, kind] of turn % 2 === 0 ? order : order.reverse()) {
-      const row = await measure(node, `${kind.name}: ${what}`, () => work(kind));
+      const row = await measure(node, `${kind.name}: ${what}`, () => works[what]!(kind));
       if (turn >= 0) rows[index]!.push(row);
     }
   }

@@ -10,10 +10,7 @@ export interface Done {
   readonly latency?: Percentiles | undefined;
 }
 
-export interface Percentiles {
-  readonly p50Ms: number;
-  readonly p99Ms: number;
-}
+type Percentiles = Pick<Row, 'p50Ms' | 'p99Ms'>;
 
 /** Latencies in constant memory, to three digits. */
 export class Latency {
@@ -30,7 +27,7 @@ export class Latency {
   }
 }
 
-/** The nodes whose CPU time and memory are measured together. */
+/** The nodes whose CPU time is measured together. */
 export interface Measured {
   readonly processes: readonly {
     pid: number;
@@ -40,15 +37,13 @@ export interface Measured {
   readonly profileFolder: string | undefined;
 }
 
-/** Runs `body` and measures its speed and cost. This process counts as the client. */
+/**
+ * Runs `body` and measures its speed and cost. This process counts as the client. With a profile folder it also writes
+ * CPU profiles, which makes the figures worse.
+ */
 export async function measure(nodes: Measured, work: string, body: () => Promise<Done>): Promise<Row> {
-  const { profileFolder } = nodes;
-  return profileFolder === undefined ? row(nodes, work, body) : profiled(nodes, profileFolder, work, body);
-}
-
-/** Measures and writes CPU profiles. Profiling costs time, so the figures are worse than without it. */
-async function profiled(nodes: Measured, folder: string, work: string, body: () => Promise<Done>): Promise<Row> {
-  const { processes } = nodes;
+  const { processes, profileFolder: folder } = nodes;
+  if (folder === undefined) return row(nodes, work, body);
   const stopProfile = await startProfile();
   await Promise.all(processes.map((node) => node.ask('startProfile')));
   const measured = await row(nodes, work, body);
@@ -73,7 +68,6 @@ async function row({ processes }: Measured, work: string, body: () => Promise<Do
     work,
     perSecond: messages / seconds,
     ...latency,
-    rssBytes: pids.reduce((sum, pid) => sum + readRssBytes(pid), 0),
     clientMicros: (sumTimes(after.client) - sumTimes(before.client)) / messages,
     nodeMicros: { main: micros('main'), writer: micros('writer'), others: micros('others') },
   };
@@ -110,11 +104,6 @@ export function readThreadTimes(pids: readonly number[]): ThreadTimes {
 
 export function sumTimes({ main, writer, others }: ThreadTimes): number {
   return main + writer + others;
-}
-
-function readRssBytes(pid: number): number {
-  const found = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'));
-  return Number(found?.[1]) * 1024;
 }
 
 function roleOf(pid: number, thread: string): keyof ThreadTimes {

@@ -8,7 +8,7 @@ import { waitUntil } from '../test/rig/wait-until.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import type { Answer, Finding, Question, Scale } from './question.ts';
-import { objectPayload, textPayload } from './traffic.ts';
+import { textPayload } from './traffic.ts';
 
 const everyMs = 10;
 /** The longest p99 that a neighbour's sends may have, whatever other users do. */
@@ -18,6 +18,20 @@ const busy = 'busy';
 const fillersAtOnce = 4;
 const deadlineMs = 300_000;
 const largePayload = 'x'.repeat(900_000);
+
+/** A typical payload of about 256 bytes: an object with a few fields. */
+const objectPayload = {
+  order: 'order-4711',
+  customer: { id: 90210, name: 'Quispe', city: 'Cusco' },
+  lines: [
+    { sku: 'A-100', count: 2, price: 12.5 },
+    { sku: 'B-230', count: 1, price: 99 },
+  ],
+  total: 124,
+  paid: false,
+  placedAt: '2026-01-31T09:30:00.000Z',
+  note: textPayload.slice(0, 20),
+};
 
 /** Work of one user, during which another one's sends are measured. */
 interface Work {

@@ -12,8 +12,6 @@ export interface Scale {
   readonly partitions: number;
   /** The number of waiting messages in `neighbour`. */
   readonly backlog: number;
-  /** The stores to compare: kinds of stores, or URLs of empty databases. */
-  readonly stores: readonly string[];
   /** Faster checkpoints and pruning, for runs that are too short for the defaults. */
   readonly maintenance?: MaintenanceSettings | undefined;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
@@ -30,12 +28,11 @@ export interface Row {
   readonly perSecond: number;
   readonly p50Ms?: number | undefined;
   readonly p99Ms?: number | undefined;
-  readonly rssBytes: number;
   readonly clientMicros: number;
   readonly nodeMicros: ThreadTimes;
 }
 
-export type Unit = '/s' | '×' | 'µs' | 'ms' | 's' | '% of a core';
+export type Unit = '/s' | '×' | 'ms' | 's' | '% of a core';
 
 /** A published figure, or one that explains it. `atLeast` and `atMost` are its target. */
 export interface Finding {

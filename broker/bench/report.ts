@@ -8,7 +8,6 @@ const columns: readonly Column[] = [
   ['msgs/s', ({ perSecond }) => whole(perSecond)],
   ['p50 ms', ({ p50Ms }) => (p50Ms === undefined ? '' : short(p50Ms))],
   ['p99 ms', ({ p99Ms }) => (p99Ms === undefined ? '' : short(p99Ms))],
-  ['RSS MiB', ({ rssBytes }) => whole(rssBytes / 2 ** 20)],
   ['client', ({ clientMicros }) => short(clientMicros)],
   ['node main', ({ nodeMicros }) => short(nodeMicros.main)],
   ['writer', ({ nodeMicros }) => short(nodeMicros.writer)],

@@ -6,39 +6,24 @@ const words = 'the messenger runs from post to post and hands the knots on befor
 /** A JSON text of 256 bytes. */
 export const textPayload = words.repeat(3).slice(0, 254);
 
-/** A typical payload of the same size: an object with a few fields. */
-export const objectPayload = {
-  order: 'order-4711',
-  customer: { id: 90210, name: 'Quispe', city: 'Cusco' },
-  lines: [
-    { sku: 'A-100', count: 2, price: 12.5 },
-    { sku: 'B-230', count: 1, price: 99 },
-  ],
-  total: 124,
-  paid: false,
-  placedAt: '2026-01-31T09:30:00.000Z',
-  note: words.slice(0, 20),
-};
-
 /** Sending ends after `messages` or after `seconds`, whichever comes first. */
 export interface SendPlan {
   readonly queues: readonly string[];
   readonly inFlight: number;
   readonly messages?: number;
   readonly seconds?: number;
-  readonly payload?: unknown;
 }
 
 /** Keeps `inFlight` sends running, to the queues in turn. Resolves when all are confirmed. */
 export async function sendMany(client: Chasqui, plan: SendPlan): Promise<Done> {
-  const { inFlight, payload = textPayload, messages = Infinity, seconds = Infinity } = plan;
+  const { inFlight, messages = Infinity, seconds = Infinity } = plan;
   const targets = plan.queues.map((name) => client.queue(name));
   const latency = new Latency();
   const deadline = performance.now() + seconds * 1000;
   let sent = 0;
   const lane = async () => {
     for (let since = performance.now(); sent < messages && since < deadline; since = performance.now()) {
-      await targets[sent++ % targets.length]!.send({ payload });
+      await targets[sent++ % targets.length]!.send({ payload: textPayload });
       latency.add(since);
     }
   };
@@ -46,22 +31,13 @@ export async function sendMany(client: Chasqui, plan: SendPlan): Promise<Done> {
   return { messages: sent, latency: latency.percentiles() };
 }
 
-export interface DrainPlan {
-  readonly queue: string;
-  readonly messages: number;
-  /** The number of messages per receive call and per ack call. */
-  readonly max: number;
-  /** The number of parallel consumers. Each acks one batch while it fetches the next. */
-  readonly consumers: number;
-}
-
-/** Receives and acks `messages` messages with plain REST calls. */
-export async function drain(client: Chasqui, { queue, messages, max, consumers }: DrainPlan): Promise<Done> {
+/** Receives and acks `messages` messages with plain REST calls. Each consumer acks one batch while it fetches the next. */
+export async function drain(client: Chasqui, queue: string, messages: number, consumers = 4): Promise<Done> {
   const latency = new Latency();
   let wanted = messages;
   let acked = 0;
-  const ack = async (leases: readonly string[], since: number) => {
-    const { results } = await client.messages.settle(queue, { ack: [...leases] });
+  const ack = async (deliveries: readonly { lease: string }[], since: number) => {
+    const { results } = await client.messages.settle(queue, { ack: deliveries.map(({ lease }) => lease) });
     latency.add(since);
     acked += results.filter((result) => 'outcome' in result).length;
   };
@@ -75,10 +51,7 @@ export async function drain(client: Chasqui, { queue, messages, max, consumers }
       if (deliveries.length === 0) throw new Error(`${queue} is empty while ${wanted + count} were still wanted`);
       wanted += count - deliveries.length;
       await acking;
-      acking = ack(
-        deliveries.map(({ lease }) => lease),
-        since,
-      );
+      acking = ack(deliveries, since);
     }
     await acking;
   };
@@ -87,32 +60,9 @@ export async function drain(client: Chasqui, { queue, messages, max, consumers }
   return { messages, latency: latency.percentiles() };
 }
 
-/** Receives `messages` messages with `work` and an empty handler. */
-export async function receiveByWork(client: Chasqui, { queue, messages, consumers }: DrainPlan): Promise<Done> {
-  const enough = new AbortController();
-  let handled = 0;
-  const handler = () => {
-    handled += 1;
-    if (handled === messages) enough.abort();
-  };
-  await client.queue(queue).work(handler, { concurrency: consumers, signal: enough.signal });
-  return { messages };
-}
-
-/** Receives `messages` messages with `for await`, without waiting for each ack. */
-export async function receiveByLoop(client: Chasqui, { queue, messages, max }: DrainPlan): Promise<Done> {
-  const acks: Promise<void>[] = [];
-  for await (const message of client.queue(queue).receive({ max })) {
-    acks.push(message.ack());
-    if (acks.length === messages) break;
-  }
-  await Promise.all(acks);
-  return { messages };
-}
-
 export const inFlight = 500;
+/** The number of messages per receive call and per ack call. */
 export const max = 500;
-const consumers = 4;
 /** The expected receive rate. It sizes the backlog so that a measurement takes about `seconds`. */
 export const messagesPerSecond = 25_000;
 
@@ -121,60 +71,35 @@ export interface Contender extends Measured {
   readonly client: Chasqui;
 }
 
-/** The best result of each contender for each kind of work. */
-export interface ComparedTraffic<Side extends string> {
-  readonly send: Readonly<Record<Side, Row>>;
-  readonly receive: Readonly<Record<Side, Row>>;
-  readonly single: Readonly<Record<Side, Row>>;
-}
-
-/** Measures the same traffic on each contender. Each must already have the queue. */
-export async function compareTraffic<Side extends string>(
-  contenders: Readonly<Record<Side, Contender>>,
-  queue: string,
-  scale: Scale,
-): Promise<ComparedTraffic<Side>> {
-  const { seconds, warmUp, note } = scale;
-  const all = Object.values<Contender>(contenders);
-  for (const { title, client } of all) {
+/** Measures the same traffic on each contender, which must have the queue. Each result has one row per contender. */
+export async function compareTraffic(contenders: readonly Contender[], queue: string, scale: Scale) {
+  const { seconds, rounds, warmUp, note } = scale;
+  /** Measures the contenders in turns and keeps each one's best round, because other load only makes rounds worse. */
+  const inTurn = async (work: string, body: (client: Chasqui) => Promise<Done>) => {
+    const best: Row[] = [];
+    for (let round = 0; round < rounds; round++) {
+      for (const [index, contender] of contenders.entries()) {
+        const title = `${work}, ${contender.title}`;
+        note(title);
+        const row = await measure(contender, title, () => body(contender.client));
+        if (row.perSecond > (best[index]?.perSecond ?? 0)) best[index] = row;
+      }
+    }
+    return best;
+  };
+  for (const { title, client } of contenders) {
     note(`warming up ${title}`);
     await sendMany(client, { queues: [queue], inFlight, messages: warmUp });
-    await drain(client, { queue, messages: warmUp, max, consumers });
+    await drain(client, queue, warmUp);
   }
-  const single = await inTurn(contenders, scale, 'send one at a time', ({ client }) =>
+  const single = await inTurn('send one at a time', (client) =>
     sendMany(client, { queues: [queue], inFlight: 1, seconds: seconds / 2 }),
   );
-  for (const { client } of all) await client.queues.purge(queue);
+  for (const { client } of contenders) await client.queues.purge(queue);
   const messages = Math.round(messagesPerSecond * seconds);
-  const send = await inTurn(contenders, scale, `send, ${inFlight} in flight`, ({ client }) =>
+  const send = await inTurn(`send, ${inFlight} in flight`, (client) =>
     sendMany(client, { queues: [queue], inFlight, messages }),
   );
-  const receive = await inTurn(contenders, scale, `receive ${max} + ack`, ({ client }) =>
-    drain(client, { queue, messages, max, consumers }),
-  );
-  return { send, receive, single };
-}
-
-/** Measures the contenders in turns and keeps each one's best round, because other load only makes rounds worse. */
-async function inTurn<Side extends string>(
-  contenders: Readonly<Record<Side, Contender>>,
-  { rounds, note }: Scale,
-  work: string,
-  body: (contender: Contender) => Promise<Done>,
-): Promise<Record<Side, Row>> {
-  const best: Partial<Record<string, Row>> = {};
-  for (let round = 0; round < rounds; round++) {
-    for (const [side, contender] of Object.entries<Contender>(contenders)) {
-      const title = `${work}, ${contender.title}`;
-      note(title);
-      const row = await measure(contender, title, () => body(contender));
-      if (row.perSecond > (best[side]?.perSecond ?? 0)) best[side] = row;
-    }
-  }
-  return best as Record<Side, Row>;
-}
-
-/** Orders the rows for the report: by kind of work, then by contender. */
-export function rowsOf({ send, receive, single }: ComparedTraffic<string>): Row[] {
-  return [send, receive, single].flatMap((rows) => Object.values(rows));
+  const receive = await inTurn(`receive ${max} + ack`, (client) => drain(client, queue, messages));
+  return { send, receive, single, rows: [...send, ...receive, ...single] };
 }

@@ -1,8 +1,8 @@
 import * as assert from 'uvu/assert';
-import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
-import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
-import { askTiny } from '../ask-tiny.ts';
-import { forward } from './copies.bench.ts';
+import { missingPackage, testUnless } from '../test/rig/test-unless.ts';
+import { zookeeperPackages } from '../test/rig/with-zookeeper.ts';
+import { askTiny } from './ask-tiny.ts';
+import { forward } from './cluster.bench.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 

@@ -1,0 +1,178 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { request } from 'undici';
+import { queuePaths } from '../../proto/http/paths.ts';
+import { connect } from '../../tui/client/client.ts';
+import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
+import { type BenchBroker, inSync, startCluster, withBenchZooKeeper } from './bench-broker.ts';
+import { createQueues } from './create-queues.ts';
+import { median, readThreadTimes, sumTimes } from './measure.ts';
+import type { Finding, Question, Scale } from './question.ts';
+import { compareTraffic } from './traffic.ts';
+
+const queue = 'orders';
+
+export const copies: Question = {
+  name: 'copies',
+  asks: 'Send, receive + ack and single sends on three nodes, with two of three copies',
+  answer: (scale) =>
+    withBenchZooKeeper(async (ensemble) => {
+      await using cluster = await startCluster(scale, ensemble, 'three');
+      await createQueues(cluster.client, [queue]);
+      const { send, receive, single, rows } = await compareTraffic([{ ...cluster, title: '3 nodes' }], queue, scale);
+      const findings: Finding[] = [
+        { what: 'send', value: send[0]!.perSecond, unit: '/s', atLeast: 22_000 },
+        { what: 'receive + ack', value: receive[0]!.perSecond, unit: '/s', atLeast: 50_000 },
+        { what: 'one at a time, p50', value: single[0]!.p50Ms!, unit: 'ms', atMost: 2 },
+      ];
+      return { rows, findings, durability: cluster.durability };
+    }),
+};
+
+export const forward: Question = {
+  name: 'forward',
+  asks: 'The cost of calling a node that does not lead the queue',
+  answer: (scale) =>
+    withBenchZooKeeper(async (ensemble) => {
+      await using cluster = await startCluster(scale, ensemble, 'three');
+      const { client, token, processes } = cluster;
+      await createQueues(client, [queue]);
+      const { partition } = await client.queues.info(queue);
+      const { leader } = (await client.cluster()).partitions.find((each) => each.partition === partition)!;
+      const through = async (title: string, leads: boolean) => {
+        const { url } = processes.find(({ name }) => (name === leader) === leads)!;
+        return { ...cluster, title, client: cluster.use(await connect({ nodes: url, token, learnNodes: false })) };
+      };
+      const sides = [await through('by the leader', true), await through('by another node', false)];
+      const { send, rows } = await compareTraffic(sides, queue, scale);
+      const value = send[1]!.perSecond / send[0]!.perSecond;
+      const ratio: Finding = { what: 'send, another node : leader', value, unit: '×', atLeast: 0.7 };
+      return { rows, findings: [ratio], durability: cluster.durability };
+    }),
+};
+
+const failoverPartitions = 12;
+/** Target outages in seconds. For a frozen node it is a ZooKeeper session timeout plus one second. */
+const targets = { killed: 3, frozen: 11 };
+/** The bench fails if a partition refuses sends for this long. */
+const timeoutMs = 30_000;
+
+/** A killed node's connections close at once, those of a frozen node stay open. A controller must be replaced first. */
+const failures = [
+  { isController: false, how: 'killed' },
+  { isController: true, how: 'killed' },
+  { isController: false, how: 'frozen' },
+  { isController: true, how: 'frozen' },
+] as const;
+
+export const failover: Question = {
+  name: 'failover',
+  asks: 'How long a partition refuses sends after its leader is killed or frozen',
+  answer: (scale) =>
+    withBenchZooKeeper(async (ensemble) => {
+      const findings: Finding[] = [];
+      let durability = {};
+      for (const [index, failure] of failures.entries()) {
+        const { isController, how } = failure;
+        const title = `${isController ? 'the controller' : 'a node'} ${how}`;
+        scale.note(title);
+        // A new cluster each time, so that every node leads its share.
+        await using cluster = await startCluster(scale, ensemble, `failure${index}-`, failoverPartitions);
+        durability = cluster.durability;
+        const value = median(await measureOutages(cluster, failure));
+        findings.push({ what: `${title}: median outage`, value, unit: 's', atMost: targets[how] });
+      }
+      return { rows: [], findings, durability };
+    }),
+};
+
+/**
+ * Makes one node fail and sends single messages to the partitions that it led, through the other nodes. Returns the
+ * outages in seconds. An outage ends when a message that was sent after the failure is confirmed.
+ */
+async function measureOutages(cluster: BenchBroker, { isController, how }: (typeof failures)[number]) {
+  const queues = await queuePerPartition(cluster);
+  const map = await inSync(cluster.client);
+  const victim = cluster.processes.find(({ name }) => (name === map.controller) === isController)!;
+  const urls = cluster.processes.filter((node) => node !== victim).map(({ url }) => url);
+  const sendUntilConfirmed = async (queue: string): Promise<number> => {
+    const since = performance.now();
+    for (let turn = 0; !(await sendOnce(urls[turn % urls.length]!, queue, cluster.token).catch(() => false)); turn++) {
+      if (performance.now() - since > timeoutMs) throw new Error(`${queue} refused sends for ${timeoutMs} ms`);
+      await sleep(10);
+    }
+    return (performance.now() - since) / 1000;
+  };
+  await Promise.all([...queues.values()].map(sendUntilConfirmed));
+  if (how === 'frozen') victim.freeze();
+  else void victim.end('SIGKILL');
+  const led = map.partitions.filter(({ partition, leader }) => leader === victim.name && queues.has(partition));
+  return Promise.all(led.map(({ partition }) => sendUntilConfirmed(queues.get(partition)!)));
+}
+
+/** Creates one queue in each partition and returns their names by partition. */
+async function queuePerPartition({ client }: BenchBroker): Promise<ReadonlyMap<number, string>> {
+  const found = new Map<number, string>();
+  for (let index = 0; found.size < failoverPartitions; index++) {
+    const name = `outage-${index}`;
+    await createQueues(client, [name]);
+    found.set((await client.queues.info(name)).partition, name);
+  }
+  return found;
+}
+
+/** Sends one message without the SDK's retries. Returns whether it was confirmed. */
+async function sendOnce(url: string, queue: string, token: string): Promise<boolean> {
+  const { statusCode, body } = await request(url + queuePaths.messages(queue), {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    body: '{"messages":[{"payload":"x"}]}',
+  });
+  await body.dump();
+  return statusCode === 201;
+}
+
+const few = 8;
+const idleRounds = 3;
+
+export const partitions: Question = {
+  name: 'partitions',
+  asks: 'How soon a cluster of many partitions serves, and the cost of idle partitions',
+  answer: (scale) =>
+    withBenchZooKeeper(async (ensemble) => {
+      const least = await observe(ensemble, few, scale);
+      const most = await observe(ensemble, scale.partitions, scale);
+      const eachCosts = (most.idle - least.idle) / (scale.partitions - few);
+      const findings: Finding[] = [
+        { what: `${scale.partitions} partitions, from start to serving`, value: most.startSeconds, unit: 's' },
+        { what: 'after a restart', value: most.restartSeconds, unit: 's', atMost: 5 },
+        { what: 'an idle partition, all three copies', value: eachCosts, unit: '% of a core', atMost: 0.01 },
+      ];
+      return { rows: [], findings, durability: most.durability };
+    }),
+};
+
+async function observe(ensemble: ZooKeeperEnsemble, partitions: number, scale: Scale) {
+  scale.note(`a new cluster with ${partitions} partitions`);
+  const startedAt = performance.now();
+  await using cluster = await startCluster(scale, ensemble, `of${partitions}x`, partitions);
+  const startSeconds = (performance.now() - startedAt) / 1000;
+  const idle = await idleLoad(cluster, scale.seconds);
+  await Promise.all(cluster.processes.map((node) => node.end('SIGTERM')));
+  const stoppedAt = performance.now();
+  await Promise.all(cluster.processes.map((node) => node.start()));
+  await inSync(cluster.client);
+  return { startSeconds, restartSeconds: (performance.now() - stoppedAt) / 1000, idle, durability: cluster.durability };
+}
+
+/** The idle load in % of a core. It is the lowest of several rounds, because new nodes are still busy at first. */
+async function idleLoad({ processes }: BenchBroker, seconds: number): Promise<number> {
+  const used = () => sumTimes(readThreadTimes(processes.map(({ pid }) => pid)));
+  let least = Number.POSITIVE_INFINITY;
+  for (let round = 0; round < idleRounds; round++) {
+    const before = used();
+    const since = performance.now();
+    await sleep(seconds * 1000);
+    least = Math.min(least, (used() - before) / (performance.now() - since) / 10);
+  }
+  return least;
+}

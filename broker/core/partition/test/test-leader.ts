@@ -161,7 +161,10 @@ export class TestLeader {
   work(): void {
     if (this.#isWorking) return;
     this.#isWorking = true;
+    let turns = 0;
     while ((!this.delaysWrites && this.writes.length > 0) || (!this.delaysReads && this.reads.length > 0)) {
+      turns += 1;
+      assert(turns < 100_000, 'the partition reads or writes without end');
       if (!this.delaysWrites) this.storeOne();
       if (!this.delaysReads) this.readOne();
     }

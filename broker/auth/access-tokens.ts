@@ -108,7 +108,7 @@ export class AccessTokens {
     return verifier;
   }
 
-  /** The cluster id, so that no other cluster accepts the token. */
+  /** The JWT audience of access tokens. It is the cluster id, so that no other cluster accepts them. */
   #audience(): string {
     const { cluster } = this.#env.catalog.fold;
     if (cluster === undefined) throw noSigningKey();

@@ -19,7 +19,7 @@ export const passwordAttempts: Allowance = {
 /** The limit on log lines about failed log-ins from one network. Without it a stranger could fill the disk. */
 const failureLines: Allowance = { atOnce: 20, recoveryMs: 6_000, detail: '' };
 const localAdmin = 'admin';
-/** `me` stands for the caller in queries; `admin` is made by the node itself. */
+/** User names that nobody may register: `me` stands for the caller in queries, and the node itself creates `admin`. */
 const reservedNames: ReadonlySet<string> = new Set(['me', localAdmin]);
 const namePattern = new RegExp(limits.usernamePattern);
 
@@ -123,8 +123,8 @@ export class Accounts {
   }
 
   /**
-   * Changes a user. `before` runs in the user's turn, to end sessions or to throw. Its entries come first, so a change
-   * that fails halfway logs out too many sessions, never too few.
+   * Changes a user's password or flags. `before` runs under the per-user lock, to end sessions or to throw. Its entries
+   * come first, so a change that fails halfway logs out too many sessions, never too few.
    */
   async alter(
     { name }: UserRecord,

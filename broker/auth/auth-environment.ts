@@ -5,11 +5,11 @@ import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 export interface CatalogWriter {
   readonly fold: CatalogFold;
   /**
-   * Appends one entry and sets its `timestamp`. Resolves with the committed offset once `fold` contains the entry.
-   * After `outcome_unknown` the entry may still commit. Overlapping calls append in call order.
+   * Appends an entry to the metadata log and sets its `timestamp`. Resolves with the offset once it is committed and
+   * applied here. After `outcome_unknown` it may still commit. Overlapping calls append in call order.
    */
   append(entry: IEntry): Promise<number>;
-  /** Resolves when `fold` contains everything committed so far. Rejects with `catalog_unavailable`. */
+  /** Resolves when this node has applied all metadata committed so far. Rejects with `catalog_unavailable`. */
   catchUp(): Promise<void>;
 }
 

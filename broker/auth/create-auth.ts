@@ -19,7 +19,7 @@ import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { type Allowance, Throttle } from './throttle.ts';
 
-/** A handover appends this many entries at a time, so that other writers do not wait for all of them. */
+/** Entries appended at a time when a user's resources get a new owner, so that other writers do not wait for all. */
 const handoverBatchSize = 200;
 
 export interface AuthOptions {

@@ -57,7 +57,7 @@ export class Grants {
     return { username, pattern, rights, createdAt };
   }
 
-  /** Succeeds even if nothing was granted. */
+  /** Revokes a user's rights for a name pattern. Succeeds even if nothing was granted. */
   async remove(by: Actor, username: string, pattern: string): Promise<void> {
     const { catalog } = this.#env;
     await catalog.catchUp();
@@ -67,7 +67,10 @@ export class Grants {
     await catalog.append({ grantDefined: { user, grant: { pattern, rights: [] } } });
   }
 
-  /** Allows admins, and the owner of everything with this name, now or at the catalog offset `upTo`. */
+  /**
+   * Throws unless the caller may manage grants for this name. Admins may, and so may the owner of every resource with
+   * the name, now or at the catalog offset `upTo`.
+   */
   #mustBeAllowed(by: Actor, name = '', upTo?: number): void {
     const { fold } = this.#env.catalog;
     if (may(by, 'manageGrants') || mayShare(fold, by, name) || mayShare(fold, by, name, upTo)) return;

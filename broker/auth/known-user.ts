@@ -11,7 +11,7 @@ export interface Identity extends Actor {
 
 /**
  * An authenticated user. Its rights are read from the catalog at each use, so open long-polls, feeds and event streams
- * lose them at once. The fold is not cached either, because a snapshot can replace it.
+ * lose them at once. The catalog's state object is not cached either, because a snapshot can replace it.
  */
 export class KnownUser implements Identity {
   readonly user: string;
@@ -21,7 +21,7 @@ export class KnownUser implements Identity {
   readonly token: Identity['token'];
   readonly #catalog: Pick<CatalogWriter, 'fold'>;
 
-  /** `session` is undefined when the catalog could not record it. */
+  /** Creates the identity of a token's holder. `session` is undefined when the catalog could not store the log-in. */
   constructor(
     catalog: Pick<CatalogWriter, 'fold'>,
     session: SessionRecord | undefined,
@@ -35,7 +35,7 @@ export class KnownUser implements Identity {
     this.token = session?.token && { id: session.id, name: session.token.name };
   }
 
-  /** Always false for a service token. The token of an admin gets its scope as a grant instead. */
+  /** Whether the caller has admin rights. Never for a service token: an admin's token gets its scope as a grant. */
   get admin(): boolean {
     return this.scope === undefined && this.#isAdmin;
   }

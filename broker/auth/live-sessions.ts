@@ -33,10 +33,10 @@ const unknownReason =
 export class LiveSessions {
   readonly #env: AuthEnvironment;
   readonly #listeners = new Map<string, Set<() => void>>();
-  /** Unrecorded sessions that logged out, with the expiry time of their token. */
+  /** Logged-out sessions that the catalog never stored: session id → expiry time of the access token. */
   readonly #loggedOut = new Map<string, number>();
 
-  /** End reasons by session id, oldest first. */
+  /** Why each recently ended log-in session ended, by session id, oldest first. */
   readonly #reasons = new Map<string, string>();
 
   constructor(env: AuthEnvironment) {
@@ -103,7 +103,7 @@ export class LiveSessions {
 }
 
 export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + randomText;
-/** Ids of recorded sessions are base64url and hold no dot. */
+/** Whether a log-in session was opened without being stored. Ids of stored sessions are base64url and hold no dot. */
 export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecordedPrefix);
 
 /** A short hash that changes with the password and reveals nothing about it. */

@@ -22,14 +22,14 @@ const saltBytes = 16;
 const keyBytes = 32;
 /** Limits of the hash queue. The last job of a full queue finishes after about 1.5 s. */
 const bounds = { atOnce: 2, waitingMax: 32, waitingPerCallerMax: 16 };
-/** All new passwords count as one caller in the hash queue. */
+/** The caller name that all requests to hash a new password share, so one per-caller queue limit covers them all. */
 const newPasswords = 'new passwords';
 
 /** One log-in attempt. */
 export interface Attempt {
   /** The client's network. */
   readonly from: string;
-  /** Runs just before the hash. Throws if the client was throttled while it waited. */
+  /** Runs just before the password is hashed. Throws if the client was throttled while it waited. */
   readonly check: () => void;
 }
 

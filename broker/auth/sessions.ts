@@ -16,14 +16,14 @@ import { isUnrecorded, type LiveSessions, passwordMarkOf, unrecordedSessionId } 
  */
 const unrecordedTokenMs = 5 * 60_000;
 const expiredPerSweep = 500;
-/** Session use is tracked only for users with at least this many sessions. */
+/** From this many log-in sessions of one user on, their last use is tracked, to evict the least recently used one. */
 const crowded = limits.sessionsPerUserMax / 2;
 
 export interface IssuedTokens {
   readonly accessToken: string;
   /**
-   * Absent only while the catalog cannot commit. After a log-in, the access token is then short-lived and cannot be
-   * refreshed. After a refresh, the old refresh token stays valid.
+   * The token that renews the access token. Absent only while the catalog cannot commit: a log-in then gives only a
+   * short-lived access token, and a refresh leaves the old refresh token valid.
    */
   readonly refreshToken: string | undefined;
   readonly expiresAt: number;
@@ -45,7 +45,7 @@ export interface SessionDependencies {
  */
 export class Sessions {
   readonly #deps: SessionDependencies;
-  /** Ids of the machine sessions that this node opened. */
+  /** Ids of the passwordless sessions that this node opened for local commands. */
   readonly #machine = new Set<string>();
   /** The time when each session was last used at this node. */
   readonly #usedAt = new WeakMap<SessionRecord, number>();
@@ -63,7 +63,7 @@ export class Sessions {
     return this.#open(user, randomText(this.#deps.env, 16));
   }
 
-  /** Opens a machine session. Its refresh token is reusable and stays valid while this node runs. */
+  /** Opens a passwordless session for local commands. Its refresh token is reusable and valid while this node runs. */
   openForMachine(user: UserRecord): Promise<IssuedTokens> {
     const id = machineSessionId(randomText(this.#deps.env, 16));
     this.#machine.add(id);
@@ -156,8 +156,8 @@ export class Sessions {
   }
 
   /**
-   * Ends a user's sessions, except `keptId`. Service tokens survive the user's own password change. Machine sessions need
-   * no password, so they end only when the user is disabled. The caller must hold the user's turn in `perUser`.
+   * Ends a user's sessions, except `keptId`. Service tokens survive the user's own password change. Passwordless
+   * sessions of local commands end only when the user is disabled. The caller must hold the user's lock in `perUser`.
    */
   endAll(user: string, reason: 'newPassword' | 'reset' | 'disabled', keptId?: string): Promise<void> {
     const { env, live } = this.#deps;
@@ -179,7 +179,7 @@ export class Sessions {
     await Promise.all([live.end(surplus, 'surplus'), env.catalog.append({ sessionDefined: opened })]);
   }
 
-  /** The least recently used sessions that must end before one more of their kind can open. */
+  /** A user's least recently used sessions, to end so that one more fits the limit. Passwordless ones count apart. */
   #surplusOf(user: string, ofMachine: boolean): SessionRecord[] {
     const sessions = this.#deps.env.catalog.fold.sessions
       .of(user)
@@ -264,16 +264,16 @@ function isUnknown(error: unknown): error is BrokerError {
   return error instanceof BrokerError && (error.code === 'outcome_unknown' || error.code === 'timed_out');
 }
 
-/** Marks the id of a machine session. A random id is very unlikely to begin with it. */
+/** The id prefix of passwordless sessions for local commands. A random id is very unlikely to begin with it. */
 const machinePrefix = 'machine-';
 
 /**
- * A machine session belongs to everyone who can read the node's data folder. Many commands read its refresh token from
- * a file there, so that token does not rotate: each use opens a new session.
+ * Whether this is a passwordless session, shared by everyone who can read the node's data folder. Many commands read
+ * its refresh token from a file there, so that token does not rotate: each use opens a new session.
  */
 const isMachineSession = (sessionId: string): boolean => sessionId.startsWith(machinePrefix);
 
-/** Builds a machine session id with the length of an ordinary id. */
+/** Builds the id of a passwordless session for local commands, with the length of an ordinary session id. */
 const machineSessionId = (random: string): string => machinePrefix + random.slice(machinePrefix.length);
 
 /**

@@ -4,9 +4,9 @@ import { BrokerError } from '../core/broker-error.ts';
 const keysMax = 10_000;
 
 export interface Allowance {
-  /** The size of a burst. */
+  /** The burst size of a rate limit: the number of uses allowed without a pause. */
   readonly atOnce: number;
-  /** The time until one more use is allowed. */
+  /** The refill interval of a rate limit: a caller regains one use each time it passes. */
   readonly recoveryMs: number;
   /** The error detail for a throttled caller. */
   readonly detail: string;
@@ -16,7 +16,7 @@ export interface Allowance {
 export class Throttle {
   readonly #clock: { now(): number };
   readonly #allowance: Allowance;
-  /** The time when each key has its full allowance again, least recently used first. */
+  /** Rate limit key → the time when its full burst is available again, least recently used first. */
   readonly #forgottenAt = new Map<string, number>();
 
   constructor(clock: { now(): number }, allowance: Allowance) {
@@ -30,7 +30,7 @@ export class Throttle {
     if (retryAfterMs > 0) throw new BrokerError('too_many_requests', { detail: this.#allowance.detail, retryAfterMs });
   }
 
-  /** The time until the key may be used again. Zero or less: now. */
+  /** The time until the rate limit allows this key again. Zero or less: now. */
   waitMs(key: string): number {
     const { atOnce, recoveryMs } = this.#allowance;
     return Math.round((this.#forgottenAt.get(key) ?? 0) - this.#clock.now() - (atOnce - 1) * recoveryMs);

@@ -41,7 +41,7 @@ export interface RuntimeOptions extends NodeBasics {
   readonly maxFeatureLevel?: number | undefined;
   /** Memory for the newest entries, so that consumers who keep up never read from disk. */
   readonly rowCacheBytes?: number;
-  /** Returns the first catalog record of a new cluster. An existing cluster keeps its own. */
+  /** Returns the id and settings for a new cluster. An existing cluster keeps its own. */
   readonly birth: () => ClusterRecord;
   /** Called when the store has failed or an invariant is broken. The node then answers nothing. */
   readonly onFailure: (error: Error) => void;
@@ -173,7 +173,7 @@ export class NodeRuntime {
     return this.#hosted.catalog;
   }
 
-  /** The cluster's record in the catalog. Cached, because a snapshot in progress can leave the catalog empty. */
+  /** The cluster's id and settings. Cached, because a snapshot in progress can leave the catalog empty. */
   get cluster(): ClusterRecord {
     this.#cluster ??= this.catalog.log.fold.cluster;
     return this.#cluster!;
@@ -191,7 +191,7 @@ export class NodeRuntime {
     return this.#options.storage;
   }
 
-  /** Last known figures of the store, so callers never wait for it. */
+  /** The store's last measured size and free space, cached so that callers never wait for the store. */
   get storageStats(): StorageStats {
     return this.#spaceWatch.stats;
   }
@@ -226,7 +226,7 @@ export class NodeRuntime {
     return this.#state === 'failed';
   }
 
-  /** The runner of a data partition, if this node hosts it. */
+  /** The object that drives this node's replica of a data partition, if the node hosts one. */
   runner(partition: number): QueueRunner | undefined {
     return this.#hosted.dataRunner(partition);
   }
@@ -363,7 +363,7 @@ export class NodeRuntime {
     }
   }
 
-  /** Waits for a step of the start. Rejects if the disk is full, or if the node fails or stops. */
+  /** Waits during startup until `isDone` returns true. Rejects if the disk is full, or if the node fails or stops. */
   async #until(isDone: () => boolean): Promise<void> {
     while (!isDone()) {
       this.#mustBeStarting();
@@ -409,7 +409,7 @@ export class NodeRuntime {
     this.feeds.tick();
   }
 
-  /** Writes the first record of a new cluster, if this node leads the catalog. */
+  /** Writes a new cluster's id and settings to the metadata log, if this node leads that log. */
   #createCluster(): void {
     const { isServing, log } = this.catalog;
     if (!isServing || log.fold.cluster !== undefined || this.#isCreatingCluster) return;

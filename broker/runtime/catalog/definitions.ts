@@ -5,17 +5,17 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { Clock } from '../time/clock.ts';
 
-/** Interval at which partitions catch up with the catalog without being asked. */
+/** Interval at which partition leaders copy changed queue, topic and subscription definitions without being asked. */
 const catchUpMs = 1_000;
 /** How long a caller waits for this node's catalog to reach an offset. */
 const catalogWaitMs = 5_000;
 
 /** The progress of one partition leader in copying definitions from the catalog. */
 interface Following {
-  /** Identifies the leadership for which the catalog was compared up to the offset `compared`. */
+  /** The leader's state machine for which this progress counts. A different one means a new leader term. */
   machine: QueueRunner['machine'];
   compared: number;
-  /** The running copy step. Only one runs at a time. */
+  /** The running copy of queue, topic and subscription definitions into the partition. Only one runs at a time. */
   running: Promise<void> | undefined;
 }
 
@@ -33,7 +33,7 @@ export class Definitions {
   readonly #waiting = new Set<() => void>();
   #catchUpAt = 0;
 
-  /** `partitions` returns the number of data partitions. */
+  /** Sets up the copying of metadata into this node's partitions. `partitions` returns the data partition count. */
   constructor(hosted: Pick<HostedPartitions, 'catalog' | 'data'>, partitions: () => number, clock: Clock) {
     this.#hosted = hosted;
     this.#partitions = partitions;
@@ -81,8 +81,8 @@ export class Definitions {
   }
 
   /**
-   * Returns the catalog offset up to which the partition is current. It exceeds the log's mark when later entries
-   * needed no change.
+   * Returns the catalog offset up to which the partition's definitions are current. It exceeds the offset stored in the
+   * partition's log when later catalog entries needed no change.
    */
   #appliedBy(runner: QueueRunner): number {
     if (runner.machine === undefined) throw new BrokerError('partition_unavailable');
@@ -90,7 +90,7 @@ export class Definitions {
     return Math.max(compared, runner.log.fold.catalogApplied);
   }
 
-  /** Copies the next slice of changes to the partition, or joins the running copy. */
+  /** Copies the next batch of metadata changes into the partition's log, or joins the running copy. */
   #follow(runner: QueueRunner): Promise<void> {
     const following = this.#followingOf(runner);
     following.running ??= this.#copyChanges(runner, following).finally(() => {
@@ -106,7 +106,7 @@ export class Definitions {
     following.compared = next.upTo;
   }
 
-  /** Returns the partition's progress. Each new leadership starts from the mark in the log, even on the same node. */
+  /** Returns a partition's progress in copying metadata. Each leader term restarts from the offset in the log. */
   #followingOf(runner: QueueRunner): Following {
     let following = this.#following.get(runner);
     if (following === undefined || following.machine !== runner.machine) {

@@ -6,7 +6,7 @@ import { Coalesced } from '../coalesced.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Membership } from '../membership/membership.ts';
 
-/** Pause between two attempts of the catalog's leader to raise the level. */
+/** Pause between two attempts to raise the cluster's feature level after an upgrade. */
 const retryMs = 1_000;
 
 export interface LevelNode {
@@ -18,11 +18,11 @@ export interface LevelNode {
 
 /** Raises the cluster's feature level once all nodes offer a higher one, and refuses newer features until then. */
 export class FeatureLevel {
-  /** The highest level that this node lets the cluster rise to. */
+  /** The highest feature level (version of the stored format) that this node lets the cluster rise to. */
   readonly offered: number;
   readonly #node: LevelNode;
   readonly #raising = new Coalesced(() => this.#raise());
-  /** The level that this process last wrote to the coordinator. */
+  /** The feature level that this process last wrote to the coordinator, to keep older nodes out of the cluster. */
   #fenced = firstFeatureLevel;
   #retryAt = 0;
 
@@ -31,12 +31,12 @@ export class FeatureLevel {
     this.offered = Math.min(max, supportedFeatureLevel);
   }
 
-  /** The cluster's level in this node's catalog. It may be too low for a moment, but never too high. */
+  /** The cluster's feature level as this node knows it. It may be too low for a moment, but never too high. */
   get current(): number {
     return this.#node.catalog.log.fold.featureLevel;
   }
 
-  /** Resolves if the cluster is at `level` or can rise to it now. Otherwise rejects with `upgrade_needed`. */
+  /** Resolves if the cluster has this feature level or can rise to it now. Otherwise rejects with `upgrade_needed`. */
   async ensure(level: number): Promise<void> {
     if (this.current < level) await this.#node.sharedCatalog.catchUp();
     if (this.current >= level) return;
@@ -49,7 +49,9 @@ export class FeatureLevel {
     throw new BrokerError('upgrade_needed', { detail });
   }
 
-  /** Tries to raise the level if this node leads the catalog. An attempt that is refused is repeated at a later tick. */
+  /**
+   * Tries to raise the cluster's feature level if this node leads the catalog. A later tick retries after a refusal.
+   */
   async tick(now: number): Promise<void> {
     const isDone = this.current >= this.offered && this.#fenced >= this.current;
     if (isDone || now < this.#retryAt || !this.#node.catalog.isServing) return;
@@ -59,7 +61,7 @@ export class FeatureLevel {
     });
   }
 
-  /** Raises the level to the lowest offer. Resolves with the offer of each node. */
+  /** Raises the cluster's feature level to the highest that all nodes offer. Resolves with the offer of each node. */
   async #raise(): Promise<ReadonlyMap<string, number | undefined>> {
     const { membership, sharedCatalog, catalog, events } = this.#node;
     const offers = await membership.featureLevels();

@@ -9,13 +9,13 @@ interface Surroundings {
   readonly sharedCatalog: SharedCatalog;
 }
 
-/** Ends the leases of holders who have lost the right to settle them. */
+/** Takes leased messages back from consumers that have lost the permission to acknowledge them. */
 export class LostRights {
   /** Called when users, sessions, grants or definitions changed in a way that may take a right away. */
   onChange = (): void => {};
   readonly #node: Surroundings;
   #seen: object | undefined;
-  /** Partition leader → the `rightsMark` against which its leases were last checked. */
+  /** Partition leader → the version of the permissions against which its consumers' leases were last checked. */
   readonly #compared = new WeakMap<object, object>();
 
   constructor(node: Surroundings) {
@@ -40,8 +40,8 @@ export class LostRights {
   }
 
   /**
-   * Catches up with the catalog, then ends the leases. Another node may have accepted the holder by a grant that is not
-   * known here yet.
+   * Revokes the leases of consumers that lost their permission. It catches up with the catalog first, because another
+   * node may have accepted a consumer by a grant that is not known here yet.
    */
   async #endLeases(runner: QueueRunner, holders: readonly LeaseHolder[]): Promise<void> {
     await this.#node.sharedCatalog.catchUp();

@@ -3,19 +3,19 @@ import { definedAnew } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
-/** A queue that is still sealed after this time accepts messages again. */
+/** A queue that was closed to sends for a "delete if empty" reopens after this time if it still exists. */
 const sealMs = 10_000;
 const lookMs = 1_000;
 
 /**
- * Unseals queues whose deletion never finished. A queue is sealed before it is deleted as empty, and the deleting node
- * may die or lose the answer. The partition's leader then writes the queue's definition to the catalog again. Of that
+ * Reopens queues that were sealed (closed to sends) for a "delete if empty" that never finished: the deleting node may
+ * die or lose the answer. The partition's leader then writes the queue's definition to the catalog again. Of that
  * definition and the removal, the first one wins and the other is void.
  */
 export class OldSeals {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #appendToCatalog: (entry: IEntry) => Promise<number>;
-  /** Ids of the queues whose definition is being appended. */
+  /** Ids of the queues that are being reopened to sends after an unfinished deletion. */
   readonly #ending = new Set<number>();
   #lookAt = 0;
 
@@ -24,7 +24,7 @@ export class OldSeals {
     this.#appendToCatalog = appendToCatalog;
   }
 
-  /** `steadyNow` is monotonic time, and `now` is the date. */
+  /** Reopens queues that an unfinished deletion left closed. `steadyNow` is monotonic time, and `now` is the date. */
   tick(steadyNow: number, now: number): void {
     if (steadyNow < this.#lookAt) return;
     this.#lookAt = steadyNow + lookMs;

@@ -23,7 +23,7 @@ interface CatalogNode {
   onChange(callback: () => void): () => void;
 }
 
-/** Writes to the catalog and catches up with it, whichever node leads it. */
+/** Writes to the catalog (the replicated metadata log) and catches up with it, whichever node leads it. */
 export class SharedCatalog {
   readonly #runtime: CatalogNode;
   readonly #catchUp = new Coalesced(() => this.#learn());
@@ -33,8 +33,8 @@ export class SharedCatalog {
   }
 
   /**
-   * Appends an entry, and resolves with its offset once this node has folded it. Rejects with `BrokerError`, such as
-   * `upgrade_needed` for an entry above the cluster's feature level.
+   * Appends an entry to the metadata log, and resolves with its offset once this node has applied it. Rejects with
+   * `BrokerError`, such as `upgrade_needed` for an entry above the cluster's feature level.
    */
   async append(entry: IEntry): Promise<number> {
     const { catalog, membership, featureLevel } = this.#runtime;

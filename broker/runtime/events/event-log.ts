@@ -1,11 +1,11 @@
 import { type EventCode, type EventFacts, eventTable, eventText } from '../../../proto/event-table.ts';
 import type { Clock } from '../time/clock.ts';
 
-/** An event at one node, or one that this node noticed elsewhere. Plain data: nodes send it to each other. */
+/** An event for operators, such as a lost peer or a full disk. Plain data: nodes send it to each other. */
 export interface NodeEvent {
-  /** Nodes that report the same occurrence give it the same id. */
+  /** The event's id. Nodes that report the same occurrence give it the same id, so that it is listed once. */
   readonly id: string;
-  /** ms since 1970, by the clock of the node that reports it. */
+  /** When the event happened, in ms since 1970, by the clock of the node that reports it. */
   readonly at: number;
   readonly node: string;
   readonly code: string;
@@ -26,14 +26,14 @@ export interface EventPage extends EventPosition {
 
 const eventsMax = 1_000;
 
-/** The newest events of this node, in memory. */
+/** Keeps this node's newest events for operators, such as a lost peer or a full disk, in memory. */
 export class EventLog {
   readonly #node: string;
   readonly #clock: Pick<Clock, 'now'>;
   readonly #write: (event: NodeEvent) => void;
   readonly #run: string;
   #events: NodeEvent[] = [];
-  /** The number of the event that comes next. */
+  /** The sequence number of the next event in this node's event log. */
   #next = 0;
 
   /** `write` gets each event as it happens, for the log of the node. */

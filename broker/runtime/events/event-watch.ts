@@ -8,23 +8,26 @@ import {
 } from '../../core/replica/partition-record.ts';
 import type { EventLog } from './event-log.ts';
 
-/** The cluster at one moment. */
+/** A view of the cluster's nodes and partitions at one moment. Two views are compared to find changes to report. */
 export interface ClusterState {
   readonly nodes: RegisteredNodes;
   /** Nodes that there is a connection to. */
   readonly connected: ReadonlySet<string>;
   readonly seat: ControllerSeat | undefined;
-  /** Records of all partitions; undefined unless this node is the controller. */
+  /** The leader and replicas of every partition; undefined unless this node is the controller. */
   readonly records: Records | undefined;
-  /** The records as this node found them when it became the controller. */
+  /** The leader and replicas of every partition at the time when this node became the controller. */
   readonly firstRecords: Records | undefined;
 }
 
-/** Interval between two comparisons. */
+/** Interval between two checks of node and cluster for changes to report to operators. */
 const lookMs = 250;
-/** A longer gap between two comparisons means that this process did not run. Its peers drop it after about as long. */
+/** A longer gap between two health checks means that this process was frozen. Its peers drop it after about as long. */
 const pausedMs = 1_750;
-/** After a pause, store, ZooKeeper and peers all seem to have timed out. They get this long to answer again. */
+/**
+ * After this process was frozen, store, ZooKeeper and peers all seem to have timed out. They get this long to answer
+ * again.
+ */
 const graceMs = 3_000;
 
 /**
@@ -47,7 +50,7 @@ export class EventWatch {
     this.#peers = new PeerWatch(node, events);
   }
 
-  /** Reports the changes since the last comparison. `cluster` returns undefined on a single node. */
+  /** Logs changes of node and cluster health since the last check. `cluster` returns undefined on a single node. */
   tick(now: number, own: () => OwnState, cluster: () => ClusterState | undefined): void {
     const gapMs = this.#lookedAt === undefined ? lookMs : now - this.#lookedAt;
     if (gapMs < lookMs) return;
@@ -137,8 +140,8 @@ class PeerWatch {
 }
 
 /**
- * Strips the session number from an incarnation. The number changes after a ZooKeeper outage, but the process stays the
- * same.
+ * Extracts the process id from a node's registration id by stripping the session number. That number changes after a
+ * ZooKeeper outage, but the process stays the same.
  */
 const processOf = (incarnation: string): string => incarnation.slice(0, incarnation.lastIndexOf('-'));
 
@@ -149,9 +152,7 @@ const settledMs = 1_000;
 /** A missing leader is reported after this time, which is longer than an election. */
 const leaderlessMs = 5_000;
 
-/**
- * Reports leader changes, and replicas that lag or move. Runs only on the controller, which alone watches all records.
- */
+/** Reports leader changes, and replicas that lag or move. Runs only on the controller, which sees all partitions. */
 class PlacementWatch {
   readonly firstRecords: Records;
   readonly #events: EventLog;
@@ -163,14 +164,17 @@ class PlacementWatch {
   #seen = '';
   #seenAt = 0;
 
-  /** Leader changes count from `firstRecords`, because a new controller elects before the first comparison. */
+  /**
+   * Starts reporting leader changes relative to `firstRecords`, the partition assignments that the new controller
+   * found. A later baseline would miss the controller's first elections.
+   */
   constructor(events: EventLog, firstRecords: Records) {
     this.firstRecords = firstRecords;
     this.#reported = leadersOf(firstRecords);
     this.#events = events;
   }
 
-  /** `isUp`: whether the node answers. */
+  /** Reports changes of the partitions' leaders and replicas as events. `isUp` tells whether a node answers. */
   look(records: Records, nodes: RegisteredNodes, isUp: (node: string) => boolean, now: number): void {
     const all = [...records.values()].map(({ record }) => record);
     this.#lookAtLeaders(records, now);
@@ -264,7 +268,9 @@ class OwnWatch {
   readonly #store = new Condition(0);
   readonly #disk = new Condition(0);
   readonly #clock = new Condition(2_000);
-  /** Refused sends are reported only when they last longer than an election and the new leader's first commit. */
+  /**
+   * Tracks whether sends are refused, to report it only if it outlasts an election and the new leader's first commit.
+   */
   readonly #refusing = new Condition(5_000);
   readonly #fetched = new Condition(2_000);
   #fetchedBefore = 0;
@@ -308,18 +314,18 @@ class OwnWatch {
 /** Debounces a true-or-false state, so that short changes are not reported. */
 class Condition {
   readonly #steadyMs: number;
-  /** Whether the condition was reported, and its end was not yet. */
+  /** Whether the start of a problem was reported to operators, and its end was not yet. */
   isReported = false;
   #beganAt = 0;
   /** Since when the observed state has differed from the reported one. */
   #otherSince: number | undefined;
 
-  /** `steadyMs`: a change is reported when it has lasted that long. */
+  /** Creates a debounced flag: a change is reported only when it has lasted `steadyMs`. */
   constructor(steadyMs: number) {
     this.#steadyMs = steadyMs;
   }
 
-  /** Takes an observation. Returns `began` or `ended` once for each change that has lasted. */
+  /** Feeds the current value into a debounced flag. Returns `began` or `ended` once for each change that has lasted. */
   look(isSo: boolean, now: number): 'began' | 'ended' | undefined {
     if (isSo === this.isReported) {
       this.#otherSince = undefined;

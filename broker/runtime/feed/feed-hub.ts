@@ -34,7 +34,10 @@ export class FeedHub {
     return this.#feeds.size;
   }
 
-  /** Returns the feed for a subject, and starts one if there is none. @throws BrokerError `limit_reached` */
+  /**
+   * Returns the live message feed of a queue, subscription or filter, and starts one if there is none. Throws
+   * `limit_reached` if too many are open.
+   */
   open(user: string, subject: FeedSubject): Feed {
     const known =
       subject.kind === 'filter' ? this.#byFilter.get(formatLevels(subject.levels)) : this.#byGroup.get(subject.group);
@@ -52,14 +55,14 @@ export class FeedHub {
     return this.#feeds.get(id);
   }
 
-  /** Marks a feed as just polled. */
+  /** Marks a live message feed as just polled, so that it is not closed as idle. */
   touch(feed: Feed): void {
     feed.usedAt = this.#clock.steady();
     this.#feeds.delete(feed.id);
     this.#feeds.set(feed.id, feed);
   }
 
-  /** The `watch` inputs for a partition that this node starts to lead. */
+  /** The commands that make a new partition leader on this node report its messages to the open live feeds. */
   watched(): InputOf<'watch'>[] {
     const addresses = this.#filters.size > 0 ? (['addresses'] as const) : [];
     return [...this.#byGroup.keys(), ...addresses].map((what) => ({ type: 'watch', what, on: true }));
@@ -73,7 +76,7 @@ export class FeedHub {
     for (const feed of this.#filters.matches(address.split('/'))) this.#add(feed, shown);
   }
 
-  /** Ends the feed of a deleted group. Its remaining messages can still be read. */
+  /** Ends the live feed of a deleted queue or subscription. Its remaining messages can still be read. */
   groupRemoved(group: number): void {
     this.#byGroup.get(group)?.finish();
   }

@@ -3,12 +3,15 @@ import type { IEntry } from '../../../proto/log-messages.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import type { Levels } from '../../core/routing/filter.ts';
 
-/** The source of a feed: a group, or all addresses that match a filter. A filter's `name` is its canonical form. */
+/**
+ * The messages that a live feed shows: those of a queue or subscription, or of all addresses that match a filter. A
+ * filter's `name` is its canonical form.
+ */
 export type FeedSubject =
   | { readonly kind: 'queue' | 'subscription'; readonly name: string; readonly group: number }
   | { readonly kind: 'filter'; readonly name: string; readonly levels: Levels };
 
-/** A message that was accepted. */
+/** A published message with its log position, buffered for the readers of a live feed. */
 export interface FeedEntry {
   readonly partition: number;
   readonly offset: number;
@@ -25,7 +28,7 @@ export function feedEntry(partition: number, offset: number, entry: IEntry): Fee
 
 export interface FeedPage {
   readonly entries: readonly FeedEntry[];
-  /** The position of the next page. */
+  /** The position in the live feed from which the reader's next poll continues. */
   readonly next: number;
   /** The number of messages that were dropped before the reader got them. */
   readonly dropped: number;
@@ -49,7 +52,7 @@ export class Feed {
   readonly #entries: FeedEntry[] = [];
   /** The index of the oldest message in `#entries`. Earlier slots are dropped. */
   #head = 0;
-  /** The position of the oldest message. */
+  /** The sequence number of the oldest message that the live feed still buffers. */
   #first = 0;
   #waiting = new Set<() => void>();
 
@@ -59,7 +62,7 @@ export class Feed {
     this.subject = subject;
   }
 
-  /** The position that the next message will get. */
+  /** The sequence number that the live feed's next message will get. */
   get end(): number {
     return this.#first + this.#entries.length - this.#head;
   }

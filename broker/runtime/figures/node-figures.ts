@@ -52,11 +52,11 @@ export function refusingSends(
   const led = data.filter(({ leading }) => leading !== undefined);
   const { records = new Map(), nodes } = clusterState ?? {};
   return {
-    /** Led here, with too few replicas in sync. A new leader serves once enough copies have its first entry. */
+    /** Partitions led here with too few replicas in sync. A new leader serves once enough have its first entry. */
     copies: led.filter(({ isServing, lacksReplicas }) => !isServing || lacksReplicas).length,
-    /** Led here, and a required replica is out of disk space. */
+    /** The number of partitions led here that refuse sends because a required replica is out of disk space. */
     room: led.filter(({ partition }) => lacksDiskSpace(roomFor(partition, freeBytes))).length,
-    /** Without a leader, in the whole cluster. The controller counts them. */
+    /** The number of partitions without a leader, in the whole cluster. Only the controller counts them. */
     leader: [...records].filter(
       ([partition, { record }]) => partition > 0 && (record.leader === undefined || !nodes?.has(record.leader)),
     ).length,

@@ -18,9 +18,9 @@ export interface QueueFigures {
   readonly name: string;
   readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
   readonly consumers: number;
-  /** The age of the oldest message. Undefined for a sum, or if the store did not answer in time. */
+  /** The age of the oldest message. Undefined for a sum over hidden queues, or if the store did not answer in time. */
   readonly oldestAgeSeconds?: number | undefined;
-  /** A sum has no totals: they would shrink when a queue is deleted. */
+  /** Lifetime message counters. A sum over several queues has none: they would shrink when a queue is deleted. */
   readonly totals?: Readonly<Record<'accepted' | 'acked', number>>;
 }
 
@@ -50,7 +50,7 @@ export async function queueFigures(
   return [...figures, hidden];
 }
 
-/** The answers of all partitions, by the id of the queue or subscription. */
+/** Queries the partitions in parallel, and groups their answers by the id of the queue or subscription. */
 async function askAll<P extends { readonly id: number }>(
   runners: readonly QueueRunner[],
   ask: (runner: QueueRunner) => Promise<readonly P[] | undefined>,
@@ -85,14 +85,17 @@ function ageOf(oldest: readonly OldestMessage[], now: number): number {
 export interface QueueMetricsQuery {
   /** The caller of `/metrics`. Undefined without a token. */
   readonly caller?: Actor | undefined;
-  /** A `nameMatcher` pattern for names that are always included. */
+  /** A name pattern for queues and subscriptions that get their own metrics even if they are not among the busiest. */
   readonly match?: string | undefined;
 }
 
-/** Limits the unconsumed groups, and the matching ones, that are included besides the busiest. */
+/**
+ * Besides the busiest queues and subscriptions, at most this many without consumers get their own metrics. The same
+ * limit applies to those selected by name.
+ */
 const extraMax = 500;
 
-/** The number of groups examined before other work may run. */
+/** The number of queues and subscriptions that a metrics scrape examines before it yields to the event loop. */
 const sliceSize = 1_000;
 
 interface Load {

@@ -22,8 +22,8 @@ export interface ClusterOptions {
 }
 
 /**
- * Retry interval while another store holds the node's name. Its process may be dead, with a session that has not
- * expired yet.
+ * Interval between attempts to register while a node with another store holds this node's name. That process may be
+ * dead, with a session that has not expired yet.
  */
 const takenAgainMs = 500;
 const takenMs = 30_000;

@@ -1,7 +1,7 @@
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 
-/** Minimum time between two reads of one record. Callers in between share the answer. */
+/** Minimum time between two lookups of a partition's leader at the coordinator. Callers in between share the answer. */
 const refreshMs = 100;
 
 /** This node's cache of partition leaders. It may be stale: a node that no longer leads refuses the call. */
@@ -32,7 +32,7 @@ export class Leaders {
     for (const lookAgain of this.#waiting.get(partition) ?? []) lookAgain();
   }
 
-  /** Reads a partition's record again, because the cached leader is wrong or missing. */
+  /** Asks the coordinator again for a partition's leader, because the cached one is wrong or missing. */
   refresh(partition: number): void {
     if (this.#now() - (this.#askedAt.get(partition) ?? Number.NEGATIVE_INFINITY) < refreshMs) return;
     this.#askedAt.set(partition, this.#now());

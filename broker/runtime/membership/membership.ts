@@ -49,7 +49,7 @@ const poisonMs = 3_000;
 const firstClockMs = 5_000;
 const otherClocksMs = 1_000;
 const clocksAgainMs = 50;
-/** Timeout for reading one partition record. */
+/** Timeout for reading one partition's leader and replicas from the coordinator. */
 const readMs = 500;
 
 /** The nodes of the cluster with their own descriptions, for `cluster status`. */
@@ -68,7 +68,7 @@ export interface ClusterDescription {
     readonly isDraining: boolean;
     readonly description: NodeDescription | undefined;
   }[];
-  /** Returns the last known record of a partition. */
+  /** Returns the last known leader and replicas of a partition. */
   remembered(partition: number): PartitionRecord | undefined;
 }
 
@@ -98,7 +98,7 @@ export class Membership {
   #isDoubtful = false;
   #nodes: RegisteredNodes = new Map();
   #cluster: ClusterRecord | undefined;
-  /** Counts the leader moves requested at this node, for their nonces. */
+  /** Counts the leader moves requested at this node, to give each proposal to the coordinator a unique id. */
   #leaderMoves = 0;
   readonly #clockDoubt = new ClockDoubt();
   #reportedAt = Number.NEGATIVE_INFINITY;
@@ -123,7 +123,7 @@ export class Membership {
     return this.#nodes;
   }
 
-  /** The id and partition count from the coordinator. The catalog of a new cluster must use the same. */
+  /** The cluster's id and partition count from the coordinator. The catalog of a new cluster must use the same. */
   get clusterIdentity(): { id: string; partitions: number } | undefined {
     return this.#cluster && { id: this.#cluster.id, partitions: this.#cluster.partitions };
   }
@@ -140,7 +140,7 @@ export class Membership {
     return this.#options.cluster === undefined;
   }
 
-  /** Registers the node; in a cluster, waits until there is one. */
+  /** Registers this node with the coordinator. A cluster node then waits until the cluster has formed. */
   async join(identity: StorageIdentity): Promise<void> {
     const { name, coordinator: newCoordinator, partitions, cluster, storage } = this.#options;
     this.#storageId = identity.storageId;
@@ -193,7 +193,10 @@ export class Membership {
     }
   }
 
-  /** Reads all partition records; undefined after a timeout. An answer that was lost with a connection never arrives. */
+  /**
+   * Reads every partition's leader and replicas from the coordinator; undefined after a timeout. An answer that was
+   * lost with a connection never arrives.
+   */
   #readAll(): Promise<ReadonlyMap<number, VersionedRecord> | undefined> {
     return withinTime(this.#options.after, readAgainMs, (answer) => this.coordinator.readAll(answer));
   }
@@ -282,7 +285,7 @@ export class Membership {
     });
   }
 
-  /** Passes a node's report to the controller, if it runs here. */
+  /** Passes a node's report of its log ends and stalled partitions to the controller, if that runs here. */
   reported(node: string, report: NodeReport): void {
     this.#controller?.reported(node, { ...report, at: this.#options.clock.steady() });
   }
@@ -363,8 +366,8 @@ export class Membership {
   }
 
   /**
-   * Opens a replica once, even for concurrent callers. A second run could delete a doubtful replica that the first has
-   * just read.
+   * Opens a replica once, even for concurrent callers. A second run could delete a possibly damaged replica that the
+   * first has just read.
    */
   #host(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
     const { hosted } = this.#options;
@@ -404,8 +407,8 @@ export class Membership {
   }
 
   /**
-   * Reads a replica's stored state. A doubtful replica is deleted first if another member has the data. The only copy
-   * is always kept.
+   * Reads a replica's stored state. A possibly damaged replica is deleted first if another in-sync node has the data.
+   * The only copy is always kept.
    */
   async #stateOf(partition: number, versioned: VersionedRecord | undefined): Promise<PartitionState | undefined> {
     const { storage, name } = this.#options;

@@ -7,18 +7,18 @@ import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input
 /** The operations that `moveLeader` needs for one partition. */
 export interface LeaderChange {
   readonly nodes: () => RegisteredNodes;
-  /** Reads the current record; undefined if the coordinator does not answer. */
+  /** Reads the partition's current leader and replicas; undefined if the coordinator does not answer. */
   readonly read: () => Promise<VersionedRecord | undefined>;
   /** Asks the leader to write its leases to the log. Resolves when it has, or after a timeout. */
   readonly handOver: (leader: string) => Promise<unknown>;
   readonly propose: (proposal: Proposal) => Promise<ProposalOutcome>;
-  /** Returns a unique value at each call. */
+  /** Returns a new unique id for a proposal to change the partition's leader. */
   readonly nonce: () => string;
 }
 
 /**
- * Limit of attempts. A proposal is refused when the record has changed meanwhile, for example because a replica caught
- * up.
+ * The most attempts to move a partition's leader. The coordinator refuses one if the partition's metadata has changed
+ * meanwhile, for example because a replica caught up.
  */
 const triesMax = 5;
 

@@ -16,7 +16,7 @@ export interface LedPartition {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly string[];
-  /** The replicas after the running move, if there is one. */
+  /** The nodes that will hold the partition's replicas after the running reassignment, if there is one. */
   readonly target: readonly string[] | undefined;
   readonly inSync: readonly string[];
   readonly minInSync: number;
@@ -26,7 +26,7 @@ export interface LedPartition {
   readonly behind: ReadonlyMap<string, number>;
 }
 
-/** A node's answer to the `describe` call. */
+/** A node's report about itself and the partitions that it leads, for the cluster's status. */
 export interface NodeDescription extends NodeAbout {
   /** Free space in the node's store; undefined if unknown, or if the node is too old to report it. */
   readonly freeBytes: number | undefined;

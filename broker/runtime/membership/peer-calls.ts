@@ -5,7 +5,7 @@ import { type After, withinTime } from '../time/clock.ts';
 import type { Leaders } from './leaders.ts';
 import type { NodeDescription } from './node-description.ts';
 
-/** How long a leader gets to write down its leases. */
+/** How long an outgoing leader gets to write its consumers' leases to the log for the next leader. */
 const handOverMs = 1_000;
 /** A node that does not describe itself within this time counts as down. */
 const describeMs = 1_000;
@@ -18,7 +18,7 @@ export interface PeerCallTools {
   /** This node's name. */
   readonly name: string;
   readonly leaders: Leaders;
-  /** Undefined on a single node. */
+  /** The transport for calls to other nodes. Undefined on a single node. */
   readonly network: PeerNetwork | undefined;
   readonly after: After;
   /** Whether this node leads the partition, and has begun to serve it. */
@@ -35,7 +35,7 @@ export class PeerCalls {
     this.#tools = tools;
   }
 
-  /** Rejects with `PeerUnreachable`, or with the `BrokerError` of the other node. */
+  /** Calls the named node, which may be this one. Rejects with `PeerUnreachable`, or with that node's `BrokerError`. */
   ask(node: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
     const { name, network, answer } = this.#tools;
     if (node === name) return answer(call, signal ?? neverAborted);

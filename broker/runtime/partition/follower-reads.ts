@@ -28,7 +28,7 @@ export class FollowerReads {
     });
   }
 
-  /** Queues the read of each chunk of a snapshot. */
+  /** Passes on a snapshot's chunks, throttling each read so that a follower's catch-up does not starve clients. */
   async *each<T>(chunks: AsyncGenerator<T>): AsyncGenerator<T> {
     try {
       for (;;) {

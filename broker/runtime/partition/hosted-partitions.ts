@@ -32,12 +32,12 @@ const snapshotIdleMs = 20_000;
 const rowCacheBytesDefault = 16 * 1024 * 1024;
 const readAheadBytesMax = 4 * 1024 * 1024;
 
-/** The runners of this node's partitions, with the caches that they share. Every node hosts the catalog. */
+/** The partition replicas on this node, with the caches that they share. Every node hosts the metadata partition. */
 export class HostedPartitions {
   readonly catalog: CatalogRunner;
   /** The data partitions, in ascending order. */
   readonly data: QueueRunner[] = [];
-  /** The counters of every leader's machine that this node has had. They are kept so that metrics never go down. */
+  /** The counters of each partition leadership that this node has had. They are kept so that metrics never go down. */
   readonly totals: QueuePartition['totals'][] = [];
   /** The number of snapshots being fetched now. */
   fetching = 0;
@@ -77,7 +77,7 @@ export class HostedPartitions {
     return partition === catalogPartition ? undefined : (this.#runners.get(partition) as QueueRunner | undefined);
   }
 
-  /** Recovers a partition from the store. Replication begins when its runner gets the partition's record. */
+  /** Recovers a partition from the store. Replication begins once it learns its leader and replicas. */
   async host(partition: number, identity: ReplicaIdentity, state: PartitionState | undefined): Promise<void> {
     if (this.#runners.has(partition)) return;
     const runner = partition === catalogPartition ? this.catalog : this.#newDataRunner(partition);

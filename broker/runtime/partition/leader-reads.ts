@@ -17,7 +17,7 @@ export type ReadEffect = EffectOf<'rows' | 'scan' | 'readLog'>;
 const fillLimit = { rows: 2_000, bytes: 2 * 1024 * 1024 };
 const readBytesMax = 8 * 1024 * 1024;
 
-/** Returns the requested rows if all of them are cached. */
+/** Answers a partition leader's read of log entries from the cache. Undefined unless all of them are cached. */
 export function readCached(cache: RowCache, partition: number, effect: ReadEffect): PartitionInput | undefined {
   if (effect.type !== 'rows') return undefined;
   const rows: ReadRow[] = [];
@@ -29,7 +29,7 @@ export function readCached(cache: RowCache, partition: number, effect: ReadEffec
   return { type: 'rowsRead', group: effect.group, rows, reader: effect.reader };
 }
 
-/** Performs a read for the leader's machine, and passes the result to `onRead` as an input of that machine. */
+/** Reads log entries or index data from the store for a partition's leader, and passes the result to `onRead`. */
 export async function readStored(
   { storage, readAhead }: ReadTools,
   partition: number,

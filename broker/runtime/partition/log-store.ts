@@ -26,10 +26,10 @@ export class LogStore {
   #recentBytes = 0;
   #writesInJournal = 0;
   #onDrained: (() => void) | undefined;
-  /** Writes that wait for `resume`. Undefined when not paused. */
+  /** Log writes that are held back while a snapshot is installed. Undefined at other times. */
   #held: Write[] | undefined;
 
-  /** The journal reports the outcome of each write to `owner`, which calls `written` or `notWritten`. */
+  /** Sets up a partition's log I/O. `owner` is told each write's outcome, and must call `written` or `notWritten`. */
   constructor(owner: JournalOwner, tools: StoreTools) {
     this.#partition = owner.partition;
     this.#owner = owner;
@@ -85,7 +85,7 @@ export class LogStore {
     });
   }
 
-  /** Performs the held writes at the end of `log`. They only raise the leader epoch. */
+  /** Performs the writes held back during a snapshot install, at the end of `log`. They only raise the leader epoch. */
   resume(log: PartitionLog): void {
     const held = this.#held!;
     this.#held = undefined;
@@ -124,7 +124,7 @@ export class LogStore {
     onRead(toBatches(rows, from));
   }
 
-  /** Folds the committed entries that are only in the store. */
+  /** Reads the committed log entries that are only in the store, and applies them to the partition's state. */
   async replay(log: PartitionLog, isCancelled: () => boolean): Promise<void> {
     const until = () => Math.min(log.committed, log.storedEnd);
     while (!isCancelled() && log.highWatermark < until()) {

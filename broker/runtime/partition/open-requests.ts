@@ -4,7 +4,7 @@ import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/p
 
 interface OpenRequest {
   readonly resolve: (value: ReplyValue) => void;
-  /** The time of arrival, on the steady clock. */
+  /** When the request arrived, in monotonic ms. */
   readonly at: number;
   /** Whether the request may take long even while commits succeed, as a long poll does. */
   readonly mayWait: boolean;
@@ -13,7 +13,10 @@ interface OpenRequest {
 type Undecided = EffectOf<'undecided'>;
 type CommittedLog = Pick<PartitionLog, 'epochs' | 'committed'>;
 
-/** How long a request may stay undecided. Short, because clients have their own timeouts and can look up the outcome. */
+/**
+ * How long a request waits to learn whether it committed after its leader stepped down. Short, because clients have
+ * their own timeouts and can look up the outcome.
+ */
 const undecidedMs = 2_000;
 
 /**
@@ -25,7 +28,7 @@ export class OpenRequests {
   readonly #undecided = new Set<Undecided & { readonly until: number }>();
   #nextId = 1;
 
-  /** Whether a request is open that should be answered soon. */
+  /** Whether a client request is unanswered, not counting long polls and others that may take long. */
   get owesAnswers(): boolean {
     return [...this.#requests.values()].some(({ mayWait }) => !mayWait);
   }
@@ -58,7 +61,7 @@ export class OpenRequests {
     this.#undecided.add({ ...effect, until: now + undecidedMs });
   }
 
-  /** Answers each undecided request whose outcome the log shows, or whose time is up. */
+  /** Answers requests left open when this leader stepped down, once the log shows their outcome or their time is up. */
   decide(log: CommittedLog, now: number): void {
     for (const request of this.#undecided) {
       const value = outcomeOf(request, log) ?? (now >= request.until ? request.unknown : undefined);
@@ -74,7 +77,10 @@ export class OpenRequests {
   }
 }
 
-/** The answer to an undecided request, if known. Offset and epoch identify an entry (docs/replication.md, rule 25). */
+/**
+ * The answer to a request left open by a leader change, if the log shows whether it committed. Offset and epoch
+ * identify an entry (docs/replication.md, rule 25).
+ */
 function outcomeOf(request: Undecided, { epochs, committed }: CommittedLog): ReplyValue | undefined {
   const { leaderEpoch, first, last } = request;
   if (committed > first && epochs.at(first) !== leaderEpoch) return request.lost;

@@ -22,7 +22,7 @@ import type { CommonInput, LeaderMachine, PartitionFactory, RunnerTools } from '
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogFold, CatalogPartition>;
 export type QueueRunner = PartitionRunner<PartitionInput, GroupFold, QueuePartition>;
-/** The inputs of `I` that get a reply, without the id that the runner gives them. */
+/** The state machine inputs in `I` that expect a reply, without the request id that is assigned later. */
 export type Requests<I> = I extends { readonly id: number } ? Omit<I, 'id'> : never;
 
 /**
@@ -35,7 +35,10 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   readonly partition: number;
   /** The partition's log. Recovery and each snapshot replace the object. */
   log: PartitionLog<F>;
-  /** The leader's machine. It exists only while this node serves, so it never sees uncommitted entries of other leaders. */
+  /**
+   * The state machine that handles client requests. It exists only while this node serves as leader, so it never sees
+   * uncommitted entries of other leaders.
+   */
   machine: M | undefined;
   /** The number of deliveries, redeliveries included. */
   delivered = 0;
@@ -55,7 +58,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   #hasEnoughReplicas = true;
   #nextConfirm = 1;
   #replicaTickedAt = 0;
-  /** The value of `clock.setBy` that the leader's machine knows. */
+  /** The offset of the wall clock from monotonic time that the leader last saw. A change reveals a clock jump. */
   #clockSetBy = 0;
 
   constructor(partition: number, factory: PartitionFactory<F, I, M>, tools: RunnerTools) {
@@ -96,7 +99,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
   }
 
-  /** Passes a request to the leader's machine. `begun` gets its id at once, so that the caller can cancel it. */
+  /** Passes a request to the leader's state machine. `begun` gets its id at once, so that the caller can cancel it. */
   request(input: Requests<I>, begun?: (id: number) => void): Promise<ReplyValue> {
     const refused = this.#refusal ?? (this.isServing ? undefined : 'partition_unavailable');
     if (refused !== undefined) return Promise.resolve({ type: 'refused', refused });
@@ -107,7 +110,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     });
   }
 
-  /** Passes an input to the leader's machine. Ignored unless this node serves the partition. */
+  /** Passes an input to the leader's state machine. Ignored unless this node serves the partition. */
   tell(input: I | CommonInput): void {
     this.#toMachine(input);
   }
@@ -143,7 +146,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#tools.onFull();
   }
 
-  /** Runs the timers of both machines. `now` is from the steady clock. */
+  /** Runs the partition's due timers, for replication and for delivery. `now` is monotonic time. */
   tick(now: number): void {
     const { clock } = this.#tools;
     const { machine, log } = this;
@@ -194,7 +197,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#confirms.clear();
   }
 
-  /** Wraps `step` in a queue, so that all effects of one input are performed before the machine gets the next. */
+  /** Wraps a state machine's `step` in a queue, so that all effects of one input are performed before the next. */
   #oneAtATime<T>(step: (input: T) => void): (input: T) => void {
     const inputs: T[] = [];
     let isRunning = false;
@@ -243,7 +246,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.tellReplica({ type: 'append', batch });
   }
 
-  /** Answers a request. A lease is decided first, and its reply then waits for proof that this node still leads. */
+  /** Answers a request. A reply that grants or extends a lease first waits for proof that this node still leads. */
   #reply(id: number, value: ReplyValue): void {
     if (value.type === 'received') {
       this.delivered += value.grants.length;
@@ -356,7 +359,10 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     if (!isInterrupted()) this.#commit();
   }
 
-  /** Folds the committed entries. A new leader serves once its first entry is folded (docs/replication.md, rule 9). */
+  /**
+   * Applies committed entries to the partition's state. A new leader serves once its first entry is applied
+   * (docs/replication.md, rule 9).
+   */
   #fold(): void {
     const { log, leading } = this;
     // Set before serving begins: a retry of a send that an earlier leader committed is answered at once.

@@ -1,7 +1,7 @@
 import type { InputOf, PublishMessage, PublishOutcome, ReplyValue } from '../../core/partition/partition-input.ts';
 import type { QueueRunner, Requests } from './partition-runner.ts';
 
-/** The most payload bytes in one part, unless a single message is larger. */
+/** A large publish batch is split into pieces of at most this many payload bytes, unless one message is larger. */
 const partBytesMax = 1024 * 1024;
 
 type Publish = Requests<InputOf<'publish'>>;

@@ -9,7 +9,7 @@ import type { Clock } from '../time/clock.ts';
 import type { ReadTools } from './leader-reads.ts';
 import type { StoreTools } from './log-store.ts';
 
-/** The inputs that every leader's machine accepts. */
+/** The inputs that a leader's state machine accepts in both metadata and data partitions, such as commits and ticks. */
 export type CommonInput =
   | { readonly type: 'committed'; readonly end: number }
   | { readonly type: 'notStored'; readonly from: number; readonly code: ErrorCode }
@@ -21,22 +21,22 @@ export type CommonInput =
 /** The state machine that answers clients on a partition's leader. `now` is the date; `clockSet` reports its jumps. */
 export interface LeaderMachine<I> {
   readonly nextDeadline: number;
-  /** Called once, before the first step. */
+  /** Starts a leader's term and returns the first effects to perform. Called once, before any input. */
   becomeLeader(now: number): PartitionEffect[];
   step(input: I, now: number): PartitionEffect[];
-  /** Called once, after the last step. Answers the waiting requests and appends nothing. */
+  /** Ends a leader's term: answers the waiting requests and appends nothing. Called once, after the last input. */
   stepDown(): PartitionEffect[];
 }
 
-/** Creates the objects in which the catalog differs from a data partition. */
+/** Creates a partition's log and its leader's state machine, which differ between metadata and data partitions. */
 export interface PartitionFactory<F extends Fold, I, M> {
   newLog(stored: StoredLog): PartitionLog<F>;
   newMachine(log: PartitionLog<F>): M;
-  /** The inputs that each new machine gets first. */
+  /** The inputs that initialize the state machine each time this node becomes the partition's leader. */
   firstInputs?(): readonly I[];
 }
 
-/** The node's services, shared by all its runners. */
+/** The node's services, such as store, clock and network, shared by all its partition replicas. */
 export interface RunnerTools extends StoreTools, ReadTools {
   readonly clock: Clock;
   readonly feeds: FeedHub;
@@ -44,12 +44,12 @@ export interface RunnerTools extends StoreTools, ReadTools {
   send(to: string, partition: number, message: PeerMessage): void;
   /** Replaces the stored partition with a snapshot from node `from`. An incomplete snapshot leaves it empty. */
   install(from: string, partition: number): Promise<StoredLog>;
-  /** Called when a runner has loaded its log, at recovery or after a snapshot. */
+  /** Called when a replica has loaded its log, at recovery or after a snapshot. */
   onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */
   onChange(): void;
   /** Called when a write has failed because the disk is full. */
   onFull(): void;
-  /** Stops the node. */
+  /** Called at a fatal error in a partition, to stop the node. */
   onFailure(error: Error): void;
 }

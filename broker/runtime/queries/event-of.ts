@@ -14,13 +14,16 @@ type Event = Omit<MessageEvent, 'at'>;
 interface Place {
   readonly group: number;
   readonly offset: number;
-  /** Whether the message has no events yet. Intervals cover only such messages. Returned ones are listed one by one. */
+  /**
+   * Whether the message has no delivery history yet. The offset ranges in a log entry cover only such messages.
+   * Messages that were returned for a retry are listed one by one.
+   */
   readonly isInOrder: boolean;
 }
 
 /**
- * The event that a log entry records for one message in one group, if any. `before` is the message's previous event, or
- * `unknown` if that was pruned.
+ * Tells what a log entry did to one message of a queue or subscription, such as an ack, if anything. `before` is the
+ * message's previous event, or `unknown` if that was pruned.
  */
 export function eventOf(
   entry: IEntry,
@@ -76,7 +79,7 @@ function revived({ due, redriven, sought }: IEntry, place: Place): Event | undef
   return names(sought, place) ? { type: 'dropped', reason: 'seek' } : undefined;
 }
 
-/** The event for a purge or a seek to the end. These entries drop messages without listing them. */
+/** Returns a `dropped` event if a purge or a seek to the end removed the message. Their entries list no messages. */
 function swept(
   { purged, seekBegun }: IEntry,
   entryOffset: number,

@@ -5,7 +5,10 @@ import type { QuerySource } from './query-source.ts';
 
 const scanLimit = 1_000;
 
-/** Finds up to `limit` matches of a group or topic from `from` on, in memory or in the store. Undefined if none. */
+/**
+ * Finds the offsets of up to `limit` messages of a queue, subscription or topic from `from` on, in memory or in the
+ * store. Undefined if there are none.
+ */
 export async function matchesFrom(
   { partition, log, storage }: QuerySource,
   id: number,

@@ -7,7 +7,7 @@ import { matchesFrom } from './find-matches.ts';
 import type { Answers, MessageEvent, MessageState, QueryOf, StatusInGroup } from './partition-query.ts';
 import { groupIn, type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 
-/** The state of a message in each of its groups. Rejects with `message_gone` or `message_not_found`. */
+/** The state of a message in its queue or in each subscription. Rejects with `message_gone` or `message_not_found`. */
 export async function messageStatus(
   source: QuerySource,
   { offset, history }: QueryOf<'status'>,
@@ -30,7 +30,7 @@ export async function messageStatus(
   return { bytes, groups: [gone] };
 }
 
-/** The existing groups that a message belongs to. */
+/** The existing queue or subscriptions that a message belongs to. */
 async function groupsOf(source: QuerySource, offset: number, message: IMessage): Promise<DeliveryGroup[]> {
   const { fold } = source.log;
   const { stream, address } = message;
@@ -76,8 +76,8 @@ function stateOf({ leader }: QuerySource, group: DeliveryGroup, offset: number):
 }
 
 /**
- * Finds a group's message for deletion. Rejects with `queue_not_found`, `message_gone`, or `message_not_found`, also
- * for a message of another group.
+ * Finds a message to delete from a queue or subscription. Rejects with `queue_not_found`, `message_gone`, or
+ * `message_not_found`, also if the message belongs elsewhere.
  */
 export async function locateMessage(
   source: QuerySource,
@@ -103,9 +103,9 @@ async function isMatch(source: QuerySource, group: DeliveryGroup, offset: number
 }
 
 /**
- * Whether the message is known to have ended in this subscription. That is forgotten with the history, even if the
- * topic keeps the message. A backfilled subscription got only the messages that its topics kept then, so nothing is
- * known about messages that they no longer keep.
+ * Whether this subscription is known to have finished with the message, for example by an ack. That is forgotten with
+ * the history, even if the topic keeps the message. A backfilled subscription got only the messages that its topics
+ * kept then, so nothing is known about messages that they no longer keep.
  */
 function hasEndedIn(fold: GroupFold, group: DeliveryGroup, offset: number, { stream }: IMessage): boolean {
   if (offset < fold.trimmed || offset < group.start || offset >= group.nextMatchFrom) return false;
@@ -123,25 +123,27 @@ async function readMessage({ partition, log, storage }: QuerySource, offset: num
   return { bytes: row.bytes, message, publishedAt: timestamp ?? 0 };
 }
 
-/** The most entries that one search scans. It skips message bodies and works in slices, so other work can run. */
+/** The most log entries scanned for a message's history. The scan skips bodies and pauses so other work can run. */
 const examinedMax = 50_000;
 const examinedAtOnce = 2_000;
-/** The most events reported per group. The newest are kept. */
+/** The most events in a message's delivery history, per queue or subscription. The newest are kept. */
 const eventsMax = 200;
 
-/** The search for a message's events in one group. Events after its start are not reported. */
+/** The state of a log scan for a message's history in one queue or subscription. Events after its start are ignored. */
 export interface HistorySearch {
   readonly group: number;
-  /** The commit position at the start of the search. */
+  /** The offset at which the scan for a message's history stops: the commit position when it began. */
   readonly until: number;
   /** The offset of the entry that made the message a dead letter. */
   readonly deadLetterEntry: number | undefined;
-  /** In a subscription the search goes on after an end: a seek or a backfill may deliver the message later. */
+  /**
+   * In a subscription, the scan for the history of a message goes on after an ack: a seek or backfill may redeliver.
+   */
   readonly isSubscription: boolean;
   readonly events: MessageEvent[];
-  /** Whether no more events can follow. */
+  /** Whether the message's delivery history can have no more events, so the log scan can stop. */
   isOver: boolean;
-  /** Whether events may be missing. */
+  /** Whether the delivery history found for the message may lack events. */
   isIncomplete: boolean;
 }
 
@@ -159,12 +161,12 @@ function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number
   };
 }
 
-/** The offset from which the store has every entry. After a copy or snapshot the floor is above the history's start. */
+/** The offset from which the store has every log entry. After a copy or snapshot it is above the trim position. */
 const firstKept = ({ floor, fold }: QuerySource['log']): number => Math.max(floor, fold.trimmed);
 
 /**
- * Finds a message's events in each group by scanning the entries after it. There is no index, because it would slow
- * down every delivery, and most events follow soon after the message.
+ * Finds a message's delivery history in its queue or subscriptions by scanning the log after it. There is no index,
+ * because it would slow down every delivery, and most events follow soon after the message.
  */
 async function messageHistory(
   source: QuerySource,

@@ -12,7 +12,7 @@ import type {
 } from './partition-query.ts';
 import { groupIn, type QuerySource, readEntries } from './query-source.ts';
 
-/** The counts of these groups in this partition. It never reads the store. */
+/** The message counts of these queues and subscriptions in this partition. It never reads the store. */
 export function groupParts(source: QuerySource, { ids }: QueryOf<'groups'>): GroupPart[] {
   const { groups } = source.log.fold;
   const { now } = source;
@@ -77,7 +77,7 @@ export function partitionTotals({ log, leader, now, redelivered }: QuerySource):
 
 type Consumer = { -readonly [Key in keyof ConsumerPart]: ConsumerPart[Key] };
 
-/** Lists the consumers of a group that wait or hold leases. @throws BrokerError `queue_not_found` */
+/** Lists the consumers of a queue or subscription that wait or hold leases. @throws BrokerError `queue_not_found` */
 export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>): readonly ConsumerPart[] {
   const dispatcher = source.leader?.dispatcher(groupIn(source, group).id);
   if (dispatcher === undefined) return [];
@@ -115,10 +115,10 @@ interface CachedOldest {
   readonly publishedAt: number;
 }
 
-/** Caches each group's oldest message, so that a backlog without consumers costs only one read. */
+/** Caches the oldest message of each queue or subscription, so that a backlog without consumers costs only one read. */
 const oldestCache = new WeakMap<DeliveryGroup, CachedOldest>();
 
-/** The publish time of the oldest unsettled message in each of these groups. Empty groups are left out. */
+/** The publish time of the oldest unsettled message in each of these queues or subscriptions, except empty ones. */
 export async function oldestMessages(source: QuerySource, { ids }: QueryOf<'oldest'>): Promise<Answers['oldest']> {
   const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []).filter(({ live }) => live > 0);
   const sought = groups.filter((group) => oldestCache.get(group)?.key !== cacheKey(group));
@@ -139,7 +139,7 @@ export async function oldestMessages(source: QuerySource, { ids }: QueryOf<'olde
   });
 }
 
-/** A cache key that changes whenever the group's oldest message may have changed. */
+/** A cache key that changes whenever the oldest message of a queue or subscription may have changed. */
 function cacheKey({ cursor, movedAt, nextMatchFrom, returned, scheduled }: DeliveryGroup): string {
   return [cursor, cursor < nextMatchFrom, returned.firstOffset(), scheduled.firstOffset(), movedAt].join(' ');
 }

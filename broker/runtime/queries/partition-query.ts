@@ -38,11 +38,11 @@ export interface Ranking {
 /** Selects messages of a topic. */
 export interface TopicSelection {
   readonly topic: number;
-  /** The earliest publish time, in ms. */
+  /** Selects only messages published at or after this time, in ms since 1970. */
   readonly since: number;
   /** A filter that the address must match. */
   readonly filter: string | undefined;
-  /** A search expression for `parseSearch`. */
+  /** A search expression that the listed messages must match. */
   readonly search?: string | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface TopicSelection {
 export type PartitionQuery =
   | { readonly type: 'groups'; readonly ids: readonly number[] }
   | { readonly type: 'topics'; readonly ids: readonly number[] }
-  /** Lists `before` queues before the position `from`, and `after` queues from there on. */
+  /** Gets a page of the sorted queue list: `before` queues before the cursor `from`, and `after` from there on. */
   | (Ranking & {
       readonly type: 'ranking';
       readonly from: RankPlace;
@@ -61,21 +61,21 @@ export type PartitionQuery =
   | { readonly type: 'measure'; readonly group: number; readonly by: QueueMeasure }
   | { readonly type: 'totals' }
   | { readonly type: 'consumers'; readonly group: number }
-  /** Gets the publish time of the oldest unsettled message of each group. */
+  /** Gets the publish time of the oldest unsettled message of each queue or subscription. */
   | { readonly type: 'oldest'; readonly ids: readonly number[] }
-  /** Lists a page of a group's messages in one state, from offset `from` on. */
+  /** Lists a page of the messages of a queue or subscription that are in one state, from offset `from` on. */
   | {
       readonly type: 'browse';
       readonly group: number;
       readonly state: BrowseState;
       readonly from: number;
       readonly until: PageLimits;
-      /** A search expression for `parseSearch`. */
+      /** A search expression that the listed messages must match. */
       readonly search?: string | undefined;
     }
-  /** Gets the state of a message, and with `history` its events. */
+  /** Gets the delivery state of a message, and with `history` its past retries, acks and other events. */
   | { readonly type: 'status'; readonly offset: number; readonly history: boolean }
-  /** Gets the facts that an entry needs to delete one message of a group. */
+  /** Gets the offset range and size that are needed to delete one message from a queue or subscription. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
   /** Lists a page of a topic's retained messages, from offset `from` on. */
   | (TopicSelection & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
@@ -91,7 +91,10 @@ export interface PageLimits {
   readonly bytes: number;
 }
 
-/** A group's message counts. Always: accepted = ready + leased + scheduled + acked + dead + expired + dropped. */
+/**
+ * The message counts of a queue or subscription. Always: accepted = ready + leased + scheduled + acked + dead + expired
+ * + dropped.
+ */
 export interface GroupCounts {
   readonly accepted: number;
   readonly ready: number;
@@ -103,10 +106,12 @@ export interface GroupCounts {
   readonly dropped: number;
 }
 
-/** One partition's part of a group. */
+/** The statistics of a queue or subscription within one partition. */
 export interface GroupPart {
   readonly id: number;
-  /** The catalog offset of the definition that the partition has applied. */
+  /**
+   * The version of the queue's or subscription's settings that the partition uses, as an offset in the metadata log.
+   */
   readonly catalogOffset: number;
   readonly counts: GroupCounts;
   /** The size of the unsettled messages. */
@@ -120,12 +125,12 @@ export interface GroupPart {
 }
 
 export interface OldestMessage {
-  /** The id of the message's group. */
+  /** The id of the message's queue or subscription. */
   readonly id: number;
   readonly publishedAt: number;
 }
 
-/** One partition's part of a topic. */
+/** The statistics of a topic within one partition. */
 export interface TopicPart {
   readonly id: number;
   readonly catalogOffset: number;
@@ -142,10 +147,10 @@ export interface RankedQueue {
 }
 
 export interface RankedPart {
-  /** The queues before the position, nearest first. */
+  /** The queues that sort before the page cursor, nearest first. */
   readonly before: readonly RankedQueue[];
   readonly after: readonly RankedQueue[];
-  /** The number of all queues before the position. */
+  /** The number of all queues that sort before the page cursor. */
   readonly preceding: number;
   readonly total: number;
 }
@@ -156,11 +161,11 @@ export interface ConsumerPart {
   /** The number of this consumer's waiting receive calls. */
   readonly waiting: number;
   readonly leased: number;
-  /** The earliest deadline of its leases, in ms. */
+  /** When the first of this consumer's message leases expires, in ms. */
   readonly leaseUntil: number | undefined;
 }
 
-/** A message's log row and its delivery state in one group. */
+/** A stored message and its delivery state in one queue or subscription, as listed by browsing. */
 export interface BrowsedRow extends ReadRow {
   /** The number of failed deliveries. */
   readonly attempts: number;
@@ -184,11 +189,11 @@ export interface StatusInGroup {
   readonly leaseUntil?: number | undefined;
   readonly consumer?: string | undefined;
   readonly events?: readonly MessageEvent[] | undefined;
-  /** Whether `events` may be incomplete. */
+  /** Whether the message's reported delivery history may be incomplete. */
   readonly eventsMissing?: boolean | undefined;
 }
 
-/** One step in the history of a message in a group. */
+/** One step in the delivery history of a message in a queue or subscription, such as a retry or an ack. */
 export interface MessageEvent {
   readonly at: number;
   /** The kind of event. `returned` is a failed delivery, and `again` a redelivery caused by a seek. */
@@ -203,7 +208,7 @@ export interface MessageEvent {
 
 export interface PageOf<Row> {
   readonly rows: readonly Row[];
-  /** The number of messages examined. `bytes` is their size. */
+  /** The number of messages examined to fill this page, matching or not. `bytes` is their size. */
   readonly looks: number;
   readonly bytes: number;
   /** The offset of the next page. Undefined at the end. */
@@ -211,12 +216,12 @@ export interface PageOf<Row> {
 }
 
 export interface Answers {
-  /** Only the requested groups that exist in this partition. */
+  /** The statistics of the requested queues and subscriptions that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];
   readonly ranking: RankedPart;
   readonly measure: number | undefined;
-  /** Sums over all groups. `messages` counts the unsettled ones. */
+  /** Sums over all queues and subscriptions of the partition. `messages` counts the unsettled messages. */
   readonly totals: {
     readonly messages: number;
     readonly dead: number;
@@ -228,7 +233,10 @@ export interface Answers {
   readonly oldest: readonly OldestMessage[];
   readonly browse: PageOf<BrowsedRow>;
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };
-  /** `from` is the offset of the group's previous message plus one. */
+  /**
+   * The facts needed to delete a message: its size, and the offset just after the previous message of its queue or
+   * subscription.
+   */
   readonly locate: { readonly from: number; readonly size: number };
   readonly topicPage: PageOf<ReadRow>;
   readonly newest: readonly ReadRow[];

@@ -13,7 +13,7 @@ import type { SearchedMessage } from '../../core/search/parse-search.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { PageLimits, PageOf } from './partition-query.ts';
 
-/** The state that queries read. It can change during an await, so read its properties again afterwards. */
+/** The partition state that queries read. It can change during an await, so read its properties again afterwards. */
 export interface QuerySource {
   readonly partition: number;
   readonly log: Pick<PartitionLog<GroupFold>, 'floor' | 'fold' | 'highWatermark'>;
@@ -24,7 +24,10 @@ export interface QuerySource {
   readonly now: number;
 }
 
-/** Gets a group. Throws `queue_not_found` also for a subscription, because a partition knows only groups. */
+/**
+ * Gets the delivery state of a queue or subscription. Throws `queue_not_found` for either, because a partition treats
+ * both alike.
+ */
 export function groupIn({ log }: QuerySource, id: number): DeliveryGroup {
   const group = log.fold.groups.get(id);
   if (group === undefined) throw new BrokerError('queue_not_found');
@@ -38,7 +41,7 @@ export function topicIn({ log }: QuerySource, id: number): TopicStream {
   return topic;
 }
 
-/** Creates the query source of a partition. It uses getters, because a leader change replaces these objects. */
+/** Creates the view of a partition that queries read. It uses getters, because a leader change replaces the objects. */
 export function querySourceOf(runner: QueueRunner, runtime: Pick<QuerySource, 'storage' | 'now'>): QuerySource {
   return {
     partition: runner.partition,
@@ -58,7 +61,7 @@ export function querySourceOf(runner: QueueRunner, runtime: Pick<QuerySource, 's
 
 export const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
 
-/** Reads the entries at these offsets in ascending order and skips missing ones. Slices limit the memory used. */
+/** Reads the log entries at these offsets in ascending order and skips missing ones. Small batches limit memory use. */
 export async function* readEntries(
   { partition, storage }: Pick<QuerySource, 'partition' | 'storage'>,
   offsets: Iterable<number>,
@@ -72,7 +75,7 @@ export async function* readEntries(
   }
 }
 
-/** Decodes a log row into the form that searches match against. */
+/** Decodes a stored message into the form that search expressions are tested against. */
 export function searchedRow(partition: number, { offset, bytes }: ReadRow, cause?: DeadLetterCause): SearchedMessage {
   const { timestamp, message } = Entry.decode(bytes);
   const died = cause === undefined ? '' : `${cause.reason} ${cause.error}`;
@@ -103,14 +106,16 @@ export async function readDeadLetterCauses(
   return causes;
 }
 
-/** A page being built: the matching rows, and the number and bytes of the rows examined. */
+/** A page of search results being built: the matching messages, and the number and bytes of the messages examined. */
 export interface PartialPage<Row> {
   readonly rows: Row[];
   looks: number;
   bytes: number;
 }
 
-/** Builds a page by calling `addSlice`, which returns the next offset, until the page is full or the rows end. */
+/**
+ * Builds a page of messages by calling `addSlice`, which returns the next offset, until it is full or none are left.
+ */
 export async function buildPage<Row>(
   start: number,
   until: PageLimits,

@@ -6,7 +6,7 @@ import { consumerNames } from './partition-counts.ts';
 import type { Answers, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-/** Finds the queues on both sides of a position in one pass. Only they are sorted, so every page costs the same. */
+/** Finds a page of the sorted queue list around a cursor in one pass. Only it is sorted, so all pages cost the same. */
 export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): RankedPart {
   const { order, from } = query;
   const isWanted = wantedBy(query);
@@ -40,12 +40,12 @@ export function isBefore(a: Rank, b: Rank, order: Ranking['order']): boolean {
   return a.name < b.name;
 }
 
-/** Keeps the best `count` of all offered queues. */
+/** A top-N collector: keeps the first `count` queues in a given sort order, without sorting all of them. */
 export class Nearest {
   readonly #count: number;
   readonly #isNearer: (a: RankedQueue, b: RankedQueue) => boolean;
   #kept: RankedQueue[] = [];
-  /** The worst queue kept at the last sort. A new one must be better. */
+  /** The cut-off of the top-N list: the last queue kept at the latest sort. A new queue must rank before it. */
   #farthest: RankedQueue | undefined;
 
   constructor(count: number, isNearer: (a: RankedQueue, b: RankedQueue) => boolean) {
@@ -62,7 +62,7 @@ export class Nearest {
     this.#farthest = this.#kept.at(-1);
   }
 
-  /** Returns the kept queues, best first. */
+  /** Returns the top-N queues collected so far, in sort order. */
   all(): RankedQueue[] {
     return this.#kept.sort((a, b) => (this.#isNearer(a, b) ? -1 : 1)).slice(0, this.#count);
   }

@@ -26,10 +26,13 @@ export async function readTopicPage(source: QuerySource, query: QueryOf<'topicPa
   });
 }
 
-/** The most messages that `readNewest` examines. */
+/** The most messages examined in a search for a topic's latest messages. */
 const examinedMax = 10_000;
 
-/** A backward slice is small enough for one read at any message size, because its last rows are needed first. */
+/**
+ * Messages per batch when a topic is read backwards. A batch must fit one read at any message size, because its last
+ * messages are needed first.
+ */
 const sliceRows = 16;
 const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
 
@@ -56,7 +59,7 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   return found.slice(0, limit);
 }
 
-/** The last matches before `below`, ascending. It widens the searched range until it has enough. */
+/** The offsets of a topic's last messages before `below`, ascending. It widens its search until it has enough. */
 async function lastMatches(source: QuerySource, topic: number, below: number): Promise<number[]> {
   const first = topicIn(source, topic).trimmed;
   for (let width = 4 * sliceRows; ; width *= 8) {
@@ -77,7 +80,10 @@ async function lastBetween(source: QuerySource, topic: number, from: number, bel
   return last;
 }
 
-/** Builds the test for a topic's messages. @throws BrokerError `invalid_filter` or `invalid_search` */
+/**
+ * Builds a predicate that selects topic messages by time, address filter and search expression. Throws `invalid_filter`
+ * or `invalid_search`.
+ */
 function wantedBy(
   { since, filter, search }: Omit<TopicSelection, 'topic'>,
   { now, partition }: Pick<QuerySource, 'now' | 'partition'>,

@@ -45,7 +45,7 @@ export class Journal {
   /** Bytes submitted since the start. */
   handedInBytes = 0;
 
-  /** `onWritten` receives the duration and size of each transaction. */
+  /** Creates the node's group-commit writer. `onWritten` receives the duration and size of each transaction. */
   constructor(
     storage: StorageAdapter,
     onFailure: (error: Error) => void,

@@ -13,7 +13,10 @@ export interface MaintenanceSettings {
   /** The minimum time between checkpoints, unless eight times `checkpointEntries` have arrived. */
   readonly checkpointMs: number;
   readonly history: HistoryLimits;
-  /** Shared rows are swept after this many topic and subscription messages have ended below the floor. */
+  /**
+   * The least number of old topic and subscription messages that must become obsolete to trigger a scan for deletable
+   * log entries.
+   */
   readonly sweepOffsets: number;
 }
 
@@ -24,13 +27,19 @@ export const maintenanceDefaults: MaintenanceSettings = {
   sweepOffsets: 1_000,
 };
 
-/** Divides the history limit when disk space is low. The result still exceeds the largest message. */
+/**
+ * When disk space is low, the byte limit of retained log history is divided by this. The result still exceeds the
+ * largest message.
+ */
 const shortHistory = 32;
 /** A checkpoint is also due after this many bytes, because a few large messages do not reach the entry count. */
 const checkpointBytesMax = 8 * 1024 * 1024;
-/** Longest time that deletable rows wait for a checkpoint. */
+/** The longest time that obsolete log entries wait for the checkpoint that deletes them. */
 const garbageMs = 10_000;
-/** Shared rows are swept at this interval even if few messages ended, using at most 1/`sweepShare` of the time. */
+/**
+ * Interval of the scan for topic messages that nothing needs any more, even if few became obsolete. Scans use at most
+ * 1/`sweepShare` of the time.
+ */
 const sweepMs = 30_000;
 const sweepShare = 20;
 /** The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile. */
@@ -49,18 +58,18 @@ interface Progress {
   /** The log's total bytes at the last checkpoint. */
   checkpointBytes: number;
   checkpointAt: number;
-  /** The offset of the last requested trim. Its entry may not be committed yet. */
+  /** The offset below which the log's history was last asked to be dropped. The request may not be committed yet. */
   trimRequested: number;
-  /** Garbage of checkpoints that failed. The next checkpoint deletes it. */
+  /** Obsolete log entries that failed checkpoints left behind. The next checkpoint deletes them. */
   readonly unpruned: GarbageRound[];
-  /** The earliest time of the next periodic sweep of shared rows. */
+  /** The earliest time of the next periodic scan for messages that no topic or subscription needs any more. */
   sweepAt: number;
 }
 
 /** Aborts pruning when the node stops. The next start finds the same garbage by replaying from the last checkpoint. */
 class PruningAborted extends Error {}
 
-/** Writes checkpoints and prunes logs, one partition at a time, in slices between the journal's transactions. */
+/** Writes checkpoints and prunes logs, one partition at a time, in small steps between the writes of new entries. */
 export class Maintenance {
   /**
    * Set when disk space is low: settled messages are then deleted at once. Otherwise pruning would wait for new
@@ -68,14 +77,14 @@ export class Maintenance {
    */
   isLowOnSpace = false;
   readonly #storage: StorageAdapter;
-  /** The store as pruning sees it. It refuses to delete once the node is stopping. */
+  /** A wrapper of the store for deleting old log entries. It refuses to delete once the node is stopping. */
   readonly #pruned: PrunedStorage;
   /** The deadline for the last checkpoints, in ms. Set when the node stops. */
   #finishBy: number | undefined;
   readonly #clock: Clock;
   readonly #settings: MaintenanceSettings;
   readonly #progress = new Map<MaintainedPartition, Progress>();
-  /** The round that is running or queued. */
+  /** The pass of checkpointing and log pruning that is running or queued. */
   #running: Promise<void> | undefined;
   /** Resolves when all queued work has ended. */
   #last: Promise<unknown> = Promise.resolve();
@@ -98,7 +107,10 @@ export class Maintenance {
     this.#settings = settings;
   }
 
-  /** Call this before a log is replayed, so that messages ended since its checkpoint count as garbage again. */
+  /**
+   * Sets up a log's tracking of deletable entries. Call it before replay, so that messages settled since the checkpoint
+   * are marked for deletion again.
+   */
   prepare({ span, fold }: PartitionLog<Fold>, floor: number): void {
     span.sampleBytes = Math.ceil(this.#settings.history.bytes / 256);
     if (fold instanceof GroupFold) fold.garbage.floor = floor;
@@ -111,13 +123,13 @@ export class Maintenance {
     this.#progress.set(partition, { ...checkpoint, trimRequested: 0, unpruned: [], sweepAt: 0 });
   }
 
-  /** Stops maintaining a partition. Resolves when no work on it is running. */
+  /** Stops checkpointing and pruning a partition. Resolves when no work on it is running. */
   async remove(partition: MaintainedPartition): Promise<void> {
     this.#progress.delete(partition);
     await this.#last;
   }
 
-  /** Runs all work that is due, or returns the round that is already running. */
+  /** Runs all checkpoints and log pruning that are due, or joins the pass that is already running. */
   run(): Promise<void> {
     this.#running ??= this.#exclusive(() => this.#round(false)).finally(() => {
       this.#running = undefined;
@@ -146,7 +158,7 @@ export class Maintenance {
     });
   }
 
-  /** Runs work exclusively. Two concurrent checkpoints would lose blocks, and a snapshot needs unchanging rows. */
+  /** Runs work exclusively. Concurrent checkpoints would lose index blocks, and a snapshot needs an unchanging log. */
   #exclusive<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work);
     this.#last = result.catch(() => {});
@@ -180,8 +192,8 @@ export class Maintenance {
   }
 
   /**
-   * Whether a periodic sweep is due: few messages have ended, but they may be large. After a start their number is
-   * unknown (infinite), and the first sweep follows a checkpoint instead.
+   * Whether the periodic scan for deletable topic messages is due: they may be few, but large. After a start their
+   * number is unknown (infinite), and the first scan follows a checkpoint instead.
    */
   #isSweepDue({ log: { fold } }: MaintainedPartition, { sweepAt }: Progress): boolean {
     if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) return false;
@@ -189,7 +201,7 @@ export class Maintenance {
     return sharedEnded > 0 && Number.isFinite(sharedEnded) && this.#clock.steady() >= sweepAt;
   }
 
-  /** Requests a trim of old history, once for each offset. It takes effect when its entry is committed. */
+  /** Asks the leader to drop log history beyond the size or age limit, once per offset. It takes effect at commit. */
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
     if (!partition.isServing) return;
     const { bytes, ms } = this.#settings.history;
@@ -239,13 +251,15 @@ export class Maintenance {
     if (groups) await this.#maybeSweep(partition, progress, groups);
   }
 
-  /** Sweeps when half of the shared rows may be garbage, so each row is examined about twice before it is deleted. */
+  /**
+   * Scans old topic messages for deletion when half may be obsolete, so each is examined about twice before it goes.
+   */
   async #maybeSweep(partition: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
     const { sharedEnded, sharedRows } = fold.garbage;
     if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) await this.#sweep(partition, progress, fold);
   }
 
-  /** Deletes rows that topics and subscriptions shared and that none of them needs any more. */
+  /** Deletes the stored topic messages that no topic or subscription needs any more. */
   async #sweep({ partition, log }: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
     const { garbage } = fold;
     const since = this.#clock.steady();
@@ -262,7 +276,7 @@ export class Maintenance {
   }
 }
 
-/** Whether the next checkpoint can delete something. */
+/** Whether the partition has obsolete log entries for the next checkpoint to delete. */
 function hasGarbage({ fold, floor, trimmed }: PartitionLog<Fold>, { unpruned }: Progress): boolean {
   return trimmed > floor || unpruned.length > 0 || (fold instanceof GroupFold && !fold.garbage.isEmpty);
 }
@@ -271,7 +285,7 @@ function ignoreAborted(error: unknown): void {
   if (!(error instanceof PruningAborted)) throw error;
 }
 
-/** The first offset still needed by each group in the checkpoint. */
+/** The first offset still needed by each queue or subscription in the checkpoint. */
 function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, number> {
   const cursors = new Map<number, number>();
   for (const { group } of parts) {
@@ -281,7 +295,7 @@ function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, numb
   return cursors;
 }
 
-/** The contents of a checkpoint: the state of the fold at `offset`, captured at one instant. */
+/** The contents of a checkpoint: the partition's state at `offset`, captured at one instant. */
 export interface CheckpointPlan {
   readonly offset: number;
   readonly header: Uint8Array;

@@ -4,7 +4,7 @@ import type { GarbageRound } from '../../core/group/garbage.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import { unpackOffsets } from '../../core/group/offset-pack.ts';
 
-/** The rows per call to the store, which splits large deletes into transactions by bytes. */
+/** Log entries pruned per call to the store, which splits large deletes into transactions by bytes. */
 const sliceRows = 1_000;
 const readLimit = { rows: sliceRows, bytes: 4 * 1024 * 1024 };
 const blocksAtOnce = 8;
@@ -12,7 +12,7 @@ const blocksAtOnce = 8;
 /** The part of a store that pruning uses. */
 export type PrunedStorage = Pick<StorageAdapter, 'prune' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
 
-/** Deletes the rows and index blocks that one partition no longer needs, in slices. */
+/** Deletes the log entries and index blocks that one partition no longer needs, in small batches. */
 export class Pruner {
   readonly #storage: PrunedStorage;
   readonly #partition: number;
@@ -22,7 +22,10 @@ export class Pruner {
     this.#partition = partition;
   }
 
-  /** Deletes ended messages below the floor, and the remaining rows and blocks of removed groups. */
+  /**
+   * Deletes obsolete messages from the compacted part of the log, and the remaining messages and index blocks of
+   * deleted queues and subscriptions.
+   */
   async deleteGarbage({ offsets, intervals, removedGroups, floor }: GarbageRound): Promise<void> {
     await this.#deleteRows(offsets);
     for (const { group, from, to } of intervals) {
@@ -38,7 +41,7 @@ export class Pruner {
     }
   }
 
-  /** Deletes the index blocks that lie wholly below their group's cursor. `cursors` has the groups that changed. */
+  /** Deletes the index blocks that a queue or subscription has fully consumed. `cursors` has the changed positions. */
   async deletePassedBlocks({ matches }: GroupFold, cursors: ReadonlyMap<number, number>): Promise<void> {
     for (const [group, cursor] of cursors) {
       if (matches.storedUntil(group) === 0) continue;
@@ -52,7 +55,10 @@ export class Pruner {
     }
   }
 
-  /** Raises the floor to `target` and deletes the unneeded rows below it. The catalog passes no `fold`. */
+  /**
+   * Compacts the log up to offset `target`, keeping only the entries that the partition's state (`fold`) still needs.
+   * The metadata log passes no state and keeps none.
+   */
   async raiseFloor(log: { floor: number }, fold: GroupFold | undefined, target: number): Promise<void> {
     for await (const { found, next } of this.#slices(log.floor, target)) {
       // Move the garbage floor first. Otherwise a message that ends while the rows are read would never be deleted.
@@ -64,8 +70,8 @@ export class Pruner {
   }
 
   /**
-   * Deletes rows below the floor that no topic or subscription needs, and returns how many remain. A topic shares its
-   * rows with its subscriptions. There are no reference counts: a row's address decides whether it is needed.
+   * Deletes messages below offset `floor` that no topic or subscription needs, and returns how many remain. A topic
+   * shares one stored copy with its subscriptions. There are no reference counts: the message's address decides.
    */
   async sweepSharedRows(fold: GroupFold, floor: number): Promise<number> {
     let left = 0;
@@ -78,7 +84,9 @@ export class Pruner {
     return left;
   }
 
-  /** Reads the offsets and streams of [start, end). `next` is the offset where the following slice starts. */
+  /**
+   * Lists the log entries of [start, end) in batches, as offset and queue or topic id. `next` starts the next batch.
+   */
   async *#slices(start: number, end: number) {
     for (let next = start; next < end; ) {
       const found = await this.#storage.readStreams(this.#partition, next, end, sliceRows);
@@ -87,7 +95,7 @@ export class Pruner {
     }
   }
 
-  /** The offsets of the rows that the fold does not need. Topic messages are read, because their address decides. */
+  /** The offsets of the log entries that can be deleted. Topic messages are read, because their address decides. */
   async #unneeded(fold: GroupFold, found: readonly Pick<LogRow, 'offset' | 'stream'>[]): Promise<number[]> {
     const unneeded: number[] = [];
     const undecided: number[] = [];
@@ -105,7 +113,7 @@ export class Pruner {
     return unneeded.sort((a, b) => a - b);
   }
 
-  /** Reads a group's index blocks that overlap [start, end), one at a time. */
+  /** Reads the blocks of a queue's or subscription's offset index that overlap [start, end), one at a time. */
   async *#blocks(group: number, start: number, end: number): AsyncGenerator<IndexBlock> {
     for (let from = start; from < end; ) {
       const block = await this.#blockAt(group, from);
@@ -133,7 +141,7 @@ export class Pruner {
   }
 }
 
-/** Whether the fold needs a row, for whatever reason. */
+/** Whether the partition's state still needs a stored log entry, so that it must not be deleted. */
 export function isRowRetained(fold: GroupFold, { offset, stream, bytes }: LogRow): boolean {
   const isRetained = fold.isRetained(offset, stream);
   return isRetained ?? fold.isRetained(offset, stream, Entry.decode(bytes).message?.address ?? '') ?? false;

@@ -2,26 +2,26 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { storedMatches } from './stored-matches.ts';
 
-/** The minimum size of a read-ahead after a hit, however few rows each consumer takes. */
+/** The fewest messages to prefetch once an earlier prefetch was used, however few each consumer takes. */
 const usefulRows = 64;
 
 type Store = Pick<StorageAdapter, 'readBlocks' | 'readOffsets'>;
 
 interface Ahead {
-  /** The rows not yet taken, ascending. */
+  /** The prefetched messages that no consumer has taken yet, ascending by offset. */
   readonly rows: readonly ReadRow[];
   readonly bytes: number;
 }
 
 /**
- * Reads a group's next rows while its consumers work on the current ones. Without it a consumer of a backlog waits for
- * the disk half of the time. All groups share one byte limit, and the oldest rows are evicted. A group whose rows were
- * evicted unused starts again with small reads.
+ * Prefetches the next messages of a queue or subscription while its consumers work. Without it a consumer of a backlog
+ * waits for the disk half of the time. All queues share one byte limit, and the oldest messages are evicted. A queue
+ * whose messages were evicted unused starts again with small reads.
  */
 export class ReadAhead {
   readonly #storage: Store;
   readonly #bytesMax: number;
-  /** Rows by partition and group. A subscription can have the same offsets in several partitions. */
+  /** Prefetched messages by partition and queue or subscription. The same offsets can occur in several partitions. */
   readonly #ahead = new Map<string, Ahead>();
   readonly #reading = new Map<string, Promise<void>>();
   bytes = 0;
@@ -31,7 +31,9 @@ export class ReadAhead {
     this.#bytesMax = bytesMax;
   }
 
-  /** Takes the rows for the first `offsets`, after any running read. Undefined if fewer than half are here. */
+  /**
+   * Takes the prefetched messages for the first `offsets`, after any running read. Undefined if under half are here.
+   */
   async take(partition: number, group: number, offsets: readonly number[]): Promise<ReadRow[] | undefined> {
     const key = keyOf(partition, group);
     await this.#reading.get(key);
@@ -45,8 +47,8 @@ export class ReadAhead {
   }
 
   /**
-   * Starts reading the rows after `offset`, unless some are left. `asked` is the size of the last request, and `wasHit`
-   * tells whether it was served from here.
+   * Starts prefetching the messages after `offset`, unless some are left. `asked` is the size of the last request, and
+   * `wasHit` tells whether prefetched messages served it.
    */
   async begin(partition: number, group: number, offset: number, asked: number, wasHit: boolean): Promise<void> {
     const key = keyOf(partition, group);
@@ -87,7 +89,7 @@ function keyOf(partition: number, group: number): string {
   return `${partition}/${group}`;
 }
 
-/** Splits `rows` into the rows for the first `offsets`, up to the first missing one, and the later rows. */
+/** Splits prefetched messages into the requested ones, up to the first missing offset, and the later ones. */
 function pick(rows: readonly ReadRow[], offsets: readonly number[]): { found: ReadRow[]; rest: readonly ReadRow[] } {
   const found: ReadRow[] = [];
   let index = 0;

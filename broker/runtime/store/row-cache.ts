@@ -1,12 +1,12 @@
 interface Chunk {
   readonly partition: number;
   readonly baseOffset: number;
-  /** The encoded entries. Emptied when the chunk is removed before its eviction. */
+  /** The encoded log entries of one cached batch. Emptied when the batch is removed before its eviction. */
   entries: readonly Uint8Array[];
   readonly bytes: number;
 }
 
-/** A double-ended queue. `Array.shift` would move all elements, and there is one chunk per commit. */
+/** A double-ended queue of cached log batches. `Array.shift` would move all elements, and each commit adds one. */
 class ChunkQueue {
   readonly #chunks: (Chunk | undefined)[] = [];
   #head = 0;
@@ -42,7 +42,7 @@ class ChunkQueue {
 /** Caches the newest entries of all partitions up to a byte limit, so consumers that keep up never read from disk. */
 export class RowCache {
   readonly #bytesMax: number;
-  /** The chunks of all partitions, oldest first. */
+  /** The cached batches of log entries of all partitions, in eviction order: oldest first. */
   readonly #order = new ChunkQueue();
   readonly #chunks = new Map<number, ChunkQueue>();
   bytes = 0;
@@ -92,7 +92,7 @@ export class RowCache {
     this.#forget(oldest);
   }
 
-  /** Frees a chunk's entries. Idempotent, because a removed chunk is evicted again later. */
+  /** Frees a cached batch of log entries. Idempotent, because a removed batch is evicted again later. */
   #forget(chunk: Chunk): void {
     if (chunk.entries.length > 0) this.bytes -= chunk.bytes;
     chunk.entries = [];

@@ -24,7 +24,7 @@ export type SnapshotChunk =
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };
 const blocksAtOnce = 32;
 
-/** Reads a partition's newest checkpoint and every row below it that is still needed. Pruning must be paused. */
+/** Streams a partition's newest checkpoint and every earlier log entry that is still needed. Pruning must be paused. */
 export async function* exportSnapshot(
   storage: StorageAdapter,
   partition: number,
@@ -94,7 +94,7 @@ export async function takeSnapshot(
   }
 }
 
-/** Reads the stored index blocks of all groups. */
+/** Reads a partition's stored index blocks, which list the message offsets of each queue or subscription. */
 export async function* storedBlocks(
   storage: StorageAdapter,
   partition: number,
@@ -112,7 +112,7 @@ export async function* storedBlocks(
   }
 }
 
-/** Restores the groups of a checkpoint. Undefined for the catalog. */
+/** Restores the state of a partition's queues and subscriptions from a checkpoint. Undefined for the metadata log. */
 export function groupsAt(partition: number, { header, parts }: Checkpoint): GroupFold | undefined {
   if (partition === catalogPartition) return undefined;
   const fold = new GroupFold();

@@ -2,9 +2,11 @@ import { lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
 
-/** The interval without appends: another program may fill the disk or free space. */
+/**
+ * Interval between checks of free disk space while nothing is appended: another program may fill the disk or free it.
+ */
 const idleMs = 1_000;
-/** Measure early only after appends used this fraction of the free space. A measurement costs more than a message. */
+/** Free disk space is rechecked early once appends used this fraction of it. A check costs more than a message. */
 const remeasureFraction = 1 / 64;
 
 /** A store that takes longer than this to answer counts as unavailable. */
@@ -16,7 +18,7 @@ export class SpaceWatch {
   readonly #journal: Journal;
   #isMeasuring = false;
   #measuredAt = Number.NEGATIVE_INFINITY;
-  /** The journal's byte count at the last measurement. */
+  /** The total bytes submitted for writing when free disk space was last measured. */
   #measuredBytes = 0;
   /** Whether the disk is too full for sends. It resets only at twice the threshold, since each change moves leaders. */
   isFull = false;

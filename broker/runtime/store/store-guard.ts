@@ -11,7 +11,7 @@ export interface StoreGuardOptions {
   readonly store: string;
   /** Whether this is a single node, with the only copy of its data. */
   readonly isAlone: boolean;
-  /** The code that the operator gave with `--accept-storage`. */
+  /** The confirmation code that the operator gave with `--accept-storage`, to start on a failed or replaced store. */
   readonly accepted: string | undefined;
   readonly log: Pick<Logger, 'warn' | 'info'>;
 }
@@ -34,7 +34,7 @@ export class StoreGuard {
   #note: FoundNote | undefined;
   #cluster: string | undefined;
   #isAccepted = false;
-  /** The two writes of the note. The failure is written last and is never overwritten. */
+  /** The write of the cluster id to `store.json`. A store failure is written after it and is never overwritten. */
   #served: Promise<void> | undefined;
   #failed: Promise<void> | undefined;
 
@@ -94,7 +94,7 @@ export class StoreGuard {
     await this.#failed;
   }
 
-  /** Throws `StoreRefusal` unless the operator gave the code of the current note. */
+  /** Refuses a suspect store with `StoreRefusal`, unless the operator gave the current `--accept-storage` code. */
   #accept(reason: string, advice: string): void {
     const { accepted, log } = this.#options;
     const { code } = this.#note!;
@@ -106,7 +106,10 @@ export class StoreGuard {
   }
 }
 
-/** Reads the note about this store. A note about another URL is ignored: the operator changed that on purpose. */
+/**
+ * Reads the store's last known cluster id and failure from `store.json`. A file about another store URL is ignored: the
+ * operator changed that on purpose.
+ */
 export async function noteOf(store: string, data: string): Promise<FoundNote | undefined> {
   const note = await readStoreNote(data);
   return note?.place === undefined || note.place === placeOf(store, data) ? note : undefined;
@@ -166,14 +169,18 @@ export interface StoreNote {
 export interface FoundNote extends StoreNote {
   readonly writtenAt: Date;
   /**
-   * The code for `--accept-storage`. Each note has a new one, so a restarting service cannot accept a later failure.
+   * The confirmation code for `--accept-storage`. It changes with `store.json`, so a restarting service cannot accept a
+   * later failure.
    */
   readonly code: string;
 }
 
 const pathOf = (data: string) => join(data, 'store.json');
 
-/** Reads the note. Undefined if no node has written one. An unreadable note counts as a disk failure. */
+/**
+ * Reads the store's last known cluster id and failure from `store.json`. Undefined if no node has written the file. An
+ * unreadable file counts as a disk failure.
+ */
 async function readStoreNote(data: string): Promise<FoundNote | undefined> {
   const path = pathOf(data);
   const found = await unlessMissing(Promise.all([readFile(path, 'utf8'), stat(path)]));
@@ -200,7 +207,9 @@ const unreadable = (path: string, writtenAt: Date): Written => ({
   code: Math.floor(writtenAt.getTime()).toString(36),
 });
 
-/** Writes the note atomically. If a sync fails it still writes the note, then rejects. */
+/**
+ * Saves the store's cluster id and failure in `store.json`, atomically. If a sync fails it still writes, then rejects.
+ */
 async function writeStoreNote(data: string, note: StoreNote): Promise<void> {
   const failures: unknown[] = [];
   const sync = (file: FileHandle) => file.sync().catch((error) => failures.push(error));
@@ -214,7 +223,7 @@ async function writeStoreNote(data: string, note: StoreNote): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
-/** Deletes the note, so that the node accepts the next store as it is. */
+/** Deletes `store.json`, which identifies the expected store, so that the node accepts the next store as it is. */
 export async function forgetStore(data: string): Promise<void> {
   await rm(pathOf(data), { force: true });
 }

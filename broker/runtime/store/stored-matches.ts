@@ -2,14 +2,16 @@ import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/stora
 import type { MatchRun } from '../../core/group/known-matches.ts';
 import { unpackOffsets } from '../../core/group/offset-pack.ts';
 
-/** The size of the first read. It is enough for a queue that has its partition to itself. */
+/** Index blocks in the first read of a queue's offsets. It is enough for a queue that has its partition to itself. */
 const firstBlocks = 2;
-/** The limit of further reads. A queue that shares its partition has few matches in each block. */
+/**
+ * A lookup of a queue's offsets stops after this many index blocks. In a shared partition each block lists only a few.
+ */
 const blocksMax = 64;
 
 /**
- * Reads up to `limit` matches from offset `from` on from the stored index blocks. Undefined if there are none. The run
- * ends at a gap between two blocks: the caller asks again from there.
+ * Reads up to `limit` message offsets of a queue, subscription or topic from the stored index, from `from` on.
+ * Undefined if there are none. The result ends at a gap between two index blocks: the caller asks again from there.
  */
 export async function storedMatches(
   storage: Pick<StorageAdapter, 'readBlocks'>,

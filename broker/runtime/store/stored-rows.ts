@@ -2,7 +2,9 @@ import type { LogRow, PartitionState, StorageAdapter } from '../../../storage-ad
 
 const limit = { rows: 2_000, bytes: 4 * 1024 * 1024 };
 
-/** Reads all rows of a partition in order: the retained rows below the floor, then the log. */
+/**
+ * Reads all stored log entries of a partition in order: first the ones that compaction kept, then the complete tail.
+ */
 export async function* storedRows(
   storage: StorageAdapter,
   { partition, floor, end }: PartitionState,
@@ -11,7 +13,7 @@ export async function* storedRows(
   yield* storedLog(storage, partition, floor, end);
 }
 
-/** Reads the rows of [start, end) in pieces of at most `size`. */
+/** Reads a partition's stored log entries at offsets [start, end), in batches of at most `size`. */
 export function storedLog(storage: StorageAdapter, partition: number, start: number, end: number, size = limit) {
   return inPieces(start, async (from) => (from < end ? storage.read(partition, from, end, size) : []));
 }

@@ -19,7 +19,7 @@ export interface MachineClock extends Pick<Clock, 'steady' | 'every'> {
   date(): number;
 }
 
-/** The only place outside tests that asks the system for the date. */
+/** The operating system's real clocks. This is the only place outside tests that asks the system for the date. */
 export const machineClock: MachineClock = {
   date: () => Date.now(),
   steady: () => performance.timeOrigin + performance.now(),
@@ -42,7 +42,7 @@ export function afterOn(clock: Clock): After {
   };
 }
 
-/** Resolves with what `begin` answers, or with undefined when that takes longer than `patienceMs`. */
+/** Runs a callback-style operation with a timeout. Resolves with its result, or with undefined after `patienceMs`. */
 export function withinTime<T>(
   after: After,
   patienceMs: number,

@@ -3,10 +3,11 @@ export type ClockLeads = readonly number[];
 
 /** How far the clocks of another node are ahead of this node's date, ms. */
 export interface PeerClock {
-  /** Lead of the date that the peer gives to messages. */
+  /** How far the clock with which the peer timestamps messages is ahead of this node's. */
   readonly clockLeadMs: number;
   /**
-   * Lead of the peer's machine clock. It differs from `clockLeadMs` after a jump that the peer has not followed yet.
+   * How far the peer's system clock is ahead of this node's time. It differs from `clockLeadMs` after a clock jump that
+   * the peer has not adopted yet.
    */
   readonly machineLeadMs: number;
 }
@@ -24,8 +25,9 @@ const wrongMs = 60_000;
 const togetherMs = 5_000;
 
 /**
- * Whether a node may follow its machine's clock, which is `byMs` ahead of the node's date. It may if most other nodes
- * already use that date. It also may if the jump `hasLasted` and most machines, this one included, show it.
+ * Whether a node may adopt a jump of its system clock, which is now `byMs` ahead of the time that the node uses. It may
+ * if most other nodes already use the new time, or if the jump `hasLasted` and most system clocks, this one included,
+ * show it.
  */
 export function isShared(byMs: number, peers: readonly PeerClock[], hasLasted: boolean): boolean {
   const agreeing = (leads: ClockLeads) => leads.length - differing(leads, agreeMs);
@@ -46,7 +48,7 @@ export function isClockOff(leads: ClockLeads): boolean {
 export class ClockDoubt {
   #since: number | undefined;
 
-  /** `now` is monotonic time. */
+  /** Whether this node's clock has disagreed with most nodes for several seconds. `now` is monotonic time. */
   isOff(leads: ClockLeads, now: number): boolean {
     this.#since = isClockOff(leads) ? (this.#since ?? now) : undefined;
     return this.#since !== undefined && now - this.#since >= togetherMs;

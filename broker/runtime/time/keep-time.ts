@@ -18,7 +18,7 @@ export function keepTime(
   });
 }
 
-/** Formats a jump, such as `60 min ahead`. */
+/** Formats a jump of the system clock, such as `60 min ahead`. */
 function changeOf(byMs: number): string {
   const seconds = Math.round(Math.abs(byMs) / 1_000);
   const amount = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;

@@ -3,7 +3,7 @@ import { agreeMs, isShared, type PeerClock } from './compare-clocks.ts';
 
 /** Normal jitter between the machine's date and its monotonic clock. */
 const jitterMs = 100;
-/** A jump is followed only after this time, because a wrongly set clock is often corrected within seconds. */
+/** A node adopts a jump of the system clock only after this time: a wrong clock is often corrected within seconds. */
 const lastingMs = 60_000;
 
 /** The node's reaction to a jump of the machine's clock, which is `byMs` ahead of the node's date. */

@@ -24,21 +24,21 @@ export interface ControllerDriverOptions {
 interface OwnSeat {
   readonly controller: Controller;
   readonly controllerEpoch: number;
-  /** True once all partition records have been read. */
+  /** True once the new controller has read the leader and replicas of every partition, and may decide. */
   isReady: boolean;
   firstRecords?: ReadonlyMap<number, VersionedRecord>;
-  /** Partitions with a proposal in flight. */
+  /** Partitions whose proposed change of leader or replicas the coordinator has not answered yet. */
   readonly asked: Set<number>;
 }
 
-/** For this long after a change in the cluster, the controller decides at every tick. */
+/** For this long after a change in the cluster, the controller checks leaders and replicas at every timer tick. */
 const busyMs = 10_000;
-/** Interval between decisions while nothing changes. An idle cluster should cost almost no CPU. */
+/** Interval between the controller's checks while nothing changes. An idle cluster should cost almost no CPU. */
 const calmMs = 1_000;
 
 /**
- * Connects the pure `Controller` to the coordinator. It decides while this node is the controller (has the "seat") and
- * the coordinator answers. On other nodes it only waits to replace a controller that is unreachable.
+ * Runs the `Controller`, which assigns leaders and replicas, while this node has that role (the "seat") and the
+ * coordinator answers. On other nodes it only waits to replace a controller that is unreachable.
  */
 export class ControllerDriver {
   readonly #options: ControllerDriverOptions;
@@ -47,9 +47,9 @@ export class ControllerDriver {
   #isReachable = true;
   #nodes: RegisteredNodes = new Map();
   #occupied: ControllerSeat | undefined;
-  /** Set while this node is the controller. */
+  /** The state of this node's term as cluster controller. Undefined while it is not the controller. */
   #seat: OwnSeat | undefined;
-  /** Time of the last tick or event. */
+  /** The current time, as passed with the last timer tick or coordinator event. */
   #now = 0;
   #changedAt = 0;
   #decidedAt = 0;
@@ -62,17 +62,20 @@ export class ControllerDriver {
     return this.#seat !== undefined;
   }
 
-  /** Records of all partitions; undefined unless this node is the controller and has read them. */
+  /** Each partition's leader and replicas; undefined unless this node is the controller and has read them. */
   get records(): ReadonlyMap<number, VersionedRecord> | undefined {
     return this.#seat?.isReady ? this.#seat.controller.records : undefined;
   }
 
-  /** The records as they were before this controller decided anything. */
+  /** Each partition's leader and replicas as this node found them when it became the controller. */
   get firstRecords(): ReadonlyMap<number, VersionedRecord> | undefined {
     return this.#seat?.firstRecords;
   }
 
-  /** Sets this node's incarnation. Call it for the first session; later sessions arrive as events. */
+  /**
+   * Sets the id under which this process is registered, to recognise its own election as controller. Call it for the
+   * first coordinator session; later ids arrive as events.
+   */
   registered(incarnation: string, now: number): void {
     this.#now = now;
     this.#incarnation = incarnation;
@@ -117,7 +120,7 @@ export class ControllerDriver {
     this.#seat?.controller.reported(node, report);
   }
 
-  /** Proposes the changes that are due. Call it periodically and after events. */
+  /** Proposes the leader and replica changes that are due. Call it periodically and after coordinator events. */
   tick(now: number): void {
     this.#now = now;
     const seat = this.#seat;
@@ -166,7 +169,7 @@ export class ControllerDriver {
     this.#readAll(this.#seat);
   }
 
-  /** Reads all records before the first decision. Otherwise an unread record would look like a missing one. */
+  /** Loads each partition's leader and replicas before the controller decides: an unread one would look missing. */
   #readAll(seat: OwnSeat): void {
     this.#options.coordinator.readAll((records) => {
       for (const [partition, versioned] of records) seat.controller.recordRead(partition, versioned, this.#now);

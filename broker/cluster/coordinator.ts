@@ -4,7 +4,10 @@ import type { StoreIdentity } from '../core/replica/store-identity.ts';
 
 /** Settings that are fixed when the cluster is created. */
 export interface ClusterRecord {
-  /** Each store remembers this id. A store of another cluster is refused, because joining would discard its data. */
+  /**
+   * The cluster's id, which each node's store remembers. A store of another cluster is refused, because joining would
+   * discard its data.
+   */
   readonly id: string;
   /** Number of data partitions, numbered from 1. The catalog is partition 0. */
   readonly partitions: number;
@@ -13,9 +16,9 @@ export interface ClusterRecord {
   readonly minInSync: number;
 }
 
-/** A live process that has registered. */
+/** A running broker process that has registered as a member of the cluster. */
 export interface RegisteredNode {
-  /** `<storageId>-<bootSequence>-<session number>`. It is unique to one process in one session. */
+  /** The unique id of one process in one coordinator session: `<storageId>-<bootSequence>-<session number>`. */
   readonly incarnation: string;
   readonly storageId: string;
   /** Address for connections from other nodes. */
@@ -35,11 +38,14 @@ export interface ControllerSeat {
 
 export type RegistrationOutcome =
   | { readonly type: 'registered'; readonly incarnation: string }
-  /** Nothing was changed. Give the store a new storage id, durably, and register again with `isNew`. */
+  /**
+   * Registration was refused without any change, because the node's store may lack acknowledged entries. Give it a new
+   * storage id, durably, and register again with `isNew`.
+   */
   | { readonly type: 'newStorageId'; readonly reason: string }
-  /** A running process with another store has this node name. Try again later. */
+  /** Registration was refused: a running process with another store has this node name. Try again later. */
   | { readonly type: 'taken'; readonly by: RegisteredNode }
-  /** Nothing was changed. The store belongs to the named node and holds its replicas. */
+  /** Registration was refused without any change: the store belongs to the named node and holds its replicas. */
   | { readonly type: 'foreignStore'; readonly node: string };
 
 /**
@@ -55,11 +61,11 @@ export type SessionState = 'reachable' | 'suspended' | 'expired';
  */
 export type CoordinatorEvent =
   | { readonly type: 'session'; readonly state: SessionState }
-  /** This process has registered again in a new session. It has a new incarnation and is not the controller. */
+  /** This process has rejoined in a new coordinator session, with the id `incarnation`. It is not the controller. */
   | { readonly type: 'registered'; readonly incarnation: string }
   /** This process must stop: another process has registered under its name, or its store was marked as failed. */
   | { readonly type: 'superseded'; readonly reason: string }
-  /** The record of a watched partition. Sent when the watch starts, after each change and after a reconnect. */
+  /** A watched partition's leader and replicas. Sent when the watch starts, after each change and after a reconnect. */
   | { readonly type: 'record'; readonly partition: number; readonly versioned: VersionedRecord }
   /** Partitions were created or replicas moved. Call `readAll` to learn which ones this node hosts. */
   | { readonly type: 'placement' }
@@ -77,14 +83,14 @@ export type OnOutcome = (outcome: ProposalOutcome) => void;
  * `controller` and `placement` are repeated when it is back. Every other callback is called exactly once.
  */
 export interface Coordinator {
-  /** Starts the session. Call it once, before any other method. */
+  /** Connects to the cluster coordinator; `hear` gets its events. Call it once, before any other method. */
   open(hear: (event: CoordinatorEvent) => void): void;
-  /** Ends the session, so that other nodes need not wait for its timeout. */
+  /** Ends the coordinator session, so that other nodes see this node leave without waiting for a timeout. */
   close(): void;
 
   /**
-   * Registers this node as live, unless `reasonForNewStorageId` objects. Retries until it gets an answer, and registers
-   * again in each new session. An earlier process of the same store is dead, so it is replaced at once.
+   * Registers this node as live, unless its store may have lost data (`reasonForNewStorageId`). Retries until answered,
+   * and again in each new coordinator session. An earlier process of the same store is dead, so it is replaced at once.
    */
   register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void;
   /** Marks a store as failed for good, and retries until that succeeds. The process stops afterwards. */
@@ -100,8 +106,8 @@ export interface Coordinator {
   /** Reads the cluster's settings, and retries until it gets an answer. */
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
   /**
-   * Creates the cluster and these records atomically, unless a cluster exists. A node with existing data passes all
-   * records. Other nodes pass none, and the controller creates them.
+   * Atomically stores a new cluster's settings and its partitions' leaders and replicas (`records`), unless a cluster
+   * exists. A node with existing data passes all records. Other nodes pass none, and the controller creates them.
    */
   createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void;
 
@@ -111,18 +117,21 @@ export interface Coordinator {
    */
   replaceController(controllerEpoch: number): void;
 
-  /** Subscribes to `record` events of a partition. A second call has no effect. */
+  /** Subscribes to changes of a partition's leader and replicas (`record` events). A second call has no effect. */
   watch(partition: number): void;
-  /** Reads a partition's record; undefined if there is none. With `isCurrent` the result is never stale. */
+  /** Reads a partition's leader and replicas; undefined if none are stored. `isCurrent` rules out a stale result. */
   read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void;
-  /** Reads the records of all partitions. They may be stale. */
+  /** Reads the leader and replicas of every partition. The result may be stale. */
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
   /**
-   * Replaces a record by compare-and-set. The record must have the proposal's version (0: no record yet), and the
-   * processes in `alive` must be registered. If `controllerEpoch` is given, it must still be current. The outcomes
-   * `done` and `refused` are certain.
+   * Replaces the record of a partition's leader and replicas by compare-and-set. The record must have the proposal's
+   * version (0: no record yet), and the processes in `alive` must be registered. If `controllerEpoch` is given, it must
+   * still be current. The outcomes `done` and `refused` are certain.
    */
   propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void;
-  /** Checks that the record had this version at some moment during the call. Answers false if that is unknown. */
+  /**
+   * Checks that the record of a partition's leader and replicas had this version at some moment during the call.
+   * Answers false if that is unknown.
+   */
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void;
 }

@@ -10,7 +10,10 @@ import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { PeerClock } from '../runtime/time/compare-clocks.ts';
 
-/** A request for a page of a live feed. Exactly one of `queue`, `subscription`, `topic` and `filter` is set. */
+/**
+ * Asks another node for newly published messages, without consuming them. Exactly one of `queue`, `subscription`,
+ * `topic` and `filter` is set.
+ */
 export interface PeerFeedQuery {
   readonly queue?: string | undefined;
   readonly subscription?: string | undefined;
@@ -29,15 +32,15 @@ export type PeerCall =
   | { readonly type: 'request'; readonly partition: number; readonly input: Requests<PartitionInput> }
   /** Forwards a read-only query to a partition's leader. */
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
-  /** Asks the catalog's leader to append an entry. The answer is its offset. */
+  /** Asks the leader of the metadata log (the catalog) to append an entry. The answer is its offset. */
   | { readonly type: 'appendToCatalog'; readonly entry: IEntry }
-  /** Asks the catalog's leader for its commit position, confirmed after the call arrived. */
+  /** Asks the leader of the metadata log for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
-  /** Waits until a partition's leader has applied the catalog's definitions up to this offset. */
+  /** Waits until a partition's leader has applied the metadata log (the catalog) up to this offset. */
   | { readonly type: 'obey'; readonly partition: number; readonly catalogOffset: number }
   /** Sends a node's periodic report to the controller. */
   | { readonly type: 'report'; readonly report: NodeReport }
-  /** Asks a node for its `NodeDescription`. With `events`, the answer includes the events after that position. */
+  /** Asks a node for its status. With `events`, the answer includes its operational events after that position. */
   | { readonly type: 'describe'; readonly events?: EventPosition }
   /**
    * Asks a node for new messages in the partitions that it leads. The cursor of the answer is valid at that node only.
@@ -53,7 +56,7 @@ export interface PeerEnd {
   /** Handles a replication message. Messages arrive in order, or are lost together with the connection. */
   receive(from: string, partition: number, message: PeerMessage): void;
   connected(node: string): void;
-  /** The stream to this node has ended. Messages in flight may be lost in both directions. */
+  /** Called when the replication stream to `node` has ended. Messages in flight may be lost in both directions. */
   disconnected(node: string): void;
   /** Answers a call. A `BrokerError` is passed on to the caller. `signal` aborts when the caller stops waiting. */
   answer(from: string, call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
@@ -73,7 +76,7 @@ export class PeerUnreachable extends Error {
   }
 }
 
-/** The last report of a node about itself. Its clocks look late by the time that the message travelled. */
+/** A peer's clocks and free space, from its last heartbeat. The clocks look late by the network delay. */
 export interface PeerVitals extends PeerClock {
   /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;
@@ -84,13 +87,13 @@ export interface PeerNetwork {
   /** The last heartbeat of each connected node. */
   readonly vitals: ReadonlyMap<string, PeerVitals>;
   open(end: PeerEnd): void;
-  /** Stops all traffic. Resolves when finished answers have been sent. */
+  /** Stops all traffic with other nodes. Resolves when the answers to finished calls have been sent. */
   close(): Promise<void>;
   /** Sets the peers, as a map from node name to address. */
   know(nodes: ReadonlyMap<string, string>): void;
   /** Sends a replication message on the stream that all partitions share. Drops it if there is no connection. */
   send(to: string, partition: number, message: PeerMessage): void;
-  /** Rejects with a `BrokerError` of the other node, or with `PeerUnreachable`. */
+  /** Calls another node and returns its answer. Rejects with that node's `BrokerError`, or with `PeerUnreachable`. */
   call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer>;
   /** Fetches a snapshot of a partition. Throws `PeerUnreachable` if the transfer breaks. */
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk>;

@@ -80,7 +80,7 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
   }
 }
 
-/** Leaves out undefined fields, because the encoder treats every own property as a value. */
+/** Copies a receive request without undefined fields, because the protobuf encoder treats each own property as set. */
 function withoutUndefined({ leaseMs, token, ...rest }: InputOf<'receive'>): IReceive {
   return { ...rest, ...(leaseMs === undefined ? {} : { leaseMs }), ...(token === undefined ? {} : { token }) };
 }
@@ -102,7 +102,7 @@ function toItem({ claim, action }: SettleItem): ISettleItem {
   return { ...(claim !== undefined && { claim }), [kind]: action };
 }
 
-/** Throws `Malformed`. */
+/** Decodes a call from another node. Throws `Malformed` if the bytes are invalid. */
 export function decodeCall(bytes: Uint8Array): PeerCall {
   return decoded(() => toCall(CallRequest.decode(bytes)));
 }
@@ -136,7 +136,8 @@ function toInput({ publish, receive, settle, other }: IPartitionRequest): Input 
 }
 
 /**
- * Checks only that the value is an object. That is enough for queries: an invalid one fails without changing anything.
+ * Casts a value from a peer after checking only that it is an object. That is enough for queries: an invalid one fails
+ * without changing anything.
  */
 function recordOf<T extends object>(value: unknown): T {
   if (typeof value !== 'object' || value === null) throw new Malformed('An object is missing.');
@@ -197,7 +198,7 @@ function fromClaim(claim: ILeaseClaim): LeaseClaim {
   };
 }
 
-/** Requests that are sent as plain data, because they have no protobuf message. */
+/** Requests to a partition's leader that use the generic encoding, because they have no protobuf message. */
 type PlainInput = Exclude<Input, { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' }>;
 
 type Check = (value: unknown) => boolean;
@@ -209,8 +210,8 @@ const areOffsets: Check = (value) => value === undefined || (Array.isArray(value
 type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
 
 /**
- * Checks for the fields of each request. A leader writes these fields to its log unchanged, and an entry that cannot be
- * encoded or decoded would stop every replica. So even a peer's requests are checked.
+ * Field validators for each kind of forwarded request. A leader writes these fields to its log unchanged, and an entry
+ * that cannot be encoded or decoded would stop every replica. So even a peer's requests are checked.
  */
 const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput, { type: T }>> } = {
   purgeTopic: { topic: isNatural, by: isText },
@@ -233,7 +234,7 @@ const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
   cannotCommit: (value) => value instanceof Set,
 };
 
-/** Throws `Malformed`. */
+/** Validates a request that another node forwarded, such as a purge or seek. Throws `Malformed` if it is invalid. */
 function toPlainInput(value: unknown): Input {
   const type = fieldOf(value, 'type');
   if (typeof type !== 'string' || !Object.hasOwn(requests, type)) {
@@ -243,7 +244,7 @@ function toPlainInput(value: unknown): Input {
   return value as Input;
 }
 
-/** Throws `Malformed`. */
+/** Validates the health report that a node sent to the controller. Throws `Malformed` if it is invalid. */
 function toNodeReport(value: unknown): NodeReport {
   checkFields(value, reportFields);
   return value as NodeReport;
@@ -258,7 +259,7 @@ function checkFields(value: unknown, fields: Readonly<Record<string, Check>>): v
 
 type Grants = Extract<TravellingReply, { type: 'received' }>['grants'];
 
-/** Encodes the answer to a call. `isReply` says that the call was a `request`, whose answer is a `TravellingReply`. */
+/** Encodes the answer to another node's call. `isReply`: the call was a `request` forwarded to a partition's leader. */
 export function encodeAnswer(answer: PeerAnswer, isReply: boolean): Uint8Array {
   const message = isReply ? toReply(answer as TravellingReply) : { plain: encodePlain(answer) };
   return encodeReusing((writer) => CallAnswer.encode(message, writer));

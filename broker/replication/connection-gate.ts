@@ -9,7 +9,7 @@ import type { PeerSettings } from './peer-settings.ts';
  */
 export class ConnectionGate {
   readonly #server: Server;
-  /** Connections without a call so far, by remote address. */
+  /** Accepted connections that have made no gRPC call yet, by remote address. A timer closes each. */
   readonly #unused = new Map<string, { readonly socket: Socket; readonly stopTimer: () => void }>();
 
   constructor(settings: PeerSettings, after: After, take: (socket: Socket) => void) {
@@ -23,7 +23,7 @@ export class ConnectionGate {
     this.#server.maxConnections = settings.connectionsMax;
   }
 
-  /** Resolves with the bound port. */
+  /** Starts accepting TCP connections from other nodes. Resolves with the bound port. */
   listen({ host, port }: PeerAddress): Promise<number> {
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject);
@@ -49,7 +49,7 @@ export class ConnectionGate {
     return this.#unused.size > 0;
   }
 
-  /** Stops accepting, and closes the connections that have made no call. */
+  /** Stops accepting TCP connections, and closes the ones that have made no gRPC call. */
   close(): void {
     this.#server.close();
     for (const { socket } of this.#unused.values()) socket.destroy();

@@ -7,7 +7,7 @@ import { decoded, Malformed, numberOf, numbersOf, scalarsOf } from './malformed.
 
 /** The content of a heartbeat. */
 export interface Vitals {
-  /** The date that the sender gives to messages, ms since 1970. */
+  /** The clock by which the heartbeat's sender timestamps messages, in ms since 1970. */
   readonly clock: number;
   /** The clock of the sender's machine, ms since 1970. */
   readonly machineClock: number;
@@ -100,10 +100,10 @@ function toPartitionMessage(partition: number, message: PeerMessage): IPartition
   }
 }
 
-/** Messages that consist of numbers and strings only, the most frequent first. */
+/** The replication message types that hold only numbers and strings, the most frequent first. */
 const flatTypes = ['acked', 'confirm', 'confirmed', 'matched', 'tooFarBehind', 'lostData', 'fenced'] as const;
 
-/** Converts a decoded message. Its entries stay views of the received bytes. */
+/** Converts a replication message from its protobuf form. Its log entries share memory with the received bytes. */
 function toPeerMessage(message: IPartitionMessage): PeerMessage {
   const { append, hello } = message;
   if (append)

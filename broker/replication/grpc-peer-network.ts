@@ -30,7 +30,7 @@ export interface GrpcPeerOptions {
   readonly node: string;
   /** `HOST:PORT` to listen on. Port 0 picks a free port. */
   readonly listen: string;
-  /** The address that other nodes use, if it differs from `listen`. */
+  /** The address at which other nodes reach this node, if it differs from the listen address. */
   readonly advertise?: string | undefined;
   /** Certificates for mutual TLS. Without them only loopback addresses are allowed, unless `insecure` is set. */
   readonly tls?: PeerTls | undefined;
@@ -51,7 +51,7 @@ export interface GrpcPeerOptions {
  * each direction, opened on demand. Each snapshot has its own.
  */
 export class GrpcPeerNetwork implements PeerNetwork {
-  /** The address that other nodes use. */
+  /** The address at which other nodes reach this node. */
   readonly address: string;
   /** The bound address, with the real port. */
   readonly listening: string;
@@ -64,7 +64,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
   #known: ReadonlyMap<string, string> = new Map();
   #end: PeerEnd | undefined;
 
-  /** Resolves when others can connect. Rejects with `PeerNetworkError`. */
+  /** Starts the gRPC server for other nodes, and resolves when they can connect. Rejects with `PeerNetworkError`. */
   static async listen(options: GrpcPeerOptions): Promise<GrpcPeerNetwork> {
     const { node, listen, advertise, tls, insecure = false, clock, freeBytes } = options;
     const settings = { ...peerSettings, ...options.settings };

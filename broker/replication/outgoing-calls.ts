@@ -54,7 +54,7 @@ class PeerChannel {
     this.#tools = tools;
   }
 
-  /** The client, if its connection is established now. */
+  /** The gRPC client for the peer; undefined unless its connection is established now. */
   get connected(): Client | undefined {
     const client = this.#client;
     return client?.getChannel().getConnectivityState(false) === connectivityState.READY ? client : undefined;
@@ -123,8 +123,8 @@ export class OutgoingCalls {
   readonly #underWay = new Set<ClientUnaryCall>();
   #count = 0;
   /**
-   * The peer's heartbeats have stopped. A frozen node still accepts connections, so each call would wait for its
-   * timeout.
+   * Whether the peer's heartbeats have stopped, so calls must fail fast. A frozen node still accepts connections, so
+   * each call would wait for its timeout.
    */
   #isSilent = false;
 
@@ -135,7 +135,7 @@ export class OutgoingCalls {
     this.#channel = new PeerChannel(target, tools);
   }
 
-  /** Implements `PeerNetwork.call`. */
+  /** Calls the peer and returns its answer. Rejects at once if too many calls to it are open. */
   async call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerAnswer> {
     const { callsPerPeerMax } = this.#tools.settings;
     if (this.#count >= callsPerPeerMax) throw tooMany(this.#target.node, callsPerPeerMax);
@@ -162,7 +162,7 @@ export class OutgoingCalls {
     this.#isSilent = false;
   }
 
-  /** Like `abandon`, but no new connection is made afterwards. */
+  /** Closes the connection to the peer for good. Unanswered calls fail after a short grace period. */
   close(): void {
     this.#channel.close();
     this.#cancelSoon();

@@ -29,7 +29,10 @@ export class PeerCredentials {
   readonly #identity = new RenewableIdentity();
   #context: ReturnType<typeof createSecureContext> | undefined;
 
-  /** Throws `PeerNetworkError`. `insecure` allows plaintext on addresses other than loopback. */
+  /**
+   * Sets up mutual TLS between nodes, or plaintext without `tls`. Throws `PeerNetworkError` for invalid certificates.
+   * `insecure` allows plaintext on addresses other than loopback.
+   */
   constructor(node: string, tls: PeerTls | undefined, insecure: boolean) {
     this.#node = node;
     this.#insecure = insecure;
@@ -113,7 +116,10 @@ class RenewableIdentity implements experimental.CertificateProvider {
     for (const listener of this.#ofIdentity) listener(this.#own);
   }
 
-  /** Calls the listener on the next tick, because gRPC subscribes its own watcher only after this call. */
+  /**
+   * Subscribes gRPC to the CA certificate. The listener is called on the next tick, because gRPC subscribes its own
+   * watcher only after this call.
+   */
   addCaCertificateListener(listener: CaListener): void {
     this.#ofAuthority.add(listener);
     process.nextTick(() => listener(this.#ca));

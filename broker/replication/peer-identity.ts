@@ -19,7 +19,7 @@ const keys = {
 /** The facts with which a node introduces itself to its peers. */
 export interface PeerIdentity {
   readonly node: string;
-  /** The address that other nodes use. */
+  /** The address at which other nodes reach this node. */
   readonly address: string;
   /** Returns the cluster id. No peer is contacted or accepted while it is undefined. */
   readonly clusterId: () => string | undefined;

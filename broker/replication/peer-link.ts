@@ -16,20 +16,20 @@ export interface LinkOwner {
   unreachable(why: string): void;
 }
 
-/** The stream and the calls between this node and one peer at one address. */
+/** This node's connection to one peer at one address: the replication stream and the remote calls. */
 export class PeerLink {
   readonly address: string;
   readonly calls: OutgoingCalls;
-  /** Whether this node is the one that opens the stream. */
+  /** Whether this node, rather than the peer, opens the replication stream between them. */
   readonly isOpener: boolean;
   vitals: PeerVitals | undefined;
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
   readonly #owner: LinkOwner;
-  /** Ends the running attempt to open a stream, or the pause before the next one. */
+  /** Cancels the running attempt to open a replication stream, or the pause before the next attempt. */
   #cancel = () => {};
   #failures = 0;
-  /** When the current stream was opened. */
+  /** When the current replication stream to the peer was opened, by the monotonic clock. */
   #openedAt: number | undefined;
   #isClosed = false;
   #stream: PeerStream | undefined;
@@ -49,7 +49,7 @@ export class PeerLink {
     return fetchSnapshot(this.#target, partition, this.#abandoned.signal, this.#tools);
   }
 
-  /** Opens the stream if this node is the opener. Reconnects with backoff until the link is closed. */
+  /** Opens the replication stream, unless that is the peer's job. Reconnects with backoff until closed. */
   begin(): void {
     if (!this.isOpener) return;
     const tools = this.#tools;
@@ -62,7 +62,7 @@ export class PeerLink {
     }
   }
 
-  /** Starts using a new stream, and ends the previous one. */
+  /** Starts using a new replication stream to the peer, and ends the previous one. */
   opened(begin: BeginStream): void {
     this.#stream?.end('replaced');
     this.#stream = begin({
@@ -82,7 +82,7 @@ export class PeerLink {
     this.#stream?.send(partition, message);
   }
 
-  /** Ends the stream, and fails open calls and snapshots. */
+  /** Ends the replication stream to the peer, and fails unanswered calls and snapshot transfers. */
   close(): void {
     this.#isClosed = true;
     this.#stream?.end('closed');
@@ -119,7 +119,7 @@ export class PeerLink {
   }
 }
 
-/** Why no stream was opened; undefined when an open stream has ended. */
+/** Why an attempt to open a replication stream failed; undefined if the stream opened and ended later. */
 type AttemptEnd = PeerRefusal | string | undefined;
 
 /**

@@ -24,11 +24,11 @@ import { type BeginStream, PeerStream, type StreamOwner, type StreamTools } from
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {
-  /** Accepts a peer's stream by calling `begin`, or throws `PeerRefusal`. */
+  /** Accepts a peer's replication stream by calling `begin`, or throws `PeerRefusal`. */
   opened(from: string, address: string, begin: BeginStream): void;
-  /** Reports that a caller was refused. */
+  /** Called when this node has refused another node's call, for example for a wrong certificate. */
   refused(refusal: PeerRefusal): void;
-  /** Reports an unexpected error. The peer only gets `internal`. */
+  /** Reports an unexpected error in answering a peer. The peer only gets the error code `internal`. */
   failed(from: string, error: unknown): void;
 }
 
@@ -40,7 +40,7 @@ export interface PeerServerTools extends StreamTools {
 export class PeerServer {
   readonly #server: Server;
   readonly #tools: PeerServerTools;
-  /** The open calls of each peer. */
+  /** The unanswered incoming calls of each peer, kept to limit their number and to abort them. */
   readonly #calls = new Map<string, Set<AbortController>>();
   readonly #snapshots = new Map<string, number>();
   #identity: PeerIdentity | undefined;
@@ -62,7 +62,7 @@ export class PeerServer {
     });
   }
 
-  /** Resolves with the bound port. Rejects with `PeerNetworkError`. */
+  /** Starts listening for other nodes, and resolves with the bound TCP port. Rejects with `PeerNetworkError`. */
   async listen(address: PeerAddress, credentials: PeerCredentials): Promise<number> {
     const { settings, after } = this.#tools;
     const connections = this.#server.createConnectionInjector(credentials.server);
@@ -102,7 +102,7 @@ export class PeerServer {
     this.#server.forceShutdown();
   }
 
-  /** Identifies the caller and runs `work`. A `PeerRefusal` is reported to the owner and thrown on. */
+  /** Authenticates the calling node and runs `work`. A `PeerRefusal` is reported and rethrown. */
   #admit<T>(caller: Caller, work: (from: string, address: string) => T): T {
     if (this.#gate?.hasUnused) this.#gate.markUsed(caller.getPeer());
     const identity = this.#identity;

@@ -33,7 +33,7 @@ export const peerService = {
   /** The replication stream between two nodes, for all partitions. */
   exchange: method('Exchange', true, true),
   ask: method('Ask', false, false),
-  /** Like `ask`, but the caller can stop waiting: it closes its side of the call, and still gets the answer. */
+  /** A gRPC request whose caller can stop the wait: it closes its side of the call, and still gets the answer. */
   askWhileWanted: method('AskWhileWanted', true, false),
   snapshot: method('Snapshot', false, true),
 } satisfies ServiceDefinition;

@@ -9,10 +9,10 @@ export const peerSettings = {
   missedHeartbeatsMax: 5,
   /** Timeout for a connection, and for the handshake of a stream. */
   connectMs: 1_500,
-  /** First pause before a stream is opened again. It doubles up to `retryMsMax`; jitter takes up to half of it off. */
+  /** First pause before reconnecting to a peer. It doubles up to `retryMsMax`; jitter takes up to half of it off. */
   retryMsMin: 50,
   retryMsMax: 1_000,
-  /** Replaces `retryMsMax` while the peer answers that it is not ready yet. */
+  /** Longest pause between connection attempts while this node or the peer is not ready yet. */
   soonMsMax: 100,
   /**
    * Limit of the bytes that wait to be sent to one peer. Above it the stream is restarted. A follower that catches up gets
@@ -22,16 +22,19 @@ export const peerSettings = {
   bufferedBytesMax: limits.inFlightBytesMax,
   /** Limit of the bytes queued inside gRPC. The rest waits in the outbox, where a heartbeat can overtake it. */
   writtenBytesMax: 1024 * 1024,
-  /** Longer messages are sent in parts. Each part counts as a heartbeat, so a slow link is not taken for a dead one. */
+  /**
+   * Longer replication messages are split into pieces of this size. Each piece counts as a heartbeat, so a slow link is
+   * not taken for a dead one.
+   */
   pieceBytesMax: 256 * 1024,
-  /** Size limit of a stream message after its parts are joined. */
+  /** Size limit of a replication message after its pieces are reassembled. */
   messageBytesMax: 32 * 1024 * 1024,
   /** Size limit of a call or an answer. A full batch fits, with its headers. */
   callBytesMax: 16 * 1024 * 1024,
   callMs: 30_000,
-  /** A forwarded receive times out this long after its own wait has ended. */
+  /** A receive request forwarded to another node times out this long after its long-poll time has passed. */
   receiveMarginMs: 10_000,
-  /** How long a cancelled call still accepts its answer. */
+  /** How long a cancelled call to another node still accepts its answer. */
   lateAnswerMs: 2_000,
   /** How long a stopping node still sends finished answers, and its peers still wait for them. */
   partingMs: 500,

@@ -5,34 +5,34 @@ import { Malformed } from './malformed.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
 export type StreamEnd =
-  /** The peer closed the stream, or the connection failed. */
+  /** The replication stream ended because the peer closed it, or the connection failed. */
   | 'broken'
-  /** The peer's heartbeats stopped. */
+  /** The replication stream ended because the peer's heartbeats stopped. */
   | 'silent'
-  /** Too many bytes were waiting to be sent. */
+  /** The replication stream ended because too many bytes were waiting to be sent. */
   | 'overfull'
-  /** A frame could not be decoded. */
+  /** The replication stream ended because a frame could not be decoded. */
   | 'malformed'
-  /** The peer opened a new stream. */
+  /** The replication stream ended because the peer opened a new one. */
   | 'replaced'
-  /** This node closed the link. */
+  /** The replication stream ended because this node closed it. */
   | 'closed';
 
-/** The call that carries a stream, on either side. */
+/** The gRPC call that carries a replication stream, on the client or the server side. */
 export interface StreamWire {
   readonly write: WriteBytes;
-  /** Ends the call and drops unsent data. */
+  /** Ends the gRPC call that carries the replication stream, and drops unsent data. */
   close(): void;
 }
 
 export interface StreamOwner {
   receive(partition: number, message: PeerMessage): void;
   heard(vitals: Vitals): void;
-  /** Called once when the stream ends. No callback follows. `detail` is for the log. */
+  /** Called once when the replication stream ends, with the reason. No callback follows. `detail` is for the log. */
   over(end: StreamEnd, detail: string | undefined): void;
 }
 
-/** Starts a stream on a call whose handshake has succeeded. */
+/** Starts a replication stream on a gRPC call whose handshake has succeeded. */
 export type BeginStream = (owner: StreamOwner) => PeerStream;
 
 export interface StreamTools {
@@ -83,7 +83,7 @@ export class PeerStream {
     this.#outbox.add(encodeMessage(partition, message));
   }
 
-  /** Handles received bytes. */
+  /** Handles a frame from the peer, which also proves that it is alive. An invalid frame ends the stream. */
   take(bytes: Uint8Array): void {
     this.#missed = 0;
     try {

@@ -20,7 +20,7 @@ export function decodePlain(bytes: Uint8Array): unknown {
   return value;
 }
 
-/** Nesting limit, far above any real call. */
+/** Nesting limit for values sent between nodes, far above any real call. */
 const depthMax = 32;
 
 const tag = {
@@ -82,7 +82,7 @@ function writeRecord(writer: protobuf.Writer, value: object, within: number): vo
   }
 }
 
-/** The error for a value that is not plain data, which is a bug of the sender. */
+/** The error for a value that cannot be serialised for another node, which is a bug of the sender. */
 function cannotTravel(what: string): BrokerError {
   return new BrokerError('internal', { detail: `${what} cannot travel between nodes.` });
 }

@@ -7,7 +7,7 @@ import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
 
-/** Target size of one piece of a checkpoint. */
+/** Target size of the pieces in which a partition's checkpoint is sent to a follower. */
 const pieceBytes = 256 * 1024;
 
 /** Encodes a snapshot chunk. A checkpoint can be very large, so it is split into pieces and never copied whole. */
@@ -50,7 +50,7 @@ export class ChunkDecoder {
   #checkpoint: (Checkpoint & { readonly parts: Checkpoint['parts'][number][] }) | undefined;
   #partsLeft = 0;
 
-  /** Returns the next chunk, or undefined while a checkpoint is incomplete. */
+  /** Decodes one received piece of a snapshot. Returns undefined while a split checkpoint is incomplete. */
   decode(bytes: Uint8Array): SnapshotChunk | undefined {
     const piece = decoded((): ISnapshotPiece => SnapshotPiece.decode(bytes));
     if (piece.error) throw fromCallError(piece.error);

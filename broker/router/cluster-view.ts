@@ -9,7 +9,7 @@ import type { ClusterView } from './router.ts';
 type Topology = Omit<ClusterView, 'id' | 'storage'>;
 type Placement = Omit<ClusterView['partitions'][number], 'refusesSends'>;
 
-/** Builds the cluster view from the nodes' own reports. A partition without a leader shows its last known record. */
+/** Builds the cluster's status from the nodes' own reports. A leaderless partition shows its last known replicas. */
 export function clusterView(described: ClusterDescription, partitionCount: number): Topology {
   const led = new Map<number, { readonly leader: string; readonly led: LedPartition }>();
   for (const { name, description } of described.nodes) {

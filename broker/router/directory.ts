@@ -23,7 +23,7 @@ type RecordOf<K extends Kind> = Records[K];
 
 const plurals = { queue: 'queues', subscription: 'subscriptions', topic: 'topics' } as const;
 const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_found', 'subscription_not_found'];
-/** Refusals that an outdated catalog can cause: another node may have created or deleted the name, or granted a right. */
+/** Errors that stale metadata can cause: another node may have created or deleted the name, or granted a right. */
 const outdatedCodes: readonly ErrorCode[] = [...unknownNameCodes, 'forbidden', 'queue_exists', 'topic_exists'];
 
 export const isUnknownName = (code: ErrorCode): boolean => unknownNameCodes.includes(code);
@@ -61,7 +61,7 @@ export class Directory {
     return attempt(true);
   }
 
-  /** Waits for the newest catalog. Call it first where an outdated record would do harm without causing an error. */
+  /** Waits until this node's metadata is current. Call it first where stale data would do harm without an error. */
   catchUp(): Promise<void> {
     return this.runtime.sharedCatalog.catchUp();
   }
@@ -78,13 +78,13 @@ export class Directory {
     return this.catalog[plurals[kind]] as NamedRecords<RecordOf<K>>;
   }
 
-  /** Spells the owner filter as the user registered it, because user names ignore case. */
+  /** Returns a list query with its `owner` filter spelled as that user registered, because user names ignore case. */
   resolveOwner<Q extends ListNames>(query: Q): Q {
     const user = this.catalog.users.find(query.owner ?? '');
     return user === undefined ? query : { ...query, owner: user.name };
   }
 
-  /** Looks a name up in this node's catalog. Throws if the name is unknown or the actor may not do `action`. */
+  /** Looks up a queue, topic or subscription locally. Throws if it is unknown or the actor may not do `action`. */
   find<K extends Kind>(actor: Actor, action: Action, kind: K, name: string): RecordOf<K> {
     this.mustServe();
     const record = this.records(kind).get(name);
@@ -92,7 +92,10 @@ export class Directory {
     return allowed(this.catalog, actor, action, record);
   }
 
-  /** Finds a name and runs `work` on its partitions. `work` runs a second time only if the name was deleted and created again. */
+  /**
+   * Finds a queue, topic or subscription by name, checks rights and runs `work` on its partitions. `work` runs a second
+   * time only if the name was deleted and created again.
+   */
   use<K extends Kind, T>(
     actor: Actor,
     action: Action,
@@ -118,7 +121,7 @@ export class Directory {
     });
   }
 
-  /** Finds a name and returns its view. */
+  /** Finds a queue, topic or subscription by name, and returns its settings and statistics. */
   view<K extends Kind, V extends { readonly pending: boolean }>(
     actor: Actor,
     kind: K,
@@ -133,7 +136,7 @@ export class Directory {
     });
   }
 
-  /** Throws unless the actor may create this name now. */
+  /** Throws unless the actor may create a queue, topic or subscription of this name now. */
   mustBeCreatable(actor: Actor, kind: Kind, name: string): void {
     this.mustServe();
     checkName(name);
@@ -144,12 +147,15 @@ export class Directory {
     throw new BrokerError('limit_reached', { detail: `The cluster has ${limits[limit]} ${kind}s (${limit}).` });
   }
 
-  /** Appends a catalog entry. Resolves with its offset when it is committed and this node's catalog has it. */
+  /** Appends an entry to the metadata log. Resolves with its offset when it is committed and this node has it. */
   append(entry: IEntry): Promise<number> {
     return this.runtime.sharedCatalog.append(entry);
   }
 
-  /** Waits until the record's partitions have applied the catalog up to `offset`. After a failure they apply it later. */
+  /**
+   * Waits until the partitions of a queue, topic or subscription have applied the metadata log up to `offset`. After a
+   * failure they apply it later.
+   */
   async propagate(
     record: RecordOf<Kind>,
     offset = record.catalogOffset,
@@ -158,7 +164,7 @@ export class Directory {
     await Promise.all(ports.map((port) => port.applyCatalog(offset)));
   }
 
-  /** Appends a new definition and returns its record. */
+  /** Creates a queue, topic or subscription by appending `entry` to the metadata log, and returns its definition. */
   async create<K extends Kind>(kind: K, name: string, entry: IEntry): Promise<RecordOf<K>> {
     const id = await this.append(entry);
     const record = this.records(kind).get(name);
@@ -168,8 +174,8 @@ export class Directory {
   }
 
   /**
-   * Propagates a new definition and returns its view, or undefined if its partitions are unavailable. That must not be an
-   * error: the caller would create the name again and be told that it exists.
+   * Sends a new queue, topic or subscription to its partitions and returns its status, or undefined if they are
+   * unavailable. That must not be an error: the caller would create the name again and be told that it exists.
    */
   async viewCreated<R extends RecordOf<Kind>, V>(
     record: R,
@@ -184,7 +190,10 @@ export class Directory {
     }
   }
 
-  /** Changes a definition and waits until its partitions use it. `entryFor` gets the newest record, so no other change is undone. */
+  /**
+   * Changes a queue, topic or subscription, and waits until its partitions have the change. `entryFor` gets the newest
+   * definition, so no other change is undone.
+   */
   async alter<K extends Kind>(
     actor: Actor,
     action: Action,
@@ -202,7 +211,7 @@ export class Directory {
   }
 
   /**
-   * Deletes the newest definition of a name. `appendRemoval` resolves with the offset of the removal. Rejects with
+   * Deletes a queue, topic or subscription. `appendRemoval` resolves with the log offset of the removal. Rejects with
    * `outcome_unknown` if a partition is unavailable: consumers that already wait there may still get messages.
    */
   async remove<K extends Kind>(
@@ -226,13 +235,13 @@ function beingCreated(kind: Kind): BrokerError {
   return new BrokerError('partition_unavailable', { detail: `The ${kind} is being created.`, retryAfterMs: 100 });
 }
 
-/** The queue, subscription or topic that a call is for: its definition and the ports of its partitions. */
+/** The queue, subscription or topic that a call is for: its definition and the handles for calling its partitions. */
 export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
   readonly record: R;
   readonly ports: readonly PartitionPort[];
   readonly #isDefined: () => boolean;
 
-  /** `isDefined` tells whether this node's catalog still has the record. */
+  /** Pairs a queue, topic or subscription with handles on its partitions. `isDefined` tells whether it still exists. */
   constructor(record: R, ports: readonly PartitionPort[], isDefined: () => boolean) {
     this.record = record;
     this.ports = ports;
@@ -243,7 +252,7 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
     return this.ports.find((port) => port.partition === partition);
   }
 
-  /** Resolves with a partition's answer, or with undefined if that partition does not have the definition. */
+  /** Resolves with a partition's answer, or with undefined if it does not know the queue, topic or subscription. */
   async skipUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
     try {
       return await answer;
@@ -253,7 +262,10 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
     }
   }
 
-  /** Asks partitions in parallel and skips those without the definition. Rejects with "not found" if none has it. */
+  /**
+   * Asks the partitions of a queue, topic or subscription in parallel, and skips any that does not know it. Rejects
+   * with "not found" if none does.
+   */
   async askAll<T>(ask: (port: PartitionPort) => Promise<T>, ports = this.ports): Promise<T[]> {
     const answers = await Promise.all(ports.map((port) => this.skipUnknown(ask(port))));
     const known = answers.filter((answer) => answer !== undefined);
@@ -267,7 +279,10 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
     return replies.reduce((total, { count }) => total + count, 0);
   }
 
-  /** Rejects with "not found" if no partition has the definition. Call it before an answer that rests on the record alone. */
+  /**
+   * Rejects with "not found" if no partition knows this queue, topic or subscription. Call it before answering from
+   * local metadata alone, which may be stale.
+   */
   async mustExist(): Promise<void> {
     const { kind, id } = this.record;
     const type = kind === 'topic' ? 'topics' : 'groups';

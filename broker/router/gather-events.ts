@@ -6,15 +6,18 @@ import type { EventsView } from './router.ts';
 export interface EventSources {
   /** The names of the live nodes. */
   readonly nodes: readonly string[];
-  /** Fetches a node's events. Undefined if the node does not answer, or its version has no events. */
+  /** Fetches a page of a node's event log. Undefined if the node does not answer, or its release has no event log. */
   readonly ask: (node: string, after: EventPosition) => Promise<EventPage | undefined>;
 }
 
 const start: EventPosition = { run: '', next: 0 };
-/** A cursor has positions for this many nodes, enough for the largest cluster. Nodes that left earliest are dropped. */
+/**
+ * The most nodes whose event-log positions fit in a paging cursor, enough for the largest cluster. Nodes that left
+ * earliest are dropped.
+ */
 const positionsMax = 65;
 
-/** Merges the events of all nodes, oldest first and without duplicates. The cursor holds a position per node. */
+/** Merges the event logs of all nodes, oldest first and without duplicates. The cursor holds a position per node. */
 export async function gatherEvents({ nodes, ask }: EventSources, cursor: string | undefined): Promise<EventsView> {
   const positions = parsePositions(cursor);
   const events = new Map<string, NodeEvent>();

@@ -14,15 +14,21 @@ export interface FeedNodes {
   readonly after: After;
 }
 
-/** The longest wait in a cluster. A node that joined meanwhile may have messages, and is only asked by the next call. */
+/**
+ * The longest wait of one poll for new messages across a cluster. A node that joined meanwhile may have messages, and
+ * is only asked by the next poll.
+ */
 const roundMs = 2_000;
-/** A cursor has positions for this many nodes, enough for the largest cluster. Nodes that left earliest are dropped. */
+/**
+ * The most nodes whose read positions fit in the cursor of a live message feed, enough for the largest cluster. Nodes
+ * that left earliest are dropped.
+ */
 const positionsMax = 65;
 
 /**
- * Merges the feeds of all nodes, because only a partition's leader sees its new messages. The cursor holds a position
- * per node, so any node can continue from it. A node that does not answer keeps its position. If it returns without its
- * feed, the reader is told of a gap.
+ * Merges the live message feeds of all nodes, because only a partition's leader sees its new messages. The cursor holds
+ * a position per node, so any node can continue from it. A node that does not answer keeps its position. If it returns
+ * without its feed, the reader is told of a gap.
  */
 export async function gatherFeed(nodes: FeedNodes, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
   const { own, others, after } = nodes;
@@ -48,12 +54,12 @@ export async function gatherFeed(nodes: FeedNodes, query: FeedQuery, signal: Abo
   return merged(views, positions);
 }
 
-/** A node's feed page, its "not found" error, or undefined if it did not answer in time. */
+/** A node's page of newly published messages, its "not found" error, or undefined if it did not answer in time. */
 type Answer = FeedView | BrokerError | undefined;
 
 const isView = (answer: Answer): answer is FeedView => answer !== undefined && !(answer instanceof BrokerError);
 
-/** Awaits one node's answer, and ends the round if the answer has news. */
+/** Awaits one node's new messages. Ends the poll of all nodes if it reports messages, a gap or "not found". */
 async function answerOf(asking: Promise<FeedView | undefined>, round: FeedRound): Promise<Answer> {
   try {
     const view = await asking;
@@ -73,7 +79,7 @@ function ignoreUnavailable(error: unknown): undefined {
   if (status < 500 && !retryable) throw error;
 }
 
-/** Stores a node's new position at the end of the map, so that live nodes are dropped last. */
+/** Stores a node's new read position at the end of the map, so that a full cursor drops live nodes last. */
 function advance(positions: Map<string, string>, node: string, answer: Answer): void {
   const position = isView(answer) ? answer.cursor : positions.get(node);
   if (position === undefined) return;
@@ -106,10 +112,12 @@ function parsePositions(cursor: string | undefined, own: string): Map<string, st
   );
 }
 
-/** How long other nodes may still answer after the round has ended. The next call fetches a later answer again. */
+/**
+ * How long nodes may still answer after a poll for new messages has ended. The next poll fetches later answers again.
+ */
 const latenessMs = 500;
 
-/** One poll of several nodes. It ends for all of them when one has news or the time is up. */
+/** One poll of several nodes for new messages. It ends for all of them when one has news or the time is up. */
 class FeedRound implements Disposable {
   readonly #after: After;
   readonly #caller: AbortSignal;
@@ -125,12 +133,12 @@ class FeedRound implements Disposable {
     if (caller.aborted) this.end();
   }
 
-  /** Aborts when the round ends. */
+  /** Aborts when the poll of all nodes ends: one has new messages, or the time is up. */
   get signal(): AbortSignal {
     return this.#ended.signal;
   }
 
-  /** Resolves with undefined when the answer comes too late. */
+  /** Resolves with a node's answer, or with undefined once the poll and its grace period are over. */
   unlessLate<T>(answer: Promise<T>): Promise<T | undefined> {
     return Promise.race([answer, this.#late.promise]);
   }

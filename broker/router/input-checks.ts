@@ -15,7 +15,7 @@ export interface Issue {
   readonly message: string;
 }
 
-/** An error lists about this many issues at most. */
+/** A validation error lists about this many invalid fields at most. */
 export const issuesMax = 20;
 
 /** An `invalid_request` error that lists the invalid fields. Its detail names the first one. */
@@ -126,13 +126,13 @@ export class MessageBatch {
   readonly #fieldNames: Readonly<Record<string, string>>;
   #bytes = 0;
 
-  /** `fieldNames` renames fields in issues, for a protocol that calls them differently. */
+  /** Starts an empty batch of messages to validate. `fieldNames` gives the protocol's own field names, for errors. */
   constructor(now: number, fieldNames: Readonly<Record<string, string>> = {}) {
     this.#now = now;
     this.#fieldNames = fieldNames;
   }
 
-  /** `isParsed`: the caller has already parsed the payload as JSON. */
+  /** Validates a message and adds it to the batch. `isParsed`: the caller has already parsed the payload as JSON. */
   add(index: number, message: Message, isParsed = false): void {
     const { contentType, payload } = message;
     const before = this.issues.length;

@@ -40,7 +40,7 @@ async function pageByMeasure(
   };
 }
 
-/** The position of a queue in a ranking. An unknown or hidden queue gives the start of the list. */
+/** The position of a queue among all queues sorted by a statistic. An unknown or hidden queue gives the start. */
 async function rankOf({ catalog, ports }: Directory, actor: Actor, name: string, by: ListMeasure): Promise<RankPlace> {
   const record = catalog.queues.get(name);
   if (record === undefined || !isShownTo(catalog, actor)(record)) return 'first';
@@ -65,8 +65,8 @@ interface RankedPage {
 }
 
 /**
- * Returns `limit` queues of a ranking, starting at `from` or centred on it. Each partition reports its queues nearest
- * to that position. A queue that is still being created is missing.
+ * Returns `limit` queues sorted by a statistic such as depth, starting at `from` or centred on it. Each partition
+ * reports its queues nearest to that position. A queue that is still being created is missing.
  */
 export async function rankedQueues(
   { catalog, ports }: Directory,
@@ -88,8 +88,8 @@ export async function rankedQueues(
 type Counts = Pick<QueryOf<'ranking'>, 'before' | 'after'>;
 
 /**
- * Finds the queues nearest to a position. Queues are spread evenly, so each partition is first asked for a generous
- * share of the page. A partition whose whole share is used is asked again for more.
+ * Finds the queues around a position in the sorted queue list. Queues are spread evenly, so each partition is first
+ * asked for a generous share of the page. A partition whose whole share is used is asked again for more.
  */
 async function nearestOf(
   ports: PartitionPorts,
@@ -122,7 +122,7 @@ function mergeRankings(parts: readonly RankedPart[], { order, ...count }: Counts
   return { before: before.all(), after: after.all(), ...sumFields(parts, ['preceding', 'total']) };
 }
 
-/** Waits for a change since `cursor`, then returns rates and depths. It reads only memory, never the store. */
+/** Waits for a change since `cursor`, then returns message rates and queue depths. It never reads the store. */
 export async function statistics(
   directory: Directory,
   actor: Actor,

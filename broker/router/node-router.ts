@@ -142,8 +142,9 @@ export class NodeRouter implements api.Router {
 }
 
 /**
- * Seals an empty queue in its partition, so that no leader accepts another message, then removes it from the catalog.
- * Redefining the queue ends the seal, so the removal only counts if the definition is unchanged. Returns the removal's offset.
+ * Deletes a queue only if it is empty: first closes ("seals") it to new messages, then removes its definition.
+ * Redefining the queue ends the seal, so the removal only counts if the definition is unchanged. Returns the removal's
+ * offset.
  */
 async function removeIfEmpty(directory: Directory, record: QueueRecord, by: string): Promise<number> {
   const { id, catalogOffset: definedAt } = record;

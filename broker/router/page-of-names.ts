@@ -7,7 +7,10 @@ type Listed = { readonly name: string; readonly owner?: string };
 type Range = readonly [from: number, to: number];
 type Order = 'asc' | 'desc';
 
-/** Returns a page of records sorted by name: the page after the cursor, or the requested part of the list. */
+/**
+ * Returns a page of queues, topics or subscriptions sorted by name: after the cursor, at either end of the list, or
+ * around a name.
+ */
 export function pageOfNames<R extends Listed>(
   records: NamedRecords<R>,
   query: ListNames & { readonly order?: Order },
@@ -55,7 +58,7 @@ function* inOrder<R extends Listed>(records: NamedRecords<R>, [from, to]: Range,
   for (let i = Math.max(from, start); i < to; i += 1) yield sorted[i]!;
 }
 
-/** The index on which the requested part of a sorted list is centred. */
+/** The index on which to centre a page of a sorted list: its start, its end, or the position of a name. */
 function centreOf(records: readonly Listed[], part: ListPart, order: Order): number {
   if (typeof part === 'string') return part === 'first' ? 0 : records.length;
   return records.findLastIndex(({ name }) => (order === 'asc' ? name < part.around : name > part.around)) + 1;

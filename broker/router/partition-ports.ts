@@ -25,7 +25,10 @@ export class PartitionPort {
     this.#runtime = runtime;
   }
 
-  /** Never rejects: a refusal is a reply. `onStart` gets a function that cancels a `receive`, possibly before this returns. */
+  /**
+   * Sends a request to the partition's leader. Never rejects: a refusal is a reply. `onStart` gets a function that
+   * cancels a `receive`, possibly before this returns.
+   */
   request(input: Requests<PartitionInput>, onStart?: (cancel: () => void) => void): Promise<ReplyValue> {
     const runner = this.#ledHere();
     if (runner === undefined) return this.#requestElsewhere(input, onStart);
@@ -41,13 +44,16 @@ export class PartitionPort {
     return (await this.#ask({ type: 'query', partition: this.partition, query })) as AnswerOf<Q>;
   }
 
-  /** Whether the group is known to have no ready message, which saves a request. False if another node leads. */
+  /**
+   * Whether a queue or subscription is known to have no ready message in this partition, which saves a request. False
+   * if another node leads.
+   */
   isEmpty(group: number): boolean {
     const found = this.#ledHere()?.log.fold.groups.get(group);
     return found !== undefined && found.live === found.scheduled.count;
   }
 
-  /** Waits until the partition has applied the catalog up to this offset. After a rejection it applies it later. */
+  /** Waits until the partition has applied the metadata log up to this offset. After a rejection it does so later. */
   async applyCatalog(catalogOffset: number): Promise<void> {
     const runner = this.#ledHere();
     if (runner !== undefined) await this.#runtime.definitions.obey(runner, catalogOffset);
@@ -77,7 +83,9 @@ export class PartitionPort {
   }
 }
 
-/** Returns a signal only if the caller may cancel: a peer call without one is cheaper. */
+/**
+ * Creates an abort signal and gives `onStart` its trigger. Undefined without `onStart`: such a peer call is cheaper.
+ */
 function cancelSignal(onStart: ((cancel: () => void) => void) | undefined): AbortSignal | undefined {
   if (onStart === undefined) return undefined;
   const controller = new AbortController();
@@ -85,11 +93,11 @@ function cancelSignal(onStart: ((cancel: () => void) => void) | undefined): Abor
   return controller.signal;
 }
 
-/** The ports of all data partitions, found by message id, name or record. */
+/** The handles for calling each data partition's leader, found by message id, queue, topic or subscription. */
 export class PartitionPorts {
   readonly all: readonly PartitionPort[];
   readonly #runtime: NodeRuntime;
-  /** Caches the port of each queue, so that its name is not hashed for every message. */
+  /** Caches the handle on each queue's partition, so that its name is not hashed for every message. */
   readonly #ofQueue = new WeakMap<GroupRecord, PartitionPort>();
 
   constructor(runtime: NodeRuntime) {
@@ -101,7 +109,7 @@ export class PartitionPorts {
     return this.all[partition - 1];
   }
 
-  /** The port and offset that a message id names. Throws `invalid_message_id` or `message_not_found`. */
+  /** Resolves a message id to a partition handle and an offset. Throws `invalid_message_id` or `message_not_found`. */
   ofMessage(id: string): { readonly port: PartitionPort; readonly offset: number } {
     const { partition, offset } = parseMessageId(id);
     const port = this.of(partition);
@@ -109,7 +117,7 @@ export class PartitionPorts {
     return { port, offset };
   }
 
-  /** The port for a queue name, whether or not the queue exists. */
+  /** The handle on the partition to which a queue name hashes, whether or not the queue exists. */
   ofName(queue: string): PartitionPort {
     return this.of(partitionOfQueue(queue, this.all.length))!;
   }
@@ -123,7 +131,10 @@ export class PartitionPorts {
     return port;
   }
 
-  /** The ports of a record, in the topic's partition order. Empty for a subscription whose topic was deleted. */
+  /**
+   * The handles on the partitions of a queue, topic or subscription, in the topic's partition order. Empty for a
+   * subscription whose topic was deleted.
+   */
   ofRecord(record: GroupRecord | TopicRecord): readonly PartitionPort[] {
     if (record.kind === 'queue') return [this.ofQueue(record)];
     const places = placesOf(record, (name) => this.#runtime.catalog.log.fold.topics.get(name), this.all.length);
@@ -131,7 +142,9 @@ export class PartitionPorts {
   }
 }
 
-/** Copies an actor into plain data for another node. A logged-in identity is a class instance. */
+/**
+ * Copies a caller's user name and rights into plain data for another node. A logged-in identity is a class instance.
+ */
 export function plainActor({ user, admin, grants, scope }: Actor): Actor {
   return { user, admin, grants, scope };
 }

@@ -10,7 +10,7 @@ import type { Directory } from './directory.ts';
 import { storedMessage } from './read-messages.ts';
 import type { Actor, FeedMessage, FeedOf, FeedQuery, FeedView } from './router.ts';
 
-/** Identifies a feed: the name of a queue or subscription, or a filter in canonical form. */
+/** Identifies a live message feed: the name of a queue or subscription, or a topic filter in canonical form. */
 type FeedName = Pick<FeedSubject, 'kind' | 'name'>;
 
 export function feedName({ queue, subscription, topic, filter = '' }: FeedOf): FeedName {
@@ -21,7 +21,10 @@ export function feedName({ queue, subscription, topic, filter = '' }: FeedOf): F
   return { kind: 'filter', name: formatLevels(levels) };
 }
 
-/** Throws if the actor may not read the feed. A deleted name passes, so that its feed can deliver the remaining messages. */
+/**
+ * Throws if the caller may not watch the new messages of a queue, subscription or topic filter. A deleted name passes,
+ * so that its remaining messages can be shown.
+ */
 export function mustReadFeed(directory: Directory, actor: Actor, { kind, name }: FeedName): void {
   const source = kind === 'filter' ? topicOfFilter(name.split('/')) : name;
   if (source === undefined) mayReadAll(actor);
@@ -29,7 +32,7 @@ export function mustReadFeed(directory: Directory, actor: Actor, { kind, name }:
   if (record !== undefined) allowed(directory.catalog, actor, 'browse', record);
 }
 
-/** A reader's position in a feed. `gap`: the reader's cursor was unknown, so messages may be missing. */
+/** A reader's position in a live message feed. `gap`: the reader's cursor was unknown, so messages may be missing. */
 interface FeedPosition {
   readonly feed: Feed;
   readonly position: number;
@@ -70,7 +73,7 @@ export async function pollFeed(
   return { cursor: cursorOf(feed, next), messages, dropped, gap };
 }
 
-/** Finds the position that a cursor names. Undefined without a cursor, or if the node has forgotten the feed. */
+/** Finds a cursor's position in a live message feed. Undefined without a cursor, or if the node forgot the feed. */
 function resumeFeed(feeds: FeedHub, { kind, name }: FeedName, cursor: string | undefined): FeedPosition | undefined {
   if (cursor === undefined) return undefined;
   const { id, position } = parseFeedCursor(cursor);
@@ -81,7 +84,7 @@ function resumeFeed(feeds: FeedHub, { kind, name }: FeedName, cursor: string | u
   return feed && { feed, position, gap: false };
 }
 
-/** Opens a feed at its current end. */
+/** Opens a live message feed at its current end, so that the reader sees only messages published from now on. */
 async function openFeed(directory: Directory, actor: Actor, query: FeedQuery): Promise<FeedPosition> {
   const open = () => {
     const feed = directory.runtime.feeds.open(actor.user, subjectOf(directory, actor, query));

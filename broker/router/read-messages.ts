@@ -44,7 +44,7 @@ function messageOfRow(partition: number, { offset, bytes }: ReadRow): StoredMess
   return storedMessage(partition, offset, Entry.decode(bytes));
 }
 
-/** One page of a group's messages in one state, by partition and offset. Nothing is consumed. */
+/** One page of a queue's or subscription's messages in one state, by partition and offset. Nothing is consumed. */
 export async function browseMessages(
   target: Target,
   { state, limit, search, cursor }: BrowseMessages,
@@ -127,31 +127,31 @@ async function startOf(target: Target, { from, cursor }: ReadTopic): Promise<Pag
   return parsePosition(cursorKind, cursor);
 }
 
-/** The start of a page. `partition` is the number that cursors use for the partition. */
+/** The partition and offset at which a page of messages starts. `partition` is numbered as in paging cursors. */
 interface PagePosition {
   readonly partition: number;
   readonly offset: number;
 }
 
 interface PageQuery<Row, Item> {
-  /** The ports to read, each with its number in cursors, in ascending order. */
+  /** The partitions to read, each with the number that paging cursors use for it, in ascending order. */
   readonly ports: Iterable<readonly [number: number, port: PartitionPort]>;
   readonly start: PagePosition;
   readonly rows: number;
-  /** The letter that marks cursors of this query. */
+  /** The letter that marks this query's paging cursors, so that a cursor of another query is refused. */
   readonly kind: string;
   readonly isSearch: boolean;
   readonly ask: (port: PartitionPort, from: number, until: PageLimits) => Promise<PageOf<Row>>;
   readonly toItem: (partition: number, row: Row) => Item;
 }
 
-/** One page scans at most this many messages and bytes, whether they match or not. */
+/** A search scans at most this many messages and bytes for one page of results, whether they match or not. */
 const looksMax = 10_000;
 const bytesMax = 8 * 1024 * 1024;
 
 /**
- * Fills a page from one partition after the other. A short or empty page may still have a cursor. Partitions that do
- * not have the definition yet are skipped.
+ * Fills a page of messages from one partition after the other. A short or empty page may still have a cursor.
+ * Partitions that do not know the queue, topic or subscription yet are skipped.
  */
 async function pageOverPartitions<Row, Item>(
   target: Target,
@@ -180,17 +180,22 @@ function isSpent({ rows, looks, bytes }: PageLimits): boolean {
   return rows <= 0 || looks <= 0 || bytes <= 0;
 }
 
-/** Parses a cursor that `pageOverPartitions` made. Throws `invalid_cursor` for any other. */
+/**
+ * Parses a paging cursor into a partition and an offset. Throws `invalid_cursor` unless `pageOverPartitions` made it.
+ */
 function parsePosition(kind: string, cursor: string): PagePosition {
   const match = /^(\d{1,7})-(\d{1,16})$/.exec(parseCursor(kind, cursor));
   if (match === null) throw new BrokerError('invalid_cursor');
   return { partition: Number(match[1]), offset: Number(match[2]) };
 }
 
-/** Stands in for a deleted queue or topic. It may have been private, so it counts as private. */
+/** Stands in for a deleted queue or topic in permission checks. It may have been private, so it counts as private. */
 const deleted = { name: '', owner: '', options: { private: true } };
 
-/** Returns a message and its state in each group. Allowed for its sender and for readers of its queue or topic. */
+/**
+ * Returns a message and its state in each queue or subscription. Allowed for its sender and for readers of its queue or
+ * topic.
+ */
 export async function messageStatus(
   directory: Directory,
   actor: Actor,

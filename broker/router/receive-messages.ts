@@ -18,14 +18,14 @@ interface Consumer extends ReceiveRequest {
 
 interface ReceiveCall {
   readonly signal: AbortSignal;
-  /** Selects the partition that is asked first. */
+  /** A round-robin counter that selects the partition to ask for messages first. */
   readonly turn: number;
   readonly after: After;
   /** Releases messages that arrived after the call stopped waiting for them. */
   giveBack(granted: readonly Granted[]): void;
 }
 
-/** How long leased messages wait for the replies of other partitions. Their leases are running meanwhile. */
+/** How long a receive that already has messages waits for other partitions' replies. The leases run meanwhile. */
 const graceMs = 200;
 
 /**

@@ -184,12 +184,15 @@ function leaseKeyOf(secret: Uint8Array): SipKey {
   return { k0: [word(0), word(1)], k1: [word(2), word(3)] };
 }
 
-/** The catalog entry that gives a group new options. */
+/** Builds the metadata log entry that gives a queue or subscription new options. */
 function redefinition({ id, name, owner, createdAt, filter }: GroupRecord, options: LoggedOptions): IEntry {
   return { groupDefined: { id, name, owner, createdAt, filter, options } };
 }
 
-/** The catalog entry that applies `patch` to a group's options. Changing `private` needs a right of its own. */
+/**
+ * Builds the metadata log entry that applies `patch` to the options of a queue or subscription. Changing `private`
+ * needs a right of its own.
+ */
 export function optionsUpdate(catalog: CatalogFold, actor: Actor, group: GroupRecord, patch: GroupPatch): IEntry {
   const options = toGroupOptions(group.kind, patch, group.options);
   if (options.private !== group.options.private) allowed(catalog, actor, 'changePrivate', group);
@@ -198,7 +201,7 @@ export function optionsUpdate(catalog: CatalogFold, actor: Actor, group: GroupRe
 
 export type GroupPatch = Partial<api.GroupOptions>;
 
-/** Checks `patch` and merges it into `before`, in the form that the log stores. */
+/** Validates changed queue or subscription options and merges them into `before`, in the form that the log stores. */
 export function toGroupOptions(kind: GroupKind, patch: GroupPatch, before = defaultGroupOptions): LoggedOptions {
   const { expiredTo, overflow, ...same } = checkFields(QueueOptionsPatch, patch);
   const merged: LoggedOptions = {

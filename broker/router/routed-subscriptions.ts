@@ -106,7 +106,7 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
     else throw new BrokerError('topic_not_found', { detail: `The filter begins with ${name}.` });
   }
 
-  /** A subscription to a private topic is always private. */
+  /** Returns a subscription's options, with `private` forced on if its filter reads a private topic. */
   #inheritPrivacy(filter: string, options: GroupPatch): GroupPatch {
     return privateTopicOf(this.#directory.catalog, filter) === undefined ? options : { ...options, private: true };
   }
@@ -117,7 +117,7 @@ function seekPosition(start: LoggedStart | undefined, { partition }: PartitionPo
   return start === undefined ? { from: Number.MAX_SAFE_INTEGER, time: 0 } : fillOf(start, partition);
 }
 
-/** Converts a start position to the catalog's form, in which undefined means "latest". Throws `invalid_start`. */
+/** Converts a subscription's start position to its stored form; undefined means "latest". Throws `invalid_start`. */
 function parseStart(start: SubscriptionStart, { now, cluster }: NodeRuntime): LoggedStart | undefined {
   if (start === 'latest') return undefined;
   if (start === 'earliest') return { earliest: true, time: 0, offsets: [] };

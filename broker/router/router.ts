@@ -27,7 +27,7 @@ export interface GroupView {
   readonly consumers: number;
   /** Delivery is paused. Sending and settling still work. */
   readonly paused: boolean;
-  /** `true` while the definition has not reached its partition yet. */
+  /** `true` while the newest settings of the queue or subscription have not reached all of its partitions. */
   readonly pending: boolean;
   /** When the oldest unsettled message was published. Lists include it only with `oldest`. */
   readonly oldestAt?: number | undefined;
@@ -52,9 +52,9 @@ export interface SubscriptionView extends GroupView {
   readonly start: SubscriptionStart;
   /** The subscription is still collecting messages that were published before it was created. */
   readonly filling: boolean;
-  /** A seek is in progress. */
+  /** The subscription is still moving to the position that a seek asked for. */
   readonly seeking: boolean;
-  /** The partitions that can hold matching messages. */
+  /** The partitions that can hold messages that match the subscription's filter. */
   readonly partitions: readonly number[];
 }
 
@@ -108,7 +108,7 @@ export interface ListPlace {
 }
 
 export interface ListPage<T> extends Page<T> {
-  /** Set if the query had a `part`. */
+  /** The page's start index and the total number of items. Set if the query chose the page with `part`. */
   readonly place?: ListPlace | undefined;
 }
 
@@ -121,7 +121,7 @@ export interface SearchedPage<T> extends Page<T> {
 export interface ListNames {
   readonly owner?: string;
   readonly prefix?: string;
-  /** A name pattern; see `proto/name-matcher.ts`. */
+  /** Lists only the names that fit this pattern; see `proto/name-matcher.ts`. */
   readonly match?: string;
   readonly limit: number;
   readonly cursor?: string;
@@ -129,11 +129,14 @@ export interface ListNames {
 }
 
 export interface ListGroups extends ListNames {
-  /** Adds `oldestAt` to each item. This costs a read for each group whose oldest message has changed. */
+  /**
+   * Adds `oldestAt`, the publish time of the oldest unsettled message, to each listed queue or subscription. This costs
+   * a read for each one whose oldest message has changed.
+   */
   readonly oldest?: boolean;
 }
 
-/** The figures by which queue lists can be sorted. Only statistics sort by `held`. */
+/** The figures by which queue lists can be sorted. Only statistics sort by `held` (depth plus dead letters). */
 export type ListMeasure = Exclude<QueueMeasure, 'held'>;
 
 export interface ListQueues extends ListGroups {
@@ -149,7 +152,7 @@ export interface OutgoingMessage {
   readonly queue: string;
   /** The destination topic. The path may be empty. */
   readonly topic?: { readonly name: string; readonly path: string } | undefined;
-  /** The topic partition for which the sender chose `sequence`. */
+  /** The topic partition for which the producer chose the message's sequence number. */
   readonly partition?: number | undefined;
   readonly payload: Uint8Array;
   readonly contentType: string;
@@ -241,7 +244,7 @@ export type PurgeScope = 'waiting' | 'dead' | 'all';
 
 export interface BrowseMessages {
   readonly state: BrowseState;
-  /** A search expression; see `core/search/parse-search.ts`. */
+  /** Returns only the messages that match this search expression; see `core/search/parse-search.ts`. */
   readonly search?: string | undefined;
   readonly limit: number;
   readonly cursor?: string;
@@ -262,7 +265,9 @@ export interface MessageStatus extends StoredMessage {
   readonly groups: readonly StatusInGroup[];
 }
 
-/** The source of a feed: exactly one of these fields. A topic must exist, and means the filter `<topic>/#`. */
+/**
+ * The source whose new messages a live feed shows. Set exactly one field. A topic must exist, and means `<topic>/#`.
+ */
 export interface FeedOf {
   readonly queue?: string | undefined;
   readonly subscription?: string | undefined;
@@ -275,7 +280,7 @@ export interface FeedQuery extends FeedOf {
   readonly waitMs: number;
 }
 
-/** A message as it was accepted. It may have been settled since. */
+/** A newly published message, as a live feed shows it. It may have been consumed since. */
 export interface FeedMessage extends StoredMessage {
   readonly queue: string | undefined;
   readonly dueAt: number | undefined;
@@ -284,9 +289,9 @@ export interface FeedMessage extends StoredMessage {
 export interface FeedView {
   readonly messages: readonly FeedMessage[];
   readonly cursor: string;
-  /** The number of messages after the cursor that the feed no longer holds. */
+  /** The number of messages that the reader missed, because the live feed's buffer no longer holds them. */
   readonly dropped: number;
-  /** The node had forgotten the cursor. The feed starts again, and an unknown number of messages is missing. */
+  /** The node had forgotten the reader's cursor. The live feed restarts, and misses an unknown number of messages. */
   readonly gap: boolean;
 }
 
@@ -319,7 +324,7 @@ export interface StatsView {
 
 export interface ClusterView {
   readonly id: string;
-  /** The scheme of the coordinator's URL. */
+  /** The kind of cluster coordinator, as the scheme of its URL: for example `zookeeper`. */
   readonly coordinator: string;
   /** While the coordinator is unreachable, leaders keep working but cannot be replaced. */
   readonly coordinatorReachable: boolean;
@@ -327,11 +332,11 @@ export interface ClusterView {
   readonly controller: string | undefined;
   /** The replicas of a healthy partition: the configured number, or fewer if the cluster has too few nodes. */
   readonly copies: number;
-  /** The feature level that the cluster uses. */
+  /** The version number that decides which features and stored formats the cluster's nodes may use. */
   readonly featureLevel?: number;
   readonly nodes: readonly {
     readonly name: string;
-    /** Empty if the node does not answer. */
+    /** The node's network address. Empty if the node does not answer. */
     readonly address: string;
     readonly version: string;
     readonly startedAt: number | undefined;
@@ -347,7 +352,7 @@ export interface ClusterView {
   }[];
   readonly partitions: readonly {
     readonly partition: number;
-    /** Empty while the partition has no leader. */
+    /** The name of the node that leads the partition. Empty while it has no leader. */
     readonly leader: string;
     readonly leaderEpoch: number;
     readonly replicas: readonly string[];
@@ -366,7 +371,7 @@ export interface ClusterView {
     readonly kind: string;
     readonly bytes: number;
     readonly freeBytes: number | undefined;
-    /** Sends are refused, because the remaining space is reserved for settlements. */
+    /** The store is nearly full. Sends are refused, because the remaining space is reserved for acks and the like. */
     readonly full: boolean;
     readonly durability: Readonly<Record<string, string>>;
   };
@@ -385,7 +390,7 @@ export interface GroupCalls {
    * cannot pass on with `settle({ release })`, which counts no attempt.
    */
   receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal): Promise<readonly Delivery[]>;
-  /** One result per lease in the order ack, nack, reject, extend, release. */
+  /** Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend, release. */
   settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]>;
   browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>>;
   deleteMessage(actor: Actor, name: string, id: string): Promise<void>;
@@ -432,7 +437,7 @@ export interface TopicCalls {
   list(actor: Actor, query: ListNames): Promise<ListPage<TopicView>>;
   update(actor: Actor, name: string, options: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView>;
   delete(actor: Actor, name: string): Promise<void>;
-  /** Drops the retained messages. Waits while a subscription is filled from them. Subscriptions keep their messages. */
+  /** Drops a topic's retained messages. Waits while a subscription still collects them. Subscriptions keep theirs. */
   purge(actor: Actor, name: string): Promise<{ dropped: number }>;
   /** Reads a topic's retained messages, in order within each partition. */
   read(actor: Actor, name: string, query: ReadTopic): Promise<SearchedPage<TopicMessage>>;
@@ -453,15 +458,17 @@ export interface Router {
   updateQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
   deleteQueue(actor: Actor, name: string, options: { readonly ifEmpty: boolean }): Promise<void>;
 
-  /** Returns one result per message, in order. One malformed message rejects the whole call. */
+  /** Publishes messages and returns one result for each, in order. One malformed message rejects the whole call. */
   send(actor: Actor, messages: readonly OutgoingMessage[], identity: SendIdentity): Promise<readonly SendResult[]>;
-  /** Returns a message and its state in each group. `history` adds its events, as far as the log still has them. */
+  /**
+   * Returns a message and its state in each queue or subscription. `history` adds its past, as far as the log has it.
+   */
   messageStatus(actor: Actor, id: string, options?: { readonly history?: boolean }): Promise<MessageStatus>;
   stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView>;
   /** Watches new messages without consuming them. Ends with no messages when `signal` aborts. */
   feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView>;
   cluster(actor: Actor): Promise<ClusterView>;
-  /** Returns the events of all nodes that answer, starting after the cursor. For admins. */
+  /** Returns the merged event logs of all nodes that answer, starting after the cursor. For admins. */
   events(actor: Actor, cursor: string | undefined): Promise<EventsView>;
   /** Starts or cancels draining a node: its leaderships move away first, its replicas later. For admins. */
   setDraining(actor: Actor, node: string, isDraining: boolean): Promise<void>;

@@ -55,7 +55,10 @@ export async function sendMessages(
   return results;
 }
 
-/** A forbidden message is routed as if its destination did not exist, so it uses up its sequence number. Only the answer differs. */
+/**
+ * Whether the caller may not send to a message's queue or topic. Such a message is routed as if its destination did not
+ * exist, so it uses up its sequence number. Only the answer differs.
+ */
 function isForbidden({ catalog }: Directory, actor: Actor, { queue, topic }: OutgoingMessage): boolean {
   const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
   return record !== undefined && !may(actor, 'send', record);
@@ -94,8 +97,9 @@ function routeToQueue({ catalog, ports }: Directory, actor: Actor, name: string)
 }
 
 /**
- * A message that its sender numbered for another partition goes there and is refused. In the right partition its
- * sequence number could belong to another message. This happens when a topic was deleted and created again.
+ * Chooses the partition for a topic message. A message that its sender numbered for another partition goes there and is
+ * refused: in the right one its sequence number could belong to another message. This happens when a topic was deleted
+ * and created again.
  */
 function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: OutgoingMessage): Route {
   const { name, path } = message.topic!;
@@ -173,7 +177,10 @@ function toEntry(message: OutgoingMessage, { stream, address: plain, isPrivate }
   return { stream, payload, contentType, headers, key, keyHash, dueAt, dedupId, publishedBy: user, address };
 }
 
-/** An Idempotency-Key acts as a one-shot producer of its user. Its messages are numbered by their position in the batch. */
+/**
+ * Returns the producer identity by which a send is deduplicated. An Idempotency-Key acts as a one-shot producer of its
+ * user, whose messages are numbered by their position in the batch.
+ */
 function producerOf(
   { user }: Actor,
   messages: readonly OutgoingMessage[],

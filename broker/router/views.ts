@@ -20,7 +20,10 @@ import type {
   TopicView,
 } from './router.ts';
 
-/** `withOldest` adds `oldestAt`, for which a partition may have to read a message. */
+/**
+ * Returns the settings and statistics of queues. `withOldest` adds the publish time of the oldest message, which may
+ * cost a read.
+ */
 export function queueViews(
   ports: PartitionPorts,
   records: readonly QueueRecord[],
@@ -59,7 +62,7 @@ async function groupViews<R extends GroupRecord, V extends GroupView>(
   });
 }
 
-/** Asks each partition once about all of its records, and groups the answers by record id. */
+/** Asks each partition once about the given queues, topics or subscriptions in it, and groups the answers by id. */
 async function queryById<P extends { readonly id: number }>(
   ports: PartitionPorts,
   records: readonly (GroupRecord | TopicRecord)[],
@@ -72,7 +75,9 @@ async function queryById<P extends { readonly id: number }>(
   return Map.groupBy(answers.flat(), idOf);
 }
 
-/** `parts` are the figures that the queue's partition reported. Without them the view is pending. */
+/**
+ * Combines a queue's settings with the statistics from its partition (`parts`). Without them it is marked `pending`.
+ */
 export function queueView(ports: PartitionPorts, record: QueueRecord, parts: readonly GroupPart[]): QueueView {
   return { ...groupView(record, parts, 1), partition: ports.ofQueue(record).partition };
 }
@@ -124,7 +129,7 @@ export function sumFields<K extends string>(items: readonly Record<NoInfer<K>, n
 
 type Versioned = { readonly catalogOffset: number };
 
-/** Whether some partition has not applied the newest definition yet. */
+/** Whether some partition has not yet applied the newest settings of a queue, topic or subscription. */
 function isPending({ catalogOffset }: Versioned, parts: readonly Versioned[], partitionCount: number): boolean {
   return parts.length < partitionCount || parts.some((part) => part.catalogOffset < catalogOffset);
 }

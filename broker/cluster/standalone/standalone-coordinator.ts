@@ -23,8 +23,8 @@ export interface StandaloneOptions {
 }
 
 /**
- * The in-memory coordinator of a single node, which leads every partition. It derives its records from the store, so it
- * saves nothing. There is no controller: a leader that resigns is elected again at once.
+ * The in-memory coordinator of a single node, which leads every partition. It derives leader epochs from the store, so
+ * it saves nothing. There is no controller: a leader that resigns is elected again at once.
  */
 export class StandaloneCoordinator implements Coordinator {
   readonly #options: StandaloneOptions;
@@ -59,7 +59,7 @@ export class StandaloneCoordinator implements Coordinator {
     this.#tell({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
   }
 
-  /** Does nothing. A single node notes a failure beside its store (`StoreGuard`). */
+  /** Ignores the request to mark a store as failed. A single node saves that beside its store (`StoreGuard`). */
   poison(_storageId: string, answer: () => void): void {
     this.#answer(answer);
   }
@@ -114,7 +114,7 @@ export class StandaloneCoordinator implements Coordinator {
     this.#answer(() => answer(isCurrent));
   }
 
-  /** Returns a partition's record. The first record makes this process the leader in the epoch after the stored one. */
+  /** Returns a partition's leader and replicas. At first this process leads, in the epoch after the stored one. */
   #recordOf(partition: number): VersionedRecord {
     const known = this.#records.get(partition);
     if (known !== undefined) return known;
@@ -151,7 +151,7 @@ export class StandaloneCoordinator implements Coordinator {
     if (this.#watched.has(partition)) this.#tellRecord(partition);
   }
 
-  /** Emits a `record` event. The record is read when the event is delivered, so it is never stale. */
+  /** Emits an event with a partition's leader and replicas. They are read at delivery, so they are never stale. */
   #tellRecord(partition: number): void {
     this.#answer(() => this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) }));
   }

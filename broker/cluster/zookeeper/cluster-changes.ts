@@ -7,7 +7,7 @@ import type { ZnodePaths } from './znode-paths.ts';
 
 export const nothing = Buffer.alloc(0);
 
-/** Touches the placement znode. It has no content and needs no version check: it only triggers watches. */
+/** Builds the write that tells all nodes that replicas moved. It only triggers watches, so it checks no version. */
 function placementChange(paths: ZnodePaths): ZnodeChange {
   return { type: 'set', path: paths.placement, data: nothing };
 }
@@ -19,7 +19,9 @@ export function writeChange(path: string, data: Buffer, version?: number): Znode
     : { type: 'set', path, data, version };
 }
 
-/** Builds the transaction for a proposal. `before` is the record that it replaces, if known. */
+/**
+ * Builds the ZooKeeper transaction that changes a partition's leader or replicas. `before` is the old state, if known.
+ */
 export function proposalChanges(
   paths: ZnodePaths,
   partition: number,

@@ -16,7 +16,7 @@ export interface NodeReading {
 
 const nothingSaid: NodeContents = { store: undefined, process: undefined, isDraining: false };
 
-/** Decodes a record. Znode versions start at 0 and record versions at 1, because 0 means "no record". */
+/** Decodes a partition's leader and replicas. The version is the znode's plus 1, because 0 means "not stored yet". */
 export function versionedRecord(path: string, znode: Znode): VersionedRecord {
   return { version: znode.version + 1, record: decodeRecord(path, znode.data) };
 }
@@ -87,7 +87,7 @@ function sessionNumber(incarnation: string): number {
   return Number(incarnation.slice(incarnation.lastIndexOf('-') + 1));
 }
 
-/** Reads the records of all partitions in parallel. */
+/** Reads the leader and replicas of every partition from ZooKeeper, in parallel. */
 export async function readRecords(
   session: ZooKeeperSession,
   paths: ZnodePaths,

@@ -13,11 +13,11 @@ export interface MemberOptions {
   readonly node: string;
   readonly session: Pick<SessionOptions, 'servers' | 'timeoutMs' | 'secret'>;
   readonly tell: (event: CoordinatorEvent) => void;
-  /** Receives all errors, including `ZooKeeperUnreachable`. */
+  /** Receives every error of the ZooKeeper session's background work, including `ZooKeeperUnreachable`. */
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Interval of a full re-read. Watches are reliable, so this only guards against bugs in client or server. */
+/** Interval at which all watched znodes are read again. This only guards against bugs in ZooKeeper or its client. */
 const reconcileMs = 30_000;
 
 /**
@@ -27,14 +27,14 @@ const reconcileMs = 30_000;
 export class MemberSession {
   readonly registration: NodeRegistration;
   readonly #options: MemberOptions;
-  /** Subject → its watch. */
+  /** The ZooKeeper watches, by subject: for example the node list or one partition. */
   readonly #watches = new Map<string, Watched>();
-  /** Subject → value of its last event. */
+  /** The last reported value of each ZooKeeper watch, so that an unchanged value causes no second event. */
   readonly #told = new Map<string, string | number>();
   #session: ZooKeeperSession;
   #sessionNumber = 1;
   #registered: OwnRegistration | undefined;
-  /** This process's incarnation in the current session. */
+  /** The id under which this process is registered in the current ZooKeeper session. */
   #incarnation: string | undefined;
   /** Counts changes of the session state. Code compares it after an `await` to notice that its connection is gone. */
   #stateChanges = 0;

@@ -32,7 +32,7 @@ export class NodeRegistration {
     this.#node = node;
   }
 
-  /** Registers the process for the first time. Safe to repeat after a lost answer. */
+  /** Registers this process in ZooKeeper as a live node, for the first time. Safe to repeat after a lost answer. */
   async register(session: ZooKeeperSession, own: OwnRegistration, incarnation: string): Promise<RegistrationOutcome> {
     for (let tries = 0; tries < triesMax; tries++) {
       const found = await this.#read(session);
@@ -106,8 +106,8 @@ export class NodeRegistration {
   }
 
   /**
-   * Registers this process. Removes older registrations of the node name and their controller seat: those processes are
-   * dead or about to stop.
+   * Registers this process. Removes older registrations of the node name, and their claim to be the controller: those
+   * processes are dead or about to stop.
    */
   async #replaceRegistration(
     session: ZooKeeperSession,

@@ -2,7 +2,7 @@ import { assert } from '../../core/assert.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 
 /**
- * Longest pause before the next server, and after a round of all servers. Jitter keeps nodes from reconnecting
+ * Longest pause before trying the next ZooKeeper server, and after trying all. Jitter keeps nodes from reconnecting
  * together.
  */
 const pauseMs = { next: 50, round: 500 };

@@ -11,8 +11,8 @@ export class Watched {
   #isStale = false;
 
   /**
-   * `read` must set watches that call `changed`. It is always the same function, so repeated reads add no duplicate
-   * watches.
+   * `read` reads znodes and must set watches that call `changed`, which runs it again. `changed` is always the same
+   * function, so repeated reads add no duplicate watches.
    */
   constructor(read: (changed: () => void) => Promise<void>, failed: (error: unknown) => void) {
     this.#read = read;
@@ -21,7 +21,7 @@ export class Watched {
 
   readonly #changed = () => inOrder(() => this.refresh());
 
-  /** Reads now, or once more after the running read. */
+  /** Reads the watched znodes again: now, or after the read that is in progress. */
   refresh(): void {
     this.#isStale = true;
     if (!this.#isReading) void this.#catchUp();

@@ -56,7 +56,7 @@ function list<T>(read: Reader<T>): Reader<T[]> {
   return (value, place) => anyList(value, place).map((item) => read(item, place));
 }
 
-/** Reads the fields of `shape`. Other fields are ignored, because a later release may add some. */
+/** Builds a validator for a JSON object. It ignores fields outside `shape`, because a later release may add some. */
 function object<T>(shape: Shape<T>): Reader<T> {
   return (value, place) => {
     const fields = anyObject(value, place);

@@ -18,9 +18,9 @@ export function reasonAgainstPath(path: string): string | undefined {
 }
 
 /**
- * Name of the znode that holds the feature level, as a bare number. It is placed among the nodes, because a level 1 release
- * reads all of them before it registers. That release stops at a znode without a JSON object and prints its name.
- * The name is too long for a node.
+ * Name of the znode that locks out old releases. It holds the cluster's feature level as a bare number. It is placed
+ * among the nodes, because a level 1 release reads all of them before it registers. That release stops at a znode
+ * without a JSON object and prints its name. The name is too long for a node.
  */
 export const levelFence = 'upgrade-this-node.the-cluster-has-a-feature-level-that-it-does-not-understand';
 
@@ -44,7 +44,7 @@ export function znodePaths(base: string) {
     controllerEpoch: `${base}/controller_epoch`,
     /** Changes whenever replicas move. A node then only has to watch this znode and the partitions that it hosts. */
     placement: `${base}/placement`,
-    /** Persistent state of a node. */
+    /** Path of the znode that holds a broker node's persistent state. */
     node: (node: string) => childOf(nodes, node),
     /** Ephemeral znode that exists while this session of the node's process lasts. */
     incarnation: (node: string, incarnation: string) => childOf(childOf(nodes, node), incarnation),

@@ -9,7 +9,7 @@ import { inOrder, type Znode, type ZnodeChange, ZooKeeperRefusal, ZooKeeperUnrea
 export interface SessionKey {
   readonly id: Buffer;
   readonly password: Buffer;
-  /** The newest transaction that the session has seen. A server that is behind it cannot be used. */
+  /** The id of the newest ZooKeeper transaction that the session has seen. A server behind it cannot be used. */
   readonly zxid: Buffer;
 }
 
@@ -23,7 +23,7 @@ export interface ConnectionOptions {
   opened(): void;
   /** Called once when the connection ends or fails to open. The outcome of open requests stays unknown. */
   lost(): void;
-  /** Called when the server has ended the session. `lost` is called too. */
+  /** Called when ZooKeeper has expired the session. The `lost` callback is called too. */
   expired(): void;
 }
 
@@ -57,7 +57,7 @@ const requestsMax = 10_000;
 const changesBytesMax = 768 * 1024;
 /** Size limit of an answer. ZooKeeper's own limit is 1 MiB. */
 const answerBytesMax = 8 * 1024 * 1024;
-/** How long the server may take to confirm the end of a session. */
+/** How long to wait for ZooKeeper to confirm that a session is closed. */
 const closeMs = 1_000;
 
 const { NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_AUTH } = zookeeper.Exception;
@@ -79,12 +79,12 @@ export class ZooKeeperConnection {
   readonly #client: Client;
   readonly #manager: ConnectionManager;
   readonly #acl: zookeeper.ACL[];
-  /** Open requests in the order of sending. Answers come in the same order. */
+  /** Unanswered ZooKeeper requests in the order of sending. Answers come in the same order. */
   readonly #requests = new Set<Request>();
   readonly #openTimer: NodeJS.Timeout;
   #isOpen = false;
   #isLost = false;
-  /** Send time of the newest answered request. The session was certainly alive then. */
+  /** Send time of the newest answered request. The ZooKeeper session was certainly alive then. */
   #confirmedAt: number;
 
   constructor(options: ConnectionOptions) {
@@ -115,17 +115,17 @@ export class ZooKeeperConnection {
     return this.#confirmedAt;
   }
 
-  /** Send time of the oldest open request. */
+  /** Send time of the oldest unanswered ZooKeeper request, to detect a dead connection. */
   get oldestSentAt(): number | undefined {
     return this.#requests.values().next().value?.sentAt;
   }
 
-  /** The session timeout that the server granted. */
+  /** The session timeout that the ZooKeeper server granted. */
   get timeoutMs(): number {
     return this.#client.getSessionTimeout();
   }
 
-  /** The key for resuming the session. It stays available after the connection is lost. */
+  /** The credentials for resuming the ZooKeeper session. They stay available after the connection is lost. */
   get session(): SessionKey {
     const id = this.#client.getSessionId();
     return { id, password: this.#client.getSessionPassword(), zxid: this.#manager.zxid };
@@ -186,7 +186,7 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** Closes the connection, and ends the session if the server is reachable. */
+  /** Closes the connection, and ends the ZooKeeper session if the server is reachable. */
   close(): void {
     if (!this.isOpen) {
       // If it is closed while connecting, the client misreads the handshake and throws out of the socket's handler.
@@ -198,7 +198,7 @@ export class ZooKeeperConnection {
     this.#lose();
   }
 
-  /** Drops the connection. The session can continue on another one. */
+  /** Drops the connection. The ZooKeeper session can continue on another one. */
   destroy(): void {
     this.#manager.socket.destroy();
     this.#lose();
@@ -246,7 +246,7 @@ export class ZooKeeperConnection {
     inOrder(() => this.#options.lost());
   }
 
-  /** Sends a request and tracks it. `path` is only for error messages. */
+  /** Sends a ZooKeeper request and tracks it until it is answered. `path` is only for error messages. */
   #ask<T>(
     path: string,
     send: (settle: (value: T) => void, fail: (error: NonNullable<Failure>) => void) => void,
@@ -287,7 +287,7 @@ export class ZooKeeperConnection {
     }
   }
 
-  /** Settles a request, unless it is settled already. */
+  /** Resolves or rejects a ZooKeeper request by calling `settle`, unless the request has finished already. */
   #end(request: Request, settle: () => void): void {
     if (!this.#requests.delete(request)) return;
     if (!this.#isLost) this.#confirmedAt = Math.max(this.#confirmedAt, request.sentAt);

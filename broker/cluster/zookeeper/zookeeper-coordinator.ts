@@ -21,7 +21,7 @@ export interface ZooKeeperOptions extends ZooKeeperPlace {
   readonly onFailure: (error: Error) => void;
 }
 
-/** Default session timeout, far above the longest pause of the event loop. */
+/** Default ZooKeeper session timeout, far above the longest pause of the event loop. */
 const sessionTimeoutMs = 10_000;
 
 /**
@@ -33,7 +33,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   readonly #paths: ZnodePaths;
   #hear: ((event: CoordinatorEvent) => void) | undefined;
   #member: MemberSession | undefined;
-  /** The last seen record of each partition, to detect whether a proposal moves replicas. */
+  /** Each partition's leader and replicas as last seen, to detect whether a proposed change moves replicas. */
   readonly #known = new Map<number, VersionedRecord>();
 
   constructor(options: ZooKeeperOptions) {
@@ -151,7 +151,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     return this.#member;
   }
 
-  /** Reads a znode without staleness. Both requests are sent at once, so they use the same connection. */
+  /** Reads a znode without staleness. A sync request and the read are sent at once, so they use the same connection. */
   async #readCurrent(session: ZooKeeperSession, path: string): ReturnType<ZooKeeperSession['read']> {
     const [, znode] = await Promise.all([session.catchUp(), session.read(path)]);
     return znode;
@@ -167,8 +167,8 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   /**
-   * Passes a result to its callback. After a lost connection there is no callback: events repeat the state after the
-   * reconnect.
+   * Passes the result of a ZooKeeper request to its callback. After a lost connection there is no callback: events
+   * repeat the state after the reconnect.
    */
   #answer<T>(result: Promise<T>, answer: (value: T) => void): void {
     result.then((value) => this.#later(() => answer(value)), this.#failed);

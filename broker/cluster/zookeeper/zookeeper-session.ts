@@ -12,7 +12,7 @@ export type SessionNews = 'reachable' | 'suspended' | 'expired';
 
 export interface SessionOptions {
   readonly servers: readonly ServerAddress[];
-  /** The requested session timeout. The server may grant another one. */
+  /** The requested ZooKeeper session timeout. The server may grant another one. */
   readonly timeoutMs: number;
   readonly secret: string;
   /** The znode that heartbeats ask for. */
@@ -39,7 +39,7 @@ export class ZooKeeperSession {
   readonly #turns: ServerTurns;
   /** The newest connection. It rejects requests while it is not open. */
   #connection!: ZooKeeperConnection;
-  /** The key with which the next connection resumes the session. */
+  /** The credentials with which the next connection resumes the ZooKeeper session. */
   #key: SessionKey | undefined;
   #timeoutMs: number;
   #confirmedAt = 0;
@@ -61,7 +61,7 @@ export class ZooKeeperSession {
     return this.#isReachable;
   }
 
-  /** The session id; undefined before the first connection. */
+  /** The ZooKeeper session id; undefined before the first connection. */
   get id(): Buffer | undefined {
     return this.#key?.id;
   }
@@ -98,7 +98,7 @@ export class ZooKeeperSession {
     return this.change([{ type: 'check', path: this.#options.heartbeatPath }]).then(() => undefined);
   }
 
-  /** Ends the session, also at the server if it is reachable. No events follow. */
+  /** Ends the ZooKeeper session, also at the server if it is reachable. No state change is reported afterwards. */
   close(): void {
     if (this.#isOver) return;
     this.#stop();
@@ -139,8 +139,8 @@ export class ZooKeeperSession {
   }
 
   /**
-   * Updates the state from the age of the last answered request. Counting ticks would be wrong, because timers can be
-   * late.
+   * Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last answered request. Counting
+   * ticks would be wrong, because timers can be late.
    */
   #look(): void {
     const connection = this.#connection;
@@ -187,7 +187,10 @@ export class ZooKeeperSession {
   }
 }
 
-/** Keeps the higher transaction id. A connection that failed to open has seen no transaction. */
+/**
+ * Returns the session credentials `known` with the higher of both ZooKeeper transaction ids. A connection that failed
+ * to open has seen no transaction.
+ */
 function newerKey(known: SessionKey, other: SessionKey): SessionKey {
   const isNewer = other.zxid.readBigInt64BE() > known.zxid.readBigInt64BE();
   return isNewer ? { ...known, zxid: other.zxid } : known;

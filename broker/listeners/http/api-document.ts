@@ -30,7 +30,7 @@ Errors are \`application/problem+json\` with a stable \`code\`. \`X-Request-Id\`
 | lease | ${limits.leaseMsMax / 3_600_000} h; ${limits.leaseMsDefault / 1000} s by default |
 | attempts | ${limits.maxAttemptsDefault} unless the queue says otherwise |`;
 
-/** The sections of the reference page, in order. */
+/** The sections of the REST API reference (OpenAPI tags), in order. */
 const tags = {
   users: 'Accounts and sessions.',
   access: 'Grants give users extra rights. Service tokens give programs limited rights.',
@@ -49,7 +49,7 @@ interface Schemas {
   readonly [name: string]: { readonly required?: readonly string[] };
 }
 
-/** Adds two things that the generator omits: an example per body, and that a body without required fields is optional. */
+/** Adds to the generated OpenAPI document an example per body, and marks bodies without required fields as optional. */
 function completeBodies(paths: Record<string, Record<string, Operation>>, schemas: Schemas): void {
   for (const { requestBody } of Object.values(paths).flatMap((path) => Object.values(path))) {
     const json = requestBody?.content['application/json'];

@@ -35,7 +35,7 @@ interface AppOptions extends Pick<ListenerContext, AppContext> {
   readonly idleMs?: number;
 }
 
-/** As long as the longest URL that Node accepts, so that an overlong name gets `invalid_name` and not a 404. */
+/** Length limit of a path parameter: Node's longest URL, so that an overlong name gets `invalid_name`, not a 404. */
 const paramLengthMax = 16 * 1024;
 
 /** The timeout for the TLS handshake, and for the headers of a request. */

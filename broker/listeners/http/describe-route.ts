@@ -19,26 +19,26 @@ interface Answer {
 
 /** The schemas of a request, and whether it needs a token. They give the route's handler its types. */
 interface Inputs<Params = TSchema, Query = TSchema, Headers = TSchema, Body = TSchema, Token = Route['token']> {
-  /** Default: the `:name` of a queue, topic or subscription, if the path has one. */
+  /** The schema of the path parameters. Default: the `:name` of a queue, topic or subscription, if the path has one. */
   readonly params?: Params;
-  /** Undeclared query parameters are refused. */
+  /** The schema of the query string. Undeclared parameters are refused. */
   readonly querystring?: Query;
   readonly headers?: Headers;
   readonly body?: Body;
-  /** Default: `required`. */
+  /** Whether the route needs a bearer token. Default: `required`. */
   readonly token?: Token;
 }
 
 interface RouteFacts {
   readonly summary: string;
-  /** The callers that are allowed, as a phrase. Default: "any signed-in user". */
+  /** The users who may call the route, as a phrase for the API reference. Default: "any signed-in user". */
   readonly permission?: string;
   readonly description?: string;
-  /** The responses by status. The lowest status is the default. */
+  /** The route's responses by HTTP status. The lowest status is sent unless the handler sets another. */
   readonly answers: Readonly<Record<number, Answer>>;
   /** The route's own error codes. `errorsOf` adds the common ones. */
   readonly errors?: readonly ErrorCode[];
-  /** Whether the call writes to the log. Default: every method except GET. */
+  /** Whether the route writes to the log, and so documents storage errors. Default: every method except GET. */
   readonly writes?: false;
   readonly options?: Pick<RouteOptions, 'bodyLimit' | 'exposeHeadRoute'>;
 }
@@ -99,7 +99,7 @@ function errorsOf(method: string, url: string, facts: RouteFacts & Inputs): Set<
 
 const retryHeader = { 'Retry-After': { type: 'integer', description: 'Seconds' } };
 
-/** Refers to the example of a named schema. An inline schema carries its own example. */
+/** Builds the OpenAPI reference to a named schema's example. An inline schema carries its own example. */
 export const exampleOf = (name = '') => (name in apiExamples ? { examples: { [name]: exampleReference(name) } } : {});
 
 const exampleReference = (name: string) => ({ $ref: `#/components/examples/${name}` });

@@ -70,7 +70,7 @@ function validationFailure(error: FastifyError, request: FastifyRequest): Failur
   return toValidationFailure(context, error.validation ?? []);
 }
 
-/** The router names fields relative to its arguments. REST names them by their place in the request. */
+/** Rewrites the path of an invalid field to its place in the HTTP request, such as `/body/name`. */
 function locateInRequest({ path, message }: Issue): Issue {
   if (path === 'idempotencyKey') return { path: '/headers/idempotency-key', message };
   return { path: path.startsWith('/') ? path : `/body/${path}`, message };
@@ -146,7 +146,7 @@ function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySc
     });
 }
 
-/** The specific error code for a fault, if it has one. Clients then need not read the issues. */
+/** The specific error code for a schema violation, such as `invalid_name`, if any. It spares clients the details. */
 function ownCode(context: string, error: FastifySchemaValidationError): ErrorCode | undefined {
   if (context === 'params' && error.instancePath === '/id') return 'invalid_message_id';
   if (error.keyword === 'pattern' && error.params.pattern === limits.namePattern) return 'invalid_name';

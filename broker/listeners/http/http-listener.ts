@@ -72,7 +72,7 @@ export const httpsListener: Listener = {
 interface ListenAddress {
   /** A host name or IP address. An IPv6 address has no brackets. */
   readonly host: string;
-  /** The port, or 0 for any free port. */
+  /** The TCP port to listen on, or 0 for any free port. */
   readonly port: number;
 }
 
@@ -131,7 +131,7 @@ class PendingHandshakes {
     server.on('secureConnection', (socket: Socket) => this.#sockets.delete(nameOf(socket)));
   }
 
-  /** Drops these connections. They carried no request, so their clients can safely use another node. */
+  /** Drops connections still in the TLS handshake. They carried no request, so clients can safely use another node. */
   close(): void {
     this.#isClosed = true;
     for (const socket of this.#sockets.values()) socket.destroy();

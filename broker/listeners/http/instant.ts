@@ -24,7 +24,7 @@ const instantFields = ['at', 'createdAt', 'dueAt', 'expiresAt', 'leaseUntil', 'o
 
 type WithInstants<T> = { [K in keyof T]: K extends (typeof instantFields)[number] ? string : T[K] };
 
-/** Copies a view with its timestamps as text. Nested objects are not converted. */
+/** Copies an object for a JSON response, with its timestamps as RFC 3339 text. Nested objects are not converted. */
 export function withInstants<T extends object>(view: T): WithInstants<T> {
   const json = { ...view } as Record<string, unknown>;
   for (const field of instantFields) if (typeof json[field] === 'number') json[field] = toInstant(json[field]);

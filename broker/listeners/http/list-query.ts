@@ -34,5 +34,5 @@ export function toListJson<T extends object>(
   return { [field]: page.items.map(toJson), cursor: page.cursor, ...page.place };
 }
 
-/** Caps the size of a page that carries payloads. */
+/** Caps the number of messages per page in responses that carry payloads. */
 export const messageLimit = (limit = Number.POSITIVE_INFINITY): number => Math.min(limit, limits.browsePayloadsMax);

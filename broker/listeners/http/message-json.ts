@@ -14,7 +14,7 @@ const plainText = /^[\w .:/@+;=-]*$/;
 /** Quotes a JSON string. Most need no escaping, and testing for that is cheaper than `JSON.stringify`. */
 const quote = (text: string): string => (plainText.test(text) ? `"${text}"` : JSON.stringify(text));
 
-/** Collects text and stored bytes, and joins them once. */
+/** Builds a JSON response from text and stored payload bytes, and joins them only once. */
 class JsonChunks {
   readonly #chunks: Uint8Array[] = [];
   #text = '';
@@ -65,7 +65,7 @@ function writeMessage(out: JsonChunks, message: api.StoredMessage, asText: AsTex
   out.write(`${more}}`);
 }
 
-/** Serialises the defined fields, each with a leading comma. */
+/** Serialises fields for appending to a JSON object, each with a leading comma. Skips undefined values. */
 function optionalFields(fields: Readonly<Record<string, string | number | undefined>>): string {
   let text = '';
   for (const [name, value] of Object.entries(fields)) {

@@ -7,7 +7,10 @@ import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { invalidField } from '../../router/input-checks.ts';
 
-/** Smaller bodies are not counted, because each connection uploads only one at a time. */
+/**
+ * Only request bodies above this size count towards the limit on concurrent uploads. Smaller ones need no limit,
+ * because each connection uploads only one at a time.
+ */
 const countedFrom = 64 * 1024;
 
 /** Limits the total size of the request bodies that are being uploaded at the same time. */
@@ -44,7 +47,7 @@ function announcedBytes({ headers, routeOptions }: FastifyRequest): number {
 /** Parses a request body. It may return a promise. */
 type ReadJson = (json: Buffer) => unknown;
 
-/** A larger body is parsed in parts, so that it does not hold up other requests. */
+/** A request body above this size is parsed in several steps, so that it does not hold up other requests. */
 const wholeBytesMax = 512 * 1024;
 
 function readBody(request: FastifyRequest, body: Buffer, read: ReadJson): unknown {
@@ -127,7 +130,7 @@ export function parseJsonBodies(app: FastifyInstance): void {
   });
 }
 
-/** Gives the routes of this scope each `payload` of `messages` as the bytes of its JSON text. */
+/** Installs a body parser that keeps each message's `payload` as raw JSON bytes, for the routes of this scope. */
 export function keepPayloadText(app: FastifyInstance): void {
   addParser(app, readMessages);
 }
@@ -138,8 +141,8 @@ const partBytesMax = 256 * 1024;
 const jsonNull = Buffer.from('null');
 
 /**
- * Parses a large JSON text in parts, so that other requests run in between. `values` are ascending spans of values.
- * Each is checked, but is `null` in the result. A position in an error message may be relative to a part.
+ * Parses a large JSON text in steps, so that other requests run in between. `values` are ascending byte ranges that are
+ * checked separately and are `null` in the result. A position in an error message may be relative to one step.
  */
 export async function parseInParts(
   json: Buffer,

@@ -91,9 +91,12 @@ export interface HttpEdge extends Pick<ListenerContext, 'router' | 'auth' | 'log
 /** One REST call, as `route` in `describe-route.ts` declares it. */
 export interface Route {
   readonly options: Omit<RouteOptions, 'handler'>;
-  /** The status of a success, unless the handler sets another. */
+  /** The HTTP status of a successful response, unless the handler sets another. */
   readonly status: number;
-  /** `optional` refuses an invalid Authorization header. `ifBearer` ignores one that is not a bearer token. */
+  /**
+   * Whether the route needs a bearer token. `optional` refuses an invalid Authorization header. `ifBearer` ignores one
+   * that is not a bearer token.
+   */
   readonly token: 'required' | 'optional' | 'ifBearer' | 'none';
   /** Returns the response body. A `Buffer` is JSON that is already serialised. */
   handle(edge: HttpEdge, request: FastifyRequest, reply: FastifyReply): unknown;
@@ -116,14 +119,14 @@ export function addRoute(app: FastifyInstance, edge: HttpEdge, { options, status
   app.route({ ...options, onRequest, handler });
 }
 
-/** How long after its last call a program still counts. */
+/** How long after its last request a client program still counts as using this node. */
 const recentMs = 10_000;
 
-/** With this many programs tracked, idle ones are removed. */
+/** Once this many client programs are tracked as users of this node, the idle ones are forgotten. */
 const rememberedMax = 10_000;
 
 interface Calls {
-  /** The number of unanswered calls, such as waiting receives. */
+  /** The number of a client's unanswered requests, such as long-polls. */
   open: number;
   endedAt: number;
 }
@@ -147,7 +150,7 @@ export class RecentPrograms {
     });
   }
 
-  /** The number of recently active programs, without the caller. */
+  /** The number of client programs that recently used this node, without the caller. */
   countOthers(caller: FastifyRequest): number {
     this.#forgetIdle();
     return this.#calls.size - (this.#calls.has(programOf(caller)) ? 1 : 0);

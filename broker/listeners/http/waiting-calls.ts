@@ -4,13 +4,13 @@ import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 
-/** The reason why a waiting call ended early: an error code, or that the client disconnected. */
+/** The reason why a long-poll ended early: an error code, or that the client disconnected. */
 export type EndReason = ErrorCode | typeof clientGone;
 export const clientGone = 'client_gone';
 /** The longest delay of `setTimeout`. Node fires a longer timer at once. */
 const longestTimerMs = 2 ** 31 - 1;
 
-/** One call that may wait, from its start until its answer is ready. */
+/** One long-poll request, from its start until its answer is ready. */
 interface WaitingCall extends Disposable {
   /** Aborts with an `EndReason` when the call must stop waiting. The call then returns an empty answer. */
   readonly signal: AbortSignal;
@@ -29,7 +29,7 @@ interface WaitingCallsOptions {
 export class WaitingCalls {
   readonly #options: WaitingCallsOptions;
   readonly #open = new Set<AbortController>();
-  /** The number of waiting calls per user. */
+  /** The number of open long-polls per user. */
   readonly #counts = new Map<string, number>();
   #ended = false;
 
@@ -37,12 +37,12 @@ export class WaitingCalls {
     this.#options = options;
   }
 
-  /** The listener is closing. */
+  /** Whether the listener is closing, so that long-polls end at once. */
   get ended(): boolean {
     return this.#ended;
   }
 
-  /** Registers a waiting call. Throws `too_many_requests` if too many are open. */
+  /** Registers a long-poll so that it can be ended early. Throws `too_many_requests` if too many are open. */
   begin(reply: FastifyReply, identity: Identity, waitMs: number): WaitingCall {
     const { auth, now } = this.#options;
     const uncount = this.#count(identity.user);
@@ -83,7 +83,7 @@ export class WaitingCalls {
     };
   }
 
-  /** Ends all waiting calls, and makes later ones end at once. */
+  /** Ends all long-polls at shutdown, and makes later ones end at once. */
   endAll(): void {
     this.#ended = true;
     for (const controller of this.#open) controller.abort('shutting_down' satisfies ErrorCode);

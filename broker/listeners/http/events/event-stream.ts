@@ -20,16 +20,16 @@ export interface Source {
   readonly identity: Identity;
 }
 
-/** The parameters of one event stream. */
+/** The parameters of one stream that pushes messages to a consumer as server-sent events. */
 export interface StreamOptions extends Source {
-  /** The kind and name of the group, for example `queues/orders`. */
+  /** The queue or subscription that is consumed, for example `queues/orders`. */
   readonly path: string;
-  /** Messages are acked automatically after they were written. */
+  /** Whether messages are acked automatically after they were written to the consumer's connection. */
   readonly autoAck: boolean;
   readonly max: number;
   readonly leaseMs?: number | undefined;
   readonly consumer: string;
-  /** Text is written as `payloadText`. */
+  /** Whether text payloads are sent in the field `payloadText` instead of as base64. */
   readonly payloadText?: boolean | undefined;
 }
 
@@ -38,7 +38,7 @@ interface StreamContext {
   readonly options: StreamOptions;
   readonly raw: ServerResponse;
   readonly signal: AbortSignal;
-  /** The events written so far, also by an earlier connection of this consumer. */
+  /** The messages pushed to this consumer so far, including those of an earlier connection. */
   readonly sent: SentEvents;
 }
 
@@ -56,7 +56,7 @@ export class EventStream {
   readonly #edge: StreamContext['edge'];
   readonly #raw: ServerResponse;
   readonly #signal: AbortSignal;
-  /** A new connection of the same consumer has taken over the sent events. */
+  /** Whether the consumer has reconnected, and its new connection has taken over the unacked messages. */
   #isHandedOver = false;
   #woken = Promise.withResolvers<void>();
   #wroteAt: number;
@@ -78,25 +78,25 @@ export class EventStream {
     raw.on('error', () => {});
   }
 
-  /** The number of messages that may be received now. */
+  /** How many more messages may be pushed to the consumer before its in-flight limit is reached. */
   get capacity(): number {
     return Math.max(0, this.options.max - this.sent.open);
   }
 
-  /** Closes this connection and leaves its sent events to the connection that replaces it. */
+  /** Closes this connection and leaves its unacked messages to the consumer's new connection. */
   handOver(): void {
     this.#isHandedOver = true;
     this.#raw.destroy();
     this.#wake();
   }
 
-  /** Receives as many messages as fit in flight, waiting at most `waitMs`. */
+  /** Leases as many messages as the consumer's in-flight limit allows, waiting at most `waitMs`. */
   receive(waitMs: number): Promise<readonly Delivery[]> {
     const { calls, identity, group, leaseMs, consumer } = this.options;
     return calls.receive(identity, group, { max: this.capacity, waitMs, leaseMs, consumer }, this.#signal);
   }
 
-  /** Writes the whole response. An error becomes the final `end` event. */
+  /** Streams messages as server-sent events, starting with `first`. An error becomes the final `end` event. */
   async run(headers: Record<string, unknown>, first: readonly Delivery[]): Promise<void> {
     this.#raw.writeHead(200, headers as Record<string, string>);
     this.#write(opening);

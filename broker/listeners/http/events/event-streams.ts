@@ -8,10 +8,10 @@ const tickMs = 250;
 
 type StreamContext = Omit<ConstructorParameters<typeof EventStream>[0], 'sent'>;
 
-/** Tracks a listener's open event streams, and broken ones whose consumers may reconnect. */
+/** Tracks a listener's open streams of server-sent events, and disconnected ones whose consumers may reconnect. */
 export class EventStreams {
   readonly #open = new Set<EventStream>();
-  /** Broken streams with messages in flight, oldest first. */
+  /** Disconnected consumer streams with unacked messages, oldest first. They are kept for a reconnect. */
   readonly #broken = new Set<EventStream>();
   readonly #byLease = new Map<string, SentEvents>();
   readonly #clock: EdgeClock;
@@ -25,7 +25,7 @@ export class EventStreams {
     return this.#open.size;
   }
 
-  /** The number of broken streams that can still be resumed. */
+  /** The number of disconnected consumer streams that a reconnect can still resume. */
   get broken(): number {
     return this.#broken.size;
   }
@@ -45,7 +45,7 @@ export class EventStreams {
     return stream;
   }
 
-  /** Marks a stream as ended. It can be resumed until the leases of its messages expire. */
+  /** Marks a consumer's stream as disconnected. It can be resumed until the leases of its messages expire. */
   end(stream: EventStream): void {
     if (!this.#open.delete(stream)) return;
     if (stream.sent.open > 0) this.#remember(stream);
@@ -53,8 +53,8 @@ export class EventStreams {
   }
 
   /**
-   * Frees stream capacity after a settle call at this listener. A lease settled elsewhere counts until it would have
-   * expired.
+   * Frees in-flight capacity of streaming consumers after an ack, nack or similar call at this listener. A message
+   * settled elsewhere counts until its lease would have expired.
    */
   settled(request: SettleRequest, results: readonly SettleResult[]): void {
     if (this.#byLease.size === 0) return;
@@ -65,7 +65,10 @@ export class EventStreams {
     }
   }
 
-  /** Finds the stream to resume. A redelivered message may be in several; the one with the fewest later events wins. */
+  /**
+   * Finds the stream that a reconnecting consumer resumes, by its `Last-Event-ID`. A redelivered message may be in
+   * several; the one with the fewest later events wins.
+   */
   #find(options: StreamOptions, id: string): EventStream | undefined {
     let found: EventStream | undefined;
     let least = Number.POSITIVE_INFINITY;
@@ -140,7 +143,10 @@ function note(sent: SentEvents, lease: string, result: SettleResult, clock: Edge
   }
 }
 
-/** Resumes after the event `id`: later events are released. If `id` was written twice, automatic acks assume the first. */
+/**
+ * Resumes a consumer's stream after message `id`, and releases later messages for redelivery. If `id` was sent twice,
+ * automatic acks assume the first.
+ */
 async function resume(stream: EventStream, id: string, now: number): Promise<void> {
   const { sent, options } = stream;
   const unseen = sent.takeAfter(id, options.autoAck ? 'first' : 'last').map(({ lease }) => lease);

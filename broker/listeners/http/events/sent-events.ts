@@ -4,31 +4,34 @@ import type { Delivery } from '../../../router/router.ts';
 export interface SentEvent {
   readonly id: string;
   readonly lease: string;
-  /** The end of the lease. All times in this file use the monotonic clock. */
+  /** When the consumer's lease on the message expires. All times in this file use the monotonic clock. */
   leaseUntil: number;
-  /** When the event's last byte was passed to the operating system. Until then the consumer cannot have all of it. */
+  /** When the message's last byte was passed to the operating system. Until then the consumer cannot have all of it. */
   sentAt: number | undefined;
 }
 
-/** The number of settled events that are remembered, because `Last-Event-ID` may name one of them. */
+/** How many settled messages a consumer's stream remembers, because `Last-Event-ID` may name one on reconnect. */
 const endedMax = 2 * limits.receiveMax;
 
 /**
- * The events written to one consumer, in order. An event is open until it is settled at this node or its lease expires.
+ * The messages pushed to one consumer as server-sent events, in order. Each is in flight ("open") until it is settled
+ * at this node or its lease expires.
  */
 export class SentEvents {
-  /** Called when an open event is settled or expires. */
+  /** Called when a message pushed to the consumer is settled, or its lease expires. */
   onEnd = () => {};
   #events: SentEvent[] = [];
   readonly #open = new Map<string, SentEvent>();
   readonly #byLease: Map<string, SentEvents>;
 
-  /** `byLease` is shared by all streams of a listener, so that a settle call finds the stream of each lease. */
+  /**
+   * `byLease` maps each lease to the consumer stream that holds it. All streams share it, so an ack finds its stream.
+   */
   constructor(byLease: Map<string, SentEvents>) {
     this.#byLease = byLease;
   }
 
-  /** The number of open events. */
+  /** The number of messages in flight: pushed to the consumer, not settled and still leased. */
   get open(): number {
     return this.#open.size;
   }
@@ -53,7 +56,7 @@ export class SentEvents {
     if (event !== undefined) event.leaseUntil = leaseUntil;
   }
 
-  /** Ends the events whose leases have expired. */
+  /** Stops counting pushed messages as in flight once their leases have expired. */
   endDue(now: number): void {
     for (const { lease, leaseUntil } of [...this.#open.values()]) if (leaseUntil <= now) this.end(lease);
   }
@@ -62,18 +65,21 @@ export class SentEvents {
     for (const lease of [...this.#open.keys()]) this.end(lease);
   }
 
-  /** The open events that match, oldest first. */
+  /** The consumer's in-flight messages that pass `isWanted`, oldest first. */
   openWhere(isWanted: (event: SentEvent) => boolean): SentEvent[] {
     return [...this.#open.values()].filter(isWanted);
   }
 
-  /** The number of events written after the event `id`. Undefined if `id` is unknown. */
+  /** The number of messages pushed to the consumer after message `id`. Undefined if `id` is unknown. */
   countAfter(id: string): number | undefined {
     const at = this.#events.findLastIndex((event) => event.id === id);
     return at < 0 ? undefined : this.#events.length - 1 - at;
   }
 
-  /** Removes the events after `id` and returns the open ones. `which` picks the occurrence if `id` was written twice. */
+  /**
+   * Forgets the messages pushed after message `id`, and returns the ones still in flight. `which` picks the occurrence
+   * if `id` was sent twice.
+   */
   takeAfter(id: string, which: 'first' | 'last'): SentEvent[] {
     const isIt = (event: SentEvent) => event.id === id;
     const at = which === 'first' ? this.#events.findIndex(isIt) : this.#events.findLastIndex(isIt);

@@ -11,7 +11,7 @@ const OpenApi = Type.Record(Type.String(), Type.Unknown(), { examples: [{ openap
 /** The serialised OpenAPI document of each listener. It is large, and anyone may ask for it. */
 const documents = new WeakMap<FastifyInstance, Buffer>();
 
-/** The routes for supervisors, load balancers and tools. They also answer during shutdown. */
+/** The HTTP routes for supervisors, load balancers and tools. They also answer during shutdown. */
 export const operationRoutes = [
   route('GET /healthz', 'healthz', {
     ...open,

@@ -109,7 +109,7 @@ async function send(edge: HttpEdge, request: SendRequest, reply: FastifyReply, t
   return { results: json };
 }
 
-/** Leaves `duplicate` out of a receipt unless it is true. */
+/** Converts the result of sending one message for the response. `duplicate` is left out unless it is true. */
 const toResultJson = (result: SendResult) =>
   'error' in result || result.duplicate ? result : { ...result, duplicate: undefined };
 
@@ -163,14 +163,14 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
   };
 }
 
-/** The due time in ms since 1970, or 0 for "now". */
+/** A message's earliest delivery time in ms since 1970, or 0 for "now". */
 function dueAtOf({ delayMs, deliverAt }: IncomingMessage, now: number): number {
   if (delayMs !== undefined) return delayMs === 0 ? 0 : now + delayMs;
   const at = deliverAt === undefined ? 0 : Date.parse(deliverAt);
   return at <= now ? 0 : at;
 }
 
-/** A fault that only the JSON form of a message can have. The router's checks find all others. */
+/** An invalid field that only a message sent as JSON can have, such as bad base64. The router finds all others. */
 type FormFault = readonly [field: string, message: string] | undefined;
 
 function payloadFault(json: IncomingMessage, { payload, contentType }: OutgoingMessage): FormFault {

@@ -10,7 +10,7 @@ import { processShell } from './commands/shell/process-shell.ts';
 import { followFirstNode } from './commands/shell/second-node.ts';
 import { ClosedPipe, hasScreen, type Shell } from './commands/shell/shell.ts';
 
-/** The command line: parses, runs, prints; gives back the exit code. Never rejects. */
+/** Parses a command line, runs the command and prints its output. Returns the exit code and never rejects. */
 export async function runCli(argv: readonly string[], shell: Shell): Promise<number> {
   // `chasqui` alone is the screen for a person and help for a script.
   const wanted = argv.length === 0 && hasScreen(shell) ? ['ui'] : argv;
@@ -26,7 +26,7 @@ export async function runCli(argv: readonly string[], shell: Shell): Promise<num
   }
 }
 
-/** Only the commands whose names stand in `argv` are loaded; all of them for help, and to say what is wrong. */
+/** Parses the command line, loading only the commands that `argv` names. Loads all for help and for usage errors. */
 async function parse(argv: readonly string[], columns: number): Promise<Parsed> {
   const version = packageVersion();
   if (argv[0] === '--version' || argv[0] === '-V') return { kind: 'help', text: `${version}\n`, exitCode: 0 };
@@ -41,13 +41,13 @@ async function parse(argv: readonly string[], columns: number): Promise<Parsed> 
   return parseArguments(argv, { version, nouns, commands: await loadCommands() }, columns);
 }
 
-/** The whole program: ends the process when the command has. */
+/** The CLI's entry point. Runs the command, then exits the process. */
 export async function main(): Promise<void> {
   followFirstNode();
   process.exit(await runCli(process.argv.slice(2), processShell()));
 }
 
-/** Of the package that this file belongs to, compiled (`dist/tui`) or not (`tui`). */
+/** Reads the version from our package.json, whether this file runs compiled (`dist/tui`) or from source (`tui`). */
 export function packageVersion(): string {
   for (let folder = import.meta.dirname; ; folder = dirname(folder)) {
     try {

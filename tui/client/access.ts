@@ -13,7 +13,7 @@ import type { AuthorizedCalls } from './authorized-calls.ts';
 import { encodeJson } from './encode-json.ts';
 import type { CallOptions } from './transport.ts';
 
-/** Grants: rights of users to private resources and to those of other owners. */
+/** REST calls that manage grants. A grant gives a user rights to private resources or to those of other owners. */
 export class Grants {
   readonly #calls: AuthorizedCalls;
 
@@ -27,7 +27,8 @@ export class Grants {
   }
 
   /**
-   * Grants rights. Admins may use any pattern. Owners may use the exact names of their own resources.
+   * Grants a user rights to the resources whose names match `pattern`. Admins may use any pattern. Owners may use the
+   * exact names of their own resources.
    * @throws ChasquiError `user_not_found`, `forbidden`
    */
   put(username: string, pattern: string, rights: GrantRequest['rights'], options: CallOptions = {}): Promise<Grant> {
@@ -42,7 +43,7 @@ export class Grants {
   }
 }
 
-/** Your long-lived tokens for programs. */
+/** REST calls that manage your service tokens: long-lived access tokens for programs. */
 export class ServiceTokens {
   readonly #calls: AuthorizedCalls;
 
@@ -61,7 +62,7 @@ export class ServiceTokens {
     return (await this.#calls.ask<ServiceTokenList>(asked)).tokens;
   }
 
-  /** @throws ChasquiError `token_not_found` */
+  /** Revokes a service token. @throws ChasquiError `token_not_found` */
   async remove(id: string, options: CallOptions = {}): Promise<void> {
     await this.#calls.call({ ...options, method: 'DELETE', path: accessPaths.token(id), repeatable: false });
   }

@@ -18,12 +18,15 @@ export class AuthorizedCalls {
     this.#tokens = tokens;
   }
 
-  /** False if calls are anonymous. */
+  /** Whether the client has a token to authenticate with. Without one, calls are anonymous. */
   get hasToken(): boolean {
     return this.#tokens.hasToken;
   }
 
-  /** @throws ChasquiError, or the reason of the call's signal. */
+  /**
+   * Makes a REST call with the access token. If the token is refused, renews it and retries once.
+   * @throws ChasquiError, or the reason of the call's signal.
+   */
   async call(call: Call): Promise<Answer> {
     const token = await this.#tokens.current();
     try {

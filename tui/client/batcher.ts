@@ -12,6 +12,7 @@ export class Batcher<Item> {
   #idle: (() => void)[] = [];
 
   /**
+   * Creates a batcher, which delivers queued items one batch at a time.
    * @param sizeOf returns how many of the waiting items form the next batch, at least one.
    * @param deliver processes a batch completely. It must not reject.
    */
@@ -32,7 +33,7 @@ export class Batcher<Item> {
     this.#waiting = [...items, ...this.#waiting];
   }
 
-  /** Removes and returns the waiting items that match. */
+  /** Removes and returns the items that wait for a batch and for which `goes` is true. */
   takeOut(goes: (item: Item) => boolean): Item[] {
     const taken: Item[] = [];
     this.#waiting = this.#waiting.filter((item) => {

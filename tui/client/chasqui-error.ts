@@ -63,7 +63,7 @@ export function closedError(): ChasquiError {
   return new ChasquiError('unreachable', { detail: 'This client is closed.' });
 }
 
-/** Converts a node's error response. */
+/** Converts a node's HTTP error response to the SDK's error type. */
 export function errorOfProblem(status: number, body: Problem, about: string): ChasquiError {
   const { code, ...options } = withKnownCode(body.code, body.detail, () => codeOfLaterNode(status));
   return new ChasquiError(code, {
@@ -84,7 +84,7 @@ export function isProblem(body: unknown): body is Problem {
   return typeof body === 'object' && body !== null && typeof (body as Partial<Problem>).code === 'string';
 }
 
-/** Converts the error of one item in a batch. */
+/** Converts the error of one item in a batch response to the SDK's error type. */
 export function errorOfItem(error: ItemError, about?: string): ChasquiError {
   const { retryAfterMs } = error;
   const later = () => (retryAfterMs === undefined ? 'invalid_request' : 'outcome_unknown');
@@ -104,8 +104,8 @@ function withKnownCode(
 }
 
 /**
- * Guesses a code from the status. A temporary error must stay retryable, and an unknown code does not tell whether the
- * call took effect.
+ * Guesses an error code from the HTTP status when a newer node sent an unknown code. A temporary error must stay
+ * retryable, and an unknown code does not tell whether the call took effect.
  */
 function codeOfLaterNode(status: number): ErrorCode {
   if (status === 429) return 'too_many_requests';

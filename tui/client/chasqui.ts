@@ -25,7 +25,7 @@ export interface ChasquiOptions {
   readonly timeoutMs: number;
   readonly unsentBytesMax: number;
   readonly backoff: Backoff;
-  /** Name of the context that the connection came from. */
+  /** Name of the saved connection (context) that the client was created from. */
   readonly context?: string | undefined;
   readonly discovery: NodeDiscovery;
 }
@@ -40,7 +40,7 @@ export class Chasqui implements AsyncDisposable {
   readonly topics: Topics;
   readonly subscriptions: Subscriptions;
   readonly messages: Messages;
-  /** Name of the context that the connection came from; `undefined` when it came from options or the environment. */
+  /** Name of the saved connection (context) in use. Undefined if options or the environment gave the connection. */
   readonly context: string | undefined;
 
   readonly #transport: Transport;
@@ -140,14 +140,14 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Moves a node's leaders and copies to the other nodes.
+   * Moves a node's partition leaderships and replicas to the other nodes.
    * @throws ChasquiError `node_not_found`, `node_alone`, `forbidden`
    */
   async drainNode(name: string, options: CallOptions = {}): Promise<void> {
     await this.#calls.call({ ...options, method: 'POST', path: clusterPaths.drain(name), repeatable: true });
   }
 
-  /** Cancels a drain: the node gets leaders and copies again. @throws ChasquiError as `drainNode` */
+  /** Cancels a drain: the node gets partition leaderships and replicas again. @throws ChasquiError as `drainNode` */
   async undrainNode(name: string, options: CallOptions = {}): Promise<void> {
     await this.#calls.call({ ...options, method: 'DELETE', path: clusterPaths.drain(name), repeatable: true });
   }

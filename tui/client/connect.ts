@@ -29,17 +29,17 @@ export interface ConnectOptions {
   readonly learnNodes?: boolean | undefined;
   /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */
   readonly ca?: string | undefined;
-  /** Access token. */
+  /** The access token that authenticates each call. */
   readonly token?: string | undefined;
   /** A refresh token, instead of `token`. The client fetches access tokens and renews them before they expire. */
   readonly refreshToken?: string | undefined;
   /** Called and awaited after each token rotation. Save the new refresh token: the old one expires soon. */
   readonly onTokens?: ((tokens: Tokens) => void | Promise<void>) | undefined;
-  /** Name of a saved context. It replaces `nodes`, `ca` and the tokens. */
+  /** Name of a saved connection (context). It replaces `nodes`, `ca` and the tokens. */
   readonly context?: string | undefined;
   /** Timeout of each call including its retries, in ms. A long-poll's wait is added to it. Default 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** Limit for the bytes of unconfirmed messages. Default 64 MiB. */
+  /** Size of the send buffer: the most bytes of messages that await the broker's confirmation. Default 64 MiB. */
   readonly unsentBytesMax?: number | undefined;
   /** Waits between retries. Default: from 50 ms up to 5 s. */
   readonly backoff?: Backoff | undefined;
@@ -50,7 +50,7 @@ export interface ConnectOptions {
 const timeoutMsDefault = 30_000;
 const unsentBytesMaxDefault = 64 * 1024 * 1024;
 const backoffDefault: Backoff = { baseMs: 50, maxMs: 5_000 };
-/** A refresh runs under the lock of the contexts file, so it must end before that lock counts as stale. */
+/** Timeout of a token refresh. It locks the file of saved connections, so it must end before that lock is stale. */
 const refreshTimeoutMs = 15_000;
 /** A saved access token is reused only if it is valid for at least this long. */
 const freshMs = 30_000;
@@ -126,7 +126,7 @@ async function fromContext(wanted: string | undefined): Promise<Origin> {
   return { nodes, learned, ca, name, tokens, onLearned: (urls) => keepLearned(store, name, context, urls) };
 }
 
-/** Saves learned addresses in the context, unless the context points to other nodes by now. */
+/** Stores discovered node addresses in a saved connection, unless it points to other nodes by now. */
 async function keepLearned(
   store: ContextStore,
   name: string,
@@ -141,8 +141,8 @@ async function keepLearned(
 }
 
 /**
- * Refreshes a context's tokens under the file lock. A refresh token works once, and another process may have used it
- * already.
+ * Refreshes a saved connection's tokens under the file lock. A refresh token works once, and another process may have
+ * used it already.
  */
 async function exchange(
   store: ContextStore,
@@ -167,7 +167,9 @@ function isFresh({ accessToken, expiresAt }: Context): boolean {
   return accessToken !== undefined && expiresAt !== undefined && Date.parse(expiresAt) - Date.now() > freshMs;
 }
 
-/** Exchanges a refresh token. A retry is safe, because the previous token stays valid for a short time. */
+/**
+ * Exchanges a refresh token for new tokens. A retry is safe, because the previous token stays valid for a short time.
+ */
 async function refresh(transport: Transport, refreshToken: string): Promise<Tokens> {
   const answer = await transport.call({
     method: 'POST',

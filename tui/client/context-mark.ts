@@ -1,8 +1,8 @@
-/** Terminal colours that tell contexts apart on the screen. */
+/** Terminal colours that tell saved connections (contexts) apart in the terminal UI. */
 export const contextColors = ['red', 'green', 'yellow', 'blue', 'magenta', 'cyan'] as const;
 export type ContextColor = (typeof contextColors)[number];
 
-/** The colour and the protection of a context. */
+/** The safeguards of a saved connection in the terminal UI: its colour, and whether deleting needs a typed name. */
 export interface ContextMark {
   readonly color?: ContextColor;
   /** Whether the screen makes the user type a resource's name before it deletes or purges it. */

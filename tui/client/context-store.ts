@@ -8,9 +8,9 @@ import { withFileLock } from './file-lock.ts';
 
 /** A saved client connection. Without a refresh token the access token is used as it is (a service token). */
 export interface Context extends ContextMark {
-  /** Addresses that the user gave. Discovery never removes them. */
+  /** Node addresses that the user gave. Discovery never removes them. */
   readonly nodes: readonly string[];
-  /** Further addresses, last learned from the cluster. */
+  /** Further node addresses, last learned from the cluster. */
   readonly learned?: readonly string[];
   /** The CA certificate of the nodes, as PEM, if the CA is private. */
   readonly ca?: string;
@@ -24,23 +24,29 @@ export interface Context extends ContextMark {
 }
 
 export interface Contexts {
-  /** Name of the context that is used when none is named. */
+  /** Name of the saved connection (context) that is used when none is named. */
   readonly current?: string;
   readonly contexts: Readonly<Record<string, Context>>;
 }
 
-/** A lock of this age is taken over. It must exceed `refreshTimeoutMs` in connect.ts. */
+/**
+ * Age at which a lock on `contexts.json` counts as abandoned and is taken over. It must exceed `refreshTimeoutMs` in
+ * connect.ts.
+ */
 const staleLockMs = 30_000;
 
-/** `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`, else `~/.config/chasqui`. */
+/**
+ * Returns the user's config folder: `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`, else
+ * `~/.config/chasqui`.
+ */
 export function configFolder(env: Readonly<Record<string, string | undefined>> = process.env): string {
   if (env.CHASQUI_CONFIG_DIR) return env.CHASQUI_CONFIG_DIR;
   return join(env.XDG_CONFIG_HOME || join(homedir(), '.config'), 'chasqui');
 }
 
 /**
- * Reads and writes `contexts.json`, which only its owner may read. The file is replaced atomically, so readers need no
- * lock.
+ * Reads and writes the saved connections in `contexts.json`, which only its owner may read. The file is replaced
+ * atomically, so readers need no lock.
  */
 export class ContextStore {
   readonly folder: string;
@@ -54,7 +60,7 @@ export class ContextStore {
   }
 
   /**
-   * Reads all contexts. A missing file means that there are none.
+   * Reads all saved connections (contexts). A missing file means that there are none.
    * @throws ChasquiError `invalid_request` when the file is damaged.
    */
   async read(): Promise<Contexts> {
@@ -68,7 +74,10 @@ export class ContextStore {
     return parseContexts(text, this.file);
   }
 
-  /** The named context, or the current one. @throws ChasquiError `unauthenticated` when there is none. */
+  /**
+   * Returns the saved connection of this name, or the current one if no name is given.
+   * @throws ChasquiError `unauthenticated` when there is none.
+   */
   async get(name?: string): Promise<{ name: string; context: Context }> {
     const { current, contexts } = await this.read();
     const wanted = name ?? current;
@@ -81,7 +90,9 @@ export class ContextStore {
     return { name: wanted, context: contexts[wanted]! };
   }
 
-  /** Adds or replaces a context, keeping its colour and protection. The first context becomes the current one. */
+  /**
+   * Adds or replaces a saved connection, keeping its colour and delete protection. The first one becomes the default.
+   */
   async save(name: string, context: Context, options: { readonly makeCurrent?: boolean } = {}): Promise<void> {
     await this.change((all) => {
       const current = options.makeCurrent ? name : (all.current ?? name);
@@ -90,13 +101,16 @@ export class ContextStore {
     });
   }
 
-  /** Makes a context the current one. @throws ChasquiError `unauthenticated` when there is none of this name. */
+  /**
+   * Makes a saved connection (context) the default for later clients and commands.
+   * @throws ChasquiError `unauthenticated` when there is none of this name.
+   */
   async use(name: string): Promise<void> {
     await this.get(name);
     await this.change((all) => ({ ...all, current: name }));
   }
 
-  /** Removes a context and returns whether it existed. Removing the current context leaves none current. */
+  /** Removes a saved connection and returns whether it existed. If it was the default, no default remains. */
   async remove(name: string): Promise<boolean> {
     let found = false;
     await this.change(({ current, contexts }) => {
@@ -107,7 +121,10 @@ export class ContextStore {
     return found;
   }
 
-  /** Updates the file under a lock between processes. Writes nothing if `change` returns its argument. */
+  /**
+   * Updates the file of saved connections under a lock between processes. Writes nothing if `change` returns its
+   * argument.
+   */
   async change(change: (all: Contexts) => Contexts | Promise<Contexts>): Promise<Contexts> {
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
     return withFileLock(`${this.file}.lock`, staleLockMs, async () => {

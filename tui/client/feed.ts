@@ -24,7 +24,7 @@ export interface FeedOptions {
   readonly onDropped?: ((count: number | undefined) => void) | undefined;
 }
 
-/** A message in a feed, as it was accepted. It may have been consumed since. */
+/** A message seen in a live feed, as it was accepted. It may have been consumed since. */
 export class FeedMessage extends PublishedMessage {
   readonly #json: FeedMessageJson;
 
@@ -49,14 +49,14 @@ export class FeedMessage extends PublishedMessage {
   }
 }
 
-/** The source of a feed: a queue, a subscription, a topic or an address filter. */
+/** The source of a live feed of new messages: a queue, a subscription, a topic or an address filter. */
 export type FeedOf =
   | { readonly queue: string }
   | { readonly subscription: string }
   | { readonly topic: string }
   | { readonly filter: string };
 
-/** Opens a feed on the client's connection. */
+/** Opens a feed: a live stream of new messages that does not consume them. */
 export type OpenFeed = (of: FeedOf, options: FeedOptions) => AsyncGenerator<FeedMessage, void, undefined>;
 
 /** Yields new messages until the signal aborts. Retries during outages and reports gaps. */

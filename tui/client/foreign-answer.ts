@@ -16,7 +16,10 @@ export function foreignFailure(answer: HttpAnswer, about: string): Failure {
   return { error: new ChasquiError(codeOf(status), options), rule: foreignRule(status) };
 }
 
-/** Proxies answer 502 to 504 by themselves; the request may or may not have reached a node. */
+/**
+ * Maps the HTTP status from a proxy or another server to an error code. Proxies answer 502 to 504 by themselves, so the
+ * request may or may not have reached a node.
+ */
 function codeOf(status: number): ErrorCode {
   if (status === 413) return 'body_too_large';
   if (status === 414 || status === 431) return 'headers_too_large';

@@ -138,7 +138,7 @@ export class GroupClient<View extends GroupFacts> {
     return this.#groups.info(this.name, options);
   }
 
-  /** Changes the given options and keeps the others. */
+  /** Changes the given options of the queue or subscription and keeps the others. */
   update(patch: QueueOptionsPatch, options?: CallOptions): Promise<View> {
     return this.#groups.update(this.name, patch, options);
   }
@@ -203,8 +203,9 @@ export class GroupClient<View extends GroupFacts> {
   }
 
   /**
-   * Reads the group's options, or returns `undefined` if aborted. Extending a lease needs `leaseMs`. With `maxAttempts`
-   * 1 nothing is prefetched, because a crash would turn buffered messages into dead letters.
+   * Reads the options of the queue or subscription, or returns `undefined` if aborted. Extending a lease needs
+   * `leaseMs`. With `maxAttempts` 1 nothing is prefetched, because a crash would turn buffered messages into dead
+   * letters.
    */
   async #optionsUntil(signal: AbortSignal): Promise<GroupFacts['options'] | undefined> {
     if (signal.aborted) return undefined;

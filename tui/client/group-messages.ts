@@ -52,8 +52,8 @@ export class GroupMessages {
   }
 
   /**
-   * Returns one result per lease, in the order ack, nack, reject, extend, release. `repeated` is true after a lost
-   * response.
+   * Settles leased messages in one request. Returns one result per lease, in the order ack, nack, reject, extend,
+   * release. `repeated` is true after a lost response.
    */
   async settle(
     group: string,
@@ -81,7 +81,7 @@ export class GroupMessages {
     return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
   }
 
-  /** Yields the matching messages of all pages. An empty text matches all. */
+  /** Searches a queue or subscription page by page and yields the messages found. An empty text finds all. */
   async *search(
     group: string,
     text: string,
@@ -113,7 +113,8 @@ export class GroupMessages {
   }
 
   /**
-   * A routing hint for queues, whose name determines the partition. A subscription's partitions depend on its topics.
+   * Returns the hint that routes a queue's call to its partition leader. A subscription has none, because its
+   * partitions depend on its topics.
    */
   #placeOf(group: string): Place | undefined {
     return this.#paths === queuePaths ? { queue: group } : undefined;

@@ -18,7 +18,10 @@ export class Groups<View> {
     this.messages = new GroupMessages(calls, paths);
   }
 
-  /** @throws ChasquiError `queue_not_found`, `subscription_not_found`. */
+  /**
+   * Fetches the options and message counts of a queue or subscription.
+   * @throws ChasquiError `queue_not_found`, `subscription_not_found`.
+   */
   info(name: string, options: CallOptions = {}): Promise<View> {
     return this.calls.ask({ ...options, method: 'GET', path: this.paths.one(name), repeatable: true });
   }
@@ -28,12 +31,12 @@ export class Groups<View> {
     await this.calls.call({ ...options, method: 'POST', path: this.paths.pause(name), repeatable: true });
   }
 
-  /** @throws ChasquiError `forbidden`. */
+  /** Resumes delivery from a paused queue or subscription. @throws ChasquiError `forbidden`. */
   async resume(name: string, options: CallOptions = {}): Promise<void> {
     await this.calls.call({ ...options, method: 'POST', path: this.paths.resume(name), repeatable: true });
   }
 
-  /** Changes the given options and keeps the others. @throws ChasquiError `forbidden`. */
+  /** Changes the given options of a queue or subscription and keeps the others. @throws ChasquiError `forbidden`. */
   update(name: string, patch: QueueOptionsPatch, options: CallOptions = {}): Promise<View> {
     const body = encodeJson(patch);
     return this.calls.ask({ ...options, method: 'PATCH', path: this.paths.one(name), body, repeatable: true });

@@ -39,7 +39,7 @@ export class ExchangeError extends Error {
   }
 }
 
-/** Tells the node which calls come from the same program. */
+/** The `User-Agent` header. Its process id tells the node which calls come from the same program. */
 const userAgent = `chasqui-client (${process.pid})`;
 
 /**

@@ -103,7 +103,7 @@ function request<T extends Record<string, unknown>>(fields: T): { [K in keyof T]
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }
 
-/** The time window over which settlements are counted. */
+/** The time window in which a consumer's settled messages are counted, to decide how many to prefetch. */
 const windowMs = 50;
 
 /** Measures how fast a program settles messages. The result limits prefetching. */
@@ -114,7 +114,7 @@ export class Pace {
     this.#settledAt.push(performance.now());
   }
 
-  /** Number of messages settled within the window. */
+  /** Number of messages that the consumer settled in the last `windowMs`: a measure of its speed. */
   get recent(): number {
     const since = performance.now() - windowMs;
     this.#settledAt = this.#settledAt.filter((at) => at >= since);

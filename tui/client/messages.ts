@@ -55,7 +55,7 @@ export class Messages extends GroupMessages {
     return (await this.sendText(body, { ...rest, headers, repeatable })).results;
   }
 
-  /** `POST /v1/messages` with a body that is JSON text already. */
+  /** Sends a batch of messages (`POST /v1/messages`) whose request body is already encoded as JSON. */
   async sendText(
     body: string,
     options: CallOptions & Pick<Call, 'repeatable' | 'headers' | 'place' | 'onSent'>,

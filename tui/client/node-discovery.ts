@@ -3,22 +3,22 @@ import { clusterPaths } from '../../proto/http/paths.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import type { CallOptions, NodeWatcher, Transport } from './transport.ts';
 
-/** Called when the set of learned addresses changes. */
+/** Called when the set of node addresses discovered from the cluster changes. */
 export type OnLearned = (learned: readonly string[]) => void | Promise<void>;
 
 export interface DiscoveryOptions {
   /** Whether to use addresses learned from the cluster. */
   readonly learnNodes: boolean;
-  /** Addresses that an earlier client learned. */
+  /** Node addresses that an earlier client discovered from the cluster. */
   readonly learned?: readonly string[] | undefined;
   readonly onLearned?: OnLearned;
 }
 
 const refreshAfterMs = 60_000;
-/** Delay of the next discovery after a node or a discovery failed. */
+/** Delay before the client fetches the cluster's node list again, after a node or the last fetch failed. */
 const againAfterMs = 1_000;
 const learnTimeoutMs = 5_000;
-/** How long `close()` waits for a running discovery, so that the next client can use its result. */
+/** How long `close()` waits for a running fetch of the cluster's node list, so that the next client can use it. */
 const lingerMs = 250;
 
 /**
@@ -74,7 +74,7 @@ export class NodeDiscovery implements NodeWatcher {
     this.#dueAt = Math.min(this.#dueAt, performance.now() + againAfterMs);
   }
 
-  /** Stops discovery. Resolves when the learned addresses are saved. */
+  /** Stops discovering cluster nodes. Resolves when the learned addresses are saved. */
   async close(): Promise<void> {
     if (this.#asking !== undefined && this.#onLearned !== undefined) await this.#linger(this.#asking);
     this.#closing.abort();

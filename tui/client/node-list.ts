@@ -10,7 +10,7 @@ export interface ReportedNode {
 }
 
 export interface KnownNodes {
-  /** Addresses that the user gave. */
+  /** Node addresses that the user configured, as opposed to discovered ones. */
   readonly nodes: readonly string[];
   /** Addresses learned from the cluster earlier. */
   readonly learned?: readonly string[] | undefined;
@@ -23,7 +23,7 @@ interface Learned {
   readonly isPreferred: boolean;
 }
 
-/** Limit for the list, because each node may cost a connection. No cluster is this large. */
+/** Most node addresses that a client keeps, because each may cost a connection. No cluster is this large. */
 const nodesMax = 64;
 
 /** The configured and the learned nodes of a client. Calls use them round robin, and failed nodes last. */
@@ -31,11 +31,15 @@ export class NodeList {
   readonly #ca: string | undefined;
   readonly #given: readonly Node[];
   #nodes: readonly Node[];
-  /** Nodes that were removed from the list and may still have calls in flight. */
+  /** Nodes that the client no longer uses for new calls, but that may still have calls in flight. */
   readonly #leaving = new Set<Node>();
   #turn = 0;
 
-  /** @throws ChasquiError `invalid_request` when an address is not an http(s) URL, or there is none, or there are too many. */
+  /**
+   * Builds the client's node list from the configured addresses and those discovered earlier.
+   * @throws ChasquiError `invalid_request` when an address is not an http(s) URL, or there is none, or there are too
+   * many.
+   */
   constructor({ nodes, learned = [], ca }: KnownNodes) {
     this.#ca = ca;
     const addresses = new Map(nodes.map(toAddress).map((address) => [address.url, address]));
@@ -51,7 +55,7 @@ export class NodeList {
     this.#turn = Math.floor(Math.random() * this.#nodes.length);
   }
 
-  /** All addresses, the configured ones first. */
+  /** The addresses of all nodes that the client knows, the configured ones first. */
   get urls(): readonly string[] {
     return this.#nodes.map((node) => node.url);
   }
@@ -67,8 +71,8 @@ export class NodeList {
   }
 
   /**
-   * Picks a node: `best` if it is healthy, otherwise the next untried one. Among failed nodes, the one whose cooldown
-   * ends first.
+   * Picks the node for a call's next try: `best` if it is healthy, otherwise the next untried one. Among failed nodes,
+   * the one whose cooldown ends first.
    */
   next(tried: ReadonlySet<Node>, best?: string): Node {
     const usable = this.#usable();
@@ -91,7 +95,10 @@ export class NodeList {
     return healthy.length > 0 ? healthy : this.#nodes;
   }
 
-  /** Replaces the learned nodes with the reported ones. Skips unsafe addresses. */
+  /**
+   * Replaces the client's discovered nodes with the members that a node reported. Skips addresses that are unsafe to
+   * send a token to.
+   */
   learn(told: readonly ReportedNode[], reporterUrl: string): void {
     const reporter = toAddress(reporterUrl);
     const given = this.#given.map(({ address }) => address);
@@ -155,5 +162,5 @@ function toAddress(text: string): NodeAddress {
   });
 }
 
-/** Suggests a correction: most invalid addresses only lack `http://`. */
+/** Prefixes an invalid node address with `http://` to suggest a correction. Most lack only that. */
 const withScheme = (text: string): string | undefined => parseNodeAddress(`http://${text}`)?.url;

@@ -22,13 +22,13 @@ export class Node {
   readonly silence = new SilenceWatch((signal) => this.#askReady(signal));
   /** Whether the cluster reports the node as up and not draining. */
   isPreferred = true;
-  /** The reason for the last failure. */
+  /** Why the last call to this node failed, for error messages. */
   trouble: string | undefined;
   #failures = 0;
   #cooldownUntil = 0;
   #probing = false;
 
-  /** `ca` is a PEM certificate to trust in addition to the public CAs. */
+  /** Creates the connection pool for one node. `ca` is a PEM certificate to trust in addition to the public CAs. */
   constructor(address: NodeAddress, ca?: string) {
     this.address = address;
     // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets its own deadlines.
@@ -44,13 +44,13 @@ export class Node {
     return this.#failures > 0;
   }
 
-  /** End of the cooldown, in `performance.now()` ms. */
+  /** The time until which the client avoids this node after a failure, in `performance.now()` ms. */
   get cooldownUntil(): number {
     return this.#cooldownUntil;
   }
 
   /**
-   * Starts a cooldown. Failures during the cooldown do not extend it.
+   * Marks the node as failed, so that calls avoid it for a cooldown. Failures during the cooldown do not extend it.
    * @param atLeastMs the wait that the node asked for.
    */
   failed(why: string, atLeastMs = 0): void {

@@ -24,7 +24,7 @@ export interface OutgoingMessage extends MessageOptions {
   readonly ttlMs?: MessageOptions['ttlMs'];
   /** Names and text values that travel with the message. */
   readonly headers?: MessageOptions['headers'];
-  /** Default: `application/json`, or `application/octet-stream` for bytes. */
+  /** The payload's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
   readonly contentType?: MessageOptions['contentType'];
   /** Within the dedup window, a second message with this id is not stored and gets the first one's receipt. */
   readonly dedupId?: MessageOptions['dedupId'];
@@ -47,7 +47,7 @@ export function encodeMessage(start: string, message: OutgoingMessage): string {
   return text;
 }
 
-/** Encodes the `path` field with its leading comma. An empty path gives no field. */
+/** Encodes a message's path within its topic as a JSON field with a leading comma. An empty path gives no field. */
 export function encodePath(path: string): string {
   return path === '' ? '' : `,"path":${text(path, 'path', limits.addressBytesMax)}`;
 }
@@ -85,8 +85,8 @@ function encodeBytes(bytes: ArrayBufferView): string {
 }
 
 /**
- * The size is checked in the client because a message that the node refuses leaves a gap in the request's sequence
- * numbers.
+ * Throws if a payload is too large. The client checks this because a message that the node refuses leaves a gap in the
+ * producer's sequence numbers.
  */
 function checkSize(bytes: number): void {
   if (bytes > limits.payloadBytesMax)

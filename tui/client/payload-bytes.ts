@@ -27,7 +27,10 @@ class AnswerPayloads {
   }
 }
 
-/** Includes the white space around a payload. A node adds none, so that space belongs to the payload. */
+/**
+ * Cuts a payload out of a JSON response, with the white space around it. A node adds none, so that space belongs to the
+ * payload.
+ */
 function withSpaceAround(json: Buffer, { start, end }: Span): Buffer {
   let [from, to] = [start, end];
   while (json[from - 1]! <= 0x20) from -= 1;

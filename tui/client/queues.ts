@@ -12,7 +12,10 @@ export class Queues extends Groups<Queue> {
     super(calls, queuePaths);
   }
 
-  /** @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`. */
+  /**
+   * Creates a queue and returns it.
+   * @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
+   */
   create(queue: CreateQueue, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Queue> {
     const body = encodeJson(queue);
     const create = () =>

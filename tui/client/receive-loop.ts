@@ -36,6 +36,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
   #isCollecting = false;
 
   /**
+   * Creates an iterator over received messages that runs until `signal` aborts.
    * @param open called once, by the first `next`. Returning `undefined` ends the loop.
    * @param onEnd called once when the loop ends.
    */
@@ -63,7 +64,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
     await this.leave();
   }
 
-  /** Ends the loop and releases all unsettled messages. */
+  /** Ends the receive loop and releases all unsettled messages. */
   async leave(): Promise<void> {
     if (!this.#ended) {
       this.#ended = true;
@@ -132,7 +133,10 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
     this.#isCollecting = late.signal.aborted;
   }
 
-  /** Bounds memory if a program never settles. A node leases at most `leasedMax` messages at a time. */
+  /**
+   * Stops tracking delivered messages that are settled or older than the last `leasedMax`, the most that a node leases.
+   * This bounds memory if a program never settles.
+   */
   #forgetOld(): void {
     this.#handed = this.#handed.filter((one) => !one.settled).slice(-limits.leasedMax);
   }

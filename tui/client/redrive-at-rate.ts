@@ -18,13 +18,13 @@ interface Redriving extends Pause {
   readonly redrive: (ids: readonly string[]) => Promise<number>;
 }
 
-/** The target number of calls per second. Only high rates need more. */
+/** The target number of redrive calls per second. Only high rates need more. */
 const callsPerSecond = 10;
-/** Most messages per call: large enough to save calls, small enough to show progress. */
+/** Most dead letters per redrive call: large enough to save calls, small enough to show progress. */
 const batchMax = 50;
 
 export interface Redriven {
-  /** Ids in this batch. Empty if a page of the search had no match. */
+  /** Ids of the dead letters in this redrive batch. Empty if the search found none on this page. */
   readonly ids: readonly string[];
   /** Number of messages redriven. Less than `ids` if another client got to some first. */
   readonly count: number;
@@ -119,7 +119,7 @@ export interface Pause {
   readonly isWanted: () => boolean;
 }
 
-/** How long to retry: enough time to restart a node or ZooKeeper. */
+/** How long a long job, such as a redrive, retries a failed step: enough time to restart a node or ZooKeeper. */
 const patienceMs = 600_000;
 const againMs = 1_000;
 

@@ -19,14 +19,14 @@ export interface RetryRule {
    * `retryAfter`: only if the node names a pause. Otherwise a person has to free space first.
    */
   readonly again: 'elsewhere' | 'others' | 'later' | 'retryAfter';
-  /** Whether the node is avoided for a while. */
+  /** Whether the client avoids the node for a while after this error. */
   readonly avoidsNode?: true;
 }
 
 /** The error of one try and its retry rule. */
 export interface Failure {
   readonly error: ChasquiError;
-  /** Undefined if no retry can help. */
+  /** When and where the failed call may be retried. Undefined if no retry can help. */
   readonly rule: RetryRule | undefined;
 }
 

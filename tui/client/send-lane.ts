@@ -20,19 +20,19 @@ export interface Route {
   readonly start: string;
   /** Number of partitions: 1 for a queue. For a topic, undefined until it has been fetched. */
   spread: number | undefined;
-  /** The partition, if there is only one and it is known. */
+  /** The partition of the destination queue or topic, if it has only one and the client knows it. */
   partition: number | undefined;
 }
 
-/** A message that is not confirmed yet. */
+/** An outgoing message that the broker has not confirmed yet. */
 export interface Unsent {
   readonly route: Route;
   /** The key that selects the partition of a topic. */
   readonly key: string;
-  /** JSON text without the closing brace. */
+  /** The message as JSON without the closing brace, so that a sequence number can be appended. */
   readonly text: string;
   readonly bytes: number;
-  /** When the program sent it, ms of `performance.now()`. */
+  /** When the program called send for this message, in `performance.now()` ms. */
   readonly since: number;
   readonly requestId: string | undefined;
   readonly resolve: (receipt: Receipt) => void;
@@ -41,7 +41,7 @@ export interface Unsent {
   sequence: number;
   /** Whether a node may have accepted the message: it left this machine and was not refused. */
   sent: boolean;
-  /** The partition that `sequence` belongs to. */
+  /** The partition that the message goes to. The producer's sequence numbers count per partition. */
   partition: number;
   /** Whether the message's promise is settled, by a response or by cancellation. */
   done: boolean;
@@ -52,10 +52,10 @@ export interface SendLaneOptions {
   readonly partitionCount: (options: CallOptions) => Promise<number>;
   /** Fetches a topic's number of partitions. It can change if the topic is recreated. */
   readonly spreadOf: (topic: string, options: CallOptions) => Promise<number>;
-  /** Timeout of each message, in ms. */
+  /** How long sending one message may take, including retries, in ms. */
   readonly timeoutMs: number;
   readonly backoff: Backoff;
-  /** Called when a message's promise is settled. */
+  /** Called when the send of a message has succeeded, failed or been cancelled. */
   readonly onDone: (item: Unsent) => void;
 }
 
@@ -64,7 +64,7 @@ interface InFlight {
   readonly batch: readonly Unsent[];
   /** Messages in the current request. Empty before the first request. */
   request: readonly Unsent[];
-  /** Ends every call and pause of the batch, with the reason `givenUp`. */
+  /** Cancels the requests and retry pauses of the batch being sent, with the abort reason `givenUp`. */
   readonly aborter: AbortController;
 }
 
@@ -162,8 +162,8 @@ export class SendLane {
   }
 
   /**
-   * Settles the messages with a final result and sorts the others into `to`. Returns the pause before their retry, if
-   * any.
+   * Handles the results of a sent batch: completes the sends with a final result and puts the others into `to` for a
+   * retry. Returns the pause before that retry, if any.
    */
   #sort(
     producerId: string,
@@ -202,7 +202,10 @@ export class SendLane {
     });
   }
 
-  /** Fetches missing partition counts. Returns the messages that can be routed and rejects the others. */
+  /**
+   * Fetches the partition counts needed to route a batch. Returns the messages that can be routed and rejects the
+   * others.
+   */
   async #routable(batch: readonly Unsent[], signal: AbortSignal): Promise<readonly Unsent[]> {
     if (batch.length === 0) return batch;
     try {
@@ -241,7 +244,10 @@ export class SendLane {
     return Math.max(1, batch.at(-1)!.since + this.#options.timeoutMs - performance.now());
   }
 
-  /** Sends one request. Returns `undefined` if it failed as a whole: its messages are then rejected or queued again. */
+  /**
+   * Sends a batch of messages in one request. Returns `undefined` if it failed as a whole: its messages are then
+   * rejected or queued again.
+   */
   async #request(producerId: string, inFlight: InFlight, sentBefore: boolean): Promise<SendAnswer | undefined> {
     const { request: batch } = inFlight;
     const { signal } = inFlight.aborter;
@@ -337,7 +343,7 @@ export class SendLane {
   }
 }
 
-/** Whether the topic was deleted or recreated. Fetching it again tells which. */
+/** Whether a publish failed because its topic was deleted or recreated. Fetching it again tells which. */
 function isPlaceLost({ route }: Unsent, { code }: ChasquiError): boolean {
   return route.isTopic && code === 'topic_not_found';
 }
@@ -368,7 +374,7 @@ function bodyOf(producerId: string, batch: readonly Unsent[]): string {
   return pieces.join('');
 }
 
-/** The batch's partition, or undefined if it spans several. */
+/** The partition of a batch of messages, used to call its leader directly. Undefined if the batch spans several. */
 function placeOf(batch: readonly Unsent[]): Place | undefined {
   const { partition } = batch[0]!;
   return batch.every((item) => item.partition === partition) ? { partition } : undefined;

@@ -23,8 +23,8 @@ const routesMax = 100_000;
 const namePattern = new RegExp(limits.namePattern);
 
 /**
- * Batches all sends of a client into as few requests as possible. It uses one lane: two or four lanes measured slower,
- * because they split the batches (500 sends in flight, 1,000 queues, two cores).
+ * Batches all sends of a client into as few requests as possible. It uses one producer with one request in flight: two
+ * or four measured slower, because they split the batches (500 sends in flight, 1,000 queues, two cores).
  */
 export class Sender {
   readonly #options: SenderOptions;
@@ -50,7 +50,10 @@ export class Sender {
     while (!this.hasCapacity) await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve));
   }
 
-  /** @throws (rejects with) ChasquiError; `limit_reached` when too much is waiting to be sent. */
+  /**
+   * Adds a message for a queue to the send buffer. Resolves with the broker's receipt.
+   * @throws (rejects with) ChasquiError; `limit_reached` when too much is waiting to be sent.
+   */
   send(queue: string, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
     try {
       const route = this.#queues.get(queue) ?? this.#newRoute(queue, false);
@@ -60,7 +63,7 @@ export class Sender {
     }
   }
 
-  /** Like `send`, for a topic. */
+  /** Adds a message for a topic to the send buffer. Resolves with the broker's receipt. */
   publish({ topic, path }: Address, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
     try {
       const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
@@ -116,7 +119,10 @@ export class Sender {
     return this.#watch(item, promise, options);
   }
 
-  /** Applies one message's own signal and timeout. A shared request continues for the other messages. */
+  /**
+   * Awaits one message's receipt, and gives up at its own abort signal or timeout. A shared request continues for the
+   * other messages.
+   */
   async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
     const abort = () => this.#lane.giveUp(item, signal!.reason);
     const timeOut = () => {
@@ -141,7 +147,10 @@ export class Sender {
   }
 }
 
-/** Receives the resolvers of each new promise. A closure per promise would cost more than the rest of a send. */
+/**
+ * A shared slot that captures `resolve` and `reject` of each new send promise. A closure per promise would cost more
+ * than the rest of a send.
+ */
 const decision: { resolve: (receipt: Receipt) => void; reject: (error: unknown) => void } = {
   resolve: () => {},
   reject: () => {},

@@ -7,7 +7,7 @@ import type { GroupMessages } from './group-messages.ts';
 import { isTemporaryRefusal, mayHaveHappened } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
-/** An action on one lease. */
+/** A consumer's action on one leased message: ack, nack, reject, extend or release. */
 export type Settlement =
   /** An ack carries the message id, to look up its outcome after a lost response. */
   | { readonly kind: 'ack'; readonly lease: string; readonly id?: string }
@@ -39,10 +39,13 @@ export interface SettlerOptions {
   readonly backoff: Backoff;
 }
 
-/** Releases time out early so that a program can exit during an outage. The leases expire anyway. */
+/**
+ * Timeout for giving a message back unprocessed. It is short so that a program can exit during an outage. The leases
+ * expire anyway.
+ */
 const releaseTimeoutMs = 2_000;
 
-/** The order in which a node returns the results. */
+/** The ways to settle a leased message, in the order in which a node returns their results. */
 const kinds = ['ack', 'nack', 'reject', 'extend', 'release'] as const;
 
 /**
@@ -54,7 +57,7 @@ export class Settler {
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
   readonly #batcher: Batcher<Pending>;
-  /** Pending retries and outcome lookups. */
+  /** Acks and other settlements that wait for a retry, or for a lookup of their outcome after a lost response. */
   readonly #pausing = new Set<Promise<void>>();
 
   constructor(group: string, messages: GroupMessages, options: SettlerOptions) {
@@ -67,7 +70,11 @@ export class Settler {
     );
   }
 
-  /** @throws (rejects with) ChasquiError `stale_lease` when the lease has ended, `outcome_unknown` when an answer was lost. */
+  /**
+   * Adds an ack or another action on a lease to the next batch. Resolves with the node's result.
+   * @throws (rejects with) ChasquiError `stale_lease` when the lease has ended, `outcome_unknown` when an answer was
+   * lost.
+   */
   settle(settlement: Settlement): Promise<Settled> {
     const timeoutMs = settlement.kind === 'release' ? releaseTimeoutMs : this.#options.timeoutMs;
     const until = performance.now() + timeoutMs;
@@ -101,8 +108,8 @@ export class Settler {
   }
 
   /**
-   * Older nodes refuse `temporary`. Turns such nacks into releases, which count no attempt either. Returns whether the
-   * batch is retried.
+   * Turns `temporary` nacks into releases if an older node refused that field. Neither counts a delivery attempt.
+   * Returns whether the batch is retried.
    */
   #withoutTemporary(batch: readonly Pending[], error: unknown): boolean {
     const temporary = batch.filter(({ settlement }) => settlement.kind === 'nack' && settlement.temporary);
@@ -143,7 +150,7 @@ export class Settler {
     this.#pausing.add(tracked);
   }
 
-  /** Schedules a retry. Returns false if the deadline does not allow one. */
+  /** Schedules a retry of a failed ack or other settlement. Returns false if the deadline does not allow one. */
   #again(pending: Pending, { retryAfterMs = 0 }: ChasquiError): boolean {
     const delayMs = Math.max(retryAfterMs, backoffMs(this.#options.backoff, ++pending.failures));
     if (performance.now() + delayMs > pending.until) return false;
@@ -162,7 +169,10 @@ function requestOf(batch: readonly Pending[]): SettleRequest {
   return request as SettleRequest;
 }
 
-/** The error after a lost response. A stale lease may have been settled by that request or may have expired. */
+/**
+ * Builds the error for a settlement whose response was lost. A stale lease may have been settled by that request or may
+ * have expired.
+ */
 function unknownOutcome(cause: unknown): ChasquiError {
   if (!(cause instanceof ChasquiError) || cause.code === 'outcome_unknown')
     return new ChasquiError('outcome_unknown', { cause, detail: (cause as Error).message });
@@ -173,7 +183,7 @@ function unknownOutcome(cause: unknown): ChasquiError {
   return new ChasquiError('outcome_unknown', { detail, cause });
 }
 
-/** One `Settler` per queue or subscription, created on first use. */
+/** Keeps one batcher of acks and other settlements per queue or subscription, created on first use. */
 export class Settlers {
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A probe times out after `steps` × `stepMs`. */
+/** Number of waits of `stepMs` after which a liveness probe of a node times out. */
 const steps = 4;
 const stepMs = 250;
 
@@ -9,7 +9,7 @@ const stepMs = 250;
  * proves nothing, so a small probe is sent beside it. Concurrent calls share the probe.
  */
 export class SilenceWatch {
-  /** Sends the probe. Also rejects if the node has left the cluster and its pool is closed. */
+  /** Sends a liveness probe to the node. Also rejects if the node has left the cluster and its pool is closed. */
   readonly #ask: (signal: AbortSignal) => Promise<unknown>;
   #heardAt = Number.NEGATIVE_INFINITY;
   #asking: Promise<boolean> | undefined;

@@ -38,7 +38,7 @@ export class SubscriptionClient extends GroupClient<Subscription> {
   }
 
   /**
-   * Moves the subscription forwards or back. Returns how many messages that affected.
+   * Moves the subscription's read position forwards or back. Returns how many messages that affected.
    * @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`.
    */
   seek(to: SubscriptionStart, options?: CallOptions): Promise<SeekResult> {

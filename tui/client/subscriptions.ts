@@ -30,8 +30,8 @@ export class Subscriptions extends Groups<Subscription> {
   }
 
   /**
-   * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are delivered again if
-   * the topics still have them.
+   * Moves a subscription's read position. Waiting messages before `to` are dropped. Settled messages after it are
+   * delivered again if the topics still have them.
    * @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`.
    */
   seek(name: string, to: SubscriptionStart, options: CallOptions = {}): Promise<SeekResult> {

@@ -26,11 +26,14 @@ function trimmedToken(given: string): string {
 
 export interface HeldTokens {
   readonly accessToken?: string | undefined;
-  /** RFC 3339. */
+  /** Expiry of the access token, RFC 3339. */
   readonly expiresAt?: string | undefined;
 }
 
-/** Smaller clock differences are ignored, because an HTTP date has only whole seconds. */
+/**
+ * Smallest clock difference between client and node for which a token's expiry is corrected. Smaller clock differences
+ * are ignored, because an HTTP date has only whole seconds.
+ */
 const clockErrorMs = 5_000;
 
 /** Returns the tokens of a response, with `expiresAt` converted from the node's clock to this machine's. */
@@ -49,10 +52,13 @@ const againAfterMs = 5_000;
 /** Keeps an access token fresh. Concurrent calls share one renewal. */
 export class RefreshedToken implements TokenSource {
   readonly hasToken = true;
-  /** Fetches and saves tokens that are newer than `refused`. */
+  /** Fetches and saves new tokens. `refused` is the access token that must be replaced. */
   readonly #exchange: (refused: string | undefined) => Promise<HeldTokens>;
   #token: string | undefined;
-  /** This and `#expiresAt` use the monotonic clock, because the wall clock may be wrong or jump. */
+  /**
+   * When to renew the access token. This and `#expiresAt` use the monotonic clock, because the wall clock may be wrong
+   * or jump.
+   */
   #renewAt = 0;
   #expiresAt = 0;
   #renewing: Promise<string> | undefined;

@@ -20,7 +20,7 @@ export interface ReadOptions extends CallOptions {
   readonly from?: number | Date | string | undefined;
   /** An address filter, such as `orders/#`. */
   readonly filter?: string | undefined;
-  /** Search terms, as for a queue's `search`. */
+  /** Search terms that each message must match, such as `declined key:order-42`. */
   readonly search?: string | undefined;
 }
 
@@ -89,7 +89,7 @@ export class TopicClient {
     return this.#topics.info(this.name, options);
   }
 
-  /** Changes the given options and keeps the others. */
+  /** Changes the given options of the topic and keeps the others. */
   update(patch: TopicOptionsPatch, options?: CallOptions): Promise<Topic> {
     return this.#topics.update(this.name, patch, options);
   }

@@ -22,7 +22,10 @@ export class Topics {
     this.#calls = calls;
   }
 
-  /** @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`. */
+  /**
+   * Creates a topic and returns it.
+   * @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
+   */
   create(topic: CreateTopic, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Topic> {
     const body = encodeJson(topic);
     const create = () =>
@@ -39,12 +42,12 @@ export class Topics {
     return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.all, query, repeatable: true });
   }
 
-  /** @throws ChasquiError `topic_not_found`. */
+  /** Fetches a topic's options and current state. @throws ChasquiError `topic_not_found`. */
   info(name: string, options: CallOptions = {}): Promise<Topic> {
     return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.one(name), repeatable: true });
   }
 
-  /** Changes the given options and keeps the others. @throws ChasquiError `topic_not_found`, `forbidden`. */
+  /** Changes the given options of a topic and keeps the others. @throws ChasquiError `topic_not_found`, `forbidden`. */
   update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
     const body = encodeJson(patch);
     return this.#calls.ask({ ...options, method: 'PATCH', path: topicPaths.one(name), body, repeatable: true });
@@ -59,7 +62,8 @@ export class Topics {
   }
 
   /**
-   * Deletes the retained messages. Subscriptions keep theirs. Waits while a subscription is being filled from the past.
+   * Deletes the retained messages. Subscriptions keep theirs. Waits while a subscription is being backfilled with older
+   * messages.
    * @throws ChasquiError `topic_not_found`, `forbidden`.
    */
   purge(name: string, options: CallOptions = {}): Promise<PurgeResult> {

@@ -24,9 +24,9 @@ export interface CallOptions {
 export interface Call extends CallOptions {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE';
   readonly path: string;
-  /** Lists become repeated parameters; `undefined` is left out. */
+  /** The URL's query parameters. Lists become repeated parameters; `undefined` is left out. */
   readonly query?: Readonly<Record<string, unknown>> | undefined;
-  /** JSON text. */
+  /** The request body, as JSON text. */
   readonly body?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /**
@@ -47,7 +47,7 @@ export interface Answer {
   readonly status: number;
   /** The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status 504). */
   readonly body: unknown;
-  /** The raw body. */
+  /** The response body before parsing. */
   readonly bytes: Buffer;
   /** Whether an earlier try lost its response. That try may have had the effect that this response reports. */
   readonly repeated: boolean;
@@ -82,15 +82,17 @@ export interface NodeWatcher {
 /** The retry state of one call. */
 interface RetryState {
   readonly deadline: number;
-  /** Nodes tried since the last pause, plus the last node before that pause. */
+  /**
+   * The nodes that this call's next retry avoids: those tried since the last backoff pause, and the last one before it.
+   */
   readonly tried: Set<Node>;
   pauses: number;
-  /** Whether a call with `repeatable: 'once'` has used its retry. */
+  /** Whether a call that allows only one retry after a lost response has used it. */
   isRepeated: boolean;
 }
 
 const json = { 'content-type': 'application/json' };
-/** Timeout of one try, in addition to `waitMs`. */
+/** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
 const attemptTimeoutMs = 10_000;
 /** A node is probed after this long without a response, during a normal call and during a long-poll. */
 const quietMs = { call: 1_000, poll: 2_000 } as const;
@@ -135,7 +137,10 @@ export class Transport {
     this.#leaders.learn(leaders);
   }
 
-  /** @throws ChasquiError, or the reason of `signal`. */
+  /**
+   * Makes a REST call, with retries and failover to other nodes until its timeout.
+   * @throws ChasquiError, or the reason of `signal`.
+   */
   async call(call: Call): Promise<Answer> {
     const timeoutMs = call.timeoutMs ?? this.#options.timeoutMs + (call.waitMs ?? 0);
     const retry: RetryState = {
@@ -318,7 +323,10 @@ function refusalOf(status: number, problem: Problem, about: string): Failure {
   return { error, rule: retryRules[error.code] };
 }
 
-/** @throws SyntaxError for truncated JSON, which then counts as a lost response. */
+/**
+ * Parses a response body that starts as a JSON object or array. Returns other text unchanged, and undefined for none.
+ * @throws SyntaxError for truncated JSON, which then counts as a lost response.
+ */
 function parse(text: string): unknown {
   if (text === '') return undefined;
   const first = text[0];

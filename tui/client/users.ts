@@ -24,7 +24,7 @@ export class Users {
     this.#calls = calls;
   }
 
-  /** @throws ChasquiError `user_exists`, `registration_closed`, `weak_password`. */
+  /** Creates a user account. @throws ChasquiError `user_exists`, `registration_closed`, `weak_password`. */
   register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
     const body = encodeJson(credentials);
     return this.#calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
@@ -71,7 +71,10 @@ export class Sessions {
     this.#calls = calls;
   }
 
-  /** @throws ChasquiError `invalid_credentials`, `too_many_requests`. */
+  /**
+   * Logs in with a user name and password, and returns the new session's tokens.
+   * @throws ChasquiError `invalid_credentials`, `too_many_requests`.
+   */
   async logIn(credentials: Credentials, options: CallOptions = {}): Promise<Tokens> {
     const body = encodeJson(credentials);
     const call = { ...options, method: 'POST', path: userPaths.sessions, body, repeatable: true } as const;

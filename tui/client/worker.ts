@@ -38,7 +38,7 @@ export class Worker {
   readonly #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
   readonly #running = new Set<Promise<void>>();
-  /** One controller per running handler. */
+  /** One abort controller per running message handler, to tell it to stop. */
   readonly #aborters = new Set<AbortController>();
   #stopping = false;
   /**
@@ -46,7 +46,7 @@ export class Worker {
    * runs.
    */
   #oneByOne = false;
-  /** Wakes the fetch loop when a slot becomes free. */
+  /** Wakes the worker's fetch loop when it has room for another message. */
   #wake: () => void = () => {};
 
   constructor(inbox: Inbox, keeper: LeaseKeeper, handler: Handler, options: WorkerOptions) {

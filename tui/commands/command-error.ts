@@ -21,7 +21,9 @@ const commandErrors = {
 } as const;
 
 export type CommandErrorCode = keyof typeof commandErrors;
-/** A command also uses catalogue codes, for errors that it detects before a node would. */
+/**
+ * A command's error code: one of the command line's own, or a broker code for an error detected before a node would.
+ */
 type Code = CommandErrorCode | ErrorCode;
 
 /** A command's failure: a stable code and a sentence that says what to do. */

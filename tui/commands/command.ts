@@ -29,22 +29,25 @@ export interface CommandContext {
 
 /** The definition of one `chasqui NOUN VERB`. Help, parsing and completion are derived from it. */
 export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
-  /** `queue create`, or a single word. */
+  /** The words that invoke the command: a noun and a verb such as `queue create`, or a single word. */
   readonly name: string;
-  /** A few words for the list, beginning with a verb, without a full stop. */
+  /** The command's short description in the help's list of commands. It begins with a verb and has no full stop. */
   readonly summary: string;
   /** Further text for the command's help page. */
   readonly details?: string;
   readonly arguments: A;
   readonly options: O;
-  /** Complete command lines, as a user would type them. */
+  /** Examples for the command's help page: complete command lines, as a user would type them. */
   readonly examples: readonly string[];
   /** Whether the command connects to a node. It then has --url, --token, --context and --timeout. */
   readonly client: boolean;
   /** Whether SIGTERM gives exit code 0 with these options. Return false if stopping leaves requested work undone. */
   readonly stopsCleanly?: (options: ValuesOf<O>) => boolean;
   view(options: ValuesOf<O>, common: CommonValues): View<Row>;
-  /** Returns one row, no row, or a stream of rows. A row with an `error` counts as refused. */
+  /**
+   * Runs the command and returns the results to print: one, none or a stream. A result with an `error` counts as
+   * refused.
+   */
   run(invocation: Invocation<A, O>): Promise<Row | undefined> | AsyncIterable<Row | Refused>;
 }
 
@@ -61,6 +64,6 @@ export const optionsOf = (command: AnyCommand): OptionSet => ({
   ...command.options,
 });
 
-/** `queue send` → `queue` and `send`; a command of one word has no verb. */
+/** Splits a command's name: `queue send` → `queue` and `send`. A command of one word has no verb. */
 export const nounAndVerb = ({ name }: AnyCommand): [noun: string, verb: string | undefined] =>
   name.split(' ') as [string, string | undefined];

@@ -59,7 +59,7 @@ function checkLength(typed: string, max: number): string {
   return typed;
 }
 
-/** The options that were given as flags, under their REST names. */
+/** Converts parsed command-line flags to resource or message options under their REST names. */
 export function readFlags<T extends OptionTable>(table: T, flags: Values): OptionPatch<T> {
   return mapOptions(table, ({ type }, name) => {
     const value = flags[flagKey(name)];
@@ -67,7 +67,7 @@ export function readFlags<T extends OptionTable>(table: T, flags: Values): Optio
   }) as OptionPatch<T>;
 }
 
-/** The command-line words that set these values. */
+/** Converts option values to the command-line flags and arguments that would set them. */
 export function flagWords(table: OptionTable, values: Values): string[] {
   return Object.entries(table).flatMap(([name, spec]) => {
     const value = values[name];
@@ -80,7 +80,7 @@ export function flagWords(table: OptionTable, values: Values): string[] {
   });
 }
 
-/** A value as one would type it. */
+/** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
 export function typedText({ type }: OptionSpec, value: unknown): string {
   if (value === undefined) return '';
   if (type === 'boolean') return value ? 'yes' : 'no';
@@ -100,14 +100,14 @@ export function optionDetails(table: OptionTable, values: Values): [label: strin
   });
 }
 
-/** `optionDetails` on one line. */
+/** Formats a resource's options as labels and values on one line. */
 export function optionSummary(table: OptionTable, values: Values): string {
   return optionDetails(table, values)
     .map((detail) => detail.join(' '))
     .join(', ');
 }
 
-/** The table columns for the options that lists show. */
+/** Builds a table column for each resource option that the `ls` commands show. */
 export function optionColumns(table: OptionTable): Column<{ readonly options: Values }>[] {
   const listed = Object.entries(table).filter(([, spec]) => spec.listed);
   return listed.map(([name, spec]) => ({

@@ -12,20 +12,20 @@ export interface Option<V> {
   readonly describe: string;
   /** Name of the value in help; a flag has none. */
   readonly placeholder?: string;
-  /** One letter. */
+  /** The option's one-letter alias, such as `f` for `-f`. */
   readonly short?: string;
   readonly choices?: readonly string[];
   /** The kind of resource that the value names, for shell completion. */
   readonly names?: NamedThing;
-  /** May be given more than once; `run` gets a list. */
+  /** Whether the option may be given more than once. The command then gets a list of values. */
   readonly repeatable?: boolean;
   /** The value if the option is not given. */
   readonly absent: V;
-  /** Parses one value. @throws CommandError `usage` */
+  /** Parses the text that the user typed as the option's value. @throws CommandError `usage` */
   readonly parse: (typed: string) => unknown;
 }
 
-/** `maxAttempts` → `max-attempts`. */
+/** Converts a camel-case key to its command-line name: `maxAttempts` → `max-attempts`. */
 export const optionName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 export type OptionSet = Readonly<Record<string, Option<unknown>>>;
@@ -74,7 +74,7 @@ export const size = (describe: string, range: Range = {}): Maybe<number> => ({
   parse: within(parseSize, sizeText, range),
 });
 
-/** A whole number from `min` on, to `max` if there is one. */
+/** Defines a command-line option that takes an integer of at least `min` and, if given, at most `max`. */
 export const integer = (describe: string, min = 1, max?: number): Maybe<number> => ({
   describe,
   placeholder: 'n',
@@ -133,7 +133,7 @@ export interface Argument<V> {
   /** The kind of resource that the value names, for shell completion. */
   readonly names?: NamedThing;
   readonly check?: (typed: string) => unknown;
-  /** Carries the type; never set. */
+  /** Carries the type of the argument's parsed value for type inference. Never set at run time. */
   readonly value?: V;
 }
 
@@ -155,7 +155,7 @@ export const any = (describe: string, names?: NamedThing): Argument<readonly str
 const naming = <V>(argument: Argument<V>, names: NamedThing | undefined): Argument<V> =>
   names === undefined ? argument : { ...argument, names };
 
-/** A whole number from `min` on. */
+/** Defines a required positional argument that takes an integer of at least `min`. */
 export const oneInteger = (describe: string, min: number): Argument<number> => ({
   describe,
   arity: 'one',

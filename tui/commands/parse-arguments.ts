@@ -27,11 +27,14 @@ type Values = Readonly<Record<string, unknown>>;
 export interface Catalogue {
   readonly version: string;
   readonly commands: readonly AnyCommand[];
-  /** The summary of each noun, for the first help page. */
+  /** The description of each command group, such as `queue`, for the top-level help page. */
   readonly nouns: Readonly<Record<string, string>>;
 }
 
-/** @throws CommandError `usage` with what is wrong and where to read on. */
+/**
+ * Parses the command line into a command with its values, or a help page to print.
+ * @throws CommandError `usage` with what is wrong and where to read on.
+ */
 export function parseArguments(argv: readonly string[], catalogue: Catalogue, columns: number): Parsed {
   let parsed: Parsed | undefined;
   let output = '';
@@ -138,7 +141,7 @@ function pick(set: OptionSet, given: Readonly<Record<string, unknown>>): Values 
   return Object.fromEntries(Object.entries(set).map(([key, option]) => [key, given[key] ?? option.absent]));
 }
 
-/** `-f, --file <file>`. */
+/** Formats an option's syntax for help and parsing, such as `-f, --file <file>`. */
 export function optionFlags(key: string, { short, placeholder }: Option<unknown>): string {
   const value = placeholder === undefined ? '' : ` <${placeholder}>`;
   return `${short === undefined ? '' : `-${short}, `}--${optionName(key)}${value}`;
@@ -162,7 +165,7 @@ function parserOf(key: string, option: Option<unknown>): (typed: string, previou
   };
 }
 
-/** `<queue>`, or `[queue...]` for none or more. */
+/** Formats a positional argument for a usage line: `<queue>`, or `[queue...]` for zero or more. */
 export const argumentText = (key: string, { arity }: Argument<unknown>): string =>
   ({ one: `<${key}>`, optional: `[${key}]`, many: `<${key}...>`, any: `[${key}...]` })[arity];
 
@@ -222,7 +225,9 @@ const synonyms: Readonly<Record<string, string>> = {
   ...{ retry: 'redrive', replay: 'redrive', requeue: 'redrive', journey: 'status', trace: 'status' },
 };
 
-/** Suggests our verb for a synonym, if the noun has that verb. */
+/**
+ * Suggests the real subcommand for a synonym that the user typed, such as `rm` for `delete`, if it exists under `noun`.
+ */
 function meantVerb(noun: string, verb: string, names: readonly string[]): string | undefined {
   const meant = Object.hasOwn(synonyms, verb) ? synonyms[verb] : undefined;
   return meant !== undefined && names.includes(`${noun} ${meant}`) ? meant : undefined;

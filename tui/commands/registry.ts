@@ -103,7 +103,7 @@ const registry: Readonly<Record<string, Load>> = {
   completion: async () => (await import('./completion/completion.ts')).completionOf(loadCommands, nouns),
 };
 
-/** The summary of each noun, for the first help page. */
+/** The description of each command group, such as `queue`, for the top-level help page. */
 export const nouns: Readonly<Record<string, string>> = {
   queue: 'Create and look at queues, send, receive and settle',
   topic: 'Create and look at topics, publish and read',
@@ -118,7 +118,7 @@ export const nouns: Readonly<Record<string, string>> = {
   context: 'Saved connections',
 };
 
-/** All commands, or those whose names are made of these words. */
+/** Imports the CLI commands whose names consist only of these words, or all commands if `words` is omitted. */
 export function loadCommands(words?: readonly string[]): Promise<AnyCommand[]> {
   const names = Object.keys(registry);
   const wanted =

@@ -13,7 +13,7 @@ type Run = Extract<Parsed, { kind: 'run' }>;
 /** Time for cleanup after the second interrupt, such as killing child programs. */
 const graceMs = 1_000;
 
-/** Runs one command, prints its rows and returns the exit code. Never rejects. */
+/** Runs one command, prints its results and returns the exit code. Never rejects. */
 export async function runCommand(run: Run, shell: Shell): Promise<number> {
   const { quiet, json } = run.common;
   const interrupts = listenForInterrupts(shell);
@@ -49,7 +49,10 @@ export async function runCommand(run: Run, shell: Shell): Promise<number> {
   }
 }
 
-/** The first interrupt asks the command to end, the second gives it a moment to tidy up, the third does not wait. */
+/**
+ * Listens for Ctrl-C and other stop signals. The first interrupt asks the command to end, the second gives it a moment
+ * to tidy up, the third does not wait.
+ */
 function listenForInterrupts(shell: Shell) {
   const first = new AbortController();
   const second = new AbortController();
@@ -116,8 +119,8 @@ async function* rowsOf(result: Promise<unknown> | AsyncIterable<unknown>): Async
 }
 
 /**
- * The exit code: `partly_done` if some rows were refused, the first refusal's code if all were. A terminal has already
- * shown each refusal.
+ * Chooses a command's exit code: `partly_done` if some items were refused, the first refusal's code if all were. A
+ * terminal has already shown each refusal.
  */
 function exitCodeOfTally({ done, refused, firstRefusal }: Tally, { shell, common }: CommandContext): number {
   if (firstRefusal === undefined) return 0;

@@ -9,14 +9,14 @@ interface NodeFiles {
   readonly name: string;
   readonly cert: string;
   readonly key: string;
-  /** The `serve` options that use these files. */
+  /** The `chasqui serve` flags that enable TLS with the generated certificate files. */
   readonly options: string;
 }
 
 interface Made {
   readonly ca: string;
   readonly nodes: readonly NodeFiles[];
-  /** The files that were written because they were missing or no longer valid. */
+  /** The certificate and key files that were written because they were missing or no longer valid. */
   readonly made: readonly string[];
 }
 

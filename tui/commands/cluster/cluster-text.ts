@@ -28,7 +28,10 @@ export function isWorthALine({ leader, replicas, target }: Partition): boolean {
   return leader === '' || target !== undefined || replicas.some(({ inSync }) => !inSync);
 }
 
-/** The feature level, and during an upgrade the nodes that keep it from rising. */
+/**
+ * Formats the cluster's feature level (its compatibility version). During an upgrade, names the nodes that keep it from
+ * rising.
+ */
 function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined {
   if (featureLevel === undefined) return undefined;
   const highest = Math.max(...nodes.map((node) => node.featureLevel ?? 0));

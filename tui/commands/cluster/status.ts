@@ -47,8 +47,8 @@ export const status = defineCommand({
 });
 
 /**
- * Summarises the parts of the status whose change is worth showing. Log positions are left out, because all traffic
- * changes them.
+ * Summarises the parts of the cluster status whose change is worth showing. Log positions are left out, because all
+ * traffic changes them.
  */
 function shapeOf({ nodes, partitions, controller, coordinatorReachable, storage: { full } }: Cluster): string {
   const places = partitions.map(({ leader, leaderEpoch, replicas, target }) => {

@@ -33,7 +33,10 @@ complete -F _chasqui chasqui
 `;
 }
 
-/** A `case` pattern for the nouns that take a verb. Commands of one word take only arguments. */
+/**
+ * Builds a bash `case` pattern for the command words that take a subcommand, such as `queue`. Commands of one word take
+ * only arguments.
+ */
 function nounPattern(commands: readonly AnyCommand[]): string {
   const nouns = new Set(commands.map(nounAndVerb).flatMap(([noun, verb]) => (verb === undefined ? [] : [noun])));
   return [...nouns].map((noun) => `|${noun}`).join('');
@@ -41,7 +44,7 @@ function nounPattern(commands: readonly AnyCommand[]): string {
 
 interface Offer {
   readonly words: readonly string[];
-  /** The kind of names to fetch from the node while the user types. */
+  /** The kind of resource, such as queue, whose names shell completion looks up while the user types. */
   readonly names?: NamedThing | undefined;
 }
 
@@ -83,7 +86,10 @@ function valuesByOption(commands: readonly AnyCommand[]): [place: string, Offer]
   );
 }
 
-/** `case` arms for options such as `--context`, which take the same kind of name in every command. */
+/**
+ * Builds the bash completion's `case` arms for options such as `--context`, which take the same kind of name in every
+ * command.
+ */
 function namesByOption(commands: readonly AnyCommand[]): string[] {
   const options = commands.flatMap((command) => Object.entries(optionsOf(command)));
   const naming = new Map(options.flatMap(([key, { names }]) => (names === undefined ? [] : [[key, names] as const])));

@@ -6,11 +6,11 @@ const seen = (...words: string[]): string => `__fish_seen_subcommand_from ${word
 const quote = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 const rule = (condition: string, rest: string): string => `complete -c chasqui -n ${quote(condition)} ${rest}`;
 
-/** A fish substitution that fetches names while the user types. */
+/** Builds the fish command substitution that fetches resource names for tab completion. */
 const live = (thing: NamedThing): string =>
   `(chasqui completion --names ${thing} --prefix (commandline -ct) 2>/dev/null)`;
 
-/** Generates the fish script, with a rule for each noun, verb, option and choice. */
+/** Generates the completion script for the fish shell, with a rule for each noun, verb, option and choice. */
 export function fishCompletion(commands: readonly AnyCommand[], nouns: Readonly<Record<string, string>>): string {
   const summaries = new Map(
     commands.map((command) => {

@@ -3,13 +3,13 @@ import { ContextStore } from '../../client/context-store.ts';
 import type { CommandContext } from '../command.ts';
 import type { NamedThing } from '../option.ts';
 
-/** The timeout is short because the user is waiting at a prompt. */
+/** Timeout for fetching names for shell completion. It is short because the user is waiting at a prompt. */
 const timeoutMs = 1_000;
 const namesMax = 100;
 
 /**
- * Whether a name is safe to offer. Other users choose names, and a shell could read one as an option, markup or a
- * command.
+ * Whether a resource name is safe to offer in shell completion. Other users choose names, and a shell could read one as
+ * an option, markup or a command.
  */
 const isPlain = (name: string): boolean => /^[A-Za-z0-9._][A-Za-z0-9._:@-]*$/.test(name);
 

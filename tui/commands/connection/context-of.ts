@@ -15,8 +15,8 @@ export interface NamedContext {
 }
 
 /**
- * The context to log in to: --context, CHASQUI_CONTEXT or the current one. It need not exist yet. With only --url or
- * CHASQUI_URL, it is named after the address.
+ * Chooses the saved connection (context) to log in to: --context, CHASQUI_CONTEXT or the current one. It need not exist
+ * yet. With only --url or CHASQUI_URL, it is named after the address.
  */
 export async function contextOf(common: CommonValues, env: Env, store: ContextStore): Promise<NamedContext> {
   const { name, context } = await savedOrNew(common, env, store);
@@ -38,10 +38,13 @@ async function savedOrNew({ url, context }: CommonValues, env: Env, store: Conte
   return { name: name ?? nameFor(nodes[0]!), context: { ...known, nodes } };
 }
 
-/** `http://10.0.0.1:7470` → `10.0.0.1:7470`. */
+/** Derives a name for a saved connection from its URL: `http://10.0.0.1:7470` → `10.0.0.1:7470`. */
 const nameOf = (url: string): string => (URL.canParse(url) ? new URL(url).host : url);
 
-/** Returns the first of `wanted`, `wanted-2`, `wanted-3` … that is unused or already belongs to this node. */
+/**
+ * Picks a name for a saved connection: the first of `wanted`, `wanted-2`, `wanted-3` … that is unused or already
+ * belongs to this node.
+ */
 export function freeName(wanted: string, { contexts }: Contexts, isOfThisNode: (context: Context) => boolean): string {
   for (let count = 1; ; count += 1) {
     const name = count === 1 ? wanted : `${wanted}-${count}`;
@@ -49,14 +52,14 @@ export function freeName(wanted: string, { contexts }: Contexts, isOfThisNode: (
   }
 }
 
-/** Whether the context has a node at this address. */
+/** Whether a saved connection includes this node address, configured or discovered. */
 export function leadsTo({ nodes, learned = [] }: Context, address: string): boolean {
   return [...nodes, ...learned].some((node) => originOf(node) === originOf(address));
 }
 
 const originOf = (address: string): string => (URL.canParse(address) ? new URL(address).origin : address);
 
-/** Logs in and saves the session in the context. */
+/** Logs in and stores the session's tokens in a saved connection (context). */
 export async function saveSession(
   client: Chasqui,
   { name, context: { nodes, learned = [], ca } }: NamedContext,

@@ -60,7 +60,7 @@ export async function authorityOf(file: string | undefined, env: Env): Promise<s
   return readAuthority(named);
 }
 
-/** Several addresses are separated by commas. */
+/** Splits a comma-separated list of node URLs. */
 export const nodesOf = (url: string): string[] => url.split(',').map((one) => one.trim());
 
 /** The client's timeout and retry options. The first retry prints a note, or the command would seem to hang. */
@@ -78,8 +78,8 @@ function retryOptions({ timeout }: CommonValues, note: (sentence: string) => voi
 }
 
 /**
- * The certificate authority for typed addresses, as PEM: that of the saved context with such an address. Otherwise that of the
- * current context, which may be the same cluster.
+ * Finds the CA certificate (PEM) for node addresses that the user typed, in the saved connection with such an address.
+ * Falls back to the current connection, which may be the same cluster.
  */
 function savedAuthority(nodes: readonly string[], { current, contexts }: Contexts): string | undefined {
   const hosts = nodes.filter((url) => url.startsWith('https:') && URL.canParse(url)).map((url) => new URL(url).host);

@@ -3,7 +3,7 @@ interface PageRequest {
   readonly cursor?: string;
 }
 
-/** Yields up to `count` rows from successive pages. Returns whether there are more. */
+/** Yields up to `count` items of a paginated listing. Returns whether there are more. */
 export async function* pageByPage<Row>(
   count: number,
   limitMax: number,

@@ -3,13 +3,13 @@ import { type Context, ContextStore } from '../../client/context-store.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { authorityOf } from '../connection/open-client.ts';
 
-/** A saved context without its tokens. */
+/** A saved connection (context) as it is shown to the user, without its tokens. */
 export interface ListedContext extends ContextMark {
   readonly name: string;
   readonly current: boolean;
-  /** Addresses that the user gave. */
+  /** Node addresses that the user configured, as opposed to discovered ones. */
   readonly nodes: readonly string[];
-  /** Further addresses, last learned from the cluster. */
+  /** Further node addresses, last learned from the cluster. */
   readonly learned: readonly string[];
   readonly username?: string | undefined;
   readonly loggedIn: boolean;
@@ -24,19 +24,19 @@ export async function listContexts(store: ContextStore): Promise<readonly Listed
   });
 }
 
-/** @throws CommandError `context_not_found` */
+/** Returns the saved connection (context) of this name. @throws CommandError `context_not_found` */
 export async function findContext(store: ContextStore, name: string): Promise<Context> {
   const { contexts } = await store.read();
   if (Object.hasOwn(contexts, name)) return contexts[name]!;
   throw new CommandError('context_not_found', `There is no context ${name}; see chasqui context ls.`);
 }
 
-/** @throws CommandError `usage` */
+/** Checks the length and the characters of a name for a saved connection. @throws CommandError `usage` */
 export function checkContextName(name: string): void {
   if (!/^[A-Za-z0-9._:@-]{1,128}$/.test(name)) throw usageError(`"${name}" is not a name: A-Z a-z 0-9 . _ : @ - only.`);
 }
 
-/** @throws CommandError `usage` */
+/** Checks that a node address is an http(s) URL. @throws CommandError `usage` */
 export function checkNodeAddress(node: string): void {
   if (URL.canParse(node) && /^https?:$/.test(new URL(node).protocol)) return;
   throw usageError(`"${node}" is not the address of a node: write http://HOST:PORT.`);
@@ -49,7 +49,7 @@ interface Place {
 }
 
 /**
- * Validates a new context and returns it, without saving it.
+ * Validates a new named connection (context) and returns it, without saving it.
  * @throws (rejects with) CommandError `usage`, `context_exists`; ChasquiError `invalid_request` when `ca` is no
  * certificate
  */
@@ -62,14 +62,14 @@ export async function newContext(store: ContextStore, name: string, { nodes, ca 
   return { nodes, ...(authority === undefined ? {} : { ca: authority }) };
 }
 
-/** Changes to a context's colour and protection. Omitted fields keep their value. */
+/** Changes to a saved connection's display colour and delete protection. Omitted fields keep their value. */
 export interface WantedMark {
   readonly color?: ContextColor | 'none' | undefined;
   readonly protected?: boolean | undefined;
 }
 
 /**
- * Changes a context's colour and protection, and returns the result.
+ * Changes a saved connection's display colour and delete protection, and returns the result.
  * @throws (rejects with) CommandError `context_not_found`
  */
 export async function markContext(store: ContextStore, name: string, wanted: WantedMark): Promise<ContextMark> {
@@ -87,7 +87,7 @@ export async function markContext(store: ContextStore, name: string, wanted: Wan
   return markOf(contexts[name]);
 }
 
-/** The colour and protection of a saved context. A connection by URL has neither. */
+/** Reads the display colour and delete protection of a saved connection. A connection by URL has neither. */
 export async function markOfContext(name: string): Promise<ContextMark> {
   const { contexts } = await new ContextStore().read();
   return Object.hasOwn(contexts, name) ? markOf(contexts[name]) : {};

@@ -66,7 +66,10 @@ export const sinks: readonly Sink[] = [
   { kind: 'subscription', name: 'demo.alarms', workMs: 1_500 },
 ];
 
-/** Sends and receives until the signal aborts. Survives outages and deleted resources. Any other failure ends it. */
+/**
+ * Sends and receives demo messages until the signal aborts. Survives outages and deleted resources. Any other failure
+ * ends it.
+ */
 export async function runTraffic(client: Chasqui, signal: AbortSignal): Promise<void> {
   const failed = new AbortController();
   const over = AbortSignal.any([signal, failed.signal]);
@@ -84,7 +87,9 @@ export async function runTraffic(client: Chasqui, signal: AbortSignal): Promise<
   failed.signal.throwIfAborted();
 }
 
-/** Pause before a failed flow restarts. It can be short, because the client has already retried. */
+/**
+ * Pause before a failed demo producer or consumer restarts. It can be short, because the client has already retried.
+ */
 const againMs = 1_000;
 
 async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): Promise<void> {

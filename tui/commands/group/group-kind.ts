@@ -6,20 +6,20 @@ export type GroupView = Queue | Subscription;
 
 /** The differences between queue and subscription commands. Each shared verb is defined once and takes a kind. */
 export interface GroupKind {
-  /** The first word of the commands. */
+  /** The command word for this resource type, as in `chasqui sub ls`. */
   readonly noun: 'queue' | 'sub';
-  /** The noun inside a sentence. */
+  /** The resource type as it is written inside a sentence of help or output. */
   readonly word: 'queue' | 'subscription';
-  /** The noun at the start of a sentence. */
+  /** The resource type, capitalised for the start of a sentence of help or output. */
   readonly Word: 'Queue' | 'Subscription';
   readonly notFound: 'queue_not_found' | 'subscription_not_found';
   readonly argument: Argument<string>;
-  /** A name for examples. */
+  /** A sample queue or subscription name for the examples in the help. */
   readonly example: string;
-  /** Extra options of this kind's `rm` command. */
+  /** Options of the `rm` command that only queues or only subscriptions have. */
   readonly rmOptions: OptionSet;
   groups(client: Chasqui): Groups<GroupView>;
   group(client: Chasqui, name: string): QueueClient | SubscriptionClient;
-  /** The text that `info` prints. */
+  /** Formats a queue or subscription for the `info` command. */
   details(view: GroupView): string;
 }

@@ -168,7 +168,9 @@ export const consumers = (kind: GroupKind) =>
     },
   });
 
-/** The `delete` command. Its name is a reserved word in JavaScript. */
+/**
+ * Defines the `delete` command, which deletes messages of a queue or subscription. `delete` itself is a reserved word.
+ */
 export const deleteMessages = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} delete`,
@@ -192,10 +194,13 @@ export const deleteMessages = (kind: GroupKind) =>
     },
   });
 
-/** Errors that concern one item only. The other items may still succeed. */
+/** Error codes that concern only one of the messages given to a command. The others may still succeed. */
 const ofOneItem: readonly ErrorCode[] = ['message_not_found', 'message_gone', 'invalid_message_id', 'not_dead'];
 
-/** Why this item was refused. @throws the error itself when it is not about the item */
+/**
+ * Converts an error about one item of a command, such as an unknown message id, to the code and detail to print.
+ * @throws the error itself when it is not about the item
+ */
 function refusalOfItem(error: unknown): Refused['error'] {
   const code = ofOneItem.find((one) => hasCode(error, one));
   if (code === undefined) throw error;

@@ -28,9 +28,12 @@ interface Written {
 
 const settling = { timeoutMs: 30_000, backoff: { baseMs: 100, maxMs: 2_000 } };
 const lookEachMs = 200;
-/** A line counts as read after this time, unless the pipe is full. */
+/** Time after which a message written to a stdout pipe counts as read and is acked, unless the pipe is full. */
 const readAfterMs = 1_000;
-/** Pause before the last line, so that a reader such as `head` can exit and make that write fail. */
+/**
+ * Pause before the last message is written to a pipe, so that a reader such as `head` can exit and make that write
+ * fail.
+ */
 const leaveAfterMs = 250;
 
 /**
@@ -47,9 +50,9 @@ export class OutputAcker {
   readonly #keeper: LeaseKeeper | undefined;
   readonly #pace = new Pace();
   readonly #timer: NodeJS.Timeout;
-  /** Messages that are fetched but not written yet. */
+  /** Messages that are fetched but not written to stdout yet. */
   #waiting: ReceivedMessage[] = [];
-  /** Messages that are written but not settled yet, oldest first. */
+  /** Messages that are written to stdout but not settled yet, oldest first. */
   #written: Written[] = [];
   #isWriting = false;
   #fullAt = 0;
@@ -64,7 +67,10 @@ export class OutputAcker {
     this.#timer = setInterval(() => this.#ackRead(), lookEachMs);
   }
 
-  /** With --ack and a pipe, leases are extended because the reader may be slow. */
+  /**
+   * Creates the tracker that acks the messages written to stdout. With --ack and a pipe, leases are extended because
+   * the reader may be slow.
+   */
   static async open(groups: Groups<GroupView>, name: string, options: OutputAckerOptions): Promise<OutputAcker> {
     const { context, ack, lease } = options;
     const isKept = ack && context.shell.pipeBytes > 0;
@@ -72,14 +78,14 @@ export class OutputAcker {
     return new OutputAcker(name, groups.messages, options, leaseMs);
   }
 
-  /** How many messages to fetch next. It follows the recent rate of writing. */
+  /** How many messages to fetch next. It follows the recent rate of writing messages to stdout. */
   get size(): number {
     return Math.max(1, this.#pace.recent);
   }
 
   /**
-   * Yields each delivery. It counts as written when the caller asks for the next. `isAll` means that the queue is now
-   * empty.
+   * Yields each received message for printing. It counts as written when the caller asks for the next. `isAll` means
+   * that the queue is now empty.
    */
   async *rows(batch: readonly Delivery[], isAll: boolean): AsyncGenerator<Delivery, void, undefined> {
     const { context, ack } = this.#options;

@@ -18,7 +18,7 @@ interface RunnerOptions {
 /** The exit code of a program that cannot handle any message now (EX_TEMPFAIL of sysexits). */
 const tryAgain = 75;
 
-/** Runs the program of `work` for each message, and decides when the work is over. */
+/** Runs the user's program once per message for the `work` command, and decides when to stop consuming. */
 export class ProgramRunner {
   /** Fires when no more messages are to be taken. */
   readonly stopped: AbortSignal;
@@ -40,7 +40,7 @@ export class ProgramRunner {
     this.#waitForWork();
   }
 
-  /** The handler for the SDK's `work`. It settles the message itself. */
+  /** Runs the user's program on one message and settles the message according to the result. */
   async handle(message: ReceivedMessage, lost: AbortSignal): Promise<void> {
     const { count = Number.POSITIVE_INFINITY } = this.#options;
     if (this.#taken >= count) return message.release();
@@ -64,7 +64,10 @@ export class ProgramRunner {
     this.#options.context.note(`${id}: ${(error as Error).message}`);
   }
 
-  /** Prints the summary. @throws if the work failed, was interrupted, or got no message in time */
+  /**
+   * Prints how many messages the `work` command completed, gave back and dead-lettered.
+   * @throws if the work failed, was interrupted, or got no message in time
+   */
   finish(): void {
     this.#cancelIdle();
     const { context, timeout } = this.#options;

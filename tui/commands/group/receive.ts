@@ -84,7 +84,7 @@ function rawPayload(delivery: Delivery, asLine: boolean): Uint8Array {
 interface InboxOptions {
   readonly leaseMs?: number;
   readonly consumer?: string;
-  /** How long one `fetch` waits. May be infinite. */
+  /** How long one fetch waits for a message, in ms. May be infinite. */
   readonly waitMs: number;
   readonly context: CommandContext;
 }

@@ -106,7 +106,7 @@ const settledView = (): TextView<{ readonly lease: string } & Settled> =>
   });
 
 /**
- * Settles leases in batches and yields a row for each, in order. `requestOf` builds the request of a batch.
+ * Settles leases in batches and yields a result for each, in order. `requestOf` builds the request of a batch.
  * @throws CommandError `partly_done` when a line of stdin has no lease, after the leases before it
  */
 async function* settleLeases(
@@ -185,7 +185,7 @@ async function* readLeases(
   }
 }
 
-/** Extracts the lease from a line. Returns undefined if it has none. */
+/** Extracts the lease token from a line of stdin. Returns undefined if it has none. */
 function leaseOfLine(line: string): string | undefined {
   if (!line.startsWith('{')) return /^[\w.-]+$/.test(line) ? line : undefined;
   try {

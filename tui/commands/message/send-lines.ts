@@ -18,17 +18,20 @@ interface LinesOptions {
   readonly contentType: string | undefined;
   readonly dedupId: string | undefined;
   readonly idempotencyKey: string;
-  /** Whether to fill each batch. An idempotency key needs the same batches on every run, however the input arrives. */
+  /**
+   * Whether to wait for input until each batch of messages is full. An idempotency key needs the same batches on every
+   * run, however the input arrives.
+   */
   readonly fill: boolean;
 }
 
 type RefusedLine = Refused & { readonly line: number };
 
-/** @throws CommandError that says which line is wrong */
+/** Converts one input line to a message to send. @throws CommandError that says which line is wrong */
 type ReadLine = (line: PayloadLine) => OutgoingJson;
 
 /**
- * Sends each input line as a message and yields a row for each. Stops at the first line that cannot be sent.
+ * Sends each input line as a message and yields a result for each. Stops at the first line that cannot be sent.
  * @throws CommandError `partly_done` with the number of that line when others were sent
  */
 export async function* sendLines(
@@ -112,7 +115,7 @@ function lineReader({ note }: CommandContext, { fields, raw, contentType }: Line
   };
 }
 
-/** The messages of a batch up to the first line that is wrong. */
+/** Converts input lines to messages. Stops at the first invalid line and returns its error too. */
 function readBatch(
   batch: readonly PayloadLine[],
   readLine: ReadLine,
@@ -158,7 +161,10 @@ async function checkedLines(source: PayloadSource, readLine: ReadLine): Promise<
   return isNamed ? readPayloadLines(source) : Readable.from(kept);
 }
 
-/** @throws ChasquiError when the batch as a whole was refused */
+/**
+ * Sends messages in one request under an idempotency key. Returns a receipt or a refusal for each.
+ * @throws ChasquiError when the batch as a whole was refused
+ */
 export async function sendBatch(
   { client, call }: CommandContext,
   messages: readonly OutgoingJson[],

@@ -21,7 +21,7 @@ export const receiptView = (verb: 'Sent' | 'Published'): TextView<Receipt> =>
     return `${verb} ${id}, ${copies} ${copies === 1 ? 'copy' : 'copies'}.`;
   });
 
-/** Sends one payload, or each line of the input. Yields a row for each message. */
+/** Sends one payload, or each line of the input. Yields a receipt or a refusal for each message. */
 export async function* sendPayloads(
   context: CommandContext,
   target: Target,

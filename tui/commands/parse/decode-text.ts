@@ -58,7 +58,7 @@ export async function* decodePieces(pieces: AsyncIterable<Buffer>): AsyncGenerat
   else if (decoder !== undefined) yield decode(decoder, undefined);
 }
 
-/** Decodes one piece, or the end if there is none. */
+/** Converts one chunk of a text stream to UTF-8. Without a chunk, flushes the decoder at the end of the input. */
 function decode(decoder: TextDecoder, piece: Buffer | undefined): Buffer {
   try {
     return Buffer.from(piece === undefined ? decoder.decode() : decoder.decode(piece, { stream: true }));

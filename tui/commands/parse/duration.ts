@@ -1,7 +1,7 @@
 import { durationOf } from '../../../proto/typed-time.ts';
 import { usageError } from '../command-error.ts';
 
-/** `30s`, `5m`, `1h30m`, `250ms`, `2d` or `0` in whole milliseconds. */
+/** Parses a duration such as `30s`, `5m`, `1h30m`, `250ms`, `2d` or `0` to whole milliseconds. */
 export function parseDuration(text: string): number {
   const ms = durationOf(text);
   if (ms === undefined) throw usageError(`"${text}" is not a duration; write it like 30s, 5m, 2h or 250ms.`);

@@ -1,6 +1,6 @@
 import { usageError } from '../command-error.ts';
 
-/** `name=value` pairs of a repeatable option. @throws CommandError `usage` */
+/** Parses the `name=value` pairs of --header into message headers. @throws CommandError `usage` */
 export function parseHeaders(pairs: readonly string[]): Record<string, string> | undefined {
   if (pairs.length === 0) return undefined;
   const headers = new Map<string, string>();

@@ -11,7 +11,10 @@ export interface PayloadSource {
   readonly stdin: AsyncIterable<Uint8Array | string>;
 }
 
-/** The bytes of one payload. @throws CommandError `usage`, `file_unreadable`, `payload_too_large` */
+/**
+ * Reads one whole message payload from an argument, a file or stdin.
+ * @throws CommandError `usage`, `file_unreadable`, `payload_too_large`
+ */
 export async function readPayload(source: PayloadSource): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;
@@ -28,7 +31,7 @@ export interface PayloadLine {
   /** The line number, from 1. Blank lines count too. */
   readonly number: number;
   readonly bytes: Uint8Array;
-  /** Number of bytes. */
+  /** The size of this input line's payload, in bytes. */
   readonly length: number;
 }
 
@@ -59,7 +62,7 @@ export async function* readPayloadLines(source: PayloadSource): AsyncGenerator<P
   if (lines.length > 0) yield lines;
 }
 
-/** Splits bytes that end with a line feed. `before` is the number of earlier lines. */
+/** Splits input that ends with a line feed into numbered payload lines. `before` is the number of earlier lines. */
 function splitLines(bytes: Buffer, before: number): { readonly lines: PayloadLine[]; readonly count: number } {
   const lines: PayloadLine[] = [];
   let [start, count] = [0, 0];

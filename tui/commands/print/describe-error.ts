@@ -59,7 +59,7 @@ export const describeRefusal = (code: string, detail: string | undefined): Error
   exitCode: exitCodeOf(code),
 });
 
-/** Joins the catalogue's sentence, the detail and the suggested next step. */
+/** Builds an error message from the code's standard sentence, the detail and the suggested next step. */
 function refusalSentence(code: string, detail: string | undefined): string {
   if (!isErrorCode(code)) return detail ?? code;
   const { sentence } = errorCatalogue[code];

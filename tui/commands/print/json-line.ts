@@ -4,8 +4,8 @@ import { utf8Of } from '../parse/payload.ts';
 import { escapeBare, safeJson } from './safe-text.ts';
 
 /**
- * Formats a row as one JSON line. A JSON payload keeps its text, except for line breaks. On a terminal, control
- * characters are escaped too.
+ * Formats a command's result as one JSON line. A JSON payload keeps its text, except for line breaks. On a terminal,
+ * control characters are escaped too.
  */
 export function jsonLine(row: unknown, isTerminal: boolean): string {
   const shown = withTextPayload(row);
@@ -16,7 +16,7 @@ export function jsonLine(row: unknown, isTerminal: boolean): string {
   return `{${fields.map(([name, value]) => `${safeJson(name)}:${name === 'payload' ? payload : safeJson(value)}`).join()}}`;
 }
 
-/** Whether the row is a message with a JSON payload. Text messages also have `payload` at this point. */
+/** Whether a result to print is a message with a JSON payload. Text messages also have `payload` at this point. */
 function hasJsonPayload(row: unknown): row is PayloadJson {
   const { id, contentType, payload } = (row ?? {}) as Record<string, unknown>;
   return payload !== undefined && typeof id === 'string' && !/^text\//i.test(String(contentType));

@@ -25,7 +25,7 @@ export class ProgressLine implements Disposable {
     shell.writeError(`\r\x1b[K${bar} ${Math.floor((100 * done) / Math.max(1, of))} %  ${safeText(detail)}`);
   }
 
-  /** Erases the bar. Call it before writing other output. */
+  /** Erases the progress bar. Call it before writing other output. */
   clear(): void {
     if (this.#isThere) this.#context.shell.writeError('\r\x1b[K');
     this.#isThere = false;

@@ -6,7 +6,7 @@ import { safeJson, safeText } from './safe-text.ts';
 export interface Refused {
   readonly id?: string | undefined;
   readonly lease?: string | undefined;
-  /** Line of the input. */
+  /** Number of the input line that the refused item came from. */
   readonly line?: number | undefined;
   readonly error: { readonly code: string; readonly detail?: string | undefined };
 }

@@ -3,7 +3,7 @@ import { safeLines } from './safe-text.ts';
 import type { TableText } from './table-text.ts';
 import type { PlainView, TableView, TextView, View } from './view.ts';
 
-/** Prints rows. `write` resolves when the row is written. */
+/** Prints a command's results, one item (row) at a time. `write` resolves when the item is written. */
 export interface RowPrinter<Row> {
   write(row: Row): Promise<void>;
   end(): Promise<void>;

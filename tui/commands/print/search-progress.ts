@@ -18,7 +18,7 @@ export class SearchProgress implements Disposable {
     this.#countAll = countAll;
   }
 
-  /** Updates the bar after a page. Erases it if the page has matches to print. */
+  /** Updates the progress bar after a page of a message search. Erases it if the page has messages to print. */
   async answered({ looked, messages, cursor }: Page): Promise<void> {
     this.#looked += looked ?? 0;
     if (messages.length > 0) this.#line.clear();

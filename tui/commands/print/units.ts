@@ -6,7 +6,7 @@ const durationUnits = [
   ['ms', 1],
 ] as const;
 
-/** Milliseconds as one would type them: `90000` → `1m30s`. */
+/** Formats milliseconds as a user would type them: `90000` → `1m30s`. */
 export function durationText(ms: number): string {
   let rest = Math.round(ms);
   let text = '';
@@ -20,7 +20,7 @@ export function durationText(ms: number): string {
 
 const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const;
 
-/** `1536` → `1.5 KiB`; never longer than seven characters. */
+/** Formats a byte count for display: `1536` → `1.5 KiB`; never longer than seven characters. */
 export function bytesText(bytes: number): string {
   let amount = bytes;
   let power = 0;
@@ -43,5 +43,5 @@ export function rateText(perSecond: number): string {
   return text === '0.0' ? '0' : text;
 }
 
-/** `1 message`, `3 messages`. */
+/** Formats a count with its noun in singular or plural: `1 message`, `3 messages`. */
 export const countText = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

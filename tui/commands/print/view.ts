@@ -1,10 +1,10 @@
-/** Describes how a command's rows are shown. The printer escapes all text, so a view may include untrusted text. */
+/** Describes how a command's results are shown. The printer escapes all text, so a view may include untrusted text. */
 export type View<Row> = TableView<Row> | TextView<Row> | PlainView<Row>;
 
 export interface Column<Row> {
   readonly title: string;
   readonly align?: 'right';
-  /** The title is left out while the column is empty. For the last columns only. */
+  /** Marks a table column whose title is hidden while its cells are empty. Such columns come last. */
   readonly isOptional?: true;
   readonly cell: (row: Row) => string;
 }
@@ -12,11 +12,11 @@ export interface Column<Row> {
 export interface TableView<Row> {
   readonly kind: 'table';
   readonly columns: readonly Column<Row>[];
-  /** The sentence to print if there are no rows. */
+  /** The sentence to print instead of a table if the command has no results. */
   readonly empty: string;
 }
 
-/** A few lines per row; JSON in a pipe. */
+/** An output format that prints each result as a few lines of text on a terminal, and as JSON in a pipe. */
 export interface TextView<Row> {
   readonly kind: 'text';
   readonly show: (row: Row) => string;
@@ -36,7 +36,7 @@ export const table = <Row>(empty: string, columns: readonly Column<Row>[]): Tabl
 export const text = <Row>(show: (row: Row) => string): TextView<Row> => ({ kind: 'text', show });
 export const plain = <Row>(show: (row: Row) => string | Uint8Array): PlainView<Row> => ({ kind: 'plain', show });
 
-/** `label  value` lines with the values in one column; absent values are left out. */
+/** Formats `label  value` lines with the values in one column; absent values are left out. */
 export function details(entries: readonly (readonly [label: string, value: string | number | undefined])[]): string {
   const present = entries.filter(([, value]) => value !== undefined);
   const width = Math.max(0, ...present.map(([label]) => label.length));

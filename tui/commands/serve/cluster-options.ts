@@ -20,7 +20,7 @@ export const clusterOptions = {
   peerKey: text('file', 'Private key for --peer-cert'),
 } satisfies OptionSet;
 
-/** The coordinator URL of a single node. */
+/** The coordinator URL that means: run as a single node, without ZooKeeper. */
 export const alone = 'standalone:';
 
 type Given = ValuesOf<typeof clusterOptions> & { readonly node: string | undefined };

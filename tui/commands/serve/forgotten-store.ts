@@ -5,7 +5,7 @@ import { usageError } from '../command-error.ts';
 export interface StorePlace {
   /** The node's data folder. */
   readonly data: string;
-  /** URL of the store. */
+  /** URL of the database in which the node stores its data. */
   readonly store: string;
 }
 

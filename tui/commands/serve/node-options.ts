@@ -75,8 +75,9 @@ export const configFile = ({ config }: Pick<NodeOptions, 'config'>, env: Env): C
 type StoreOptions = ValuesOf<typeof storeOptions>;
 
 /**
- * The variables of the environment and of the settings file. Refuses settings that would lead away from the existing store
- * because earlier versions read them differently. @throws CommandError `usage`
+ * Merges a node's variables from the environment and the settings file. Refuses settings that would lead away from the
+ * existing store because earlier versions read them differently.
+ * @throws CommandError `usage`
  */
 export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   const file = configFile({ config: typed.config }, env);
@@ -126,7 +127,7 @@ function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<Nod
 /** The data folder and store that a node would use with these options. */
 export const storePlace = (typed: StoreOptions, env: Env): StorePlace => placeOf(typed, env, fromHome);
 
-/** Finds the store as a node would, and loads the plugins that it or the `otherStores` need. */
+/** Locates a node's database from the options, as `serve` would. Loads the plugins that it or `otherStores` need. */
 export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shellEnv: Env, ...otherStores: string[]) {
   const env = nodeVariables(typed, shellEnv);
   const place = storePlace(typed, env);
@@ -163,7 +164,7 @@ function nodeName(given = 'node1'): string {
   throw usageError(`A node cannot be called "${given}": 1 to 64 characters of A-Z a-z 0-9 . _ -`);
 }
 
-/** The options that were not typed but are set as a variable. */
+/** Reads from environment variables the options that were not given on the command line. */
 function fromVariables<S extends OptionSet>(options: S, typed: ValuesOf<S>, env: Env): Partial<ValuesOf<S>> {
   const found: Record<string, unknown> = {};
   for (const [key, option] of Object.entries<Option<unknown>>(options)) {

@@ -38,7 +38,7 @@ class SettingsReader {
   readonly #text: string;
   readonly #path: string;
   #at = 0;
-  /** The line of the current setting. */
+  /** The line number of the setting being parsed, for error messages. */
   #line = 1;
 
   constructor(text: string, path: string) {
@@ -75,7 +75,7 @@ class SettingsReader {
     return value;
   }
 
-  /** Reads the unquoted part of a value. `before`: the quoted part. */
+  /** Parses the unquoted rest of a value in a settings file. `before` is the quoted text that precedes it. */
   #plain(before: string, rest: string): Value {
     const trimmed = rest.replace(/(?<!\\)[ \t]+$/, '');
     const [, lost] = /(?<!\\)\\(\w)/.exec(trimmed) ?? [];

@@ -9,7 +9,7 @@ export interface Serving {
   readonly pid: number;
   /** Whether anyone may register an account. */
   readonly registration?: 'open' | 'closed';
-  /** The name of the context that was saved for the node. */
+  /** The name of the client connection (context) that was saved for the node. */
   readonly context?: string;
   /** Whether the node was already running, started by another process. */
   readonly attached?: boolean;

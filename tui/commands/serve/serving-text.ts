@@ -3,7 +3,7 @@ import { details } from '../print/view.ts';
 import { shellWord } from '../up/serve-command.ts';
 import type { Serving } from './run-node.ts';
 
-/** Where a node listens and how to reach it. */
+/** Formats the startup text that says where a node listens and how to reach it. */
 export function servingText({ addresses, data, registration, context, attached }: Serving): string {
   const at = `--url ${addresses[0]}`;
   return details([
@@ -19,7 +19,7 @@ export function servingText({ addresses, data, registration, context, attached }
   ]);
 }
 
-/** Writes the addresses to stderr too when stdout is a pipe and gets JSON, so that they appear in the log. */
+/** Writes a node's addresses to stderr too when stdout is a pipe and gets JSON, so that they appear in the log. */
 export function noteServing(serving: Serving, { shell, note }: CommandContext): void {
   if (shell.terminal.stdout) return;
   for (const line of servingText(serving).split('\n')) note(line);

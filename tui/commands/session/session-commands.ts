@@ -46,7 +46,7 @@ export const register = defineCommand({
   },
 });
 
-/** Discovery after a login is optional, so its timeout is short. */
+/** Timeout for discovering the cluster's nodes after a login. It is short because this step is optional. */
 const learnTimeoutMs = 2_000;
 
 interface LoggedIn {
@@ -88,7 +88,7 @@ export const login = defineCommand({
   },
 });
 
-/** Saves the session in the context that was named or is the current one. */
+/** Logs in and stores the tokens in the saved connection (context) that was named or is the current one. */
 export async function logInAs(username: string, password: string, context: CommandContext): Promise<LoggedIn> {
   const { shell, common, call, note } = context;
   const { name, context: saved } = await contextOf(common, shell.env, new ContextStore());
@@ -97,7 +97,7 @@ export async function logInAs(username: string, password: string, context: Comma
   return { username, context: name, nodes: await learnNodes(name, context) };
 }
 
-/** Logs in as admin with the session in a local node's data folder. */
+/** Logs in as admin without a password, using the token that a local node keeps in its data folder. */
 async function logInAsOwner(data: string, username: string | undefined, context: CommandContext): Promise<LoggedIn> {
   if (username !== undefined) throw usageError('Name a user, or log in as admin with --data: not both.');
   const node = await findLocalNode(data, context.signal);
@@ -110,7 +110,10 @@ async function logInAsOwner(data: string, username: string | undefined, context:
   return { username: admin!, context: name, nodes: [node.address] };
 }
 
-/** Saves all of the cluster's nodes in the new context. The login succeeds even if this fails. */
+/**
+ * After a login, adds all of the cluster's node addresses to the saved connection. The login succeeds even if this
+ * fails.
+ */
 async function learnNodes(name: string, { common, call }: CommandContext): Promise<readonly string[]> {
   const { connect } = await import('../../client/client.ts');
   await using client = await connect({ context: name, timeoutMs: common.timeout ?? learnTimeoutMs });

@@ -8,7 +8,10 @@ import { ClosedPipe, type Interrupt, type Shell } from './shell.ts';
 const sameSignalMs = 50;
 const signals: readonly Interrupt[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** The `Shell` of this process. Create only one, because it adds listeners to stdout and stderr. */
+/**
+ * Wraps this process's streams, environment and signals for commands. Create only one, because it adds listeners to
+ * stdout and stderr.
+ */
 export function processShell(): Shell {
   const { stdin, stdout, stderr, env } = process;
   // Without a listener, a closed pipe would crash the process with a stack trace. `writeOut` reports it instead.
@@ -147,7 +150,10 @@ function isInForeground(): boolean {
 
 type Groups = readonly (number | undefined)[];
 
-/** The second field of this file is the program's name, which may contain spaces and parentheses. */
+/**
+ * Reads our process group and the terminal's foreground group from /proc/self/stat. The file's second field is the
+ * program's name, which may contain spaces and parentheses.
+ */
 function groupsFromProc(): Groups {
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const [, , group, , , foregroundGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -6,7 +6,10 @@ import { canAsk } from './shell.ts';
 
 /** Reads passwords from a hidden prompt or from stdin. Arguments are never used, because other users can see them. */
 export interface PasswordReader {
-  /** @throws CommandError `usage` when there is neither a terminal nor --password-stdin, or a line is missing. */
+  /**
+   * Reads one password from a hidden prompt or from the next line of stdin.
+   * @throws CommandError `usage` when there is neither a terminal nor --password-stdin, or a line is missing.
+   */
   read(question: string): Promise<string>;
   /** Reads a password that may be missing: undefined for an empty answer, or if stdin has only one line, which is the next password. */
   readOptional(question: string): Promise<string | undefined>;
@@ -58,7 +61,10 @@ function fromLines({ shell }: CommandContext): PasswordReader {
   return { read, readOptional, readNew: read };
 }
 
-/** Space for two passwords with their line ends. A large file that is piped in by mistake fails at once. */
+/**
+ * Most bytes to read from stdin: enough for two passwords with their line ends. A large file that is piped in by
+ * mistake fails at once.
+ */
 const bytesMax = 2 * (limits.passwordBytesMax + 2);
 
 async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<string> {

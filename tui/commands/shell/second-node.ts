@@ -1,6 +1,6 @@
 /**
- * Set when an old Node.js restarts the program under a newer one. It prevents an endless loop if that one is too old as
- * well.
+ * The environment variable that is set when an old Node.js restarts the program under a newer one. It prevents an
+ * endless loop if that one is too old as well.
  */
 export const secondNode = 'CHASQUI_SECOND_NODE';
 

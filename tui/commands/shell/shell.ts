@@ -18,9 +18,9 @@ export interface Shell {
     readonly stdin: boolean;
     readonly stdout: boolean;
     readonly stderr: boolean;
-    /** False for a job in the background of a shell (`&`). */
+    /** Whether the process may use its terminal now. False for a background job of a shell (`&`). */
     readonly foreground: boolean;
-    /** Columns of stdout. */
+    /** The width of stdout, in characters. */
     readonly columns: number;
     /** Whether stdout shows styles: a terminal, and NO_COLOR is not set. */
     readonly styled: boolean;
@@ -29,7 +29,7 @@ export interface Shell {
   readonly pipeBytes: number;
   /** How many bytes were written to stdout. */
   written(): number;
-  /** Resolves when it is written; rejects with `ClosedPipe` or another error of the stream. */
+  /** Writes to stdout. Resolves when it is written; rejects with `ClosedPipe` or another error of the stream. */
   writeOut(text: string | Uint8Array): Promise<void>;
   /** Writes to stderr. Errors are ignored, because they could not be reported anywhere. */
   writeError(text: string): void;
@@ -38,7 +38,7 @@ export interface Shell {
    * aborts. Ctrl-C counts as an interrupt.
    */
   ask(question: string, signal: AbortSignal): Promise<string | undefined>;
-  /** Like `ask`, without echo. */
+  /** Prompts for one line, such as a password, without showing the typed characters. */
   askSecret(question: string, signal: AbortSignal): Promise<string | undefined>;
   /** Calls back on each SIGINT, SIGTERM or SIGHUP; returns the unsubscribe. */
   onInterrupt(listener: (signal: Interrupt) => void): () => void;

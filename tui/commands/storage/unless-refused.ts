@@ -1,6 +1,8 @@
 import { refusalToStart } from '../serve/run-node.ts';
 
-/** Reports errors of a store with the same codes and words as a starting node. */
+/**
+ * Awaits an operation on a node's database, and reports its errors with the same codes and words as a starting node.
+ */
 export async function unlessRefused<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;

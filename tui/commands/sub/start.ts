@@ -5,7 +5,10 @@ import { instantOf } from '../parse/instant.ts';
 
 const offsets = /^\d+:\d+(?:,\d+:\d+)*$/;
 
-/** `latest`, `earliest`, a time, or an offset of each partition: `3:1200,4:0`. @throws CommandError `usage` */
+/**
+ * Parses a subscription's start position: `latest`, `earliest`, a time, or an offset of each partition: `3:1200,4:0`.
+ * @throws CommandError `usage`
+ */
 export function parseStart(typed: string): SubscriptionStart {
   if (typed === 'latest' || typed === 'earliest') return typed;
   if (offsets.test(typed)) {

@@ -50,7 +50,10 @@ function topicDetails(topic: Topic): string {
 
 const topicName = new RegExp(limits.namePattern);
 
-/** `orders/eu/created` is the path `eu/created` of the topic orders. @throws CommandError `invalid_address` */
+/**
+ * Splits a publish address: `orders/eu/created` is the topic `orders` and the path `eu/created`.
+ * @throws CommandError `invalid_address`
+ */
 function parseAddress(typed: string): { readonly topic: string; readonly path?: string } {
   const slash = typed.indexOf('/');
   const topic = slash < 0 ? typed : typed.slice(0, slash);

@@ -7,24 +7,24 @@ import type { ViewName } from './views.ts';
 interface ScreenOptions {
   readonly client: Chasqui;
   readonly contextName: string;
-  /** The client's connection, in case it is not saved as a context yet. */
+  /** The connection that the terminal UI opens with. If it is not in `contexts.json` yet, a login saves it there. */
   readonly unsaved?: NamedContext | undefined;
   /** Logs the owner of a local node in again after the session has ended. */
   readonly logInAsOwner?: (() => Promise<void>) | undefined;
-  /** The nodes of a local cluster that was started with this screen. */
+  /** The nodes of a local cluster that was started with the terminal UI. */
   readonly nodesHere?: NodesHere | undefined;
-  /** A sentence about the node. */
+  /** The first text in the terminal UI's status line. It names the local broker that was started or attached to. */
   readonly nodeNote?: string | undefined;
   readonly view?: ViewName | undefined;
   readonly isReadOnly?: boolean | undefined;
-  /** The broker that was started with this screen, and stops with it unless the user keeps it. */
+  /** The broker that was started with the terminal UI, and stops with it unless the user keeps it. */
   readonly startedHere?: 'node' | 'cluster' | undefined;
-  /** Prints a sentence after the screen has closed. */
+  /** Prints a sentence after the terminal UI has closed. */
   readonly note: (sentence: string) => void;
 }
 
 /**
- * Runs the screen until the user quits. Returns whether the local broker should keep running. Ink and React are
+ * Runs the terminal UI until the user quits. Returns whether the local broker should keep running. Ink and React are
  * imported only here, because loading them takes a second.
  */
 export async function openScreen({ note, ...options }: ScreenOptions): Promise<{ readonly isKept: boolean }> {

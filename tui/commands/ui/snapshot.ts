@@ -4,7 +4,7 @@ import { markOfContext } from '../context/contexts.ts';
 import type { Option } from '../option.ts';
 import type { ViewName } from './views.ts';
 
-/** Most columns or rows of a snapshot. No terminal has more. */
+/** Most columns or rows of a text screenshot of the terminal UI. No terminal has more. */
 const sideMax = 1_000;
 
 export const sizeOption: Option<{ columns: number; rows: number } | undefined> = {
@@ -26,7 +26,7 @@ interface SnapshotWanted {
   readonly readOnly: boolean;
 }
 
-/** Renders one frame of the screen as text. Loads Ink and React on demand. */
+/** Renders one frame of the terminal UI as text. Loads Ink and React on demand. */
 export async function snapshot(wanted: SnapshotWanted, context: CommandContext): Promise<string> {
   const client = await context.client();
   const { takeSnapshot } = await import('../../snapshot.tsx');

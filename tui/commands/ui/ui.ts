@@ -48,7 +48,7 @@ export const ui = defineCommand({
   },
 });
 
-/** Opens the screen on the selected context. The screen asks for a login if needed. */
+/** Opens the terminal UI on the selected connection. The UI asks for a login if needed. */
 async function openOnContext(
   context: CommandContext,
   shown: { readonly view: ViewName | undefined; readonly isReadOnly: boolean },
@@ -63,7 +63,10 @@ async function openOnContext(
   await openScreen({ client, contextName, logInAsOwner, unsaved, note, ...shown });
 }
 
-/** The automatic admin login for a local node. Not used if the user gave a URL or a token. */
+/**
+ * Returns a function that logs in to a local node as admin without a password. Undefined if the user gave a URL or a
+ * token.
+ */
 async function ownerHere(saved: NamedContext, context: CommandContext): Promise<(() => Promise<void>) | undefined> {
   const { token, url } = context.common;
   const { CHASQUI_TOKEN, CHASQUI_URL } = context.shell.env;
@@ -71,14 +74,14 @@ async function ownerHere(saved: NamedContext, context: CommandContext): Promise<
   return await ownerOf(saved, localPlan(context).settings.data, context);
 }
 
-/** Opens the list of contexts, where the user can choose or add a broker. */
+/** Opens the terminal UI on the list of saved connections, where the user can choose or add a broker. */
 async function openOnContexts({ common, note, shell }: CommandContext, isReadOnly: boolean): Promise<void> {
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   await using client = await openAnonymousClient(unsaved.context, common, note);
   await openScreen({ client, contextName: unsaved.name, unsaved, note, view: 'contexts', isReadOnly });
 }
 
-/** Whether to offer starting a node: there is no context, or the local node is not running. */
+/** Whether to offer starting a node: there is no saved connection, or the local node is not running. */
 async function needsNode({ common, shell }: CommandContext): Promise<boolean> {
   if ((common.url ?? common.context ?? (shell.env.CHASQUI_URL || shell.env.CHASQUI_CONTEXT || undefined)) !== undefined)
     return false;

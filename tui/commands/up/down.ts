@@ -12,7 +12,9 @@ interface Stopped {
   readonly pid: number;
 }
 
-/** Timeout for the stop. A node first finishes its requests, then writes a checkpoint. */
+/**
+ * How long `chasqui down` waits for the broker to exit. A node first finishes its requests, then writes a checkpoint.
+ */
 const stopMs = 60_000;
 
 export const down = defineCommand({
@@ -42,7 +44,10 @@ export const down = defineCommand({
   },
 });
 
-/** A crashed node leaves its `node.json` behind, and another program may have its process id by now. */
+/**
+ * Returns the node recorded in a data folder's `node.json`, if its TCP port is in use. A crashed node leaves that file
+ * behind, and another program may have its process id by now.
+ */
 async function listeningNode(data: string): Promise<LocalNode | undefined> {
   const node = await readNote(data);
   return node === undefined || (await isFree(node.address)) ? undefined : node;

@@ -17,7 +17,7 @@ interface Keeping<R extends Running> {
 }
 
 interface Kept<R extends Running> {
-  /** The most recently started process. */
+  /** The supervised server's current process. It changes at each restart. */
   readonly running: R;
   /** Stops the process without restarting it. */
   stop(): Promise<void>;
@@ -25,7 +25,10 @@ interface Kept<R extends Running> {
   leave(): void;
 }
 
-/** Restarts end after more than `soonMax` exits in a row, each within `soonMs` of its start. */
+/**
+ * An exit within this time of a process's start counts as a crash loop. Restarts end after more than `soonMax` in a
+ * row.
+ */
 const soonMs = 60_000;
 const soonMax = 5;
 

@@ -12,8 +12,8 @@ export const localContext = 'local';
 const tokenMs = 5_000;
 
 /**
- * Saves a context that reaches these nodes as admin. Keeps its session if that still works. Otherwise takes a new one
- * from the data folder.
+ * Saves a connection (context) to these local nodes as admin. Keeps its login if that still works. Otherwise logs in
+ * with the token in the data folder.
  */
 export async function saveLocalContext(
   nodes: readonly string[],
@@ -46,8 +46,8 @@ export async function saveLocalContext(
 const localAdmin = 'admin';
 
 /**
- * Returns a function that logs in again as admin through the data folder. Returns undefined if the context belongs to
- * another node or user.
+ * Returns a function that logs in again as admin through the data folder. Returns undefined if the saved connection
+ * belongs to another node or user.
  */
 export async function ownerOf(
   { context: { nodes, username = localAdmin }, name }: NamedContext,
@@ -60,8 +60,8 @@ export async function ownerOf(
 }
 
 /**
- * The context name for a local node: `local`, or `local-2` and so on if another node has that name. A node keeps its
- * context when its port changes.
+ * Chooses the name of a local node's saved connection: `local`, or `local-2` and so on if another node has that name. A
+ * node keeps the name when its TCP port changes.
  */
 export async function localContextFor({ address, cluster }: LocalNode): Promise<string> {
   return freeName(localContext, await new ContextStore().read(), (context) =>
@@ -69,7 +69,7 @@ export async function localContextFor({ address, cluster }: LocalNode): Promise<
   );
 }
 
-/** Tests the saved session, which may have ended or belong to another node. */
+/** Whether a saved connection is still logged in as an admin. Its session may have ended or belong to another node. */
 async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boolean> {
   const { connect } = await import('../../client/client.ts');
   await using client = await connect({ context: name });

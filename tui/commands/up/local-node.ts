@@ -39,7 +39,10 @@ export async function isReady(address: string, ca?: string): Promise<boolean> {
   });
 }
 
-/** Reads node.json in a data folder. Returns undefined if there is none. @throws CommandError `file_unreadable` */
+/**
+ * Reads a local node's address and pid from node.json in its data folder. Returns undefined if there is none.
+ * @throws CommandError `file_unreadable`
+ */
 export async function readNote(data: string): Promise<LocalNode | undefined> {
   try {
     const note = JSON.parse(await readFile(join(data, 'node.json'), 'utf8')) as Partial<LocalNode>;
@@ -50,7 +53,10 @@ export async function readNote(data: string): Promise<LocalNode | undefined> {
   }
 }
 
-/** @throws CommandError `file_unreadable` when the error says that this user may not read the data folder */
+/**
+ * Turns a file permission error into advice for the user. Ignores other errors.
+ * @throws CommandError `file_unreadable` when the error says that this user may not read the data folder
+ */
 export function refuseWithoutRight(error: unknown, data: string): void {
   const { code } = error as NodeJS.ErrnoException;
   if (code !== 'EACCES' && code !== 'EPERM') return;

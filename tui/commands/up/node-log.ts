@@ -10,7 +10,7 @@ export class NodeLog {
   readonly descriptor: number;
   readonly #start: number;
 
-  /** Opens the log. A large log is first renamed, for example to `node.log.1`. */
+  /** Opens the file for a child process's output. A large log is first renamed, for example to `node.log.1`. */
   constructor(data: string, name = 'node.log') {
     mkdirSync(data, { recursive: true, mode: 0o700 });
     this.file = join(data, name);
@@ -19,12 +19,12 @@ export class NodeLog {
     this.descriptor = openSync(this.file, 'a', 0o600);
   }
 
-  /** Closes our descriptor. The child process keeps its own. */
+  /** Closes our descriptor of the log file. The child process keeps its own. */
   close(): void {
     closeSync(this.descriptor);
   }
 
-  /** The last lines since this log was opened. */
+  /** Returns the last lines that the child process wrote since its log file was opened. */
   tail(): string[] {
     const text = readFileSync(this.file).subarray(this.#start).toString('utf8');
     return text.trimEnd().split('\n').slice(-tailLines);

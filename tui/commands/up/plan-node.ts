@@ -6,21 +6,27 @@ import type { CommandContext } from '../command.ts';
 import { type NodeOptions, nodeSettings, nodeVariables, type ServeSettings } from '../serve/node-options.ts';
 import { variableName } from '../serve/node-variables.ts';
 
-/** The node that `up` would start. */
+/** The settings of the local node that `chasqui up` starts if none is running. */
 export interface NodePlan {
   readonly settings: ServeSettings;
   /** Whether any port will do, because the user gave no address. */
   readonly anyPort: boolean;
 }
 
-/** Plans a local node that keeps an admin session for its owner. @throws CommandError `usage` */
+/**
+ * Builds the settings of a local node whose owner can log in as admin without a password.
+ * @throws CommandError `usage`
+ */
 export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']['env']): NodePlan {
   const env = nodeVariables(options, shellEnv);
   const anyPort = options.listen.length === 0 && (env[variableName('listen')] ?? '') === '';
   return { settings: nodeSettings(options, env, true), anyPort };
 }
 
-/** Chooses the last address of this data folder, else the default address, else a free port. */
+/**
+ * Chooses a listen address if the user gave none: the last one of this data folder, else the default address, else a
+ * free port.
+ */
 export async function withFreePort({ settings, anyPort }: NodePlan, { note }: CommandContext): Promise<ServeSettings> {
   if (!anyPort) return settings;
   const usual = await usualAddress(settings.data);
@@ -34,12 +40,15 @@ export async function withFreePort({ settings, anyPort }: NodePlan, { note }: Co
 /** This file keeps the last address of a node that `up` chose. The node gets it again, so CHASQUI_URL in programs stays valid. */
 const fileOf = (data: string): string => join(data, 'address');
 
-/** A failure to write is ignored: the node works without the file. */
+/**
+ * Saves a local node's address in its data folder, for the next start. A failure to write is ignored: the node works
+ * without the file.
+ */
 export async function rememberAddress(data: string, address: string): Promise<void> {
   await writeFile(fileOf(data), `${address}\n`, { mode: 0o600 }).catch(() => {});
 }
 
-/** The address that this data folder used last. Undefined if there is none or it is taken. */
+/** The address that the node of this data folder last listened on. Undefined if there is none or it is taken. */
 export async function usualAddress(data: string): Promise<string | undefined> {
   const address = (await readFile(fileOf(data), 'utf8').catch(() => '')).trim();
   return /^https?:\/\/127\.0\.0\.1:\d+$/.test(address) && (await isFree(address)) ? address : undefined;

@@ -12,7 +12,8 @@ import { shellWord } from './serve-command.ts';
 import { type ChildNode, startChild } from './start-child.ts';
 
 /**
- * Opens the screen on the node of this data folder. Starts one if there is none, and stops it afterwards unless the user wants to keep it.
+ * Opens the terminal UI on the node of this data folder. Starts one if there is none, and stops it afterwards unless
+ * the user wants to keep it.
  */
 export async function upOnScreen(
   plan: NodePlan,
@@ -39,7 +40,7 @@ export async function upOnScreen(
 
 interface FoundNode {
   readonly address: string;
-  /** Set if this command started the node and has to stop it. */
+  /** The node's child process. Set only if this command started the node and has to stop it. */
   readonly child?: KeptNode;
 }
 
@@ -76,7 +77,7 @@ async function stopChild(child: KeptNode, data: string, { note }: CommandContext
 
 export type KeptNode = Pick<ChildNode, 'address' | 'endReason' | 'stop' | 'release'>;
 
-/** Starts a node as a child process and restarts it after a crash, because the screen needs it. */
+/** Starts a node as a child process and restarts it after a crash, because the terminal UI needs it. */
 async function keepNode(settings: ServeSettings, { note, signal }: CommandContext): Promise<KeptNode> {
   const first = await startChild(settings, { signal });
   const { address } = first;
@@ -92,7 +93,7 @@ async function keepNode(settings: ServeSettings, { note, signal }: CommandContex
   return { address, endReason: () => kept.running.endReason(), stop: () => kept.stop(), release };
 }
 
-/** Replaces port 0 with the port of the first start, which the screen is connected to. */
+/** Pins a restarting node to its first address if it was set to listen on port 0, because the UI is connected there. */
 function atAddress(settings: ServeSettings, address: string): ServeSettings {
   const [listen = '', ...others] = settings.listen;
   return others.length === 0 && new URL(listen).port === '0' ? { ...settings, listen: [address] } : settings;

@@ -64,7 +64,10 @@ async function* announce(serving: Serving, context: CommandContext): AsyncGenera
   yield named;
 }
 
-/** Saves the context `local` and returns whether that worked. The node runs either way. */
+/**
+ * Saves an admin connection to the started node under the name `local`, and returns whether that worked. The node runs
+ * either way.
+ */
 async function savedContext({ addresses, data }: Serving, context: CommandContext): Promise<boolean> {
   try {
     await saveLocalContext([addresses[0]!], data, context);

@@ -11,13 +11,13 @@ import {
   type ServingCluster,
 } from './cluster-note.ts';
 
-/** How long to wait for another `up` to start its cluster. */
+/** How long to wait for another `chasqui up` process to start its cluster. */
 const startingMs = 60_000;
 /** How long to wait for leftover nodes and ZooKeeper to exit. */
 const endingMs = 30_000;
 
 export interface HeldCluster extends ServingCluster {
-  /** Process id of the `up` that runs the cluster. */
+  /** Process id of the `chasqui up` command that runs the cluster. */
   readonly pid: number;
 }
 
@@ -57,7 +57,7 @@ async function whenServing(data: string, held: ClusterNote, { signal, note }: Co
   throw new CommandError('data_in_use', `${data} is in use: process ${held.pid} ${what}.`);
 }
 
-/** Waits until the child processes of a killed `up` have exited. */
+/** Waits until the child processes of a killed `chasqui up` command have exited. */
 async function untilGone(processes: readonly ClusterProcess[], { signal, note }: CommandContext): Promise<void> {
   const left = () => processes.filter(({ pid }) => isAlive(pid));
   const text = () =>

@@ -96,7 +96,7 @@ function restartCommand(settings: ServeSettings, address: string, secret: Secret
   return [`${secretVariable}=…`, ...words.map(shellWord)].join(' ');
 }
 
-/** The nodes of a local cluster that starts and stops with the screen. */
+/** The nodes of a local cluster that starts and stops with the terminal UI. */
 export interface NodesHere {
   /** The shell command that starts each node, by node name. */
   readonly commands: ReadonlyMap<string, string>;

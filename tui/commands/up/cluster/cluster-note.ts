@@ -6,7 +6,7 @@ import { isAlive } from '../local-node.ts';
 
 /** A process of a cluster on this machine. */
 export interface ClusterProcess {
-  /** `zookeeper`, or the name of a node. */
+  /** The name of a local cluster's process: `zookeeper`, or a node's name. */
   readonly name: string;
   readonly pid: number;
 }
@@ -20,18 +20,18 @@ export interface NodePlace {
 
 /** The content of cluster.json, which describes the local cluster in a data folder. */
 export interface ClusterNote {
-  /** Process id of the `up` that runs the cluster. */
+  /** Process id of the `chasqui up` command that runs the cluster. */
   readonly pid: number;
-  /** ms since 1970. */
+  /** When `chasqui up` started the local cluster, in ms since 1970. */
   readonly startedAt: number;
   readonly processes: readonly ClusterProcess[];
-  /** Set once all nodes are ready. */
+  /** The addresses and processes of the local cluster. Set once all nodes are ready. */
   readonly serving?: ServingCluster;
 }
 
 export interface ServingCluster {
   readonly coordinator: string;
-  /** Absent if the cluster uses an external ZooKeeper. */
+  /** The ZooKeeper server that was started for the local cluster. Absent if the cluster uses an external ZooKeeper. */
   readonly zookeeper?: { readonly address: string; readonly pid: number; readonly data: string };
   readonly nodes: readonly NodePlace[];
 }
@@ -41,8 +41,8 @@ const bootedAt = (): number => Date.now() - uptime() * 1_000;
 const fileOf = (data: string): string => join(data, 'cluster.json');
 
 /**
- * Reads cluster.json. Ignores an incomplete file, and a file from before the last boot, whose process ids may have been
- * reused.
+ * Reads cluster.json, which lists a local cluster's processes. Ignores an incomplete file, and a file from before the
+ * last boot, whose process ids may have been reused.
  */
 export async function readClusterNote(data: string): Promise<ClusterNote | undefined> {
   try {
@@ -54,24 +54,30 @@ export async function readClusterNote(data: string): Promise<ClusterNote | undef
   }
 }
 
-/** Reads cluster.json if its `up` process is still running. */
+/** Reads a local cluster's description (cluster.json), if the `chasqui up` process that wrote it is still running. */
 export async function readHeldNote(data: string): Promise<ClusterNote | undefined> {
   const note = await readClusterNote(data);
   return note !== undefined && isHeld(note) ? note : undefined;
 }
 
 /**
- * Whether another live process runs the cluster. Our own pid in the file comes from an earlier run, as happens in
- * containers.
+ * Whether another live process runs the local cluster that cluster.json describes. Our own pid there comes from an
+ * earlier run, as happens in containers.
  */
 const isHeld = ({ pid }: ClusterNote): boolean => pid !== process.pid && isAlive(pid);
 
 export type Claimed =
   | { readonly kind: 'held'; readonly note: ClusterNote }
-  /** `leftBehind`: processes of an earlier `up` that was killed; they may not have ended yet. */
+  /**
+   * This process now owns the cluster's data folder. `leftBehind` lists the children of a killed `chasqui up`, which
+   * may still be running.
+   */
   | { readonly kind: 'ours'; readonly claim: ClusterClaim; readonly leftBehind: readonly ClusterProcess[] };
 
-/** Claims the data folder unless a live process has it. Nothing else protects ZooKeeper's data from a second server. */
+/**
+ * Claims a local cluster's data folder for this process, unless a live process has it. Nothing else protects
+ * ZooKeeper's data from a second server.
+ */
 export async function claimCluster(data: string): Promise<Claimed> {
   await mkdir(data, { recursive: true, mode: 0o700 });
   return withFileLock(`${fileOf(data)}.lock`, claimMs, async () => {
@@ -83,7 +89,9 @@ export async function claimCluster(data: string): Promise<Claimed> {
   });
 }
 
-/** Maintains cluster.json for the cluster that this process runs. */
+/**
+ * Maintains cluster.json, which marks a data folder as owned by this process and lists its local cluster's processes.
+ */
 export class ClusterClaim {
   readonly #file: string;
   readonly #startedAt = Date.now();
@@ -96,13 +104,13 @@ export class ClusterClaim {
     this.#processes = processes;
   }
 
-  /** Forgets the processes of an earlier `up` after they have exited. */
+  /** Clears the process list in cluster.json, after the children of an earlier `chasqui up` have exited. */
   async beginAnew(): Promise<void> {
     this.#processes = [];
     await this.write();
   }
 
-  /** Records a child process. If we are killed, the next `up` waits for it to exit. */
+  /** Records a child process in cluster.json. If we are killed, the next `chasqui up` waits for that child to exit. */
   async add(name: string, pid: number): Promise<void> {
     this.#processes = [...this.#processes, { name, pid }];
     await this.write();
@@ -136,7 +144,7 @@ export class ClusterClaim {
     return this.#written;
   }
 
-  /** Removes the file after all processes have exited. */
+  /** Frees the local cluster's data folder by removing cluster.json, after all its processes have exited. */
   async release(): Promise<void> {
     await this.#written.catch(() => {});
     await rm(this.#file, { force: true });

@@ -5,9 +5,9 @@ import type { ServingCluster } from './cluster-note.ts';
 /** The output of `up` for a running cluster. */
 export interface ClusterRow extends ServingCluster {
   readonly data: string;
-  /** Process id of the `up` that runs the cluster. */
+  /** Process id of the `chasqui up` command that runs the cluster. */
   readonly pid: number;
-  /** Name of the context that was saved for the cluster. */
+  /** Name of the client connection (context) that was saved for the cluster. */
   readonly context?: string;
   /** Whether another process had already started the cluster. */
   readonly attached?: boolean;
@@ -25,7 +25,7 @@ export function clusterText({ coordinator, zookeeper, nodes, data, pid, context,
   ]);
 }
 
-/** Repeats the description on stderr if stdout is JSON, so that a log has it in readable form. */
+/** Repeats a local cluster's description on stderr if stdout is JSON, so that a log has it in readable form. */
 export function noteCluster(row: ClusterRow, { shell, note }: CommandContext): void {
   if (shell.terminal.stdout) return;
   for (const line of clusterText(row).split('\n')) note(line);

@@ -21,7 +21,7 @@ type Env = CommandContext['shell']['env'];
 
 interface Machine extends DebianMachine {
   readonly canInstall: boolean;
-  /** Path of the jar in Debian's package. */
+  /** Path of the ZooKeeper jar in Debian's package. */
   readonly jar: string;
 }
 
@@ -56,7 +56,7 @@ const thisMachine = (env: Env, note: (sentence: string) => void): Machine => ({
   ...thisDebian(note),
 });
 
-/** Returns the program, or the Debian packages that are missing. */
+/** Finds Java and the class path that run ZooKeeper, or lists the Debian packages that are missing. */
 function findZooKeeper(env: Env, jar: string): { program?: ZooKeeperProgram; missing: string[] } {
   const java = findJava(env);
   const classPath = findClassPath(env, jar);
@@ -82,13 +82,16 @@ function findClassPath(env: Env, jar: string): string | undefined {
   throw usageError(`${variable}: there is neither a jar nor a folder at ${named}.`);
 }
 
-/** Debian's jar names its dependencies in its manifest, except the logger. In a release they lie in the same folder. */
+/**
+ * Builds the Java class path for a ZooKeeper jar. Debian's jar names its dependencies in its manifest, except the
+ * logger. In a release they lie in the same folder.
+ */
 function classPathOfJar(jar: string): string {
   const log = join(dirname(jar), 'slf4j-simple.jar');
   return [jar, existsSync(log) ? log : join(dirname(jar), '*')].join(delimiter);
 }
 
-/** The class path that a release's `zkServer.sh` uses. Since 3.5 the jars are in `lib`. */
+/** The class path that a ZooKeeper release's `zkServer.sh` uses. Since 3.5 the jars are in `lib`. */
 function classPathOfRelease(folder: string): string {
   return [join(folder, 'conf'), join(folder, 'lib', '*'), join(folder, '*')].join(delimiter);
 }

@@ -6,7 +6,7 @@ import { delimiter, join } from 'node:path';
 export interface DebianMachine {
   /** Debian's switch for services: while this file exits with 101, no installed package starts one. */
   readonly policyFile: string;
-  /** Returns whether it succeeded. */
+  /** Runs apt-get with these arguments and returns whether it succeeded. */
   aptGet(args: readonly string[]): boolean;
 }
 
@@ -19,7 +19,9 @@ export function mayInstall({ CHASQUI_INSTALL, CI }: Readonly<Record<string, stri
   return isWanted && existsSync('/etc/debian_version') && process.getuid?.() === 0;
 }
 
-/** The machine that this process runs on. `say` gets the output of an apt-get that failed. */
+/**
+ * Gives access to this machine's real apt-get and service policy file. `say` gets the output of an apt-get that failed.
+ */
 export function thisDebian(say: (text: string) => void): DebianMachine {
   return { policyFile: '/usr/sbin/policy-rc.d', aptGet: (args) => aptGet(args, say) };
 }

@@ -15,7 +15,7 @@ export interface ClusterPlan {
   readonly data: string;
   /** URL of an external ZooKeeper. If undefined, `up` starts one. */
   readonly coordinator: string | undefined;
-  /** The configured secret file. Without it and `secret`, a secret is generated. */
+  /** The configured file with the secret that a cluster's nodes share. Without it and `secret`, one is generated. */
   readonly secretFile: string | undefined;
   readonly secret: string | undefined;
   /** Environment variables that are ignored because they apply to a single node. */
@@ -28,13 +28,18 @@ export type Secret = { readonly file: string } | { readonly value: string };
 
 export const nodesMax = 7;
 
-/** Options that --nodes refuses. Each node gets its own values and listens on loopback only. */
+/**
+ * Single-node options that `chasqui up --nodes` refuses. Each node gets its own values and listens on loopback only.
+ */
 const ofOneNode: readonly Key[] = [
   ...(['node', 'listen', 'store', 'insecure', 'expectNodes'] as const),
   ...(['peerListen', 'peerAdvertise', 'peerCa', 'peerCert', 'peerKey'] as const),
 ];
 
-/** @throws CommandError `usage` */
+/**
+ * Validates the options of `chasqui up --nodes` and derives the settings for a local cluster of `count` nodes.
+ * @throws CommandError `usage`
+ */
 export function planCluster(count: number, typed: NodeOptions, env: Env): ClusterPlan {
   if (count > nodesMax) throw usageError(`--nodes: 1 to ${nodesMax}.`);
   const wrong = ofOneNode.find((key) => JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent));

@@ -173,7 +173,10 @@ async function ensureClusterSecret(data: string): Promise<string> {
   return file;
 }
 
-/** An empty file counts as missing: no data in ZooKeeper can depend on an empty secret. */
+/**
+ * Whether the cluster's secret file exists. An empty file counts as missing: no data in ZooKeeper can depend on an
+ * empty secret.
+ */
 async function isThere(file: string): Promise<boolean> {
   try {
     return (await readFile(file, 'utf8')).trim() !== '';

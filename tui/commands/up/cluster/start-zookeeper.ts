@@ -11,7 +11,7 @@ import { type FollowingChild, runWithParent } from './run-with-parent.ts';
 
 /** A ZooKeeper server for a local cluster. */
 export interface LocalZooKeeper {
-  /** `127.0.0.1:PORT` */
+  /** The address of the local ZooKeeper server, as `127.0.0.1:PORT`. */
   readonly address: string;
   readonly data: string;
   readonly process: FollowingChild;
@@ -22,7 +22,7 @@ interface ZooKeeperPlace {
   readonly program: ZooKeeperProgram;
   /** ZooKeeper's data folder. It is kept between starts. */
   readonly data: string;
-  /** Default: a free port. */
+  /** The TCP port for ZooKeeper to listen on. Default: a free port. */
   readonly port?: number;
   readonly signal: AbortSignal;
   /** Called for each spawned process, even if it fails to start. */

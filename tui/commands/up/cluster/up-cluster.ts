@@ -14,7 +14,7 @@ import { type LocalCluster, startCluster } from './start-cluster.ts';
 
 type Rows = AsyncGenerator<ClusterRow, void, undefined>;
 
-/** Starts a local cluster or attaches to a running one. Opens the screen if there is a terminal. */
+/** Starts a local cluster or attaches to a running one. Opens the terminal UI if there is a terminal. */
 export async function* upCluster(plan: ClusterPlan, context: CommandContext): Rows {
   for (const name of plan.unused) context.note(`${name} is for one node: it is not used here`);
   const found = await attachOrClaim(plan.data, context);
@@ -107,7 +107,10 @@ async function* announced(row: ClusterRow, context: CommandContext): Rows {
   yield named;
 }
 
-/** Resolves when the signal aborts. @throws CommandError `node_failed` when no node is left */
+/**
+ * Waits while a local cluster runs, until the signal aborts.
+ * @throws CommandError `node_failed` when no node is left
+ */
 function endOf({ members: { over } }: LocalCluster, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal.aborted) resolve();

@@ -1,7 +1,7 @@
 import { type ErrorCode, errorCatalogue } from '../../proto/error-catalogue.ts';
 
 interface BrokerErrorOptions {
-  /** A full sentence about this case. The caller may see it. */
+  /** A full sentence that explains this occurrence of the error. The client may see it. */
   readonly detail?: string;
   readonly retryAfterMs?: number;
   readonly cause?: unknown;

@@ -8,7 +8,7 @@ import { type Action, type Actor, may, mustBeAllowed, refusalOf, type Thing } fr
 type Catalog = Pick<CatalogFold, 'topics' | 'user' | 'grants'>;
 type AnyRecord = GroupRecord | TopicRecord;
 
-/** Returns the record if the actor may do this action to it. @throws BrokerError `forbidden` */
+/** Returns the queue, topic or subscription if the actor may do this action to it. @throws BrokerError `forbidden` */
 export function allowed<R extends AnyRecord>(catalog: Catalog, actor: Actor, action: Action, record: R): R {
   const known = withTopicPrivacy(catalog, record);
   if (!may(actor, action, known as Thing)) throw refusalOf(actor, action);
@@ -17,7 +17,7 @@ export function allowed<R extends AnyRecord>(catalog: Catalog, actor: Actor, act
   return known;
 }
 
-/** Selects the records that the actor may see. */
+/** Returns a filter for the queues, topics and subscriptions that the actor may see. */
 export function isShownTo(catalog: Catalog, actor: Actor): (record: AnyRecord) => boolean {
   return (record) => isAllowed(catalog, actor, 'see', record);
 }
@@ -76,7 +76,10 @@ export function mayCreate(actor: Actor, name: string): void {
   mustBeAllowed(actor, 'create', { name, owner: actor.user, options: { private: false } });
 }
 
-/** Whether the holder of a lease may still settle it. A user that the catalog does not know is an embedded program. */
+/**
+ * Whether the holder of a lease may still ack or nack its message. A user that the catalog does not know is an embedded
+ * program.
+ */
 export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHolder): boolean {
   const record = catalog.groupById(group);
   const account = catalog.user(user);

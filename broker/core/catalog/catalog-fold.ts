@@ -26,7 +26,7 @@ import {
 import { GrantRecords, IndexedRecords, NamedRecords, SessionRecords, UserRecords } from './named-records.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
 
-/** Number of recent definition changes that the fold remembers. */
+/** How many recent changes of queues, topics and subscriptions are cached, so that partitions catch up cheaply. */
 const recentChangesMax = 8_192;
 
 export interface ClusterRecord {
@@ -67,7 +67,7 @@ export class CatalogFold implements Fold {
     session: this.sessions,
     grant: this.grants,
   };
-  /** All records by checkpoint part number, in order of creation. */
+  /** All catalog records (queues, users and so on) by the offset of their creation, oldest first. */
   readonly #records = new Map<number, CatalogRecord>();
   readonly #signingKeys = new Map<string, SigningKeyRecord>();
   readonly #dirty = new Set<number>();
@@ -78,7 +78,7 @@ export class CatalogFold implements Fold {
   cluster: ClusterRecord | undefined;
   #featureLevel: FeatureLevelRecord | undefined;
 
-  /** `recentMax` is the number of definition changes to remember. Tests lower it. */
+  /** `recentMax` is how many recent changes of queues, topics and subscriptions to cache. Tests lower it. */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
     this.#recent = new RecentChanges(recentMax);
   }
@@ -117,7 +117,8 @@ export class CatalogFold implements Fold {
   }
 
   /**
-   * Lists the definition changes after `offset`, oldest first. Undefined if the fold no longer remembers all of them.
+   * Lists changes of queues, topics and subscriptions after `offset`, oldest first. Undefined if some are no longer
+   * cached.
    */
   changesSince(offset: number): readonly RecentChange[] | undefined {
     return this.#recent.since(offset);

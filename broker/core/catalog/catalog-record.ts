@@ -20,7 +20,7 @@ export interface SubscriptionStart {
   readonly earliest: boolean;
   /** The earliest publish time, in ms since 1970. 0 if unset. */
   readonly time: number;
-  /** Pairs of partition and first offset. Other partitions deliver only new messages. */
+  /** Where a new subscription starts, as pairs of partition and offset. Other partitions deliver only new messages. */
   readonly offsets: readonly number[];
 }
 
@@ -84,8 +84,8 @@ export interface SigningKeyRecord {
 }
 
 /**
- * The cluster's feature level. It has a checkpoint part of its own because a level 1 release stops at an unknown part.
- * That release would ignore a new field of the header.
+ * The cluster's feature level, which says what stored formats nodes may use. It is a separate part of a checkpoint
+ * because a level 1 release stops at an unknown part. That release would ignore a new field of the header.
  */
 export interface FeatureLevelRecord {
   readonly kind: 'feature-level';
@@ -194,7 +194,7 @@ export function signingKeyOf(definition: Definition<'signingKeyDefined'>, offset
   };
 }
 
-/** The key of the record's part in a checkpoint: the catalog offset of its creation. */
+/** The key under which a checkpoint stores a catalog record: the log offset of its creation. */
 export function partOf(record: CatalogRecord): number {
   return record.kind === 'session' || record.kind === 'signing-key' ? record.offset : record.id;
 }

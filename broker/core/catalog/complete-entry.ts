@@ -4,9 +4,9 @@ import type { Refused } from '../partition/partition-input.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 
 /**
- * Returns the entries that the leader appends together with a writer's entry, or a refusal. It also reads uncommitted
- * entries, so that writers at other nodes cannot race. These rules are not in the fold, because nodes of every release
- * must fold the same log alike.
+ * Validates a catalog change. Returns a refusal, or further entries to append with it, such as revoked grants. It also
+ * reads uncommitted entries, so writers at other nodes cannot race. These rules run before the append, because nodes of
+ * every release must replay the same log alike.
  */
 export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | Refused {
   const { userDefined, groupRemoved, topicRemoved } = entry;
@@ -56,7 +56,7 @@ function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly 
   return [...users].map((user) => ({ grantDefined: { user, grant: { pattern: record.name, rights: [] } } }));
 }
 
-/** Whether the fold will ignore this removal, because the group has changed or a subscription needs the topic. */
+/** Whether a deletion will have no effect, because the queue or subscription has changed or the topic is in use. */
 function isVoid(fold: CatalogFold, appended: readonly IEntry[], { groupRemoved, topicRemoved }: IEntry): boolean {
   if (topicRemoved) return fold.subscriptionOf(fold.topicById(topicRemoved.id ?? 0)?.name ?? '') !== undefined;
   const { id, ifDefinedAt } = groupRemoved!;

@@ -7,7 +7,7 @@ import type { GroupRecord, SubscriptionStart, TopicRecord } from './catalog-reco
 
 type Record = GroupRecord | TopicRecord;
 
-/** One change that a partition copies from the catalog into its own log. */
+/** A queue, topic or subscription to define or remove. A partition copies it from the catalog into its own log. */
 export type DefinitionChange =
   | { readonly type: 'define'; readonly definition: GroupDefinition }
   | { readonly type: 'defineTopic'; readonly definition: TopicDefinition }
@@ -30,13 +30,13 @@ export interface DefinitionTarget {
   readonly partition: number;
   /** Number of data partitions in the cluster. */
   readonly partitions: number;
-  /** The partition's state, with the definitions that it has applied. */
+  /** The partition's committed state, with the queues, topics and subscriptions that it knows. */
   readonly fold: GroupFold;
   /** The catalog offset up to which the partition is current. The catalog copy must be newer. */
   readonly since: number;
 }
 
-/** The size limit of a batch, which keeps each step of the partition short. */
+/** The most catalog changes that a partition applies in one batch, so that it never blocks for long. */
 const changesMax = 1_000;
 
 /**
@@ -71,8 +71,9 @@ export function definitionChanges(
 }
 
 /**
- * Compares all definitions, when the recent changes do not reach back far enough. Removals come first and do not
- * advance `upTo`, because their offsets are unknown. Updates follow, then new definitions in order of creation.
+ * Finds the changes that a partition lacks by comparing it with the whole catalog, when the cached changes do not reach
+ * back far enough. Removals come first and do not advance `upTo`, because their offsets are unknown. Updates follow,
+ * then new definitions in order of creation.
  */
 function compareAll(
   { fold: catalog, highWatermark }: CatalogCopy,
@@ -94,7 +95,7 @@ function compareAll(
   return { changes: changes.slice(0, max), upTo };
 }
 
-/** Builds a removal for each of these ids that the partition has. */
+/** Builds a removal for each of these queues, topics or subscriptions that the partition has. */
 function removalsOf(ids: readonly number[], fold: GroupFold, catalogOffset: number, by: string): DefinitionChange[] {
   return ids.flatMap((id): DefinitionChange[] => {
     if (fold.groups.has(id)) return [{ type: 'remove', group: id, catalogOffset, by }];
@@ -102,7 +103,7 @@ function removalsOf(ids: readonly number[], fold: GroupFold, catalogOffset: numb
   });
 }
 
-/** Whether the record belongs to this partition and is missing or outdated there. */
+/** Whether a queue, topic or subscription belongs to this partition and is missing or outdated there. */
 function isMissing(record: Record, catalog: CatalogFold, { fold, partition, partitions }: DefinitionTarget): boolean {
   if (appliedOffset(fold, record) >= record.catalogOffset) return false;
   return placesOf(record, (name) => catalog.topics.get(name), partitions).includes(partition);

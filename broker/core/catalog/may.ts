@@ -22,7 +22,10 @@ export interface Actor {
   readonly token?: { readonly id: string; readonly name: string } | undefined;
 }
 
-/** A queue or a topic. The privacy of a subscription depends on its topic: see `allowed.ts`. */
+/**
+ * The queue or topic on which a permission is checked. The privacy of a subscription depends on its topic: see
+ * `allowed.ts`.
+ */
 export interface Thing {
   readonly kind?: 'queue' | 'topic';
   readonly name: string;
@@ -42,7 +45,7 @@ export function may(actor: Actor, action: Action, { name, owner, options }: Thin
   return actor.grants?.some((grant) => gives(grant, right, name)) ?? false;
 }
 
-/** @throws BrokerError `forbidden` */
+/** Throws BrokerError `forbidden` unless the actor may do the action. */
 export function mustBeAllowed(actor: Actor, action: Action, thing?: Thing): void {
   if (!may(actor, action, thing)) throw refusalOf(actor, action);
 }

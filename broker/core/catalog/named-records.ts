@@ -3,7 +3,10 @@ import { type GrantRecord, grantName, type SessionRecord, type UserRecord } from
 /** The catalog's records of one kind, by name. */
 export class NamedRecords<Record extends { readonly name: string }> {
   readonly #records = new Map<string, Record>();
-  /** Built at the first listing, so a replay sorts nothing. A later change shifts the array: about 20 µs for 100,000 records. */
+  /**
+   * The records sorted by name. Built at the first listing, so a replay sorts nothing. A later change shifts the array:
+   * about 20 µs for 100,000 records.
+   */
   #sorted: Record[] | undefined;
 
   get size(): number {

@@ -2,7 +2,7 @@
 export interface RecentChange {
   readonly offset: number;
   readonly id: number;
-  /** The user who removed the record. Undefined for a creation or an update. */
+  /** The user who removed the queue, topic or subscription. Undefined for a creation or an update. */
   readonly removedBy: string | undefined;
 }
 
@@ -13,14 +13,14 @@ export interface RecentChange {
 export class RecentChanges {
   readonly #max: number;
   readonly #changes: RecentChange[] = [];
-  /** The offset after which the cache is complete. Undefined between a restore and the next entry. */
+  /** All catalog changes after this offset are cached. Undefined between a restore and the next entry. */
   #after: number | undefined = -1;
 
   constructor(max: number) {
     this.#max = max;
   }
 
-  /** Must be called for every catalog entry. The first call after a restore sets where the cache begins. */
+  /** Sets where the cache of catalog changes begins, at the first call after a restore. Call it for every entry. */
   noteOffset(offset: number): void {
     this.#after ??= offset - 1;
   }

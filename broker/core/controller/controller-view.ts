@@ -6,8 +6,8 @@ export const controllerSettings = {
   /** The replicas of a node that is down for this long are recreated on other nodes. */
   reReplicateAfterMs: 900_000,
   /**
-   * Replaces `reReplicateAfterMs` when fewer than `minInSync` replicas are live. It is not zero, because the whole
-   * cluster may be starting.
+   * The shorter wait before a down node's replicas are recreated, when fewer than `minInSync` replicas are live. It is
+   * not zero, because the whole cluster may be starting.
    */
   urgentAfterMs: 10_000,
   /** Delay before the replicas of a draining node move. It is longer than a restart. */
@@ -21,11 +21,14 @@ export const controllerSettings = {
   preferAfterMs: 3_000,
   /** Limit of partitions that return to their preferred leader at the same time. */
   preferredMax: 8,
-  /** Minimum time between two elections on suspicion in one partition. Each election in a row doubles it. */
+  /**
+   * Minimum time since a partition's last election before an unreachable or stuck leader is replaced. Each election in
+   * a row doubles it.
+   */
   suspicionBackoffMs: 500,
   /** A node's report of trouble is ignored when it is older than this. */
   reportMaxAgeMs: 2_000,
-  /** After a node or the controller has started, elections wait this long for reports of log ends. */
+  /** After a node or the controller starts, elections wait this long for replicas to report their log end offsets. */
   logsWithinMs: 5_000,
 };
 
@@ -43,7 +46,8 @@ export interface NodeReport {
   /** Partition → end of the node's log. */
   readonly logs: ReadonlyMap<number, LogReport>;
   /**
-   * Partitions that the node leads but cannot commit in: members do not answer, and the in-sync set is at its minimum.
+   * Partitions that the node leads but cannot commit in: followers do not answer, and the in-sync set is at its
+   * minimum.
    */
   readonly cannotCommit: ReadonlySet<number>;
 }

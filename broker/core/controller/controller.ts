@@ -14,12 +14,13 @@ import { placedOf } from './wanted-replicas.ts';
 const disturbanceMs = 60_000;
 
 /**
- * The controller's memory of records, nodes and reports, which may arrive in any order. A new controller starts empty,
- * because everything essential is in the records. The lost times only make it wait longer.
+ * The cluster controller: collects partition assignments, live nodes and their reports in any order, to decide on
+ * leaders and replicas. It starts empty, because the coordinator stores everything essential. Lost timers only make it
+ * wait longer.
  */
 export class Controller {
   readonly #given: Pick<ControllerView, 'cluster' | 'settings'>;
-  /** `<incarnation>:<controller epoch>`, the prefix of this controller's nonces. */
+  /** `<process identity>:<controller epoch>`, the prefix that makes the ids of this controller's proposals unique. */
   readonly #name: string;
   readonly #known = {
     records: new Map<number, VersionedRecord>(),
@@ -41,7 +42,7 @@ export class Controller {
     return this.#known.records;
   }
 
-  /** Remembers a record, unless a newer version is known. */
+  /** Remembers a partition's leader and replicas as read from the coordinator, unless a newer version is known. */
   recordRead(partition: number, versioned: VersionedRecord, now: number): void {
     const known = this.#known.records.get(partition);
     if (known !== undefined && known.version >= versioned.version) return;
@@ -72,14 +73,14 @@ export class Controller {
     this.#known.reports.set(node, report);
   }
 
-  /** Returns the changes to propose. Call it only after records and nodes were read, or they would count as missing. */
+  /** Returns the leader and replica changes to propose. Read partitions and nodes first, or they count as missing. */
   decide(now: number): Decision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;
     return decide({ ...this.#given, ...this.#known, nodes: this.#nodes, nonce: `${this.#name}:${this.#rounds}` }, now);
   }
 
-  /** Starts the clock for nodes that were already down when this controller began. */
+  /** Starts counting the downtime for nodes that were already down when this controller began. */
   #noticeMissing(now: number): void {
     for (const { record } of this.#known.records.values()) {
       for (const node of placedOf(record)) {

@@ -7,11 +7,11 @@ import { placeReplicas } from './place-replicas.ts';
 import { nodesAsSeen } from './suspicion.ts';
 import { isSameList, placedOf, usableNodes, type WantedReplicas, wantedReplicas } from './wanted-replicas.ts';
 
-/** The input for the decision about one partition. */
+/** The controller's input for choosing one partition's leader and replicas. */
 interface PartitionState {
   readonly partition: number;
   readonly versioned: VersionedRecord;
-  /** Live nodes, with the suspicions of this partition's members. */
+  /** Live nodes, each marked if this partition's in-sync replicas suspect that it has failed. */
   readonly nodes: LiveNodes;
   readonly nonce: string;
 }
@@ -42,7 +42,7 @@ export function decide(view: ControllerView, now: number): Decision[] {
   return decisions;
 }
 
-/** Creates the missing partition records. All replicas start in sync, because they are all empty. */
+/** Assigns a leader and replicas to new partitions. All replicas start in sync, because they are all empty. */
 function newPartitions(view: ControllerView): Decision[] {
   const { partitions, copies, minInSync } = view.cluster;
   const nodes = usableNodes(view);
@@ -134,7 +134,7 @@ function move(state: PartitionState, wanted: WantedReplicas | undefined, mayBegi
   return mayBegin ? decisionOf(partition, wanted.reason, beginMove(versioned, wanted.replicas, nonce)) : undefined;
 }
 
-/** Raises a record's `minInSyncWanted` to the cluster's setting. The controller never lowers it. */
+/** Raises a partition's wanted minimum of in-sync replicas to the cluster's setting. Never lowers it. */
 function raiseMinInSync(view: ControllerView, { partition, versioned, nonce }: PartitionState): Decision | undefined {
   const { record } = versioned;
   const { minInSync } = view.cluster;

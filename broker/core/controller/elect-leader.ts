@@ -74,12 +74,12 @@ function needsLeader(record: PartitionRecord, nodes: LiveNodes): boolean {
   return isSuspected || (isDraining && inSync.some((member) => member.node !== leader && isElectable(member, nodes)));
 }
 
-/** Whether the process that was elected is no longer registered. */
+/** Whether the partition's leader process is no longer registered with the coordinator. */
 function isGone({ leader, leaderIncarnation }: PartitionRecord, nodes: LiveNodes): boolean {
   return leader !== undefined && nodes.get(leader)?.incarnation !== leaderIncarnation;
 }
 
-/** Returns the members that may lead. A draining node is included only when no other can. */
+/** Returns the in-sync replicas that may lead. A draining node is included only when no other can. */
 function candidatesOf({ inSync }: PartitionRecord, nodes: LiveNodes): Member[] {
   const electable = inSync.filter((member) => isElectable(member, nodes));
   if (electable.length > 0) return electable;

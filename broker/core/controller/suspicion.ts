@@ -5,9 +5,10 @@ import type { LiveNode, LiveNodes } from './elect-leader.ts';
 const longestBackoffMs = 60_000;
 
 /**
- * Returns the live nodes, with the suspicions of one partition's members. A node is suspected when no reporting member
- * reaches it, or when it leads and reports that it cannot commit. Reports of an isolated member are ignored. A wrong
- * suspicion is safe (docs/replication.md, rule 7). A node with a wrong clock or a full disk counts as draining.
+ * Returns the live nodes, marking the ones that a partition's in-sync replicas (members) suspect of failure. A node is
+ * suspected when no reporting member reaches it, or when it leads and reports that it cannot commit. Reports of an
+ * isolated member are ignored. A wrong suspicion is safe (docs/replication.md, rule 7). A node with a wrong clock or a
+ * full disk counts as draining.
  */
 export function nodesAsSeen(view: ControllerView, partition: number, record: PartitionRecord, now: number): LiveNodes {
   const reports = isCalm(view, partition, now) ? reportsOfMembers(view, record, now) : [];

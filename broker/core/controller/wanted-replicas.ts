@@ -101,7 +101,7 @@ function isLost(view: ControllerView, node: string, isUrgent: boolean, now: numb
   return isUrgent || goneFor(view, node, now) >= view.settings.reReplicateAfterMs;
 }
 
-/** Whether a node has been down for longer than `urgentAfterMs`. */
+/** Whether a node has been down long enough to be replaced in a partition with too few live replicas. */
 function isMissed(view: ControllerView, node: string, now: number): boolean {
   return !view.nodes.has(node) && goneFor(view, node, now) >= view.settings.urgentAfterMs;
 }

@@ -27,7 +27,7 @@ export class Deadlines<T> {
     if (key < this.#earliest) this.#earliest = key;
   }
 
-  /** Pass the same `deadline` as to `add`. */
+  /** Cancels an item's timeout. Pass the same `deadline` as to `add`. */
   remove(item: T, deadline: number): void {
     const key = this.#key(deadline);
     const bucket = this.#buckets.get(key);

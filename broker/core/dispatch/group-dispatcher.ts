@@ -14,18 +14,18 @@ export interface LeaseHolder {
   readonly token?: string | undefined;
 }
 
-/** One delivery to one consumer. It exists in the leader's memory, and only its end is logged. */
+/** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
 export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly consumer: string;
   deadline: number;
-  /** Set while the entry that ends this lease is uncommitted. */
+  /** The action that finishes this lease, such as an ack, while its log entry is uncommitted. */
   settling: { readonly action: string; readonly entryOffset: number } | undefined;
 }
 
 export interface Waiter extends LeaseHolder {
   readonly id: number;
   readonly max: number;
-  /** Undefined means the group's default. */
+  /** How long the consumer may hold each message. Undefined means the default of the queue or subscription. */
   readonly leaseMs: number | undefined;
   deadline: number;
   readonly consumer: string;
@@ -39,10 +39,10 @@ export interface Grant {
   readonly isAlone?: true;
 }
 
-/** The facts that an entry needs to end a message. */
+/** A message's position and size, as needed to log that it was acked, expired, dropped or dead-lettered. */
 export interface EndingMessage extends Candidate {
   readonly size: number;
-  /** The message is in an exception set, not in log order. */
+  /** Whether the message is tracked individually (requeued, scheduled or dead) instead of by the queue's cursor. */
   readonly isReturned: boolean;
 }
 
@@ -59,14 +59,14 @@ export interface DispatchHost {
   nextNonce(): number;
   /** Counts the consecutive times that a message's lease ran out. */
   readonly lastEnds: { lost(lease: Lease): number };
-  /** Requests matches from stored index blocks. The result arrives through `scanned`. */
+  /** Requests a queue's or subscription's message offsets from the stored index. `scanned` gets the result. */
   scan(group: number, from: number, limit: number): void;
-  /** Requests the rows at these ascending offsets. The result arrives through `rowsRead`. */
+  /** Requests the log entries at these ascending offsets. The result arrives through `rowsRead`. */
   rows(group: number, offsets: readonly number[], inOrder: boolean): void;
   granted(waiter: Waiter, grants: readonly Grant[]): void;
-  /** Ends messages whose time to live is over. */
+  /** Drops or dead-letters messages whose time to live is over. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): void;
-  /** Reports that a head check has finished. The first remaining message expires at `deadline`. */
+  /** Reports that the oldest messages were checked for expiry. The first remaining one expires at `deadline`. */
   headChecked(dispatcher: GroupDispatcher, deadline: number): void;
 }
 
@@ -82,7 +82,7 @@ interface HeadCheck {
   deadline: number;
 }
 
-/** The number of messages that one step of a head check reads. */
+/** How many of a queue's or subscription's oldest messages are read at a time to check them for expiry. */
 const headCheckRows = 100;
 
 const scanLimit = 1_000;
@@ -97,24 +97,24 @@ const scanLimit = 1_000;
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
   readonly leases = new Map<number, Lease>();
-  /** Offsets of unleased messages that an uncommitted entry ends. */
+  /** Offsets of unleased messages whose expiry or removal is appended but not committed. */
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();
-  /** An operation on the whole group is uncommitted. Delivery waits for it. */
+  /** Whether delivery waits for a purge, seek or similar operation on this queue or subscription to commit. */
   held = false;
-  /** The offset of the last purge or seek. Tokens of earlier leaders for messages below it are stale. */
+  /** The offset of the last purge or seek. Lease tokens of earlier leaders for messages below it are stale. */
   purgedBelow = 0;
-  /** The offset that an uncommitted entry deletes. */
+  /** The offset of the message whose deletion is appended but not committed. */
   deleting: number | undefined;
   readonly #fold: GroupFold;
   #position: number;
   #returnedFrom = 0;
   #released: Candidate[] = [];
   #window = new MatchWindow();
-  /** The end of the stored matches when the scan was requested. The scan may miss blocks stored since. */
+  /** Where the stored index of message offsets ended when its scan began. The scan may miss blocks stored since. */
   #scanEnd = 0;
   #reading: readonly Candidate[] | 'scan' | undefined;
-  /** The running scan was requested before a reset, so its result must be ignored. */
+  /** Whether the running index scan began before a seek, so that its result must be ignored. */
   #isScanObsolete = false;
   #headCheck: HeadCheck | undefined;
 
@@ -128,7 +128,7 @@ export class GroupDispatcher {
     return this.isUnused && this.#released.length === 0;
   }
 
-  /** Whether dropping this dispatcher would lose only its read position. */
+  /** Whether there are no consumers, leases or pending work, so that only the read position is left to lose. */
   get isUnused(): boolean {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     return isEmpty && this.#reading === undefined && this.#headCheck === undefined;
@@ -203,7 +203,7 @@ export class GroupDispatcher {
     else this.#endHeadCheck(check, host);
   }
 
-  /** Stops at the first message that has not expired, because later messages expire later. */
+  /** Records when the oldest unexpired message expires. Later messages expire later, so they need no check. */
   #noteHeadDeadline(check: HeadCheck, fresh: readonly Taken[], host: DispatchHost): void {
     const [first] = fresh;
     if (first === undefined) return;
@@ -227,7 +227,7 @@ export class GroupDispatcher {
     this.pump(host);
   }
 
-  /** Delivers the rows that were read. They may be only a prefix of the requested rows. */
+  /** Delivers messages read from the log to waiting consumers. They may be only a prefix of the requested ones. */
   rowsRead(rows: readonly ReadRow[], host: DispatchHost, now: number): void {
     const picked = this.#reading;
     assert(picked !== undefined && picked !== 'scan', 'rows that were not asked for');
@@ -246,7 +246,7 @@ export class GroupDispatcher {
     this.#putBack(lease);
   }
 
-  /** Makes a message available again after the entry that ended it was dropped. */
+  /** Makes a message deliverable again after its expiry or removal was rolled back. */
   undoEnding(message: EndingMessage): void {
     this.ending.delete(message.offset);
     this.#putBack(message);
@@ -261,7 +261,7 @@ export class GroupDispatcher {
     this.#isScanObsolete = this.#reading === 'scan';
   }
 
-  /** Notes that a message entered the returned set. */
+  /** Rewinds the search for requeued messages, so that the one at this offset is delivered. */
   returned(offset: number): void {
     this.#returnedFrom = Math.min(this.#returnedFrom, offset);
   }
@@ -272,7 +272,7 @@ export class GroupDispatcher {
     return Math.min(wanted, limits.receiveMax, limits.leasedMax - this.leases.size);
   }
 
-  /** How many messages may be leased from log order. Each may end up in the returned set, whose size is limited. */
+  /** How many more new messages may be leased. Each may be requeued, and the number of requeued ones is limited. */
   #capacityInOrder(): number {
     return Math.max(0, limits.returnedMax - this.group.returned.count - this.leases.size);
   }
@@ -317,12 +317,14 @@ export class GroupDispatcher {
     host.scan(this.group.id, this.#window.left > 0 ? this.#window.end : this.#position, scanLimit);
   }
 
-  /** Whether to scan the index for more matches first, instead of reading the few that are known. */
+  /** Whether too few message offsets are buffered, so that more should be loaded from the index before reading. */
   #isShort(wanted: number): boolean {
     return this.#window.left < wanted && this.#window.end < this.#fold.matches.storedUntil(this.group.id);
   }
 
-  /** Pairs the still available messages with their rows. Only a message that ended during the read may have lost its row. */
+  /**
+   * Pairs the still deliverable messages with their log entries. Only one removed during the read may lack its entry.
+   */
   #match(picked: readonly Candidate[], rows: readonly ReadRow[]): Taken[] {
     const taken: Taken[] = [];
     const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
@@ -449,7 +451,10 @@ export class GroupDispatcher {
     return { lease, message, publishedAt, isAlone: true };
   }
 
-  /** One lost lease usually means that a machine stopped. So a message is isolated only after two, or for its last attempt. */
+  /**
+   * Whether a message may be crashing consumers and must be handled alone. One expired lease usually means that a
+   * machine stopped, so it takes two, or one before the last attempt.
+   */
   #isAlone(lease: Lease, host: DispatchHost): boolean {
     const times = host.lastEnds.lost(lease);
     return times > 1 || (times === 1 && lease.attempt >= this.group.definition.maxAttempts);

@@ -7,16 +7,16 @@ import { type SipKey, sipHash } from './sip-hash.ts';
 export interface LeaseClaim {
   readonly group: number;
   readonly offset: number;
-  /** The previous match plus one: where the settled interval begins. */
+  /** The offset after the queue's or subscription's previous message. An ack covers the range from here. */
   readonly from: number;
   readonly size: number;
   readonly attempt: number;
   readonly leaderEpoch: number;
-  /** Different for every lease of a leader epoch. */
+  /** A number that tells this lease from all others of the same leader epoch. */
   readonly nonce: number;
 }
 
-/** A claim and the partition that issued it. */
+/** A decoded lease token: the delivery that it identifies, and the partition that issued it. */
 export interface LeaseToken {
   readonly partition: number;
   readonly claim: LeaseClaim;
@@ -77,7 +77,7 @@ export function formatLease(key: SipKey, partition: number, claim: LeaseClaim): 
 const zero = 48;
 const nine = 57;
 
-/** Returns undefined unless the text is a token that this cluster issued. */
+/** Parses a lease token and verifies its MAC. Undefined unless this cluster issued it. */
 export function parseLease(key: SipKey, text: string): LeaseToken | undefined {
   const numbers: [number, number, number, number, number, number, number, number] = [0, 0, 0, 0, 0, 0, 0, 0];
   let index = 0;

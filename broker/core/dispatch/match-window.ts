@@ -1,23 +1,23 @@
 import type { MatchRun } from '../group/known-matches.ts';
 
-/** A match, with the start of its interval: the previous match plus one. */
+/** A message to deliver: its offset, and the offset after the previous message of its queue or subscription. */
 export interface Candidate {
   readonly offset: number;
   readonly from: number;
 }
 
-/** A buffer of a group's next matches in log order, read from its index. */
+/** A buffer of the next message offsets of a queue or subscription, read from its index in log order. */
 export class MatchWindow {
-  /** The runs stay separate, each with its own `from`: a match that ended long ago may be missing between two runs. */
+  /** Buffered batches of message offsets. They are not merged: a long-consumed message may be missing between two. */
   readonly #runs: MatchRun[] = [];
-  /** The position in the first run. */
+  /** The position of the next message offset in the first buffered batch. */
   #index = 0;
-  /** The number of buffered matches. */
+  /** The number of buffered message offsets that are not taken yet. */
   left = 0;
-  /** The offset at which the next scan must continue. */
+  /** The log offset at which the next read of the message index must continue. */
   end = 0;
 
-  /** Appends the next run of the index. It must not be empty. */
+  /** Buffers the next batch of message offsets from the index. It must not be empty. */
   add(run: MatchRun): void {
     this.#runs.push(run);
     this.left += run.offsets.length;

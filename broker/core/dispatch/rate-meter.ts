@@ -2,7 +2,7 @@ const windowMs = 5_000;
 
 /** Measures events per second as a decaying average over about five seconds. It needs no timer. */
 export class RateMeter {
-  /** All events so far. */
+  /** The number of events that this rate meter has counted since its creation. */
   total = 0;
   #perSecond = 0;
   #at = 0;

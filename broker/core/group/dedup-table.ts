@@ -9,8 +9,8 @@ interface Known {
 }
 
 /**
- * Maps dedup ids to offsets while their windows last. A full table evicts the oldest id. It is part of the fold, so all
- * replicas evict the same ids.
+ * Maps dedup ids to offsets while their windows last. A full table evicts the oldest id. It is part of the replicated
+ * state, so all replicas evict the same ids.
  */
 export class DedupTable {
   readonly #known = new Map<string, Known>(); // oldest first
@@ -30,7 +30,7 @@ export class DedupTable {
     return known !== undefined && known.until > now ? known.offset : undefined;
   }
 
-  /** Records a message accepted at the date `at`, and evicts ids whose windows had ended by then. */
+  /** Remembers the dedup id of a message accepted at time `at`, and evicts ids that had expired by then. */
   record({ stream, id, offset, until }: Known, at: number): void {
     const key = keyOf(stream, id);
     this.#known.delete(key);
@@ -38,7 +38,7 @@ export class DedupTable {
     this.forget((oldest) => this.#known.size > this.#max || oldest.until <= at);
   }
 
-  /** Evicts the oldest ids for as long as `isOver` holds. */
+  /** Evicts the oldest dedup ids for as long as `isOver` holds. */
   forget(isOver: (oldest: Known) => boolean): void {
     for (const [key, known] of this.#known) {
       if (!isOver(known)) return;

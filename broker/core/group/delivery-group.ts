@@ -36,14 +36,14 @@ export interface Seal {
 
 export type FoldedState = 'waiting' | 'scheduled' | 'dead' | 'acked' | 'expired' | 'dropped';
 
-/** Learns which rows a group no longer needs, so that rows below the floor can be deleted. */
+/** Learns which log entries a queue or subscription no longer needs, so that they can be deleted from the store. */
 export interface EndObserver {
-  /** Every match of the group in [from, to) has ended. */
+  /** Reports that a queue or subscription no longer needs any of its messages in the offset range [from, to). */
   intervalEnded(group: number, from: number, to: number): void;
   messageEnded(offset: number): void;
   /**
-   * The messages in [from, to) moved to an exception set. Other rows in that range can now be deleted. Before, rows
-   * that a fill or seek had skipped looked like waiting messages.
+   * Reports that the messages in [from, to) are now tracked individually, so other log entries there can be deleted.
+   * Before, entries that a backfill or seek had skipped looked like waiting messages.
    */
   movedToExceptions(from: number, to: number): void;
   /** Counts the dead letters whose reason is in the entry at `entryOffset`. The entry is kept while there are any. */
@@ -56,7 +56,7 @@ const noExceptions = new ExceptionSet();
 const noEnded = new EndedIntervals();
 const noExpiries = new ExpirySet();
 
-/** The outcomes that `DeliveryGroup.dropped` counts, by index. */
+/** The reasons for dropping a message, in the order of the counters in `DeliveryGroup.dropped`. */
 const droppedReasons: readonly number[] = [
   Outcome.DROPPED_OVERFLOW,
   Outcome.DROPPED_PURGED,
@@ -87,11 +87,14 @@ export class DeliveryGroup {
   live = 0;
   liveBytes = 0;
   cursor = 0;
-  /** The last match plus one: where the interval of the next match begins. */
+  /** The offset after the newest message of this queue or subscription. */
   nextMatchFrom = 0;
   /** The first offset of a subscription. Earlier messages belong to it only if a seek brought them back. */
   start = 0;
-  /** The next offset that a running fill reads. While this is set, new messages do not reach the subscription directly. */
+  /**
+   * The next offset that a running backfill reads. While this is set, new messages do not reach the subscription
+   * directly.
+   */
   fillFrom: number | undefined;
   seek: Seek | undefined;
   seal: Seal | undefined;
@@ -99,15 +102,15 @@ export class DeliveryGroup {
   movedAt = 0;
   /** The offset of the last redrive. A redrive resets the attempts, so an older lease token would look valid without this. */
   redrivenAt = 0;
-  /** Leases that the current leader wrote down for its successor. Some may have ended since. */
+  /** Leases that the current leader logged for its successor. Some may have been acked or have expired since. */
   handedOver: readonly ILeaseState[] = [];
-  /** Leases that the previous leader wrote down for the current one. */
+  /** Leases that the previous leader logged, so that consumers keep their messages under the current one. */
   adopted: readonly ILeaseState[] = [];
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;
   readonly #observer: EndObserver;
 
-  /** Pass `settled` and `sets` when restoring from a checkpoint. */
+  /** Creates the delivery state of a queue or subscription. Pass `settled` and `sets` to restore a checkpoint. */
   constructor(
     definition: GroupDefinition,
     observer: EndObserver,
@@ -163,21 +166,22 @@ export class DeliveryGroup {
   }
 
   /**
-   * Whether the offset is in log order and not settled. False for messages in exception sets. `start` is checked
-   * because the first match's interval may reach back before it, into offsets that a seek reads.
+   * Whether the offset is in the unacked backlog at or after the cursor. False for requeued, scheduled and dead
+   * messages. `start` is checked because the first message's range may reach back before it, into offsets that a seek
+   * reads.
    */
   isWaitingInOrder(offset: number): boolean {
     return offset >= Math.max(this.cursor, this.start) && offset < this.nextMatchFrom && !this.settled.has(offset);
   }
 
-  /** The failed deliveries of the message at this match, or undefined if it is not live. */
+  /** The number of failed deliveries of a message, or undefined if it is acked, dead or otherwise gone. */
   attemptsOfLive(offset: number): number | undefined {
     if (this.live === 0) return undefined;
     if (this.isWaitingInOrder(offset)) return 0;
     return this.returned.get(offset)?.attempts ?? this.scheduled.get(offset)?.attempts;
   }
 
-  /** The state of a message. `offset` must be a match of this group. */
+  /** The delivery state of a message, which must belong to this queue or subscription. */
   stateOf(offset: number): FoldedState {
     if (this.scheduled.has(offset)) return 'scheduled';
     if (this.dead.has(offset)) return 'dead';
@@ -195,25 +199,28 @@ export class DeliveryGroup {
     return ttlMs === 0 ? Number.POSITIVE_INFINITY : publishedAt + ttlMs;
   }
 
-  /** A message's own deadline, capped by the group's time to live. 0 if it has none: the group's deadline needs no memory. */
+  /**
+   * A message's own expiry time, capped by the time to live of its queue or subscription. 0 if it has none: the shared
+   * time to live needs no memory per message.
+   */
   ownDeadline(expiresAt: number, publishedAt: number): number {
     const { ttlMs } = this.definition;
     return expiresAt === 0 || ttlMs === 0 ? expiresAt : Math.min(expiresAt, publishedAt + ttlMs);
   }
 
-  /** Whether the message is live or a dead letter, so that its row must stay. */
+  /** Whether the message is waiting, scheduled or dead-lettered, so that its log entry must be kept. */
   isRetained(offset: number): boolean {
     const state = this.stateOf(offset);
     return state === 'waiting' || state === 'scheduled' || state === 'dead';
   }
 
-  /** Applies a seal, unless the queue has a newer definition or a newer seal. */
+  /** Closes the queue to new messages before its deletion, unless it was redefined or closed again since. */
   sealWith(seal: Seal): void {
     const isOlder = seal.definedAt <= (this.seal?.definedAt ?? -1);
     if (!isOlder && seal.definedAt >= this.definition.catalogOffset) this.seal = seal;
   }
 
-  /** Replaces the definition. A definition that is newer than the seal cancels the seal. */
+  /** Replaces the settings. Newer settings reopen a queue that was closed for deletion. */
   define(definition: GroupDefinition): void {
     this.definition = definition;
     if (this.seal && definition.catalogOffset > this.seal.definedAt) this.seal = undefined;
@@ -233,7 +240,10 @@ export class DeliveryGroup {
     this.#settleInterval(from, offset + 1);
   }
 
-  /** Ends the messages that the entry names. Dead letters remember `entryOffset`, where their reason can be read. */
+  /**
+   * Applies a log entry that acks, expires, drops or dead-letters messages. Dead letters remember `entryOffset`, where
+   * their reason can be read.
+   */
   settle(entry: ISettled, entryOffset: number): void {
     const outcome = entry.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
     const intervals = entry.intervals ?? [];
@@ -299,7 +309,7 @@ export class DeliveryGroup {
     this.#removeLive(this.live, this.liveBytes);
   }
 
-  /** Starts a seek. A seek to the end needs no slices and finishes at once. */
+  /** Starts moving the subscription to another position. A seek to the end of the log finishes at once. */
   beginSeek({ from, time }: ISeekBegun, entryOffset: number): void {
     const begin = from ?? 0;
     this.movedAt = entryOffset;
@@ -313,7 +323,7 @@ export class DeliveryGroup {
     this.seek = { from: begin, time: time ?? 0, next, until: entryOffset };
   }
 
-  /** Applies one slice of a seek. */
+  /** Applies one batch of a subscription's seek: drops the skipped messages and requeues the ones to deliver again. */
   sought(entry: ISought, entryOffset: number): void {
     assert(this.seek !== undefined, `subscription ${this.id} is not being moved`);
     const { intervals, exceptions, count, bytes } = entry;
@@ -338,7 +348,7 @@ export class DeliveryGroup {
     this.#revive(offset, size, dueAt, this.ownDeadline(message.expiresAt ?? 0, message.publishedAt ?? 0));
   }
 
-  /** Makes a message live again, in an exception set and with no attempts. */
+  /** Requeues a message with zero attempts, or schedules it if `dueAt` is set. */
   #revive(offset: number, size: number, dueAt: number, expiresAt: number): void {
     this.live += 1;
     this.liveBytes += size;
@@ -366,7 +376,7 @@ export class DeliveryGroup {
     this.#sets.dead = undefined;
   }
 
-  /** Tells the observer that the group was removed and needs none of its rows. */
+  /** Releases all log entries of a deleted queue or subscription for garbage collection. */
   end(): void {
     for (const set of [this.returned, this.scheduled, this.dead]) {
       for (const { offset } of set) this.#observer.messageEnded(offset);
@@ -446,7 +456,7 @@ export class DeliveryGroup {
     this.cursor = this.nextMatchFrom;
   }
 
-  /** The unsettled parts of [cursor, nextMatchFrom). They contain all live messages that are in log order. */
+  /** The offset ranges from the cursor on that are not settled yet. They hold the backlog that waits in log order. */
   *#gaps(): Generator<readonly [from: number, to: number]> {
     let from = this.cursor;
     for (const [start, end] of this.settled) {

@@ -99,7 +99,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.count === 0 ? undefined : this.columns[0][this.head]!;
   }
 
-  /** The set must not change during the iteration. */
+  /** Iterates over the messages by offset. The set must not change meanwhile. */
   *[Symbol.iterator](): Generator<Exception> {
     for (let index = 0; index < this.count; index++) yield this.at(index);
   }

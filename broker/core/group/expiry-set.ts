@@ -2,13 +2,13 @@ import { assert } from '../assert.ts';
 import { PackedRows } from './packed-rows.ts';
 import { VarintReader } from './varint.ts';
 
-/** A live message with its own deadline. It holds all that the expiring entry needs, so expiry reads no rows. */
+/** A message with its own expiry time. It has all data needed to expire it without reading the log. */
 export interface Expiry {
   readonly offset: number;
-  /** The group's previous match plus one. */
+  /** The offset after the previous message of the same queue or subscription. */
   readonly from: number;
   readonly size: number;
-  /** The deadline, in ms. */
+  /** When the message expires, in ms since 1970. */
   readonly at: number;
 }
 
@@ -18,7 +18,7 @@ const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0), new Uint32Array
 
 /** A group's live messages that have their own deadline, sorted by offset. Each takes 24 bytes. */
 export class ExpirySet extends PackedRows<Columns> {
-  /** A lower bound of all deadlines. */
+  /** No tracked message expires before this time. */
   #nextAt = Number.POSITIVE_INFINITY;
 
   constructor() {
@@ -42,7 +42,7 @@ export class ExpirySet extends PackedRows<Columns> {
     if (at < this.#nextAt || this.count === 1) this.#nextAt = at;
   }
 
-  /** Removes the deadlines of the offsets in [from, to). */
+  /** Forgets the expiry times of the messages at offsets [from, to). */
   remove(from: number, to: number): void {
     this.removeRange(this.indexFrom(from), this.indexFrom(to));
   }

@@ -1,15 +1,15 @@
-/** The memory use of folds, for metrics. */
+/** The memory use of the partitions' delivery state, for metrics. */
 export interface FoldSize {
   groups: number;
-  /** Intervals of messages that were settled out of order, plus intervals of outcomes. */
+  /** The number of offset ranges kept for messages that were acked out of order, expired or dropped. */
   intervals: number;
-  /** Returned, scheduled and dead messages. */
+  /** The number of requeued, scheduled and dead-lettered messages. */
   exceptions: number;
-  /** Messages with their own deadline. */
+  /** The number of messages with their own expiry time. */
   deadlines: number;
   /** Producers, idempotency keys and dedup ids that are remembered to detect duplicates. */
   senders: number;
-  /** Memory of intervals, exceptions and deadlines. */
+  /** Bytes of the typed arrays that track offset ranges, expiry times, and requeued, scheduled and dead messages. */
   packedBytes: number;
 }
 
@@ -21,7 +21,7 @@ type MeasuredFold = Record<'producers' | 'oneShots' | 'dedup', { readonly size: 
   readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
 };
 
-/** Adds one partition's fold to `size`. Visits every group. */
+/** Adds the memory use of one partition's state to `size`. Visits every queue and subscription. */
 export function addFoldSize(size: FoldSize, { groups, producers, oneShots, dedup }: MeasuredFold): void {
   size.groups += groups.size;
   size.senders += producers.size + oneShots.size + dedup.size;

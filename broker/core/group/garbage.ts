@@ -1,12 +1,12 @@
 import type { EndObserver } from './delivery-group.ts';
 import { IntervalSet } from './interval-set.ts';
 
-/** The garbage at one instant. Later garbage belongs to the next round. */
+/** The log entries and indexes that one round of garbage collection deletes. Later garbage waits for the next. */
 export interface GarbageRound {
   readonly offsets: readonly number[];
   readonly intervals: readonly { readonly group: number; readonly from: number; readonly to: number }[];
   readonly removedGroups: readonly RemovedGroup[];
-  /** The round deletes only rows below this floor. The others are handled when the floor advances. */
+  /** Garbage collection deletes only log entries below this offset. The others wait until it advances. */
   readonly floor: number;
 }
 
@@ -17,12 +17,12 @@ export interface RemovedGroup {
 }
 
 /**
- * Collects rows below the floor that can be deleted. Rows above the floor are handled when the floor advances. This is
- * not part of the fold, because each replica has its own floor. Everything collected before a checkpoint is deleted
- * before that checkpoint completes, so a restart loses nothing.
+ * Collects unneeded log entries below the floor, the offset from which the log is kept whole. Later entries wait until
+ * the floor advances. This state is not replicated, because each replica has its own floor. Everything collected before
+ * a checkpoint is deleted before that checkpoint completes, so a restart loses nothing.
  */
 export class Garbage implements EndObserver {
-  /** Rows below this offset are kept only while they are needed. */
+  /** Log entries below this offset are kept only while they are needed. */
   floor = 0;
   readonly #intervals = new Map<number, IntervalSet>();
   readonly #offsets: number[] = [];
@@ -30,14 +30,14 @@ export class Garbage implements EndObserver {
   /** The number of dead letters whose reason is in the entry at each offset. */
   readonly #reasons = new Map<number, number>();
   /**
-   * The number of offsets below the floor that ended in subscriptions or topics since the last sweep. Others may still
-   * need these rows. There are no reference counts: an occasional sweep checks all shared rows. The count starts
-   * infinite because a restart loses it, which forces a first sweep.
+   * How many old log offsets topics and subscriptions have released since the last garbage sweep. Other subscriptions
+   * may still need them, so an occasional sweep checks all instead of counting references. The count starts infinite
+   * because a restart loses it, which forces a first sweep.
    */
   sharedEnded = Number.POSITIVE_INFINITY;
-  /** The number of shared rows that the last sweep kept. */
+  /** The number of topic messages that the last garbage sweep kept because they were still needed. */
   sharedRows = 0;
-  /** The observer for subscriptions, whose rows are shared. */
+  /** Counts the messages that subscriptions release. They cannot be deleted yet, because others may share them. */
   readonly shared: EndObserver = {
     intervalEnded: (_group, from, to) => this.sharedRangeEnded(from, to),
     messageEnded: (offset) => this.sharedRangeEnded(offset, offset + 1),
@@ -57,7 +57,7 @@ export class Garbage implements EndObserver {
     if (offset < this.floor) this.#offsets.push(offset);
   }
 
-  /** Does nothing, because a queue never skips any of its rows. */
+  /** Ignores that messages are now tracked individually. A queue skips no log entries, so this frees none. */
   movedToExceptions(): void {}
 
   deadLetters(entryOffset: number, change: number): void {
@@ -73,7 +73,9 @@ export class Garbage implements EndObserver {
     this.sharedEnded += Math.max(0, Math.min(to, this.floor) - from);
   }
 
-  /** Marks an index for deletion, and a queue's rows. The rows of a subscription or topic are shared, and stay. */
+  /**
+   * Marks a deleted queue's index and messages as garbage. A subscription's or topic's messages are shared, and stay.
+   */
   removed(removed: RemovedGroup): void {
     this.#intervals.delete(removed.group);
     this.#removedGroups.push(removed);
@@ -88,7 +90,7 @@ export class Garbage implements EndObserver {
     return this.#intervals.size === 0 && this.#offsets.length === 0 && this.#removedGroups.length === 0;
   }
 
-  /** Removes and returns all garbage collected so far. */
+  /** Returns the log entries and indexes marked for deletion so far, and clears the marks. */
   take(): GarbageRound {
     const intervals = [...this.#intervals].flatMap(([group, set]) =>
       [...set].map(([from, to]) => ({ group, from, to })),

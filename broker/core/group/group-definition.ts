@@ -3,12 +3,14 @@ import { decodeGroupOptions, type GroupOptions } from './group-options.ts';
 
 /** The fields that every queue, subscription and topic has, in the catalog and in the partitions. */
 export interface Identity {
-  /** The catalog offset of its creation. */
+  /** The id of a queue, topic or subscription: the offset of its creation in the catalog's log. */
   readonly id: number;
   readonly name: string;
   readonly owner: string;
   readonly createdAt: number;
-  /** The catalog offset of its last change. A partition that has this version need not copy it again. */
+  /**
+   * The definition's version: the catalog offset of its last change. A partition that has it need not copy it again.
+   */
   readonly catalogOffset: number;
 }
 

@@ -25,7 +25,10 @@ import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { ProducerTable } from './producer-table.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
 
-/** Raise this when the fold's arithmetic changes. A log entry must switch the new version on, never a restart. */
+/**
+ * The version of the rules that compute state from the log. Raise it when they change. A log entry must switch the new
+ * version on, never a restart.
+ */
 const foldVersion = 1;
 
 /** The state of a data partition, computed from its committed entries: groups, topics, producers and catalog progress. */
@@ -38,20 +41,23 @@ export class GroupFold implements Fold {
   readonly seeking = new Set<DeliveryGroup>();
   /** Empty queues that accept no messages because their removal is under way. */
   readonly sealed = new Set<DeliveryGroup>();
-  /** All groups with handed-over leases. May also contain groups without any. */
+  /** Queues and subscriptions with leases logged for a leader change. May also contain some without any. */
   readonly leasing = new Set<DeliveryGroup>();
-  /** The groups that received the most recently applied message. */
+  /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
   readonly producers = new ProducerTable(limits.producersMax);
   /** Idempotency-Keys. Each acts as a producer, but in its own table, so many keys cannot evict the real producers. */
   readonly oneShots = new ProducerTable(limits.oneShotKeysMax);
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   readonly garbage = new Garbage();
-  /** The message offsets of each group and topic. */
+  /** The index of which log offsets belong to each queue, subscription and topic. */
   readonly matches = new KnownMatches();
   /** The partition has applied all its catalog changes up to and including this catalog offset. */
   catalogApplied = 0;
-  /** Removed ids above `catalogApplied`. They occur when a leader change cuts off a slice of catalog changes. */
+  /**
+   * Ids of deleted queues, topics and subscriptions above `catalogApplied`. They occur when a leader change interrupts
+   * a batch of catalog changes.
+   */
   readonly #removedEarly = new Set<number>();
   trimmed = 0;
   readonly #subscriptions = new FilterTrie<DeliveryGroup>();
@@ -83,12 +89,12 @@ export class GroupFold implements Fold {
     else assert(false, `entry ${offset} is of a kind this program does not know`);
   }
 
-  /** Whether an absent id was removed for good. If not, its definition may still arrive. */
+  /** Whether an unknown queue, topic or subscription was deleted. If not, its definition may still arrive. */
   hasRemoved(id: number): boolean {
     return id <= this.catalogApplied || this.#removedEarly.has(id);
   }
 
-  /** The number of live messages in all groups. */
+  /** The number of ready, leased and scheduled messages in all queues and subscriptions of the partition. */
   get liveTotal(): number {
     let total = 0;
     for (const group of this.groups.values()) total += group.live;
@@ -100,14 +106,15 @@ export class GroupFold implements Fold {
     return this.#subscriptions.matches(address.split('/'));
   }
 
-  /** Whether the partition has topics or subscriptions. They share rows, and a row's address decides who needs it. */
+  /** Whether the partition has topics or subscriptions. They share stored messages, selected by address. */
   get sharesRows(): boolean {
     return this.topics.size > 0 || this.#subscriptions.size > 0;
   }
 
   /**
-   * Whether a row below the floor is still needed. `stream` is 0 for an entry that is not a message. `address` is empty
-   * for a queue's message. Returns undefined if the answer depends on an address that was not passed.
+   * Whether a log entry older than the retained history is still needed. `stream` is 0 for an entry that is not a
+   * message. `address` is empty for a queue's message. Returns undefined if the answer depends on an address that was
+   * not passed.
    */
   isRetained(offset: number, stream: number, address?: string): boolean | undefined {
     if (stream === 0) return this.garbage.isReason(offset);
@@ -124,12 +131,15 @@ export class GroupFold implements Fold {
     return this.groups.get(id)?.cursor ?? this.topics.get(id)?.trimmed;
   }
 
-  /** Returns the index blocks for a checkpoint, without matches known to be settled. They stay readable until `endFlush`. */
+  /**
+   * Returns the new blocks of the message index for a checkpoint, without offsets known to be consumed. They stay
+   * readable until `endFlush`.
+   */
   beginFlush(): MatchBlock[] {
     return this.matches.beginFlush((id) => (this.groups.get(id)?.live === 0 ? undefined : this.firstNeeded(id)));
   }
 
-  /** Call this once the blocks are stored. */
+  /** Frees the in-memory copy of message index blocks. Call it once a checkpoint has stored them. */
   endFlush(blocks: readonly MatchBlock[]): void {
     this.matches.endFlush(blocks.filter(({ group }) => this.firstNeeded(group) !== undefined));
   }
@@ -295,7 +305,7 @@ export class GroupFold implements Fold {
     this.#classify(group);
   }
 
-  /** Updates the group's membership in `filling`, `seeking` and `sealed`. */
+  /** Updates the sets of queues and subscriptions that are backfilling, seeking or closed for deletion. */
   #classify(group: DeliveryGroup): void {
     const include = (set: Set<DeliveryGroup>, isMember: boolean) => (isMember ? set.add(group) : set.delete(group));
     include(this.filling, group.fillFrom !== undefined);

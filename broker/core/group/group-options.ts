@@ -5,9 +5,9 @@ const { expiredTo: _expiredTo, overflow: _overflow, ...storedByName } = groupOpt
 
 /** The options of a queue or subscription as the log stores them. */
 export interface GroupOptions extends OptionValues<typeof storedByName> {
-  /** `expiredTo` is `dead`. */
+  /** Whether expired messages become dead letters instead of being deleted. */
   readonly deadOnExpiry: boolean;
-  /** `overflow` is `drop-oldest`. Subscriptions always drop, whatever this says. */
+  /** Whether a full queue drops its oldest messages instead of refusing new ones. Subscriptions always drop. */
   readonly dropOldest: boolean;
   /** Delivery is paused. Existing leases can still be settled. */
   readonly paused: boolean;

@@ -7,8 +7,8 @@ import { EndedIntervals } from './interval-set.ts';
 type ExceptionKind = 'returned' | 'scheduled' | 'dead';
 
 /**
- * A group's per-message state: exception sets, outcomes other than acked, and deadlines. Each set exists only while it
- * has members, so an idle group stays small.
+ * The per-message state of a queue or subscription: requeued, scheduled, dead, expired and dropped messages, and expiry
+ * times. Each set exists only while it has members, so an idle queue stays small.
  */
 export class GroupSets {
   returned: ExceptionSet | undefined;
@@ -30,7 +30,7 @@ export class GroupSets {
     return removed;
   }
 
-  /** Moves scheduled messages to `returned`. `offsets` must ascend. */
+  /** Makes scheduled messages ready for delivery. `offsets` must ascend. */
   makeReady(offsets: readonly number[]): void {
     if (offsets.length === 0) return;
     assert(this.scheduled !== undefined, `offset ${offsets[0]} is not scheduled`);

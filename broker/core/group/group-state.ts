@@ -6,7 +6,7 @@ import { decodeDefinition, encodeDefinition, type GroupDefinition } from './grou
 import { GroupSets } from './group-sets.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
-/** Encodes a group for a checkpoint or snapshot. Its matches below `storedUntil` are in stored index blocks. */
+/** Encodes a queue's or subscription's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
 export function encodeGroupState(group: DeliveryGroup, storedUntil: number): Uint8Array {
   return GroupState.encode({
     definition: encodeDefinition(group.definition),

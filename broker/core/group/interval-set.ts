@@ -9,7 +9,7 @@ const WITH_OUTCOME: Columns = [...PLAIN, new Uint8Array(0)];
 
 /** Sorted, disjoint, half-open intervals [from, to) of offsets. Neighbours are merged if their outcomes are equal. */
 abstract class Intervals extends PackedRows<Columns> {
-  /** The interval must not overlap the set, because a message ends only once. */
+  /** Adds the offsets [from, to). They must not be in the set yet, because a message gets only one outcome. */
   add(from: number, to: number, outcome = 0): void {
     const isInterval = Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to;
     assert(isInterval, `no interval: [${from}, ${to})`);
@@ -35,7 +35,7 @@ abstract class Intervals extends PackedRows<Columns> {
     return this.indexOf(offset) >= 0;
   }
 
-  /** Equal sets give equal bytes. */
+  /** Serialises the offset ranges as varint deltas. Equal sets give equal bytes. */
   override encode(): Uint8Array {
     const writer = new VarintWriter(this.count * 5);
     for (let index = 0; index < this.count; index++) {
@@ -157,7 +157,7 @@ export class EndedIntervals extends Intervals {
     return index < 0 ? undefined : this.outcome(index);
   }
 
-  /** Forgets everything below the offset. */
+  /** Forgets whether the messages below the offset expired or were dropped. */
   trim(below: number): void {
     this.removeRange(0, this.firstEndingAfter(below));
     if (this.count > 0 && this.from(0) < below) this.columns[0][this.head] = below;

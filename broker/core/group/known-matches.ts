@@ -1,6 +1,8 @@
 import { packOffsets } from './offset-pack.ts';
 
-/** Consecutive matches of one group, ascending. `from` is the match before the first one, plus one. */
+/**
+ * Ascending offsets of successive messages of a queue or subscription. `from` is the previous one's offset plus one.
+ */
 export interface MatchRun {
   readonly from: number;
   readonly offsets: readonly number[];
@@ -10,10 +12,10 @@ interface OwnRun extends MatchRun {
   readonly offsets: number[];
 }
 
-/** Matches per index block. Small, because a scan unpacks whole blocks and needs only a thousand matches. */
+/** Message offsets per index block. Small, because a scan unpacks whole blocks and needs only a thousand offsets. */
 const blockMatchesMax = 2_048;
 
-/** An index block: packed matches of one group, which a checkpoint writes to the store. */
+/** An index block: packed message offsets of one queue, subscription or topic. A checkpoint stores it. */
 export interface MatchBlock {
   readonly group: number;
   readonly lane: number;
@@ -28,21 +30,21 @@ export interface MatchBlock {
  * offsets are in memory, and each checkpoint stores them as index blocks.
  */
 export class KnownMatches {
-  /** Each group's matches since the last checkpoint. A restart rebuilds them by replay. */
+  /** Message offsets since the last checkpoint, by queue, subscription or topic. A restart rebuilds them by replay. */
   readonly #newest = new Map<number, OwnRun>();
-  /** The matches that a checkpoint is writing. They stay readable here until the store has them. */
+  /** The message offsets that a checkpoint is writing. They stay readable here until the store has them. */
   readonly #flushing = new Map<number, OwnRun>();
   /** For each group with stored index blocks, the offset at which they end. */
   readonly #storedUntil = new Map<number, number>();
 
-  /** Adds a match. `from` is the previous match plus one. */
+  /** Indexes a message under a queue, subscription or topic. `from` is the offset after its previous message. */
   add(group: number, from: number, offset: number): void {
     const run = this.#newest.get(group);
     if (run === undefined) this.#newest.set(group, { from, offsets: [offset] });
     else run.offsets.push(offset);
   }
 
-  /** Up to `limit` matches ≥ `from`; 'stored' when the next ones are in the store's index blocks. */
+  /** Up to `limit` offsets ≥ `from` of a queue, subscription or topic. 'stored' if they must be read from the store. */
   after(group: number, from: number, limit: number): MatchRun | 'stored' | undefined {
     if (from < this.storedUntil(group)) return 'stored';
     return slice(this.#flushing.get(group), from, limit) ?? slice(this.#newest.get(group), from, limit);
@@ -56,7 +58,7 @@ export class KnownMatches {
     this.#storedUntil.set(group, until);
   }
 
-  /** Call this when the group's last index block was deleted from the store. */
+  /** Records that the last stored index block of a queue, subscription or topic was deleted. */
   forgetStored(group: number): void {
     this.#storedUntil.delete(group);
   }
@@ -71,7 +73,7 @@ export class KnownMatches {
     this.#storedUntil.delete(group);
   }
 
-  /** Packs the matches added since the last flush. Skips matches below `firstNeeded`, or all if that is undefined. */
+  /** Packs new message offsets into index blocks. Skips offsets below `firstNeeded`, or all if that is undefined. */
   beginFlush(firstNeeded: (group: number) => number | undefined): MatchBlock[] {
     for (const [group, run] of this.#newest) {
       const older = this.#flushing.get(group);

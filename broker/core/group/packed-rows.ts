@@ -13,7 +13,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
   protected head = 0;
   count = 0;
 
-  /** `empty` holds columns of length 0. All instances share them, so an empty set owns no array. */
+  /** Creates an empty table from zero-length columns. All instances share them, so an empty table owns no array. */
   constructor(empty: Columns) {
     this.columns = empty;
   }

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IProducerState } from '../../../proto/log-messages.ts';
 
-/** Consecutive sequence numbers at consecutive offsets. */
+/** A range of one producer's consecutive sequence numbers, stored at consecutive log offsets. */
 interface Run {
   firstSequence: number;
   lastSequence: number;
@@ -10,7 +10,7 @@ interface Run {
 
 interface Producer {
   readonly fingerprint: number;
-  /** Oldest first, and never empty. */
+  /** The producer's recent ranges of sequence numbers with their offsets, oldest first. Never empty. */
   readonly runs: Run[];
 }
 
@@ -20,7 +20,8 @@ export type SequenceVerdict =
 
 /**
  * Maps each producer's sequence numbers to offsets, so that a retry finds its first try. The number of producers and of
- * runs per producer is limited, and the least recent go first. It is part of the fold, so all replicas evict the same.
+ * runs per producer is limited, and the least recent go first. It is part of the replicated state, so all replicas
+ * evict the same.
  */
 export class ProducerTable {
   readonly #producers = new Map<string, Producer>(); // in the order of their last write
@@ -39,7 +40,10 @@ export class ProducerTable {
     return this.#producers.get(producer)?.fingerprint;
   }
 
-  /** Classifies a sequence number. `unknown` means that the producer is not in the table and does not start at 0. */
+  /**
+   * Classifies a sequence number as new, duplicate or stale. `unknown` means that the producer is not in the table and
+   * does not start at 0.
+   */
   judge(producer: string, sequence: number): SequenceVerdict {
     const known = this.#producers.get(producer);
     if (known === undefined) return { kind: sequence === 0 ? 'new' : 'unknown' };

@@ -24,9 +24,9 @@ export function encodeTopicDefinition(definition: TopicDefinition): ITopicDefine
 /** Retention is tracked in this many steps. A topic may keep one step too much, but never too little. */
 const samples = 64;
 
-/** The retained messages of one topic in one partition. Part of the fold. */
+/** The retained messages of one topic in one partition. Part of the replicated state. */
 export class TopicStream {
-  /** Change it with `define`. */
+  /** The topic's name and settings. Change them only with `define`. */
   definition!: TopicDefinition;
   accepted = 0;
   acceptedBytes = 0;

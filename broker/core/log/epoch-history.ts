@@ -10,7 +10,7 @@ export interface LeaderEpochStart {
  * there, so their common prefix is found without reading entries (Kafka's KIP-101 and KIP-279).
  */
 export class EpochHistory {
-  /** The array is replaced on each change, so callers can keep it as a snapshot. */
+  /** The first offset of each leader epoch. Replaced on each change, so callers can keep it as a snapshot. */
   #starts: readonly LeaderEpochStart[] = [];
 
   constructor(starts: Iterable<LeaderEpochStart> = []) {

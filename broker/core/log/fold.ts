@@ -1,9 +1,9 @@
 import type { IEntry } from '../../../proto/log-messages.ts';
 
 export interface FoldPart {
-  /** The key of the part. For a delivery group, this is its id. */
+  /** The key of this piece of a checkpoint. For a queue or subscription, this is its id. */
   readonly group: number;
-  /** The serialised part, or undefined if it no longer exists. */
+  /** The serialised state of one checkpointed object, such as a queue. Undefined if it was deleted. */
   readonly state: Uint8Array | undefined;
 }
 
@@ -15,13 +15,13 @@ export interface FoldPart {
 export interface Fold {
   apply(offset: number, entry: IEntry): void;
   /**
-   * Serialises the parts that changed since the last call. `stored` maps each group to the offset at which its stored
-   * matches will end.
+   * Serialises the objects, such as queues, that changed since the last call, for a checkpoint. `stored` maps each id
+   * to the offset at which its stored message index will end.
    */
   takeDirtyParts(stored?: ReadonlyMap<number, number>): FoldPart[];
-  /** Marks parts as changed again, after their checkpoint failed. */
+  /** Marks pieces of the state as unsaved again after a failed checkpoint, so that the next one writes them. */
   markDirty(parts: Iterable<number>): void;
-  /** Serialises the state that belongs to no part. */
+  /** Serialises the partition-wide state for a checkpoint, without separately stored objects such as queues. */
   header(): Uint8Array;
   restore(header: Uint8Array, parts: Iterable<{ readonly group: number; readonly state: Uint8Array }>): void;
   /** Hashes the whole state in key order, to compare replicas, restarts and simulations. */

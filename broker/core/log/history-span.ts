@@ -14,9 +14,9 @@ export interface HistoryLimits {
 
 /** Samples the size and age of a log, to find the offset at which to trim it. */
 export class HistorySpan {
-  /** The bytes between two samples. Should be a small fraction of the size limit. */
+  /** The log growth between two sampled trim points. Should be a small fraction of the retention limit. */
   sampleBytes = 256 * 1024;
-  /** The time after which a sample is taken even if fewer bytes were added. */
+  /** The time after which a new trim point is sampled, even if the log has grown little. */
   sampleMs = Number.POSITIVE_INFINITY;
   readonly #samples: SpanSample[] = [];
   #bytes = 0;
@@ -34,7 +34,7 @@ export class HistorySpan {
     this.#end = { offset: offset + 1, at };
   }
 
-  /** The offset at which the history should begin. Undefined until it exceeds a limit by an eighth. */
+  /** The offset below which to trim the log. Undefined until its size or age exceeds the limit by an eighth. */
   trimBelow(limits: HistoryLimits, now: number): number | undefined {
     const first = this.#samples[0];
     if (first === undefined) return undefined;
@@ -49,7 +49,7 @@ export class HistorySpan {
     return last === first ? undefined : last.offset;
   }
 
-  /** The offset of the newest sample outside the limits. All entries before it are outside them too. */
+  /** The newest sampled log offset beyond the retention limits. All earlier entries are beyond them too. */
   lastBeyond({ bytes, ms }: HistoryLimits, now: number): number | undefined {
     return this.#samples.findLast((sample) => this.#bytes - sample.bytes > bytes || now - sample.at > ms)?.offset;
   }

@@ -25,7 +25,7 @@ export type Write =
   | { readonly type: 'append'; readonly leaderEpoch: number; readonly batches: readonly RowBatch[] }
   | { readonly type: 'truncate'; readonly end: number };
 
-/** The state of the disk after one write. */
+/** The log's end offset and leader epochs on disk after one write. */
 interface DiskState {
   readonly end: number;
   readonly leaderEpoch: number;
@@ -48,7 +48,7 @@ export class PartitionLog<F extends Fold = Fold> {
   readonly span = new HistorySpan();
   /** The log has no gaps from here on. Below, only entries that are still needed remain. */
   floor: number;
-  /** The end of the entries that are committed and folded. Clients see only these. */
+  /** The offset after the last entry that is committed and applied. Clients see only entries below it. */
   highWatermark = 0;
   /** The commit position. It is ahead of `highWatermark` while stored entries are replayed. */
   committed: number;
@@ -56,7 +56,10 @@ export class PartitionLog<F extends Fold = Fold> {
   writeEnd: number;
   /** The offset of the next entry. Ahead of `writeEnd` from a leader's `append` until the `write` of that batch. */
   logEnd: number;
-  /** The suffix below this offset is not in memory. It is replayed once it is committed, so a restart needs no memory for it. */
+  /**
+   * Unapplied entries below this offset are on disk only. They are replayed once committed, which saves memory at a
+   * restart.
+   */
   storedEnd: number;
   /** The highest leader epoch that this node has accepted. It rises before a deposed leader's machine steps down. */
   leaderEpoch: number;
@@ -66,13 +69,13 @@ export class PartitionLog<F extends Fold = Fold> {
   trimmed = 0;
   /** On a leader: the number of disks that hold every committed entry. */
   copies = 1;
-  /** The size of the encoded entries of the suffix in memory. */
+  /** The encoded size of the log entries that wait in memory to be committed and applied. */
   unconfirmedBytes = 0;
   #disk: DiskState;
   #pendingWrites: DiskState[] = [];
-  /** The suffix in memory, from index `#suffixHead` on. A follower keeps entries encoded until they are committed. */
+  /** Log entries not applied yet, from index `#suffixHead` on. A follower keeps them encoded until they commit. */
   readonly #suffix: (IEntry | Uint8Array | undefined)[] = [];
-  /** The size of each entry of `#suffix`, once it is encoded. */
+  /** The encoded size of each log entry that waits in memory to be applied. */
   readonly #suffixBytes: number[] = [];
   #suffixHead = 0;
   /** The entries appended since the last `takeBatch`. */
@@ -118,7 +121,7 @@ export class PartitionLog<F extends Fold = Fold> {
     return { baseOffset: batch.baseOffset, leaderEpoch: this.leaderEpoch, entries, streams: batch.streams };
   }
 
-  /** The entries that are not folded yet. Complete only on a serving leader, which has them all in memory. */
+  /** The log entries not applied yet. Complete only on a serving leader, which has them all in memory. */
   suffix(): { offset: number; entry: IEntry }[] {
     const first = Math.max(this.highWatermark, this.storedEnd);
     return this.#suffix.slice(this.#suffixHead).map((entry, i) => ({ offset: first + i, entry: decoded(entry!) }));
@@ -195,7 +198,7 @@ export class PartitionLog<F extends Fold = Fold> {
     this.writeEnd = this.#disk.end;
   }
 
-  /** Removes the entries from `end` on from memory. None of them may be folded. */
+  /** Drops the in-memory log entries from offset `end` on. None of them may be applied yet. */
   truncate(end: number): void {
     assert(end >= this.highWatermark, `truncated to ${end}, below the high watermark ${this.highWatermark}`);
     if (end >= this.logEnd) return;
@@ -207,7 +210,7 @@ export class PartitionLog<F extends Fold = Fold> {
     this.logEnd = end;
   }
 
-  /** Drops the suffix from memory, so that it is replayed from the store. After a failed truncation the two differ. */
+  /** Drops unapplied entries from memory, to replay them from disk. After a failed truncation the two differ. */
   forgetSuffix(): void {
     this.truncate(this.highWatermark);
     this.storedEnd = this.writeEnd;
@@ -224,7 +227,7 @@ export class PartitionLog<F extends Fold = Fold> {
 
   // Folding. Only committed entries are folded (docs/replication.md, rule 15).
 
-  /** Folds the entries in memory up to `end`, and calls `visit` after each. */
+  /** Applies the in-memory log entries below offset `end` to the state, and calls `visit` after each. */
   advance(end: number, visit?: (offset: number, entry: IEntry) => void): void {
     assert(end <= this.highWatermark || this.highWatermark >= this.storedEnd, 'stored entries must be replayed first');
     while (this.highWatermark < end) {
@@ -244,7 +247,7 @@ export class PartitionLog<F extends Fold = Fold> {
     this.#suffixHead = 0;
   }
 
-  /** Folds the next entry, read from the store. */
+  /** Applies the next log entry, read from the store, to the partition's state. */
   replay(offset: number, bytes: Uint8Array): void {
     assert(offset === this.highWatermark, `replay at ${offset}, expected ${this.highWatermark}`);
     assert(this.#suffix.length === 0 || offset < this.storedEnd, `replay at ${offset} of an entry in memory`);
@@ -252,7 +255,7 @@ export class PartitionLog<F extends Fold = Fold> {
     this.logEnd = Math.max(this.logEnd, offset + 1);
   }
 
-  /** The header of a checkpoint at the high watermark: all state outside the fold's parts. */
+  /** Encodes the partition-wide state for a checkpoint at the high watermark. Queues and the like are stored apart. */
   checkpointHeader(): Uint8Array {
     const { samples } = this.span;
     return ReplicaState.encode({
@@ -264,7 +267,7 @@ export class PartitionLog<F extends Fold = Fold> {
     }).finish();
   }
 
-  /** Loads a checkpoint into a log that has folded nothing yet. */
+  /** Loads a checkpoint into a log that has applied no entries yet. */
   restoreCheckpoint(offset: number, header: Uint8Array, parts: Iterable<{ group: number; state: Uint8Array }>): void {
     const { fold, trimmed, spanOffsets, spanBytes, spanTimes } = ReplicaState.decode(header);
     this.fold.restore(fold, parts);

@@ -6,8 +6,8 @@ import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
 /**
- * Appends the changes as consecutive entries, and answers after the commit with the number of entries. Only the last entry
- * states `catalogApplied`, so a leader that takes over in the middle repeats the whole slice.
+ * Copies catalog changes into the partition's log, and answers with the number of entries after the commit. Only the
+ * last entry records the progress, so a leader that takes over in the middle repeats the whole batch.
  */
 export function applyDefinitions(leader: LeaderState, input: InputOf<'applyDefinitions'>): void {
   // A removal waits until an uncommitted operation on its group has finished.
@@ -73,7 +73,7 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
   else answerAt(appendSeal(leader, group, definedAt));
 }
 
-/** Uncommitted messages count too, because their senders may still get a receipt. */
+/** Whether a queue has messages or dead letters. Uncommitted ones count, because their senders may get a receipt. */
 function holdsMessages({ fold, log }: LeaderState, id: number): boolean {
   const { live, dead } = fold.groups.get(id)!;
   return live + dead.count > 0 || log.suffix().some(({ entry }) => entry.message?.stream === id);

@@ -1,9 +1,9 @@
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 
-/** The minimum time between two sweeps. */
+/** The minimum time between two searches for expired messages. */
 const sweepMs = 1_000;
-/** The pause before retrying messages that an uncommitted entry blocks. */
+/** The pause before trying again to expire messages that an uncommitted operation blocks. */
 const heldMs = 64;
 
 /**
@@ -17,16 +17,16 @@ const heldMs = 64;
 export class Expiry {
   readonly #leader: LeaderState;
   #sweptAt = Number.NEGATIVE_INFINITY;
-  /** Groups that may have more messages whose own deadline has come. */
+  /** Queues and subscriptions that may have more messages whose own time to live is over. */
   readonly #behind = new Set<DeliveryGroup>();
-  /** The date at which the next slice of `#behind` is due, in ms. */
+  /** When the next batch of overdue messages is expired, in ms since 1970. */
   #nextSlice = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  /** The date at which `sweep` next has work, in ms. */
+  /** When messages must next be checked for expiry, in ms since 1970. */
   get next(): number {
     return Math.min(this.#nextSlice, this.#nextSweep);
   }
@@ -40,20 +40,20 @@ export class Expiry {
     this.#nextSlice += byMs;
   }
 
-  /** Schedules checks for all groups with live messages, for a new leader. */
+  /** Schedules message expiry checks for all non-empty queues and subscriptions, when this node becomes leader. */
   restore(): void {
     for (const group of this.#leader.fold.groups.values()) {
       if (group.live > 0) this.changed(group);
     }
   }
 
-  /** Schedules a new check after the group's messages or options changed. */
+  /** Schedules an expiry check after the messages or options of a queue or subscription changed. */
   changed(group: DeliveryGroup): void {
     this.#leader.checkHeadAt(group, this.#leader.now);
     this.#leader.sweepBy(group.expiries.nextAt);
   }
 
-  /** Schedules the checks for a new message. */
+  /** Schedules the expiry checks for a newly published message. */
   accepted(group: DeliveryGroup, publishedAt: number, expiresAt: number): void {
     const { ttlMs } = group.definition;
     if (ttlMs > 0) this.#leader.checkHeadAt(group, publishedAt + ttlMs);
@@ -90,7 +90,7 @@ export class Expiry {
     else this.#checkHead(group);
   }
 
-  /** Starts a head check. A running check may have missed returned messages, so another one follows it. */
+  /** Checks the oldest messages for expiry. A running check may miss requeued messages, so another follows it. */
   #checkHead(group: DeliveryGroup): void {
     const dispatcher = this.#leader.dispatcherOf(group);
     if (dispatcher.isCheckingHead || group.seek !== undefined) this.#leader.sweepBy(this.#leader.now);
@@ -100,7 +100,7 @@ export class Expiry {
     }
   }
 
-  /** Expires one slice, shared among the groups. The least recently served group goes first. */
+  /** Expires one batch of messages, shared among queues and subscriptions. The least recently served goes first. */
   #endSlice(): void {
     const { fold, removing } = this.#leader;
     const behind = [...this.#behind];

@@ -4,32 +4,33 @@ import { messageSize } from '../group/group-fold.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
-/** The pause before retrying after the store refused a slice. */
+/** The pause before a subscription's backfill is retried after a failed write. */
 const retryMs = 1_000;
 
 /**
- * Fills a subscription that starts in the past. It reads the log in slices, and appends one entry per slice that lists
- * the matching messages. Replay and followers therefore never search the log. New messages do not reach the
- * subscription during the fill. The last entry covers the log up to itself, so no message is missed or counted twice.
+ * Backfills a subscription that starts in the past. It reads the log in batches, and appends one entry per batch that
+ * lists the matching messages. Replay and followers therefore never search the log. New messages do not reach the
+ * subscription during the backfill. The last entry covers the log up to itself, so no message is missed or counted
+ * twice.
  */
 export class Filling {
   readonly #leader: LeaderState;
-  /** Groups for which a slice is being read or waits to be committed. */
+  /** Subscriptions for which a batch of backfilled messages is being read or waits to be committed. */
   readonly #busy = new Set<number>();
-  /** The date at which refused slices are retried, in ms. */
+  /** When subscription backfills are retried after a failed write, in ms since 1970. */
   next = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  /** Resumes all unfinished fills. */
+  /** Resumes the backfill of all subscriptions that start in the past and have not caught up. */
   restore(): void {
     this.next = Number.POSITIVE_INFINITY;
     for (const group of this.#leader.fold.filling) this.resume(group.id);
   }
 
-  /** Reads the next slice, if the group is being filled and has no slice under way. */
+  /** Reads the next batch of old messages for a subscription's backfill, unless one is under way. */
   resume(id: number): void {
     const group = this.#leader.liveGroup(id);
     if (group?.fillFrom === undefined || this.#busy.has(id)) return;

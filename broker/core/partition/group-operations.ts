@@ -11,8 +11,9 @@ type Exceptions = DeliveryGroup['returned'];
 type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>;
 
 /**
- * Purge, redrive, seek and the deletion of one message. Each *holds* its group until it is committed: deliveries and
- * other operations wait, so the entry is still true when it is folded. Large operations run in slices, one per commit.
+ * Purge, redrive, seek and the deletion of one message. Each locks its queue or subscription until it is committed:
+ * deliveries and other operations wait, so the entry is still true when it is applied. Large operations run in batches,
+ * one per commit.
  */
 export class GroupOperations {
   readonly #leader: LeaderState;
@@ -23,7 +24,10 @@ export class GroupOperations {
     this.#seeking = seeking;
   }
 
-  /** Runs an operation, or defers it while the group is held. `dropped` counts the messages that earlier slices dropped. */
+  /**
+   * Runs a purge, redrive, seek or message deletion, or defers it while another one is uncommitted. `dropped` counts
+   * the messages that its earlier batches dropped.
+   */
   operate(input: Operation, dropped = 0): void {
     const group = this.#leader.liveGroup(input.group);
     if (group === undefined) {
@@ -43,8 +47,9 @@ export class GroupOperations {
   }
 
   /**
-   * Drops one slice of `sets`, and continues the operation after the commit. Returns false if the operation's own entry
-   * can end the few that are left. Messages in log order need no slices, because that entry ends them at no cost.
+   * Drops one batch of requeued, scheduled or dead messages for a purge or seek, which continues after the commit.
+   * Returns false if the operation's own log entry can drop the few that are left. That entry drops the ordinary
+   * backlog at no cost.
    */
   #dropSlice(
     input: InputOf<'purge' | 'seek'>,
@@ -109,7 +114,7 @@ export class GroupOperations {
     else this.#redriveSlice(input, dispatcher, chosen, 0);
   }
 
-  /** Redrives one slice of `chosen`, beginning at the index `start`. */
+  /** Requeues one batch of the dead letters in `chosen`, beginning at the index `start`. */
   #redriveSlice(input: InputOf<'redrive'>, dispatcher: GroupDispatcher, chosen: Float64Array, start: number): void {
     const { id, group, by } = input;
     const sliceMax = this.#leader.sliceMax;

@@ -3,9 +3,9 @@ import type { Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
-/** The maximum number of leases per entry. */
+/** The most leases in one log entry when a leader passes its leases to its successor. */
 const sliceMax = 1_000;
-/** A hand-over is cancelled if no other node takes over within this time. */
+/** A planned leader change is cancelled if no other node takes over within this time. */
 const handOverMs = 10_000;
 
 /**
@@ -14,16 +14,19 @@ const handOverMs = 10_000;
  */
 export class HandOver {
   readonly #leader: LeaderState;
-  /** Groups whose leases were written to the log. */
+  /** Queues and subscriptions whose leases were logged for the next leader. */
   readonly #left = new Set<number>();
-  /** The date at which the running hand-over times out, in ms. */
+  /** When the planned leader change times out, in ms since 1970. */
   next = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
   }
 
-  /** Writes the leases to the log, and answers with their number after the commit. A failed write cancels the hand-over. */
+  /**
+   * Starts a planned leader change: logs the open leases, and answers with their number after the commit. A failed
+   * write cancels the change.
+   */
   begin({ id }: InputOf<'handOver'>): void {
     const { dispatchers, pending } = this.#leader;
     this.#leader.isHandingOver = true;
@@ -52,7 +55,7 @@ export class HandOver {
     );
   }
 
-  /** Resumes granting. Voids the leases in the log, because they would become outdated. */
+  /** Cancels a planned leader change and resumes delivery. Voids the logged leases, which would become outdated. */
   cancel(): void {
     this.#leader.isHandingOver = false;
     this.next = Number.POSITIVE_INFINITY;

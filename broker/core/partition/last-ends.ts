@@ -4,7 +4,7 @@ import type { LeaseClaim } from '../dispatch/lease-token.ts';
 type End = 'lost' | 'postponed';
 type Message = Pick<LeaseClaim, 'group' | 'offset'>;
 
-/** The maximum number of remembered messages. The oldest is forgotten first. */
+/** The most messages for which repeated lease expiries or temporary nacks are counted. The oldest is evicted first. */
 const rememberedMax = 10_000;
 
 /**
@@ -23,7 +23,7 @@ export class LastEnds {
     return times;
   }
 
-  /** Resets the count, because a delivery ended in another way. */
+  /** Resets a message's count of consecutive lease expiries or temporary nacks, after any other outcome. */
   forget(message: Message): void {
     if (this.#ends.size > 0) this.#ends.delete(keyOf(message));
   }

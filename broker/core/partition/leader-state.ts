@@ -18,11 +18,11 @@ import type { InputOf, PartitionEffect, Reader, ReplyValue } from './partition-i
 import { PendingOperations } from './pending-operations.ts';
 import { expiredEntry, settledEntry } from './settle-entries.ts';
 
-/** Limits that tests can lower. */
+/** A partition's limits on dead letters and on the batch size of background work. Tests lower them. */
 export interface PartitionSizes {
-  /** The maximum number of dead letters per group. */
+  /** The maximum number of dead letters per queue or subscription. */
   readonly deadMax: number;
-  /** The number of messages in one slice of work. It keeps a step at about a millisecond. */
+  /** The most messages in one batch of bulk work, such as expiry. It keeps a batch at about a millisecond. */
   readonly sliceMax: number;
 }
 
@@ -55,20 +55,20 @@ export class LeaderState implements DispatchHost {
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
   /** Groups and topics whose removal is appended but not committed. */
   readonly removing = new Set<number>();
-  /** Queues whose seal was appended and is not committed. */
+  /** Queues being closed to new messages before deletion, while that log entry is uncommitted. */
   readonly sealing = new Map<number, { readonly definedAt: number; readonly offset: number }>();
-  /** Subscriptions whose seek is reading the log or waiting for a slice to commit. */
+  /** Subscriptions whose seek is reading the log or waiting for a batch of its changes to commit. */
   readonly seeking = new Set<number>();
   /** A planned leader change is under way, so no leases are granted. */
   isHandingOver = false;
-  /** Dispatchers that may have new work. They are pumped after the log has moved. */
+  /** Dispatchers that may have messages to deliver. They run after the log has advanced. */
   readonly wake = new Set<GroupDispatcher>();
   /** For each group, the date at which its oldest message must be checked for expiry. */
   readonly headChecks = new Map<number, number>();
   /** The earliest date at which any message may expire, in ms. */
   sweepAt = Number.POSITIVE_INFINITY;
   readonly #deadMax: number;
-  /** The date of the current step, in ms. It goes back only when the clock is set. */
+  /** The time of the input being handled, in ms since 1970. It goes back only when the clock is set. */
   now = 0;
   #effects: PartitionEffect[] = [];
   #nonce = 0;
@@ -112,7 +112,7 @@ export class LeaderState implements DispatchHost {
     return this.endUnleased(dispatcher, messages, expiredEntry(group, messages));
   }
 
-  /** Appends an entry that ends unleased messages. If the entry is dropped, they become available again. */
+  /** Appends an entry that expires or drops unleased messages. After a rollback they are deliverable again. */
   endUnleased(dispatcher: GroupDispatcher, messages: readonly EndingMessage[], entry: IEntry): number {
     for (const { offset } of messages) dispatcher.ending.add(offset);
     const offset = this.append(entry);
@@ -173,7 +173,7 @@ export class LeaderState implements DispatchHost {
     return this.removing.has(id) ? undefined : this.fold.groups.get(id);
   }
 
-  /** Whether the queue has a seal, committed or not, and so accepts no messages. */
+  /** Whether the queue is closed to new messages before its deletion, even if that is not committed yet. */
   isSealed(id: number): boolean {
     return this.sealing.has(id) || this.fold.groups.get(id)?.seal !== undefined;
   }
@@ -222,7 +222,7 @@ export class LeaderState implements DispatchHost {
     this.#effects.push(effect);
   }
 
-  /** Takes `count` messages from `sliceBudget` until the entry at `offset` is committed or dropped. */
+  /** Charges `count` messages to the budget of background work until the entry at `offset` commits or rolls back. */
   spendBudget(count: number, offset: number): void {
     this.sliceBudget -= count;
     this.pending.add(offset, () => {
@@ -251,7 +251,7 @@ export class LeaderState implements DispatchHost {
     });
   }
 
-  /** Ends the leases with the entry at `entryOffset`, whatever their holders do. If the entry is dropped, they stay valid. */
+  /** Revokes the leases when the entry at `entryOffset` commits, whatever their holders do. A rollback keeps them. */
   endLeasesWith(leases: Iterable<Lease>, action: string, entryOffset: number): void {
     const ended = [...leases].filter((lease) => lease.settling === undefined);
     for (const lease of ended) {
@@ -270,7 +270,7 @@ export class LeaderState implements DispatchHost {
     );
   }
 
-  /** Shifts the deadlines of leases and waiting consumers, so that they keep their length. */
+  /** Shifts the deadlines of leases and waiting consumers after a clock jump, so that they keep their length. */
   clockSet(byMs: number): void {
     const running = this.leaseDeadlines.takeAll();
     for (const { leases } of this.dispatchers.values()) for (const lease of leases.values()) lease.deadline += byMs;

@@ -16,7 +16,7 @@ export class LimitedGroup {
   readonly oldest: OldestFirst;
   #count: number;
   #bytes: number;
-  /** The subscription is being filled, so new messages do not reach it. */
+  /** Whether the subscription is still backfilling old messages, so that new ones do not reach it directly. */
   isFilling: boolean;
 
   constructor(group: DeliveryGroup, log: { readonly highWatermark: number }) {
@@ -27,7 +27,7 @@ export class LimitedGroup {
     this.isFilling = group.fillFrom !== undefined;
   }
 
-  /** Subscriptions always drop their oldest message, because one subscription must not block a publisher. */
+  /** Whether overflow drops the oldest message. Always true for a subscription, which must not block a publisher. */
   get dropsOldest(): boolean {
     return this.group.isSubscription || this.group.definition.dropOldest;
   }
@@ -36,7 +36,7 @@ export class LimitedGroup {
     return this.overBy(nothing) !== undefined;
   }
 
-  /** The excess over the limits if `more` were added, or undefined if it fits. */
+  /** By how much a queue or subscription would exceed its size limits with `more` added. Undefined if it fits. */
   overBy(more: Amount): Amount | undefined {
     const { maxLength, maxBytes } = this.group.definition;
     const count = maxLength === 0 ? 0 : Math.max(0, this.#count + more.count - maxLength);
@@ -57,14 +57,14 @@ export class LimitedGroup {
     if (done) this.isFilling = false;
   }
 
-  /** Counts a slice of a seek. This object is rebuilt when the slice commits. */
+  /** Adjusts the backlog size for messages that a seek skips or requeues. The size is recomputed at the commit. */
   sought({ count, bytes, again }: NonNullable<IEntry['sought']>): void {
     this.#count += (again?.length ?? 0) - (count ?? 0);
     this.#bytes -= bytes ?? 0;
     for (const { size } of again ?? []) this.#bytes += size ?? 0;
   }
 
-  /** Subtracts ended messages, except dead letters, which were never counted. */
+  /** Subtracts acked or removed messages from the backlog size, except dead letters, which it does not include. */
   settled({ exceptions, count, bytes }: ISettled): void {
     this.#count -= count ?? 0;
     this.#bytes -= bytes ?? 0;
@@ -92,7 +92,7 @@ export class LimitedGroup {
     this.oldest.purged(offset);
   }
 
-  /** Takes the oldest known and free messages until the group is within its limits. */
+  /** Picks up to `max` of the oldest loaded, unleased messages to drop, until the backlog fits its size limits. */
   takeExcess(max: number, isFree: (offset: number) => boolean): EndingMessage[] {
     const over = this.overBy(nothing);
     if (over === undefined) return [];
@@ -109,15 +109,15 @@ export class LimitedGroup {
   }
 }
 
-/** Keeps all limited groups of a partition up to date with each appended entry. */
+/** Tracks the backlog of a partition's size-limited queues and subscriptions as entries are appended. */
 export class LimitedGroups {
-  /** No group has a limit. Most partitions pay only for this check. */
+  /** True if no queue or subscription has a size limit. Most partitions pay only for this check. */
   isEmpty = true;
-  /** Groups that may have to drop messages at the end of the step. */
+  /** Queues and subscriptions that may exceed their size limit, and must drop messages after the current input. */
   readonly due = new Set<LimitedGroup>();
   readonly #log: PartitionLog<GroupFold>;
   readonly #groups = new Map<number, LimitedGroup>();
-  /** Groups with uncommitted entries. */
+  /** Size-limited queues and subscriptions that have uncommitted log entries. */
   readonly #touched = new Set<LimitedGroup>();
   #subscriptions = 0;
 
@@ -129,7 +129,7 @@ export class LimitedGroups {
     return this.#groups.get(id);
   }
 
-  /** Rebuilds all state from the fold and the uncommitted entries. */
+  /** Recomputes the backlog of size-limited queues and subscriptions from committed state and uncommitted entries. */
   restore(): void {
     this.#groups.clear();
     this.isEmpty = true;
@@ -141,7 +141,7 @@ export class LimitedGroups {
     for (const { offset, entry } of this.#log.suffix()) this.appended(offset, entry);
   }
 
-  /** Rebuilds the state of a group whose limits may have changed. */
+  /** Recomputes the backlog of a queue or subscription whose size limits may have changed. */
   defined(group: DeliveryGroup): void {
     this.removed(group.id);
     const limited = this.#add(group);
@@ -173,7 +173,7 @@ export class LimitedGroups {
     }
   }
 
-  /** Notes that a lease was released, which writes no entry. */
+  /** Lets overflow drop a message again after its lease was released. A release writes no log entry. */
   putBack(lease: EndingMessage & { readonly group: number }): void {
     const limited = this.#groups.get(lease.group);
     if (!limited?.dropsOldest) return;
@@ -182,7 +182,7 @@ export class LimitedGroups {
     this.#markIfOver(limited);
   }
 
-  /** Notes that a returned or scheduled message of the group may be free again. */
+  /** Rechecks a queue or subscription for overflow, because a requeued or scheduled message may be droppable again. */
   noteReturn(id: number): void {
     const limited = this.#groups.get(id);
     if (limited === undefined) return;
@@ -190,7 +190,7 @@ export class LimitedGroups {
     this.#markIfOver(limited);
   }
 
-  /** The limited groups that would receive this message. */
+  /** The size-limited queues and subscriptions that would receive this message. */
   reachedBy({ stream, address }: IMessage): readonly LimitedGroup[] {
     if (!address) return this.#named(stream);
     if (this.#subscriptions === 0) return [];

@@ -7,7 +7,7 @@ export interface Amount {
   readonly bytes: number;
 }
 
-/** The maximum number of messages kept in memory while the whole group is known. */
+/** The most messages of a fully loaded backlog that stay cached as candidates to drop on overflow. */
 const knownMax = 2_000;
 
 /**
@@ -19,18 +19,18 @@ const knownMax = 2_000;
  */
 export class OldestFirst {
   readonly #group: DeliveryGroup;
-  /** The oldest messages in log order, without gaps. Some may no longer be free. */
+  /** The oldest messages, cached in log order without gaps, to drop on overflow. Some may be leased or gone by now. */
   #known: EndingMessage[] = [];
-  /** The offset at which the unread matches begin, or undefined if all are known. */
+  /** The offset from which the backlog is not loaded into memory yet, or undefined if all of it is. */
   unreadFrom: number | undefined;
-  /** Uncommitted messages that follow the unread matches. */
+  /** Uncommitted messages that follow the part of the backlog that is not loaded yet. */
   #suffix: EndingMessage[] = [];
   #scheduledSuffix: EndingMessage[] = [];
   readonly #log: { readonly highWatermark: number };
   #nextMatchFrom: number;
-  /** An uncommitted purge ends all messages below this offset. 0 if there is none. */
+  /** An uncommitted purge drops all messages below this offset. 0 if there is none. */
   #purgedBelow = 0;
-  /** The offset after the last fill entry. Its messages can be read only once it is committed. */
+  /** The offset after a subscription's last backfill entry. Its messages can be read only once it is committed. */
   #filledEnd = 0;
   // No returned or scheduled message below these offsets is free.
   #returnedFrom = 0;
@@ -43,7 +43,7 @@ export class OldestFirst {
     this.unreadFrom = group.live > 0 ? group.cursor : undefined;
   }
 
-  /** The offset after the last entry that this object has seen. */
+  /** The offset after the last message, purge or backfill entry of this queue or subscription. */
   get end(): number {
     return Math.max(this.#nextMatchFrom, this.#purgedBelow, this.#filledEnd);
   }
@@ -56,12 +56,12 @@ export class OldestFirst {
     else this.#suffix.push(message);
   }
 
-  /** Whether the unread matches are committed, so that they can be read. */
+  /** Whether all backfill entries of the subscription are committed, so that its backlog can be read. */
   get isReadable(): boolean {
     return this.#filledEnd <= this.#log.highWatermark;
   }
 
-  /** Notes a fill entry. `last` is the offset of its last message. */
+  /** Records that a backfill entry added old messages to the subscription. `last` is the offset of the last one. */
   filled(entryOffset: number, last: number | null | undefined): void {
     this.#filledEnd = entryOffset + 1;
     this.unreadFrom ??= this.#nextMatchFrom;
@@ -75,7 +75,7 @@ export class OldestFirst {
     if (this.unreadFrom === undefined && this.#known.length > knownMax) this.#forgetNewer();
   }
 
-  /** Notes that the entry at `offset` ends all messages. */
+  /** Forgets all cached messages, because the log entry at `offset` purges the queue or subscription. */
   purged(offset: number): void {
     this.#purgedBelow = offset + 1;
     this.#known = [];
@@ -84,7 +84,7 @@ export class OldestFirst {
     this.unreadFrom = undefined;
   }
 
-  /** Notes that the message's lease was released. */
+  /** Lets overflow drop a message again after its lease was released. */
   putBack(message: EndingMessage): void {
     const { offset } = message;
     if (message.isReturned) this.noteReturn();
@@ -94,26 +94,26 @@ export class OldestFirst {
     }
   }
 
-  /** Notes that a returned or scheduled message is free again. */
+  /** Restarts the search for requeued or scheduled messages to drop on overflow, because one is available again. */
   noteReturn(): void {
     this.#returnedFrom = 0;
     this.#scheduledFrom = 0;
   }
 
-  /** Adds messages that were read. The read covered the log up to `until`. */
+  /** Caches messages as candidates to drop on overflow. The read covered the log up to `until`. */
   found(messages: readonly EndingMessage[], until: number): void {
     this.#known.push(...messages);
     this.unreadFrom = until;
   }
 
-  /** Notes that all committed messages have been read. */
+  /** Marks the whole backlog as loaded, so that dropping its oldest messages needs no more reads. */
   foundAll(): void {
     this.#known.push(...this.#suffix);
     this.#suffix = [];
     this.unreadFrom = undefined;
   }
 
-  /** Whether this amount can be dropped without a read, or nothing is left to read. */
+  /** Whether enough of the oldest messages are cached to drop this amount, or nothing is left to read. */
   knows({ count, bytes }: Amount, isFree: (offset: number) => boolean): boolean {
     if (this.unreadFrom === undefined) return true;
     let [countLeft, bytesLeft] = [count, bytes];
@@ -126,7 +126,7 @@ export class OldestFirst {
     return countLeft <= 0 && bytesLeft <= 0;
   }
 
-  /** Takes the next message to drop. Undefined if none is free, or a read is needed first. */
+  /** Takes the next message to drop on overflow. Undefined if none may be dropped, or the log must be read first. */
   take(isFree: (offset: number) => boolean): EndingMessage | undefined {
     const inOrder = this.#firstInOrder(isFree);
     const returned = this.#firstReturned(isFree);

@@ -9,14 +9,14 @@ import type { Amount } from './oldest-first.ts';
 import type { InputOf, PublishMessage, Refused } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';
 
-/** The maximum number of messages per read. */
+/** The most messages read at a time to find the oldest ones of a full queue or subscription. */
 const readMax = 500;
-/** The maximum number of messages that one step drops. */
+/** The most messages dropped at a time from queues and subscriptions that exceed their size limits. */
 const sliceMax = 10_000;
 
 interface Reading {
   readonly limited: LimitedGroup;
-  /** The value of `unreadFrom` when the read began. */
+  /** The first backlog offset not yet loaded when this read began. If that changes, the read is obsolete. */
   readonly after: number | undefined;
   readonly what: { readonly scanEnd: number } | readonly Candidate[];
 }
@@ -34,7 +34,7 @@ export class Overflow {
     this.#leader = leader;
   }
 
-  /** Whether the messages that this batch would push out are known. If not, starts reading them. */
+  /** Whether the old messages that this publish would push out of full queues are loaded. If not, starts the read. */
   isReadyFor(messages: readonly PublishMessage[]): boolean {
     let isReady = true;
     for (const [limited, more] of this.#amounts(messages)) {
@@ -46,7 +46,7 @@ export class Overflow {
     return isReady;
   }
 
-  /** Drops messages beyond the limits at the end of a step. A large excess goes in slices, one per commit. */
+  /** Drops the oldest messages of overfull queues and subscriptions. A large excess goes in batches, one per commit. */
   enforce(): void {
     const { due } = this.#leader.limited;
     let room = sliceMax;
@@ -89,7 +89,7 @@ export class Overflow {
     this.#leader.limited.due.add(limited);
   }
 
-  /** The amount that the batch would add to each drop-oldest group. */
+  /** The messages and bytes that a publish would add to each drop-oldest queue or subscription. */
   #amounts(messages: readonly PublishMessage[]): Map<LimitedGroup, Amount> {
     const amounts = new Map<LimitedGroup, Amount>();
     for (const { message } of messages) {
@@ -102,7 +102,7 @@ export class Overflow {
     return amounts;
   }
 
-  /** Returns the number of dropped messages. */
+  /** Drops up to `max` of the oldest messages of an overfull queue or subscription, and returns how many. */
   #dropOldest(limited: LimitedGroup, max: number): number {
     if (!limited.dropsOldest || !limited.isOver) return 0;
     const dispatcher = this.#leader.dispatcherOf(limited.group);
@@ -119,7 +119,7 @@ export class Overflow {
     return messages.length;
   }
 
-  /** Starts reading the oldest unread messages. Returns false if all are known already. */
+  /** Starts loading the next oldest messages, to drop them on overflow. Returns false if all are loaded already. */
   #read(limited: LimitedGroup): boolean {
     const { group, oldest } = limited;
     if (!oldest.isReadable) return true;
@@ -141,7 +141,7 @@ export class Overflow {
     return true;
   }
 
-  /** Requests the rows of the run's waiting messages. Returns false if none is waiting. */
+  /** Requests the log entries of the messages at these offsets that are still unacked. False if there are none. */
   #readRows(limited: LimitedGroup, { from, offsets }: MatchRun): boolean {
     const { group, oldest } = limited;
     const candidates = offsets.map((offset, i) => ({ offset, from: i === 0 ? from : offsets[i - 1]! + 1 }));
@@ -157,7 +157,7 @@ export class Overflow {
     return true;
   }
 
-  /** Takes the group's finished read. Undefined if a purge or a rebuild has made it obsolete. */
+  /** Takes the finished read of a full queue's oldest messages. Undefined if a purge or a rebuild made it obsolete. */
   #endReading(id: number): Reading | undefined {
     const reading = this.#readings.get(id);
     this.#readings.delete(id);

@@ -34,7 +34,7 @@ export type SettleAction =
   | { readonly kind: 'release' };
 
 export interface SettleItem {
-  /** Undefined if this cluster did not issue the token. */
+  /** The verified contents of the lease token. Undefined if this cluster did not issue it. */
   readonly claim: LeaseClaim | undefined;
   readonly action: SettleAction;
 }
@@ -47,7 +47,7 @@ export interface Refused {
 export type PublishOutcome = { readonly offset: number; readonly duplicate: boolean } | Refused;
 export type SettleOutcome =
   | { readonly outcome: 'acked' | 'dead' | 'released' }
-  /** `delayMs`: the pause that the node chose. */
+  /** The message was requeued. `delayMs` is the pause before redelivery that the node chose. */
   | { readonly outcome: 'returned'; readonly delayMs?: number }
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   | Refused;
@@ -60,7 +60,7 @@ type Variants<ByType, Common = unknown> = {
   [T in keyof ByType]: Readonly<{ type: T } & ByType[T] & Common>;
 }[keyof ByType];
 
-/** Inputs that get a reply. The caller adds an `id`, which the reply repeats. */
+/** Inputs of a partition's leader that get a reply. The caller adds an `id`, which the reply repeats. */
 interface Requests {
   publish: { messages: readonly PublishMessage[]; producer: Producer | undefined };
   receive: LeaseHolder & { max: number; waitMs: number; leaseMs: number | undefined; consumer: string };
@@ -69,7 +69,7 @@ interface Requests {
   settle: { group: number; items: readonly SettleItem[]; by: string };
   /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
   applyDefinitions: DefinitionChanges;
-  /** Drops a topic's messages. Waits while a fill or seek reads the log. */
+  /** Drops a topic's messages. Waits while a subscription's backfill or seek reads the log. */
   purgeTopic: { topic: number; by: string };
   /** Makes an empty queue refuse messages until it is removed, or defined again after `definedAt`. */
   seal: { group: number; definedAt: number };
@@ -79,19 +79,21 @@ interface Requests {
   redrive: { group: number; offsets: readonly number[] | undefined; by: string };
   /** Moves a subscription to the first message that is at or after both the offset `from` and the date `time`. */
   seek: { group: number; from: number; time: number; by: string };
-  /** `from` is the group's previous match plus one. The caller reads it from the index. */
+  /**
+   * Deletes one message. `from` is the offset after the queue's or subscription's previous one, read from the index.
+   */
   deleteMessage: { group: number; offset: number; from: number; size: number; by: string };
 }
 
-/** Inputs that get no reply. */
+/** Events that a partition's leader handles without a reply, such as commits and finished reads. */
 interface Notices {
   /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
   endLeases: LeaseHolder;
-  /** The result of a `scan` effect. */
+  /** The requested message offsets of a queue or subscription, read from its stored index. */
   scanned: { group: number; run: MatchRun | undefined; reader: Reader };
-  /** The result of a `rows` effect. */
+  /** The log entries that were requested by offset, read from the store. */
   rowsRead: { group: number; rows: readonly ReadRow[]; reader: Reader };
-  /** The result of a `readLog` effect: all stored rows from the requested offset up to `next`. */
+  /** The log entries read for a backfill or seek: all stored ones from the requested offset up to `next`. */
   logRead: { group: number; rows: readonly ReadRow[]; next: number };
   /** All entries below `end` are committed. */
   committed: { end: number };
@@ -100,7 +102,7 @@ interface Notices {
   /** Whether enough replicas are in sync to commit new entries soon. */
   replicas: { areEnough: boolean };
   trim: { below: number };
-  /** Starts or stops `accepted` effects for one group, or for all topic messages. */
+  /** Starts or stops reporting newly committed messages of one queue or subscription, or of all topics. */
   watch: { what: number | 'addresses'; on: boolean };
   /** Reports the free disk space. */
   room: { freeBytes: number };
@@ -136,11 +138,11 @@ export type ReplyValue =
 /** Work for the runtime. It must perform the effects of a step in order. */
 export type PartitionEffect = Variants<{
   append: { batch: AppendedEntries };
-  /** Reads up to `limit` matches of the group from its stored index blocks. */
+  /** Reads up to `limit` message offsets of a queue or subscription from its stored index. */
   scan: { group: number; from: number; limit: number; reader: Reader };
   /** Reads rows of the log. With `inOrder`, the following rows will be needed next and can be read ahead. */
   rows: { group: number; offsets: readonly number[]; inOrder: boolean; reader: Reader };
-  /** Reads the first rows of the log in [from, until). */
+  /** Reads the first log entries in [from, until), for a subscription's backfill or seek. */
   readLog: { group: number; from: number; until: number };
   reply: { id: number; value: ReplyValue };
   /**
@@ -156,9 +158,9 @@ export type PartitionEffect = Variants<{
     lost: ReplyValue;
     unknown: ReplyValue;
   };
-  /** A watched message was committed. `groups` are the watched groups that it reached. */
+  /** Tells live feeds of a committed message. `groups` are the watched queues and subscriptions that it reached. */
   accepted: { offset: number; entry: IEntry; groups: readonly number[] };
-  /** A watched group was removed. */
+  /** Tells live feeds that a queue or subscription which they watch was deleted. */
   watchEnded: { group: number };
 }>;
 

@@ -62,7 +62,10 @@ export class PendingOperations {
     for (const pending of this.#pending.splice(first)) pending.aborted(code);
   }
 
-  /** Ends all waits, although their entries may still commit. Plain answers become `undecided`, the rest `outcome_unknown`. */
+  /**
+   * Stops waiting for commits when leadership is lost, although the entries may still commit. Replies that depend only
+   * on the commit are returned as `undecided`. The rest fail with `outcome_unknown`.
+   */
   stepDown(leaderEpoch: number): EffectOf<'undecided'>[] {
     const undecided: EffectOf<'undecided'>[] = [];
     for (const { answer, aborted } of this.#pending.splice(0).slice(this.#head)) {

@@ -22,10 +22,10 @@ const storageRetryMs = 1_000;
 export class Publishing {
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
-  /** Copies of the fold's tables plus the uncommitted entries, so that a retry also finds an uncommitted first try. */
+  /** Producers' sequence numbers, including uncommitted ones, so that a retry also finds an uncommitted first try. */
   readonly #producers = new ProducerTable(limits.producersMax);
   readonly #oneShots = new ProducerTable(limits.oneShotKeysMax);
-  /** Dedup ids of uncommitted messages. The fold has the committed ones. */
+  /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
   isDiskFull = false;
   lacksReplicas = false;
@@ -36,7 +36,7 @@ export class Publishing {
     this.#overflow = overflow;
   }
 
-  /** Rebuilds the duplicate tables from the fold and the uncommitted entries. Needed at the start and after a rollback. */
+  /** Rebuilds duplicate detection from committed state and uncommitted entries, at the start and after a rollback. */
   restore(): void {
     const { fold, log } = this.#leader;
     this.#producers.restore(fold.producers.encode());

@@ -41,7 +41,7 @@ export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
  * entries of an earlier leader that may still be truncated.
  */
 export class QueuePartition {
-  /** Rates and failures summed over all groups. */
+  /** Message rates and failure counts, summed over the partition's queues and subscriptions. */
   readonly totals = { in: new RateMeter(), out: new RateMeter(), failures: { dead: 0, expired: 0, dropped: 0 } };
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
@@ -54,11 +54,14 @@ export class QueuePartition {
   readonly #seeking: Seeking;
   readonly #schedule: Schedule;
   readonly #expiry: Expiry;
-  /** The groups that feeds watch, or `addresses` for all topics. Never logged. While empty, feeds cost a message one check. */
+  /**
+   * Ids of the queues and subscriptions that live feeds watch, or `addresses` for all topics. Never logged. While
+   * empty, feeds cost a message one check.
+   */
   readonly #watched = new Set<number | 'addresses'>();
   readonly #rates = new Map<number, GroupRates>();
 
-  /** `log` must already contain everything that earlier leaders committed. */
+  /** Creates a partition's leader. `log` must already contain everything that earlier leaders committed. */
   constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
     this.#leader = new LeaderState(log, { deadMax: limits.deadMax, sliceMax: limits.sliceMax, ...sizes });
     this.#overflow = new Overflow(this.#leader);
@@ -95,7 +98,7 @@ export class QueuePartition {
     return [...holders.values()];
   }
 
-  /** The date at which the next `tick` is needed, in ms. */
+  /** When the partition's next timer is due, so that it needs a `tick` input, in ms since 1970. */
   get nextDeadline(): number {
     const { leaseDeadlines, waiterDeadlines } = this.#leader;
     // With no budget left, the next commit continues the background work.
@@ -135,8 +138,9 @@ export class QueuePartition {
   }
 
   /**
-   * Answers all open requests. The machine must not be used afterwards. Requests that appended entries may still
-   * commit, and get `undecided` or `outcome_unknown`. The others get `partition_unavailable`.
+   * Answers all open requests when leadership is lost. This state machine must not be used afterwards. Requests that
+   * appended entries may still commit, and get `undecided` or `outcome_unknown`. The others get
+   * `partition_unavailable`.
    */
   stepDown(): PartitionEffect[] {
     const undecided = this.#leader.pending.stepDown(this.#leader.leaderEpoch);
@@ -237,7 +241,7 @@ export class QueuePartition {
     else if (entry.topicRemoved) this.#rates.delete(entry.topicRemoved.id!);
   }
 
-  /** Reports the message that the fold has just applied, if it is watched. */
+  /** Reports a newly committed message to the live feeds that watch its queue, subscription or topic. */
   #reportToFeeds(offset: number, entry: IEntry): void {
     const groups: number[] = [];
     for (const { id } of this.#leader.fold.reached) if (this.#watched.has(id)) groups.push(id);
@@ -346,7 +350,7 @@ export class QueuePartition {
     this.#leader.wake.clear();
   }
 
-  /** Runs one slice of the background work that is due. The next slice follows its commit. */
+  /** Handles one batch of expired leases, expired messages and due scheduled messages. The next follows its commit. */
   #runBackgroundSlice(): void {
     expireLeases(this.#leader);
     this.#expiry.sweep();

@@ -40,7 +40,7 @@ export class Receiving {
     if (dispatcher && waiter) this.#endWait(waiter, dispatcher);
   }
 
-  /** Passes the consumers that came before the group's definition to its dispatcher. */
+  /** Attaches consumers that were waiting for a new queue or subscription, once this partition learns of it. */
   groupDefined(group: DeliveryGroup): void {
     for (const waiter of this.#early.values()) {
       if (waiter.group !== group.id) continue;
@@ -58,7 +58,7 @@ export class Receiving {
     }
   }
 
-  /** Lets a consumer wait for a new group. It asks all of the group's partitions, and some may lack the definition. */
+  /** Lets a consumer wait for a new queue or subscription. It asks all its partitions, and some may not know it yet. */
   #receiveEarly(input: InputOf<'receive'>): void {
     const isToCome = !this.#leader.fold.hasRemoved(input.group);
     if (isToCome && input.waitMs > 0 && this.#early.size < limits.waitersPerGroupMax) {

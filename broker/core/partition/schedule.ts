@@ -3,30 +3,30 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Exception } from '../group/exception-set.ts';
 import type { LeaderState } from './leader-state.ts';
 
-/** The pause before retrying messages that an uncommitted entry blocks. */
+/** The pause before trying again to make due messages ready while an uncommitted operation blocks them. */
 const heldMs = 64;
-/** The pause before retrying after the store refused an entry. */
+/** The pause before trying again to make scheduled messages ready after a failed write. */
 const retryMs = 1_000;
-/** The maximum number of heap items examined per slice. Obsolete items are cheap to skip, so this is high. */
+/** The most timers of scheduled messages examined per batch. Obsolete ones are cheap to skip, so this is high. */
 const heapItemsMax = 10_000;
-/** Clock jumps up to this size are ignored, because shifting all pauses is expensive. */
+/** Clock jumps up to this size are ignored, because shifting all retry delays is expensive. */
 const stepMs = 2_000;
 
-/** The scheduled messages of one group. */
+/** The due times of the delayed messages of one queue or subscription. */
 class GroupSchedule {
   heap = new DueHeap();
-  /** Offsets that an uncommitted entry makes ready. */
+  /** Offsets of scheduled messages that are due, while the log entry that makes them ready is uncommitted. */
   readonly woken = new Set<number>();
   /** Retry pauses that a clock jump shifted. `at` is the date in the log, and `dueAt` is the shifted date. */
   #moved: ReadonlyMap<number, { readonly at: number; readonly dueAt: number }> = new Map();
 
-  /** The effective due date of a message whose date in the log is `at`. */
+  /** When a scheduled message is due, corrected for clock jumps. `at` is its due time in the log. */
   dueAtOf(offset: number, at: number): number {
     const moved = this.#moved.get(offset);
     return moved?.at === at ? moved.dueAt : at;
   }
 
-  /** Shifts retry pauses so that they keep their length. Messages that wait for their first delivery keep their date. */
+  /** Shifts retry delays after a clock jump, to keep their length. Delayed first deliveries keep their date. */
   clockSet(scheduled: Iterable<Exception>, byMs: number): void {
     const moved = new Map<number, { readonly at: number; readonly dueAt: number }>();
     this.heap = new DueHeap();
@@ -39,12 +39,12 @@ class GroupSchedule {
   }
 }
 
-/** Makes scheduled messages ready when they are due: slice by slice, with a share for each group. */
+/** Makes scheduled messages ready when they are due, in batches shared among the queues and subscriptions. */
 export class Schedule {
   readonly #leader: LeaderState;
-  /** The schedules by group, least recently served first. */
+  /** The timers of delayed messages by queue or subscription, least recently served first. */
   readonly #groups = new Map<number, GroupSchedule>();
-  /** When the next message is due, ms. */
+  /** When the next scheduled message is due, in ms since 1970. */
   next = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
@@ -61,7 +61,7 @@ export class Schedule {
     this.next = Math.min(this.next, dueAt);
   }
 
-  /** Loads the scheduled messages from the fold, for a new leader. */
+  /** Rebuilds the timers of scheduled messages from the committed state, when this node becomes leader. */
   restore(): void {
     for (const group of this.#leader.fold.groups.values()) {
       for (const { offset, at } of group.scheduled) this.add(at, group.id, offset);

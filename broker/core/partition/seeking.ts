@@ -7,7 +7,7 @@ import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { settledOf } from './settle-entries.ts';
 
-/** The pause before retrying after the store refused a slice. */
+/** The pause before a subscription's seek is retried after a failed write. */
 const retryMs = 1_000;
 
 interface Slice {
@@ -16,7 +16,7 @@ interface Slice {
   readonly kept: ReadonlyMap<number, number>;
   /** In a seek by time, the offset of the first message to deliver, once it is found. */
   begin: number | undefined;
-  /** The offset after the slice's last message that waits in log order. */
+  /** The offset after the last message in this batch of a seek that is still in the subscription's ordinary backlog. */
   waitingEnd: number;
 }
 
@@ -31,18 +31,21 @@ interface Slice {
  */
 export class Seeking {
   readonly #leader: LeaderState;
-  /** The open seek request of each group, with its counts so far. */
+  /** The unanswered seek request of each subscription, with the numbers of messages skipped and requeued so far. */
   readonly #asked = new Map<number, { readonly id: number; dropped: number; again: number }>();
   /** The seek for which each running read was started. After a purge, the group may have another seek. */
   readonly #readFor = new Map<number, Seek>();
-  /** The date at which refused slices are retried, in ms. */
+  /** When seeks are retried after a failed write, in ms since 1970. */
   next = Number.POSITIVE_INFINITY;
-  /** Slices that wait for an index scan to tell which rows belong to the group. The stored index ends at `scanEnd`. */
+  /**
+   * Batches of log entries read for a seek, which wait for an index scan to tell which belong to the subscription. The
+   * stored index ends at `scanEnd`.
+   */
   readonly #awaitingScan = new Map<
     number,
     { slice: InputOf<'logRead'>; matches: ReadonlySet<number>; scanEnd: number }
   >();
-  /** Groups whose seek waits for consumers or for another operation. */
+  /** Subscriptions whose seek waits for consumers or for another operation. */
   readonly #waiting = new Set<number>();
 
   constructor(leader: LeaderState) {
@@ -60,7 +63,7 @@ export class Seeking {
     for (const id of [...this.#waiting]) this.resume(id);
   }
 
-  /** Answers open requests as still seeking. The next leader continues the seeks. */
+  /** Answers open seek requests as unfinished when leadership is lost. The next leader continues the seeks. */
   stepDown(): void {
     for (const group of [...this.#asked.keys()]) this.#answer(group, true);
   }
@@ -112,7 +115,7 @@ export class Seeking {
     this.#leader.emit({ type: 'readLog', group: id, from: group.seek.next, until: group.seek.until });
   }
 
-  /** Processes a slice that was read. `matches` holds the group's matches in it below `knownEnd`. */
+  /** Continues a seek with a batch of log entries. `matches` has the subscription's offsets in it below `knownEnd`. */
   logRead(slice: InputOf<'logRead'>, matches: ReadonlySet<number> = new Set(), knownEnd = 0): void {
     const { group: id, next } = slice;
     this.#leader.seeking.delete(id);
@@ -143,8 +146,9 @@ export class Seeking {
   }
 
   /**
-   * Removes rows that a fill skipped because their topic no longer kept them. They lie inside the interval of a waiting
-   * message, so only the index tells them apart. Returns undefined if the stored index must be scanned first.
+   * Filters out messages that a subscription's backfill skipped because their topic no longer kept them. They lie
+   * inside the offset range of a waiting message, so only the index tells them apart. Returns undefined if the stored
+   * index must be scanned first.
    */
   #withoutHoles(
     group: DeliveryGroup,
@@ -191,7 +195,7 @@ export class Seeking {
     );
   }
 
-  /** Continues after an entry of the seek was committed. */
+  /** Resets a subscription's read position after a step of its seek has committed, and continues the seek. */
   #moved(group: DeliveryGroup): void {
     if (this.#leader.fold.groups.get(group.id) === group) {
       const dispatcher = this.#leader.dispatcherOf(group);

@@ -15,7 +15,10 @@ export interface FailedLease {
 
 const byOffset = (a: EndingMessage, b: EndingMessage): number => a.offset - b.offset;
 
-/** The merged intervals of the messages that are in log order, as flat pairs [from, to). `messages` must ascend. */
+/**
+ * The merged offset ranges of the messages, as flat pairs [from, to). Skips individually tracked messages, such as
+ * requeued ones. `messages` must ascend.
+ */
 function intervalsOf(messages: readonly EndingMessage[]): number[] {
   const intervals: number[] = [];
   for (const { isReturned, from, offset } of messages) {
@@ -26,7 +29,7 @@ function intervalsOf(messages: readonly EndingMessage[]): number[] {
   return intervals;
 }
 
-/** The fields with which an entry names the messages that it ends. `messages` must ascend. */
+/** Builds the fields of a log entry that say which messages it acks or removes. `messages` must ascend. */
 export function settledOf(group: number, messages: readonly EndingMessage[], by: string) {
   return {
     group,

@@ -146,7 +146,7 @@ function extend(leader: LeaderState, lease: Lease, leaseMs: number): SettleOutco
   return { outcome: 'extended', leaseUntil: lease.deadline };
 }
 
-/** Appends the entries that end these leases. Returns the last offset, or -1 if there is none. */
+/** Appends the entries that ack, requeue or dead-letter leased messages. Returns the last offset, or -1 if none. */
 function appendEndings(
   leader: LeaderState,
   group: DeliveryGroup,
@@ -213,7 +213,10 @@ function isStale({ offset }: LeaseClaim, { group, purgedBelow, deleting, ending 
   return offset < group.redrivenAt && group.returned.has(offset);
 }
 
-/** Extend and release write no entry, so a failed commit cannot undo them, and a hand-over would lose them. */
+/**
+ * Whether the action is an extend or a release. These write no log entry, so a failed commit cannot undo them, and a
+ * planned leader change would lose them.
+ */
 function needsNoEntry({ action }: SettleItem): boolean {
   return action.kind === 'extend' || action.kind === 'release';
 }

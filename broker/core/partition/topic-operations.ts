@@ -46,7 +46,7 @@ export class TopicOperations {
     }
   }
 
-  /** Trims wait while a fill or seek runs, because the messages that it has read must keep their rows. */
+  /** Whether a backfill or seek is running. Retention waits for it, because the messages it has read must stay. */
   get #isLogBeingRead(): boolean {
     return this.#leader.fold.filling.size + this.#leader.seeking.size > 0;
   }

@@ -3,20 +3,20 @@ import type { ReplicaContext } from './replica-context.ts';
 
 interface Request {
   readonly id: number;
-  /** An entry at or after this offset was appended after the request. */
+  /** The log's end when the leadership check was requested. Committing any later entry proves leadership. */
   readonly logEnd: number;
-  /** The first round that began after the request. */
+  /** The first round of leadership checks that began after this request, and so can answer it. */
   readonly round: number;
 }
 
 /**
  * Proves that this replica still leads (docs/replication.md, rule 20). A proof must be newer than its request: an
- * answer from every member, the commit of a later entry, or an unchanged record. One round runs at a time. Requests
- * that arrive during a round share the next one.
+ * answer from every in-sync replica, the commit of a later entry, or an unchanged partition record at the coordinator.
+ * One round runs at a time. Requests that arrive during a round share the next one.
  */
 export class ConfirmRounds {
   readonly #context: ReplicaContext;
-  /** The other members. Any of them could be the next leader. */
+  /** The other in-sync replicas. Any of them could be the next leader. */
   readonly #others: () => readonly Member[];
   #requests: Request[] = [];
   #round = 0;
@@ -45,7 +45,7 @@ export class ConfirmRounds {
     this.#answer(({ logEnd }) => logEnd < committed);
   }
 
-  /** Handles the coordinator's answer. `isCurrent` means that the record has not changed. */
+  /** Handles the coordinator's answer to a leadership check. `isCurrent`: the partition's assignment is unchanged. */
   versionChecked(round: number, isCurrent: boolean): void {
     if (round !== this.#round) return;
     this.#isChecking = false;
@@ -63,7 +63,7 @@ export class ConfirmRounds {
     this.#context.emit({ type: 'checkVersion', check: this.#round, version });
   }
 
-  /** Refuses the waiting requests when the leader steps down. */
+  /** Answers all waiting leadership checks with "not the leader" when the leader steps down. */
   refuseAll(): void {
     for (const { id } of this.#requests) this.#context.emit({ type: 'confirmed', id, isLeader: false });
     this.#requests = [];

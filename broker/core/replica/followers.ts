@@ -5,25 +5,25 @@ import type { Member } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
-/** The leader's state for one follower, from its hello on. */
+/** The leader's state for one follower, from its handshake on. */
 export interface Peer extends Member {
   incarnation: string;
-  /** The next offset to be sent. */
+  /** The next log offset to send to this follower. */
   next: number;
   /** The end of the follower's synced entries. Undefined until its first acknowledgement in this epoch. */
   acked: number | undefined;
-  /** When the oldest unanswered message was sent. */
+  /** When the leader sent the oldest message that this follower has not answered. */
   unansweredSince: number | undefined;
-  /** The time and the commit position of the last message sent. */
+  /** The time and the commit position of the last message sent to this follower. */
   told: { readonly at: number; readonly highWatermark: number };
   /** When the follower last had every entry. */
   caughtUpAt: number;
   /** The appends that are sent and not yet acknowledged. */
   readonly inFlight: { readonly end: number; readonly bytes: number; readonly sentAt: number }[];
   inFlightBytes: number;
-  /** The limit for `inFlightBytes`. */
+  /** The flow-control window: the most unacknowledged bytes in flight to this follower. */
   windowBytes: number;
-  /** Whether the connection broke. Nothing is sent until the next hello. */
+  /** Whether the connection to the follower broke. Nothing is sent until its next handshake. */
   isGone: boolean;
 }
 
@@ -36,10 +36,10 @@ export class Followers {
   sentEnd = 0;
   readonly #context: ReplicaContext;
   readonly #peers = new Map<string, Peer>();
-  /** The followers with a read in progress. Each has at most one, even across a new hello. */
+  /** The followers for which the log is being read. Each has at most one read, even across a new handshake. */
   readonly #reading = new Set<string>();
   readonly #startedAt: number;
-  /** The end of the log and the time at the last heartbeat. */
+  /** The log's end offset and the time at the leader's last heartbeat, to tell whether followers keep up. */
   #previous: { readonly end: number; readonly at: number };
 
   constructor(context: ReplicaContext) {
@@ -56,7 +56,10 @@ export class Followers {
     return this.#peers.size === 0;
   }
 
-  /** Answers a follower's hello. A member that lacks committed entries has lost data (docs/replication.md, rule 23). */
+  /**
+   * Answers a follower's handshake. An in-sync replica that lacks committed entries has lost data (docs/replication.md,
+   * rule 23).
+   */
   hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>, isMember: boolean): void {
     const { log, now, settings } = this.#context;
     const { attempt, storageId, incarnation } = hello;
@@ -106,7 +109,7 @@ export class Followers {
     this.#sendMore(peer);
   }
 
-  /** Notes a message from a follower. Returns undefined if that store has not said hello. */
+  /** Marks a follower as responsive and returns its state. Undefined if it made no handshake with this storage id. */
   heard(from: string, storageId: string): Peer | undefined {
     const peer = this.#peers.get(from);
     if (peer === undefined) return undefined;
@@ -158,12 +161,12 @@ export class Followers {
     for (const peer of this.#peers.values()) if (!peer.isGone && peer.next === writeEnd) this.#send(peer, []);
   }
 
-  /** The end of the entries that a member has acknowledged in this epoch. */
+  /** The offset up to which a follower has acknowledged the log in this leader epoch. */
   ackedBy(member: Member): number {
     return this.#peerOf(member)?.acked ?? 0;
   }
 
-  /** Whether a member lags or leaves a message unanswered. Silence on an idle partition does not count. */
+  /** Whether a follower lags or leaves a message unanswered. Silence on an idle partition does not count. */
   isFailing(member: Member): boolean {
     const { now, settings } = this.#context;
     const peer = this.#peerOf(member);

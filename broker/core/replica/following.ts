@@ -6,7 +6,7 @@ import type { ReplicaContext } from './replica-context.ts';
 
 type HelloAnswer = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
 
-/** How long a follower waits for the answer to a hello while older entries are still arriving. */
+/** How long a follower waits for the answer to its handshake while older entries are still arriving. */
 const heldUpMsMax = 5_000;
 
 type Stage = 'detached' | 'matching' | 'installing' | 'streaming';
@@ -17,11 +17,11 @@ export class Following {
   #leader: string | undefined;
   #stage: Stage = 'detached';
   #attempts = 0;
-  /** The unique name of the newest hello. */
+  /** The unique id of this follower's newest handshake with the leader, to recognise late answers to older ones. */
   #attempt = '';
   #helloAt = Number.NEGATIVE_INFINITY;
   #heardAt = Number.NEGATIVE_INFINITY;
-  /** When entries last arrived. The answer to a hello may be queued behind them. */
+  /** When entries last arrived from the leader. Its answer to a handshake may be queued behind them. */
   #heldUpAt = Number.NEGATIVE_INFINITY;
   /** The leader's commit position. A follower commits no further than its own disk (docs/replication.md, rule 15). */
   #committed = 0;
@@ -30,7 +30,7 @@ export class Following {
     this.#context = context;
   }
 
-  /** Says hello to the leader in the record, if the leader or the epoch is new. */
+  /** Starts a handshake with the partition's leader, if the leader or its epoch is new. */
   follow(record: PartitionRecord): void {
     const { log, self } = this.#context;
     const isNew = record.leaderEpoch > log.leaderEpoch;
@@ -75,7 +75,7 @@ export class Following {
     return log.durableEnd === log.writeEnd && this.#committed === log.writeEnd ? settings.restingMs : 0;
   }
 
-  /** Handles the leader's answer to a hello. */
+  /** Handles the leader's answer to this follower's handshake, which says whether and where replication can resume. */
   answered(from: string, answer: HelloAnswer): void {
     if (from !== this.#leader || answer.attempt !== this.#attempt || this.#stage !== 'matching') return;
     const { log, self } = this.#context;
@@ -93,7 +93,7 @@ export class Following {
     }
   }
 
-  /** Switches to the log of a snapshot, if there is one, and says hello again. */
+  /** Switches to the log of an installed snapshot, if there is one, and repeats the handshake with the leader. */
   installed(log: PartitionLog | undefined): void {
     log?.keepEpochOf(this.#context.log);
     this.#context.log = log ?? this.#context.log;

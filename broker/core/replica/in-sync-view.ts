@@ -9,15 +9,15 @@ import {
 import type { Proposal, ProposalOutcome } from './replica-input.ts';
 
 /**
- * The leader's view of the in-sync set: the members in the record, plus those of every pending change. A commit needs
- * them all, so a lost answer from the coordinator is harmless (docs/replication.md, rule 17).
+ * The leader's view of the in-sync set: the replicas that the coordinator lists, plus those of every pending change. A
+ * commit needs them all, so a lost answer from the coordinator is harmless (docs/replication.md, rule 17).
  */
 export class InSyncView {
   version: number;
   record: PartitionRecord;
-  /** The members of all proposals at this version. Any one proposal may have succeeded, until the version rises. */
+  /** The replicas of all proposed in-sync sets. Any proposal may have succeeded, until a newer version is read. */
   #possible: readonly Member[] = [];
-  /** The proposal in progress. */
+  /** The change of the in-sync set that waits for the coordinator's decision. */
   #proposal: Proposal | undefined;
   #isRefused = false;
 
@@ -30,7 +30,7 @@ export class InSyncView {
     return this.#proposal !== undefined;
   }
 
-  /** The members in the record and in all pending changes. */
+  /** All replicas that may be in sync: the confirmed in-sync set plus the replicas of all pending changes. */
   get maximal(): readonly Member[] {
     return unionOfMembers(this.record.inSync, this.#possible);
   }
@@ -39,7 +39,7 @@ export class InSyncView {
     return isMember(this.maximal, member);
   }
 
-  /** Begins a change. From now on it may take effect at any moment. */
+  /** Begins a change of the in-sync set. From now on it may take effect at any moment. */
   propose(record: PartitionRecord, alive: readonly Liveness[]): Proposal {
     const proposal = { version: this.version, record, alive };
     this.#possible = unionOfMembers(this.#possible, record.inSync);
@@ -48,7 +48,7 @@ export class InSyncView {
     return proposal;
   }
 
-  /** Handles the outcome of a proposal. Returns false if that proposal is no longer in progress. */
+  /** Handles the coordinator's answer to a proposed in-sync set. False if that proposal is no longer in progress. */
   answered(nonce: string, outcome: ProposalOutcome): boolean {
     if (this.#proposal?.record.nonce !== nonce) return false;
     this.#isRefused = outcome === 'refused';
@@ -56,7 +56,7 @@ export class InSyncView {
     return true;
   }
 
-  /** Takes a newly read record. Returns the proposal to repeat if its outcome is still unknown. */
+  /** Adopts the in-sync set read from the coordinator. Returns the proposal to repeat if its outcome is unknown. */
   read({ version, record }: VersionedRecord): Proposal | undefined {
     if (version > this.version) {
       this.version = version;

@@ -94,7 +94,7 @@ export class Leading {
     if (!isCurrent) this.#context.emit({ type: 'readRecord' });
   }
 
-  /** Handles a newly read record of this epoch. Its in-sync set or replicas may have changed. */
+  /** Handles the partition's assignment, re-read in this leader epoch. Its in-sync set or replicas may have changed. */
   record(versioned: VersionedRecord): void {
     const proposal = this.view.read(versioned);
     if (proposal !== undefined) this.#context.emit({ type: 'propose', proposal });
@@ -123,7 +123,10 @@ export class Leading {
     this.followers.heartbeat();
   }
 
-  /** Commits the entries that every member, pending ones included, has on disk (docs/replication.md, rules 14 and 17). */
+  /**
+   * Commits the entries that every in-sync replica, pending ones included, has on disk (docs/replication.md, rules 14
+   * and 17).
+   */
   advance(): void {
     const { log } = this.#context;
     const { record, maximal } = this.view;

@@ -11,28 +11,30 @@ export interface Member {
  */
 export interface PartitionRecord {
   readonly leader: string | undefined;
-  /** The process that was elected. A restarted process never resumes its old epoch. */
+  /** Identifies the run of the process that was elected leader. A restarted process never resumes its old epoch. */
   readonly leaderIncarnation: string | undefined;
   readonly leaderEpoch: number;
   /** The replicas that have every committed entry. The set never shrinks below `minInSync`. */
   readonly inSync: readonly Member[];
   readonly replicas: readonly string[];
-  /** During a move: the nodes that will hold the replicas. */
+  /** While the partition is being reassigned: the nodes that will hold its replicas. */
   readonly target: readonly string[] | undefined;
   readonly minInSync: number;
-  /** The configured minimum. `minInSync` rises to it as replicas catch up, and never falls by itself. */
+  /**
+   * The configured minimum of in-sync replicas. `minInSync` rises to it as they catch up, and never falls by itself.
+   */
   readonly minInSyncWanted: number;
   /** A unique name for the last write. It matches an answer of the coordinator to its proposal. */
   readonly nonce: string;
 }
 
-/** A record with its count of changes, which a compare-and-set checks. */
+/** A partition's leader and replicas, with the version number that a compare-and-set checks. */
 export interface VersionedRecord {
   readonly version: number;
   readonly record: PartitionRecord;
 }
 
-/** A process that must still be alive when a change is made. */
+/** A node's process that must still be registered for the coordinator to accept a change of a partition. */
 export interface Liveness {
   readonly node: string;
   readonly incarnation: string;
@@ -42,7 +44,7 @@ export function isMember(members: readonly Member[], { node, storageId }: Member
   return members.some((member) => member.node === node && member.storageId === storageId);
 }
 
-/** Merges two sets. A node with two storage ids counts as two members. */
+/** Merges two sets of replicas. A node with two storage ids counts as two members. */
 export function unionOfMembers(first: readonly Member[], second: readonly Member[]): Member[] {
   return [...first, ...second.filter((member) => !isMember(first, member))];
 }

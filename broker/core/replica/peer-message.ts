@@ -33,7 +33,7 @@ export type PeerMessage =
     }
   /** Tells a deposed leader that a higher epoch exists. */
   | { readonly type: 'fenced'; readonly leaderEpoch: number }
-  /** Asks a member to confirm that it knows no higher epoch. */
+  /** Asks an in-sync follower to confirm that it knows no higher leader epoch, so that the sender still leads. */
   | { readonly type: 'confirm'; readonly leaderEpoch: number; readonly round: number }
   | {
       readonly type: 'confirmed';
@@ -48,7 +48,7 @@ export interface Append {
   readonly base: number;
   /** The leader epoch of the entry before `base`, or 0 if there is none. */
   readonly previousEpoch: number;
-  /** Consecutive batches. Empty in a heartbeat. */
+  /** The consecutive batches of log entries that the leader replicates. Empty in a heartbeat. */
   readonly batches: readonly RowBatch[];
   readonly highWatermark: number;
 }

@@ -4,9 +4,9 @@ import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
 
-/** This node's replica, with the options in which the catalog differs. */
+/** This node's replica of a partition, with the replication options that only the catalog partition uses. */
 export interface LocalMember extends Member {
-  /** Whether to follow the leader even if the record does not list this node as a replica. */
+  /** Whether this node copies the leader's log even if it is not an assigned replica of the partition. */
   readonly isObserver?: boolean;
   /**
    * Whether followers learn of each commit at once, instead of with the next entry or heartbeat. The catalog needs this,

@@ -3,7 +3,10 @@ import type { RowBatch } from '../log/row-batch.ts';
 import type { Liveness, PartitionRecord, VersionedRecord } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
 
-/** A change of a partition's record. It succeeds only if the record has `version` and the `alive` processes live. */
+/**
+ * A compare-and-set of a partition's leader or replicas. It succeeds only if the coordinator still has `version` and
+ * the `alive` processes live.
+ */
 export interface Proposal {
   readonly version: number;
   readonly record: PartitionRecord;
@@ -14,26 +17,28 @@ export interface Proposal {
 export type ProposalOutcome = 'done' | 'refused' | 'unknown';
 
 export type ReplicaInput =
-  /** The partition's record was read. Without `isCurrent` the read may be stale. */
+  /** The partition's leader and replicas were read from the coordinator. Without `isCurrent` they may be stale. */
   | { readonly type: 'record'; readonly versioned: VersionedRecord; readonly isCurrent: boolean }
   | { readonly type: 'proposed'; readonly nonce: string; readonly outcome: ProposalOutcome }
-  /** The result of `checkVersion`: whether the record still has the version that the leader knows. */
+  /** The coordinator's answer to whether the partition's assignment still has the version that the leader knows. */
   | { readonly type: 'versionChecked'; readonly check: number; readonly isCurrent: boolean }
   | { readonly type: 'coordinator'; readonly isReachable: boolean }
-  /** This process has a new session and incarnation. Its old leadership ends with the next election. */
+  /** This process has a new coordinator session and identity. Its old leadership ends with the next election. */
   | { readonly type: 'registered'; readonly incarnation: string }
   | { readonly type: 'peer'; readonly from: string; readonly message: PeerMessage }
   | { readonly type: 'connected'; readonly node: string }
   /** The connection broke. Messages to and from this node may be lost. */
   | { readonly type: 'disconnected'; readonly node: string }
-  /** New entries from the leader's machine. Ignored if this replica no longer leads. */
+  /** New log entries to store and replicate. Ignored if this replica no longer leads. */
   | { readonly type: 'append'; readonly batch: RowBatch }
   /** The oldest pending write is synced. */
   | { readonly type: 'written' }
   /** All pending writes failed, and are known to be rolled back. */
   | { readonly type: 'notWritten' }
   | { readonly type: 'rowsRead'; readonly to: string; readonly from: number; readonly batches: readonly RowBatch[] }
-  /** The result of `install`: the log that replaces the old one, or undefined if the old one is untouched. */
+  /**
+   * The result of installing a snapshot: the log that replaces the old one, or undefined if the old one is untouched.
+   */
   | { readonly type: 'installed'; readonly log: PartitionLog | undefined }
   /** Asks whether this replica still leads and may deliver messages. Answered with `confirmed`. */
   | { readonly type: 'confirm'; readonly id: number }

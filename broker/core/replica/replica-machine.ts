@@ -23,10 +23,10 @@ export class ReplicaMachine {
   leading: Leading | undefined;
   #seen: VersionedRecord | undefined;
   #isQuarantined = false;
-  /** The newest hello of each follower that learned of this replica's election before the replica did. */
+  /** The newest handshake of each follower that learned of this replica's election before the replica did. */
   readonly #earlyHellos = new Map<string, Extract<PeerMessage, { type: 'hello' }>>();
   #isCoordinatorReachable = true;
-  /** When the record was last read to verify a peer's higher epoch. */
+  /** When the coordinator was last asked to verify a peer's claim of a higher leader epoch. */
   #verifiedAt = Number.NEGATIVE_INFINITY;
   #resignedAt = Number.NEGATIVE_INFINITY;
 
@@ -142,7 +142,10 @@ export class ReplicaMachine {
     else this.#following.follow(record);
   }
 
-  /** Handles a record that went backwards: reads it afresh, and stops if it is still older (docs/replication.md, rule 4). */
+  /**
+   * Handles a partition assignment older than one seen before: reads it again from the coordinator, and stops the
+   * replica if it is still older (docs/replication.md, rule 4).
+   */
   #recordWentBack(version: number, isCurrent: boolean): void {
     if (!isCurrent) {
       this.#context.emit({ type: 'readRecord' });
@@ -170,7 +173,7 @@ export class ReplicaMachine {
     this.#context.emit({ type: 'stepDown' });
   }
 
-  /** Asks for an election if the record names this process for an epoch that it has given up. */
+  /** Asks for an election if the coordinator still lists this process as leader of an epoch that it has given up. */
   #resign(): void {
     const { self, incarnation, log, now, settings } = this.#context;
     if (this.#seen === undefined || now - this.#resignedAt < settings.helloMs) return;
@@ -221,9 +224,9 @@ export class ReplicaMachine {
   }
 
   /**
-   * Whether to accept a higher epoch from this node without seeing it in the record. Only replicas are believed, and
-   * only while the coordinator is unreachable. A faulty node could otherwise move this replica to an epoch without a
-   * leader (docs/replication.md, rule 10).
+   * Whether to accept a higher epoch from this node without the coordinator's confirmation. Only replicas are believed,
+   * and only while the coordinator is unreachable. A faulty node could otherwise move this replica to an epoch without
+   * a leader (docs/replication.md, rule 10).
    */
   #trustsEpochFrom(from: string): boolean {
     return !this.#isCoordinatorReachable && this.#seen?.record.replicas.includes(from) === true;

@@ -16,7 +16,7 @@ export interface StoreIdentity {
 export interface RegisteredStore {
   readonly storageId: string;
   readonly bootSequence: number;
-  /** The name in `boots` of the process that registered. */
+  /** The unique name of the process that registered this store, to detect an older copy of the store. */
   readonly boot?: string | undefined;
   /** Whether the node gave the store up after a disk failure or a wrong checksum. */
   readonly isPoisoned: boolean;

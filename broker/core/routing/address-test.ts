@@ -2,8 +2,8 @@ import { parseFilter, withoutMark } from './filter.ts';
 import { FilterTrie } from './filter-trie.ts';
 
 /**
- * Compiles a filter into a test, or returns undefined if it is invalid. Private topics match too: the caller checks
- * rights.
+ * Compiles a topic filter into a predicate on addresses, or returns undefined if it is invalid. Private topics match
+ * too: the caller checks rights.
  */
 export function addressTest(filter: string): ((address: string) => boolean) | undefined {
   const levels = parseFilter(filter);

@@ -4,9 +4,9 @@ interface TrieNode<Value> {
   readonly literals: Map<string, TrieNode<Value>>;
   one: TrieNode<Value> | undefined;
   any: TrieNode<Value> | undefined;
-  /** The node stands for `#`, so it also matches all further levels. */
+  /** Whether this trie node stands for the `#` wildcard, so that it also matches all further topic levels. */
   readonly isAny: boolean;
-  /** The values whose filter ends at this node. */
+  /** The values, such as subscriptions, whose topic filter ends at this trie node. */
   readonly values: Set<Value>;
 }
 
@@ -64,7 +64,7 @@ export class FilterTrie<Value> {
   }
 }
 
-/** Adds a node and its `#` child, because `#` also matches zero levels. */
+/** Marks a trie node as reached, and its `#` child too, because that wildcard also matches zero topic levels. */
 function reach<Value>(reached: Set<TrieNode<Value>>, node: TrieNode<Value> | undefined): void {
   for (let next = node; next !== undefined; next = next.any) reached.add(next);
 }

@@ -16,12 +16,12 @@ export function markPrivate(address: string): string {
   return privateMark + address;
 }
 
-/** The address as its publisher wrote it. */
+/** Strips the internal prefix of private topics, giving the address as its publisher wrote it. */
 export function withoutMark(address: string): string {
   return address.startsWith(privateMark) ? address.slice(privateMark.length) : address;
 }
 
-/** The levels of a filter or an address. Never empty. */
+/** The slash-separated segments of a topic filter or address. Never empty. */
 export type Levels = readonly string[];
 
 /** A valid level: printable characters except spaces, slashes, wildcards and lone surrogates. */

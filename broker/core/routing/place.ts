@@ -3,8 +3,8 @@ import type { GroupRecord, TopicRecord } from '../catalog/catalog-record.ts';
 import { topicOfFilter } from './filter.ts';
 
 /**
- * The partitions that need a definition. A subscription lives in the partitions of its topic. If its filter begins with
- * a wildcard, it lives in all partitions, which also covers future topics.
+ * The partitions that host a queue, topic or subscription. A subscription lives in the partitions of its topic. If its
+ * filter begins with a wildcard, it lives in all partitions, which also covers future topics.
  */
 export function placesOf(
   record: GroupRecord | TopicRecord,

@@ -23,7 +23,7 @@ interface Term {
   readonly isInverse: boolean;
   readonly field: string | undefined;
   readonly value: string;
-  /** In a quoted value, no character is special. */
+  /** Whether the search term's value was in quotes, so that no character in it is special. */
   readonly isQuoted: boolean;
 }
 
@@ -85,7 +85,7 @@ function whatIsMissing(next: string | undefined): string {
     : 'something to look for is missing.';
 }
 
-/** Builds the error. `at` counts from 0, and the message counts from 1. */
+/** Builds the error for an invalid search. The position `at` counts from 0, and the error text counts from 1. */
 function wrong(at: number, what: string): BrokerError {
   return new BrokerError('invalid_search', { detail: `At character ${at + 1}: ${what}` });
 }

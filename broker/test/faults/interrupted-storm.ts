@@ -18,7 +18,7 @@ type Client = Awaited<ReturnType<typeof connect>>;
 
 const queues = ['one', 'two', 'three'];
 const sendersPerQueue = 40;
-/** Queue of a user who sends little and must not wait for others. */
+/** The queue of a low-traffic producer, whose sends must stay fast while other queues are busy. */
 const neighbourQueue = 'neighbour';
 const neighbourMs = 100;
 const neighbourSeconds = 3;
@@ -28,22 +28,22 @@ export interface StormReport {
   readonly confirmed: number;
   readonly acked: number;
   readonly violations: readonly string[];
-  /** How long the neighbour's sends took while nothing was interrupted; undefined: there were none. */
+  /** The send latency of a low-traffic producer between crashes. Undefined if no send was measured. */
   readonly neighbour: SendFigures | undefined;
 }
 
-/** What a storm goes over: one node, or all of a cluster. */
+/** The target of a crash test: one node, or a whole cluster. */
 export interface Stormed {
   readonly addresses: readonly string[];
   readonly token: string;
-  /** Ends it without warning, and resolves when it serves again. */
+  /** Crashes the node or cluster, and resolves when it serves requests again. */
   interrupt(): Promise<void>;
 }
 
 const connectTo = ({ addresses, token }: Omit<Stormed, 'interrupt'>) =>
   connect({ nodes: [...addresses], token, timeoutMs: 60_000 });
 
-/** What the storm needs, made while nothing happens yet. */
+/** Creates the queues for a crash test, before any fault is injected. */
 export async function prepareStorm(stormed: Omit<Stormed, 'interrupt'>): Promise<void> {
   await using client = await connectTo(stormed);
   for (const name of [...queues, neighbourQueue]) {
@@ -52,8 +52,8 @@ export async function prepareStorm(stormed: Omit<Stormed, 'interrupt'>): Promise
 }
 
 /**
- * Sends and acks without pause while all is interrupted again and again, at instants drawn from `seed`. Then everything is
- * drained, and the ledger says what of the promises was broken.
+ * Sends and acks continuously while the broker is crashed at random moments derived from `seed`. Then drains the queues
+ * and reports broken guarantees.
  */
 export async function stormThrough(stormed: Stormed, interruptions: number, seed: number): Promise<StormReport> {
   await using client = await connectTo(stormed);
@@ -101,12 +101,12 @@ function slowness(neighbour: SendFigures | undefined): string[] {
   return slow === undefined ? [] : [slow];
 }
 
-/** Returns the figures as a sentence. */
+/** Formats the send latency of the crash test's low-traffic producer as one line. */
 export function describeNeighbour({ neighbour }: StormReport): string {
   return neighbour === undefined ? 'neighbour: nothing was measured' : describeSends(neighbour);
 }
 
-/** Each interruption comes after so many more confirmations, and a little later: never between requests on purpose. */
+/** Crashes the broker repeatedly, each time after a random number of confirmed sends, with requests in flight. */
 async function interruptAtRandom(
   stormed: Stormed,
   ledger: StormLedger,
@@ -133,14 +133,14 @@ async function send(client: Client, queue: string, ledger: StormLedger, signal: 
       const { id } = await client.queue(queue).send({ payload: payloadOf(n) });
       ledger.confirmed(n, id);
     } catch (error) {
-      // Unknown: it may come out or not. Anything else here is a refusal for good.
+      // After a retryable error the message may still be delivered. Only a permanent refusal is recorded.
       const { retryable } = error as { retryable?: boolean };
       if (retryable === false) ledger.refused(n);
     }
   }
 }
 
-/** Acks two of three; the third is left to its lease. */
+/** Consumes until aborted. Acks two of every three messages, and lets the third one's lease expire. */
 async function consume(client: Client, queue: string, ledger: StormLedger, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const deliveries = await client.messages.receive(queue, { max: 50, waitMs: 200 }, { signal }).catch(() => []);
@@ -178,7 +178,7 @@ async function drain(client: Client, queue: string, ledger: StormLedger): Promis
   }
 }
 
-/** The node's own counters of a drained queue against what the clients saw: as many accepted, all of them acked. */
+/** Checks that a drained queue's accepted and acked counts both equal the number of messages that clients saw. */
 async function countAgain(client: Client, queue: string, ledger: StormLedger): Promise<string[]> {
   const { accepted, acked } = (await client.queues.info(queue)).counts;
   const seen = ledger.countOf(queue);

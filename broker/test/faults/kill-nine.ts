@@ -2,12 +2,12 @@ import { randomInt } from 'node:crypto';
 import { withNodeProcess } from '../rig/with-node-process.ts';
 import { prepareStorm, type StormReport, stormThrough } from './interrupted-storm.ts';
 
-/** Against the millisecond or less of a fast disk. */
+/** An artificial commit delay that simulates a slow disk. A fast disk takes a millisecond or less. */
 export const slowCommitMs = 40;
 
 /**
- * A storm over a node that is killed with SIGKILL and started anew on its data.
- * With slow commits an answer that is given too early is followed by tens of milliseconds in which the kill may come.
+ * Repeatedly kills a node under load with SIGKILL and restarts it on its data. A commit delay widens the window in
+ * which a kill exposes a confirmation that was sent before the commit.
  */
 export function killAgainAndAgain(kills: number, seed: number, commitDelayMs = 0): Promise<StormReport> {
   return withNodeProcess({ commitDelayMs }, async (node) => {
@@ -21,7 +21,7 @@ export function killAgainAndAgain(kills: number, seed: number, commitDelayMs = 0
   });
 }
 
-/** Kills and seed of a run: from the environment, so that one command repeats it. */
+/** Reads the number of kills and the seed from `KILLS` and `SEED`, so that one command can repeat a run. */
 export function killSettings(killsDefault: number): { readonly kills: number; readonly seed: number } {
   return { kills: Number(process.env.KILLS ?? killsDefault), seed: Number(process.env.SEED ?? randomInt(1_000_000)) };
 }

@@ -6,15 +6,15 @@ import { prepareStorm, type StormReport, stormThrough } from './interrupted-stor
 
 type Environment = Readonly<Record<string, string>>;
 
-/** Longer than an answer takes through a cluster: one that did not wait for the disks is out before they have it. */
+/** Makes fsync slower than a round trip through the cluster, to expose confirmations that do not wait for it. */
 const slowSyncs = { POWER_SYNC_MS: '100' };
 
-/** A storm over a node whose power is cut: what was not synced by then is gone, or by chance some of it is. */
+/** Simulates repeated power cuts on a node under load. Each loses all or a random part of the unsynced writes. */
 export function cutPowerAgainAndAgain(cuts: number, seed: number, environment: Environment = {}): Promise<StormReport> {
   return withNodeProcess({}, (node) => stormWithCuts([node], node.token, cuts, seed, environment));
 }
 
-/** The same over a cluster of three, which lose their power at the same instant. ZooKeeper keeps its own. */
+/** Simulates repeated power cuts on all three nodes of a loaded cluster at once. ZooKeeper stays up. */
 export function cutPowerOfAll(cuts: number, seed: number): Promise<StormReport> {
   return withCluster((rig) => stormWithCuts([...rig.nodes.values()], rig.token, cuts, seed, slowSyncs));
 }

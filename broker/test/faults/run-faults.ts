@@ -4,9 +4,9 @@ import { describeNeighbour } from './interrupted-storm.ts';
 import { killAgainAndAgain, killSettings, slowCommitMs } from './kill-nine.ts';
 import { runPowerCuts } from './run-power-cuts.ts';
 
-// `npm run faults`: storms over real clusters, a seed each; the long form of what npm test does in short.
-// `npm run faults -- --standalone`: kill -9 of a node alone. KILLS and SEED choose another run.
-// `npm run faults -- --power`: what was not synced is lost, too.
+// `npm run faults`: injects random faults into real clusters, one run per seed. The test suite has a short version.
+// `npm run faults -- --standalone`: kill -9 of a single node. KILLS and SEED configure the run.
+// `npm run faults -- --power`: simulated power cuts, which also lose unsynced writes.
 const program = new Command('npm run faults --')
   .option('--standalone', 'kill -9 of a node alone, in place of faults of all kinds in a cluster', false)
   .option('--power', 'cuts of the power, of one node and of a whole cluster, for so many minutes', false)

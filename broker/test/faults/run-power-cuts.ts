@@ -10,7 +10,7 @@ const shown = 20;
 
 type Storm = readonly [what: string, run: (cuts: number, seed: number) => Promise<StormReport>];
 
-/** For each seed a storm over a node and one over a cluster, until the time is over; whether nothing was wrong in any. */
+/** Runs power-cut tests on a single node and on a cluster until the time is up. Returns whether all passed. */
 export async function runPowerCuts(options: { readonly minutes: number; readonly seed?: number }): Promise<boolean> {
   const missing = missingPowerCuts();
   if (missing !== undefined) {

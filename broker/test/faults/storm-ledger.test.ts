@@ -38,7 +38,7 @@ test('a message that came out, was not acked and never came again is found', () 
   ledger.delivered('orders', '7-1', payloadOf(1));
   assert.equal(ledger.violations(), []);
   assert.match(ledger.unsettled().join(), /message 1 \(7-1\) was confirmed and is gone without an ack/);
-  ledger.acking('7-1'); // The answer is lost: done, or not.
+  ledger.acking('7-1'); // The response is lost, so the ack may or may not have taken effect.
   assert.equal(ledger.unsettled(), []);
 });
 

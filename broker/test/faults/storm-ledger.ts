@@ -1,14 +1,14 @@
 import { EventEmitter } from 'node:events';
 
 /**
- * What clients of a node were told, and what must be true because of it, whatever happened to the node in between.
- * It knows nothing of the broker: numbers that were sent, ids that came back.
+ * Records the sends, deliveries and acks that clients saw during a crash test.
+ * Checks these guarantees from that record alone:
  *
- * 1. A confirmed message comes out, under the id of its receipt.
- * 2. No message comes out under two ids, no id stands for two messages.
- * 3. After a confirmed ack a message never comes out again.
- * 4. Nothing comes out that was not sent, or was refused, nor from another queue, nor with another payload.
- * 5. Once all is drained, every confirmed message was acked, or at least the ack was sent: coming out once is not enough.
+ * 1. A confirmed message is delivered with the id in its receipt.
+ * 2. No message has two ids, and no two messages share an id.
+ * 3. A message is never delivered after its ack was confirmed.
+ * 4. Every delivered message was sent to that queue with that payload, and was not refused.
+ * 5. After the queues are drained, an ack was sent for every confirmed message. A delivery alone is not enough.
  */
 export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
   readonly #sentTo = new Map<number, string>();
@@ -21,19 +21,19 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
   readonly #acked = new Set<string>();
   readonly #violations: string[] = [];
 
-  /** Before the message leaves the client. */
+  /** Records that message number `n` is about to be sent. */
   sending(n: number, queue: string): void {
     this.#sentTo.set(n, queue);
   }
 
-  /** The receipt has arrived. */
+  /** Records that the broker confirmed message number `n` with this id. */
   confirmed(n: number, id: string): void {
     this.#receipts.set(n, id);
     this.#link(n, id, 'was confirmed');
     this.emit('confirmed');
   }
 
-  /** The client was told that it was not accepted, and that it never will be. */
+  /** Records that the broker permanently refused message number `n`. */
   refused(n: number): void {
     this.#refused.add(n);
   }
@@ -51,12 +51,12 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
     this.#link(n, id, 'came out');
   }
 
-  /** Before an ack leaves the client: from here on the message may be done, answer or not. */
+  /** Records that an ack is about to be sent. From now on the message may be gone, even without a response. */
   acking(id: string): void {
     this.#acking.add(id);
   }
 
-  /** The ack has been answered with success. */
+  /** Records that the broker confirmed the ack of this message. */
   ackConfirmed(id: string): void {
     this.#acked.add(id);
     this.emit('acked');
@@ -70,12 +70,12 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
     return this.#acked.size;
   }
 
-  /** Different messages that came out of a queue, or whose receipt says that they are in it. */
+  /** The number of distinct messages of a queue that were confirmed or delivered. */
   countOf(queue: string): number {
     return [...this.#ids.keys()].filter((n) => this.#sentTo.get(n) === queue).length;
   }
 
-  /** When everything has been drained: all that is wrong. */
+  /** Lists the broken delivery guarantees. Call it after the queues are drained. */
   violations(): string[] {
     const missing = [...this.#receipts]
       .filter(([, id]) => !this.#delivered.has(id))
@@ -87,8 +87,8 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
   }
 
   /**
-   * For a run whose queues were drained by acks: confirmed messages that nobody tried to ack. One that came out, was left to
-   * its lease and never came again was lost, although it was seen.
+   * Lists confirmed messages that no consumer tried to ack. Once the queues are drained, these count as lost, even if
+   * they were delivered before.
    */
   unsettled(): string[] {
     return [...this.#receipts]
@@ -106,7 +106,7 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
   }
 }
 
-/** A payload that shows when a byte of it changed: the number, and text that follows from it. */
+/** Builds a payload from a message number and text derived from it, so that corruption is detectable. */
 export function payloadOf(n: number): { readonly n: number; readonly text: string } {
   return { n, text: `${n}·`.repeat(1 + (n % 40)) };
 }

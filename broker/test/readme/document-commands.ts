@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { readShellBlocks, type ShellCommand } from './read-shell-blocks.ts';
 
-/** In the order of the README's table: a page may use what those before it have made. */
+/** The pages whose examples are tested, in the README's order. A page may depend on the examples of earlier ones. */
 const pages = [
   'README.md',
   ...['screen', 'queues', 'topics', 'programs', 'access', 'node'].map((name) => `docs/${name}.md`),
 ];
 
-/** What the README and the pages under `docs/` show for this machine as it is. */
+/** The example commands of the README and the guides that run on this machine without extra setup. */
 export function documentCommands(): ShellCommand[] {
   return pages.flatMap(commandsOf);
 }

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** An executable file in a folder of programs. */
+/** Writes an executable script into the folder `bin`. */
 export function installScript(bin: string, name: string, text: string): void {
   mkdirSync(bin, { recursive: true });
   const program = join(bin, name);
@@ -9,7 +9,7 @@ export function installScript(bin: string, name: string, text: string): void {
   chmodSync(program, 0o755);
 }
 
-/** The program as a package would install it. */
+/** Puts a `chasqui` launcher for the repository's build into `bin`, as installing the package would. */
 export function installProgram(bin: string, repository: string): void {
   const main = join(repository, 'dist/tui/main.js');
   installScript(bin, 'chasqui', `#!/bin/sh\nexec '${process.execPath}' '${main}' "$@"\n`);

@@ -1,6 +1,6 @@
 /**
- * Whether a program printed what a document shows. `…` in a line stands for anything in that line, alone in a line for any
- * number of lines. Blanks at line ends and at the end of the output do not count.
+ * Whether a command's output matches the documented output, ignoring trailing white space. `…` matches any text within
+ * a line, or any number of lines if it stands alone.
  */
 export function outputFits(expected: readonly string[], output: string): boolean {
   const wanted = expected.map((line) => line.trimEnd());

@@ -1,11 +1,11 @@
 export interface ShellCommand {
-  /** The heading that it stands under, of the second level. */
+  /** The `##` heading under which the document shows the command. */
   readonly section: string;
-  /** Line of the document, from 1. */
+  /** The command's line number in the document, starting at 1. */
   readonly line: number;
-  /** As typed, continuation lines joined by newlines. */
+  /** The shell command without its prompt. Continuation lines are joined by newlines. */
   readonly command: string;
-  /** What the document shows below it; nothing = any output will do. */
+  /** The output lines that the document shows below the command. If empty, any output is accepted. */
   readonly expected: readonly string[];
 }
 
@@ -19,10 +19,9 @@ interface Fence {
 const otherNamesOfShell = ['bash', 'shell', 'console', 'shell-session', 'zsh', 'fish'];
 
 /**
- * The commands of every fenced `sh` block of a Markdown document, in order, and the programs of its `ts` blocks, as commands
- * that run them. In a block, lines that begin with `$ ` are commands (one that ends in `\` goes on in the next line), all others
- * are the output they show. What cannot be tested is refused: other names for a shell, words after `sh`, output above the first
- * command.
+ * Extracts the commands of a Markdown document's `sh` blocks, and a command that runs each `ts` block. A command starts
+ * with `$ ` and continues after a trailing `\`. Other lines are its expected output. Throws on untestable blocks:
+ * another shell name, words after `sh`, or output before the first command.
  */
 export function readShellBlocks(markdown: string): ShellCommand[] {
   return readFences(markdown).flatMap((fence) => {

@@ -4,8 +4,8 @@ import type { ShellCommand } from './read-shell-blocks.ts';
 import type { Shell } from './with-shell.ts';
 
 /**
- * One after the other; fails at the first that does not work or does not print what the document shows. `here` makes of a
- * document's text what it is called in this test.
+ * Runs a document's commands in order, and fails at the first error or unexpected output. `here` adapts commands and
+ * expected output to the test environment.
  */
 export async function runCommands(
   shell: Shell,

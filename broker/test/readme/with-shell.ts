@@ -8,9 +8,9 @@ import { testRunMark } from '../runner/leftover-processes.ts';
 import { outputFits } from './output-fits.ts';
 
 export interface Shell {
-  /** Runs a command to its end. Variables and the folder stay for the next one; it reads nothing from the keyboard. */
+  /** Runs a shell command to completion with empty stdin. Variables and the working directory carry over. */
   run(command: string): Promise<{ readonly output: string; readonly exitCode: number }>;
-  /** Starts a command that ends in `&` and waits until it has printed what is expected of it. */
+  /** Starts a background command (ending in `&`) and waits for its expected output. */
   start(command: string, expected: readonly string[]): Promise<{ readonly output: string; readonly fits: boolean }>;
 }
 
@@ -18,16 +18,16 @@ interface ShellOptions {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
   readonly deadlineMs?: number;
-  /** A command for the very end, whatever comes before it. */
+  /** A cleanup command that runs when the shell exits, even after a failure. */
   readonly atEnd?: string;
 }
 
-/** Between a command's output and its exit code: a character that no program prints. */
+/** Separates a command's output from its exit code. No program prints this character. */
 const mark = '\u001e';
 
 /**
- * One bash for as long as `body` runs; what it left in the background is ended with SIGTERM and waited for. So it is when this
- * process is killed: then nobody types any more, and bash ends after the command that it is at.
+ * Runs `body` with one bash session, then stops its background jobs with SIGTERM and waits for them. If the test
+ * process is killed, bash sees its input close and cleans up after the current command.
  */
 export function withShell<T>(options: ShellOptions, body: (shell: Shell) => Promise<T>): Promise<T> {
   const { folder, deadlineMs = 60_000, atEnd = ':' } = options;
@@ -64,7 +64,7 @@ function shellOver(bash: ChildProcess, logs: string, deadlineMs: number): Shell 
       },
       { deadlineMs },
     ).catch(({ message }: Error) => {
-      bash.kill(); // It would not read what comes next.
+      bash.kill(); // Bash is stuck in this command and would not read the next one.
       throw new Error(`${message}; it printed:\n${received}`);
     });
   return {

@@ -4,12 +4,12 @@ import { type Room, rooms } from './import-rules.ts';
 import { type Import, readImports } from './read-imports.ts';
 
 export interface Source {
-  /** Relative to the repository, with `/`. */
+  /** The file's path relative to the repository root, with `/` as separator. */
   readonly path: string;
   readonly text: string;
 }
 
-/** Each import of a source that the table of rooms does not allow, as `file: what is wrong`. */
+/** Lists a file's imports that break the import rules of its folder, as `file: problem`. */
 export function findForbiddenImports({ path, text }: Source): string[] {
   if (/\.test\.tsx?$|\/test\//.test(path)) return [];
   const room = roomOf(path);
@@ -23,12 +23,12 @@ function roomOf(path: string): Room | undefined {
   return rooms.find(({ at }) => at.some((place) => isWithin(path, place)));
 }
 
-/** Where a relative import leads, as a path of the repository; `undefined` for packages. */
+/** Resolves a relative import to a path from the repository root. Undefined for packages. */
 export function resolveImport(path: string, specifier: string): string | undefined {
   return specifier.startsWith('.') ? posix.join(posix.dirname(path), specifier) : undefined;
 }
 
-/** `@fastify/swagger/x` → `@fastify/swagger`; `undefined` for Node's own and our own modules. */
+/** The npm package of an import: `@fastify/swagger/x` → `@fastify/swagger`. Undefined if built-in or relative. */
 export function packageOf(specifier: string): string | undefined {
   if (specifier.startsWith('.') || isNodeModule(specifier) || specifier === '(computed)') return undefined;
   return specifier

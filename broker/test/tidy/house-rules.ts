@@ -5,13 +5,13 @@ import { withoutComments } from './read-imports.ts';
 interface HouseRule {
   readonly name: string;
   readonly appliesTo: (path: string) => boolean;
-  /** What must not stand in the code; comments are left out unless `inComments`. */
+  /** The pattern that source files must not contain. Comments are searched only if `inComments` is set. */
   readonly forbids: RegExp;
   readonly inComments?: boolean;
 }
 
 export const isTest = (path: string): boolean => /\.test\.tsx?$/.test(path);
-/** Not a test, nor what tests, suites and benches share: those may use any package and throw plain errors. */
+/** Whether a file is production code. Tests, benchmarks and examples may use any package and throw plain errors. */
 export const ships = (path: string): boolean =>
   !isTest(path) && !/(?:^|\/)(?:test|bench|conformance)\//.test(path) && !path.startsWith('examples/');
 
@@ -51,7 +51,7 @@ export const houseRules: readonly HouseRule[] = [
   },
 ];
 
-/** Names that say nothing of what is inside. */
+/** File names that are forbidden because they do not describe the content. */
 const emptyNames = /^(?:.*-)?(?:utils?|helpers?|manager|common|misc|shared-code|index)$/;
 
 export function findBrokenRules(source: Source): string[] {

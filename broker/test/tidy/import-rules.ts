@@ -1,15 +1,17 @@
 /**
- * Who may import whom. The first room whose `at` fits a file (a folder that ends in `/`, or one file) is its room; it may always
- * import itself. What is not listed is refused. Tests, and what they share in a
- * folder `test/`, may import anything.
+ * The import rules for the folders (ending in `/`) and files in `at`. The first matching rule set applies. Its files
+ * may import each other and the listed modules only. Tests and `test/` folders may import anything.
  */
 export interface Room {
   readonly at: readonly string[];
-  /** Folders and files of ours. `type:` means erased imports only, `dynamic:` means loaded when needed. */
+  /** Repository paths that may be imported. The prefix `type:` allows only type imports, `dynamic:` only `import()`. */
   readonly ours: readonly string[];
-  /** Packages from outside. `type:` as above. `(computed)`: files that the operator names. */
+  /**
+   * The npm packages that may be imported. `type:` and `dynamic:` restrict the kind of import. `(computed)` allows
+   * paths chosen at run time, such as plugins.
+   */
   readonly packages: readonly string[];
-  /** Node's own modules: all, none, or these. */
+  /** The Node.js built-in modules that may be imported: all, none, or a list. */
   readonly node: boolean | readonly string[];
 }
 

@@ -1,8 +1,8 @@
 import type { Source } from './check-imports.ts';
 
 /**
- * Functions longer than `linesMax`, as `file:line: …`. It reads formatted sources: a block ends at the first line with the
- * indentation of its beginning that closes a brace.
+ * Lists functions longer than `linesMax`, as `file:line: …`. The source must be formatted, because a function's closing
+ * brace is found by its indentation.
  */
 export function findLongFunctions({ path, text }: Source, linesMax: number): string[] {
   const lines = text.split('\n');
@@ -34,7 +34,7 @@ function opensFunction(lines: readonly string[], index: number): boolean {
   return line.endsWith('=> {') || line.startsWith(')') || declaration.test(first) || method.test(line);
 }
 
-/** A parameter list that was broken over lines closes with `)`: the function began where the list opened. */
+/** The index of the line where a function's signature begins, given the line where it ends. */
 function startOf(lines: readonly string[], index: number): number {
   if (!lines[index]!.trimStart().startsWith(')')) return index;
   const indent = indentOf(lines[index]!);

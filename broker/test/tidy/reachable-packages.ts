@@ -1,7 +1,7 @@
 import { packageOf, resolveImport, type Source } from './check-imports.ts';
 import { readImports } from './read-imports.ts';
 
-/** Packages that loading `entry` loads, through our own files; what is imported dynamically or erased does not count. */
+/** The npm packages that `entry` imports, directly or through our files. Ignores dynamic and type imports. */
 export function reachablePackages(sources: readonly Source[], entry: string): Set<string> {
   const byPath = new Map(sources.map((source) => [source.path, source]));
   const packages = new Set<string>();

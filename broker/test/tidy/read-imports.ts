@@ -1,17 +1,17 @@
 export interface Import {
-  /** As written in the source. */
+  /** The imported path or package name, as written in the source. */
   readonly specifier: string;
-  /** `type`: erased by the compiler. `dynamic`: loaded only when that line runs. */
+  /** How the module is imported. The compiler erases `type` imports, and `dynamic` ones load on demand. */
   readonly kind: 'value' | 'type' | 'dynamic';
 }
 
-/** Imports begin at the start of a line: the formatter sees to it, and programs inside template strings are not meant. */
+/** Matches `import … from` and `export … from`. Only at the start of a line, to skip code in template strings. */
 const fromClause = /^(?:import|export)\s+(type\s+)?(?:[\w$*{][^'"`;()]*?)\s*from\s+['"]([^'"\n]+)['"]/gm;
 const bareImport = /^import\s+['"]([^'"\n]+)['"]/gm;
 const importCall = /(typeof\s+)?(?<![\w.'"`])import\(\s*([^)]*?)\s*\)(\.\w)?/g;
 const requireCall = /(?<![\w.'"`])(?:createRequire|require)\(/;
 
-/** Every module that `source` names. A specifier that is computed is given as `(computed)`. */
+/** Lists the imports in TypeScript source. A specifier that is not a string literal is reported as `(computed)`. */
 export function readImports(source: string): Import[] {
   const code = withoutComments(source);
   const imports: Import[] = [];
@@ -28,7 +28,7 @@ export function readImports(source: string): Import[] {
   return imports;
 }
 
-/** Comment lines and blocks that stand on lines of their own; enough for formatted sources. */
+/** Removes comments that stand on their own lines, which is enough for formatted source. */
 export function withoutComments(source: string): string {
   return source.replace(/^\s*\/\*[\s\S]*?\*\/[ \t]*$/gm, '').replace(/^\s*\/\/.*$/gm, '');
 }

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { sourceFolders } from '../runner/list-test-files.ts';
 import type { Source } from './check-imports.ts';
 
-/** Every source that people wrote, generated code left out. */
+/** Reads the repository's TypeScript files, except generated code. */
 export function readSources(root: string): Source[] {
   return globSync(
     sourceFolders.map((folder) => `${folder}/**/*.{ts,tsx}`),

@@ -1,4 +1,4 @@
-/** What must never happen, and what it is called in a report. */
+/** The broken guarantees that a fault test can detect, keyed by their name in its report. */
 export const anomalyKinds = {
   lost: 'confirmed, and never delivered or gone without an ack',
   phantom: 'delivered, and never sent so, or refused',

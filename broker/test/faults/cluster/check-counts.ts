@@ -2,7 +2,7 @@ import type { Anomaly } from './anomaly.ts';
 import { waitingOf } from './check-messages.ts';
 import type { FinalCounts, History } from './history.ts';
 
-/** What the nodes count at the end, against the law, against each other, and against what the clients saw. */
+/** Checks that the final message counts add up, agree between nodes, and match the deliveries that clients saw. */
 export function* checkCounts({ groups, deliveries, finalCounts }: History): Generator<Anomaly> {
   const seen = Map.groupBy(deliveries, ({ group }) => group);
   const said = Map.groupBy(finalCounts, ({ group }) => group);

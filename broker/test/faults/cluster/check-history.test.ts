@@ -6,7 +6,7 @@ import { leaseOverlaps } from './lease-overlaps.ts';
 
 const nothing: Counts = { accepted: 0, ready: 0, leased: 0, scheduled: 0, acked: 0, dead: 0, expired: 0, dropped: 0 };
 
-/** Clients of one queue `q`, one step of time for each thing that they do. */
+/** A scripted history of client calls on one queue, `q`. Each call advances the clock. */
 class Story extends History {
   #now = 0;
 
@@ -25,7 +25,7 @@ class Story extends History {
     return this;
   }
 
-  /** Given out by the leader of an epoch, for so long. */
+  /** Records a delivery, with its leader's epoch and its lease duration. */
   came(
     payload: string,
     offset: number,
@@ -54,7 +54,7 @@ class Story extends History {
     return this;
   }
 
-  /** Nothing happens for some time. */
+  /** Advances the clock without any client call. */
   later(): this {
     this.#now += 10_000;
     return this;
@@ -65,7 +65,7 @@ class Story extends History {
     return this;
   }
 
-  /** As every node counts when so many were accepted and acked. */
+  /** Records final counts with `messages` accepted and acked, and returns the anomalies found in the history. */
   ended(messages: number): string[] {
     for (const via of ['n1', 'n2']) this.counted(via, { accepted: messages, acked: messages });
     return this.found();
@@ -76,7 +76,7 @@ class Story extends History {
   }
 }
 
-/** `a-1` was sent to it and confirmed as 7-1. */
+/** A history in which message `a-1` was sent and confirmed with id 7-1. */
 function confirmedOne(): Story {
   return new Story().sent('a-1', { id: '7-1' });
 }
@@ -217,7 +217,7 @@ test('what a receive that failed may have been given is in no order, until its n
   assert.equal(overtaken(answered('n2'), 3), []);
 });
 
-/** The second of two messages comes before the first. */
+/** Delivers the second of two messages before the first, and returns the anomalies found. */
 function overtaken(story: Story, messages = 2): string[] {
   story.sent('a-1', { id: '7-1' }).sent('a-2', { id: '7-2' });
   const second = story.came('a-2', 2);

@@ -7,11 +7,11 @@ import type { History } from './history.ts';
 
 export interface Verdict {
   readonly anomalies: readonly Anomaly[];
-  /** Messages whose order could be judged from outside. */
+  /** The number of messages whose delivery order could be checked from the clients' observations. */
   readonly judgedOrder: number;
 }
 
-/** All that is wrong with what clients saw of a cluster whose queues were drained. Knows nothing of the broker. */
+/** Finds broken delivery guarantees in the recorded client calls alone. The queues must have been drained. */
 export function checkHistory(history: History): Verdict {
   const order = checkOrder(history);
   const anomalies = [...checkMessages(history), ...checkLeases(history), ...checkCounts(history), ...order.anomalies];

@@ -1,7 +1,7 @@
 import type { Anomaly } from './anomaly.ts';
 import { type Delivery, type History, leaseOrigin, type Settlement } from './history.ts';
 
-/** Who held what when: everything that leases promise. */
+/** Checks for overlapping leases, redelivery after an ack, double acks, and deposed leaders that still serve. */
 export function* checkLeases(history: History): Generator<Anomaly> {
   const settlements = Map.groupBy(history.settlements, placeOf);
   for (const [place, deliveries] of Map.groupBy(history.deliveries, placeOf)) {
@@ -27,7 +27,10 @@ function* findResurrected(deliveries: readonly Delivery[], settled: readonly Set
   }
 }
 
-/** Between two leases of one leader the first must have ended: by a nack, or by its deadline. A new leader knows of no lease. */
+/**
+ * Finds a message that one leader redelivered before its earlier lease was nacked or expired. Leases of different
+ * leaders may overlap, because a failover loses them.
+ */
 function* findLeasedTwice(deliveries: readonly Delivery[], settled: readonly Settlement[]): Generator<Anomaly> {
   const nacked = Map.groupBy(settled, ({ lease }) => lease);
   for (const leased of Map.groupBy(deliveries, ({ lease }) => leaseOrigin(lease).leaderEpoch).values()) {
@@ -57,8 +60,8 @@ function* findSettledTwice(place: string, settled: readonly Settlement[]): Gener
 }
 
 /**
- * An older leader's lease, settled although a newer leader had given the message out, and that one or an older one decided:
- * it still handed this message out to a call that began later.
+ * Finds acks and nacks of an old leader's lease that succeeded after a newer leader had redelivered the message.
+ * Reports them only if a later delivery proves that the newer leader was still in charge.
  */
 function* findDeposedSettlement(deliveries: readonly Delivery[], settled: readonly Settlement[]): Generator<Anomaly> {
   if (deliveries.length < 2) return;
@@ -77,7 +80,10 @@ function* findDeposedSettlement(deliveries: readonly Delivery[], settled: readon
   }
 }
 
-/** A confirm round that begins after a newer leader has handed something out cannot succeed. */
+/**
+ * Finds deliveries by an old leader to a receive call that began after a newer leader had delivered. The old leader's
+ * leadership check must fail by then.
+ */
 function* findDeposedHandOut(deliveries: readonly Delivery[]): Generator<Anomaly> {
   for (const own of Map.groupBy(deliveries, ({ lease }) => leaseOrigin(lease).partition).values()) {
     for (const [delivery, newest] of withNewestBefore(own)) {
@@ -88,7 +94,7 @@ function* findDeposedHandOut(deliveries: readonly Delivery[]): Generator<Anomaly
   }
 }
 
-/** Each with the one of the newest leader among those that had arrived when it was asked for. */
+/** Pairs each delivery with the delivery of the highest leader epoch that arrived before it was requested. */
 function* withNewestBefore(deliveries: readonly Delivery[]): Generator<[Delivery, Delivery]> {
   const received = deliveries.toSorted((a, b) => a.receivedAt - b.receivedAt);
   let seen = 0;

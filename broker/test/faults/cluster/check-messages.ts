@@ -1,7 +1,7 @@
 import type { Anomaly } from './anomaly.ts';
 import type { Counts, Delivery, History, Send } from './history.ts';
 
-/** What became of each message: lost, phantom, doubled, refused. */
+/** Finds messages that were lost, duplicated, permanently refused, or delivered without being sent. */
 export function* checkMessages(history: History): Generator<Anomaly> {
   const sends = Map.groupBy(history.sends, ({ payload }) => payload);
   const deliveries = Map.groupBy(history.deliveries, ({ group, payload }) => `${group} ${payload}`);
@@ -13,7 +13,7 @@ export function* checkMessages(history: History): Generator<Anomaly> {
   }
 }
 
-/** A group that is not empty is reported as such: what is left in it is not lost. */
+/** Finds confirmed messages that vanished without an ack. Skips undrained queues, which may still hold them. */
 function* findLost(
   { finalCounts, settlements }: History,
   sends: ReadonlyMap<string, readonly Send[]>,
@@ -33,7 +33,7 @@ function* findLost(
   }
 }
 
-/** Not settled yet. */
+/** The number of unsettled messages in a queue or subscription. */
 export function waitingOf({ ready, leased, scheduled }: Counts): number {
   return ready + leased + scheduled;
 }
@@ -51,7 +51,7 @@ function* findPhantoms({ deliveries }: History, sends: ReadonlyMap<string, reado
   }
 }
 
-/** Ids as receipts and deliveries name them. A message of a topic has the same in each subscription. */
+/** Finds messages with two ids, and ids shared by two messages. A topic message has one id in all subscriptions. */
 function* findDoubled({ sends, deliveries }: History): Generator<Anomaly> {
   const idOf = new Map<string, string>();
   const payloadOf = new Map<string, string>();
@@ -68,7 +68,7 @@ function* findDoubled({ sends, deliveries }: History): Generator<Anomaly> {
   }
 }
 
-/** The part of a payload that a person reads. */
+/** The `<producer>-<counter>` prefix of a test payload, which names the message in reports. */
 function nameOf(payload: string): string {
   return payload.split(' ', 1)[0]!.slice(0, 80);
 }

@@ -1,7 +1,7 @@
 import type { Anomaly } from './anomaly.ts';
 import { type Delivery, type FailedReceive, type History, leaseOrigin } from './history.ts';
 
-/** More than a receiver waits. */
+/** How long a node may keep serving an abandoned receive call. Longer than the consumers' long poll. */
 const lateMs = 3_000;
 
 interface First {
@@ -11,9 +11,8 @@ interface First {
 }
 
 /**
- * In a group of one partition the first delivery of a message comes before those of later ones. Seen from outside that is
- * certain only where the later one had arrived before the earlier one was asked for, by the same leader, and where no receive
- * failed meanwhile: it may have been given the earlier one. `pairs` says how many messages could be judged.
+ * Checks that a queue's first deliveries follow log order. Skips redeliveries, and messages that a failed receive call
+ * may have leased unseen. `judged` is the number of messages checked.
  */
 export function checkOrder(history: History): { readonly anomalies: Anomaly[]; readonly judged: number } {
   const anomalies: Anomaly[] = [];
@@ -42,7 +41,7 @@ function firstAskedAt({ sends }: History): ReadonlyMap<string, number> {
   return times;
 }
 
-/** In the order of the log, the last one first. */
+/** The first delivery of each message, by descending log offset. */
 function firstDeliveries(deliveries: readonly Delivery[]): First[] {
   const firsts = new Map<string, Delivery>();
   for (const delivery of deliveries) {
@@ -56,7 +55,10 @@ function firstDeliveries(deliveries: readonly Delivery[]): First[] {
   return placed.sort((a, b) => b.offset - a.offset);
 }
 
-/** Each with a later one that had come, by the same leader, before it was asked for, or that stands before it in the same answer. */
+/**
+ * Pairs each first delivery with a later message that overtook it under the same leader, if any: one that arrived
+ * before it was requested, or earlier in the same response.
+ */
 function* withOvertakers(firsts: readonly First[]): Generator<[First, First | undefined]> {
   const earliest = new Map<number, First>();
   for (const first of firsts) {
@@ -73,7 +75,10 @@ function isBefore(a: Delivery, b: Delivery): boolean {
   return isSameAnswer ? a.place < b.place : a.receivedAt < b.askedAt;
 }
 
-/** A receive that failed may take something until its node has surely gone on, and so long after that as it may wait there. */
+/**
+ * Returns the failed receive calls, with `endedAt` extended to the last moment at which they could lease a message:
+ * their node's next confirmed send, plus a long poll.
+ */
 function withTheirEnds({ failedReceives, sends }: History): FailedReceive[] {
   const confirmed = sends.filter(({ outcome }) => outcome === 'confirmed').sort((a, b) => a.askedAt - b.askedAt);
   const answers = Map.groupBy(confirmed, ({ via }) => via);

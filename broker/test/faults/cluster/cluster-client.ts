@@ -13,7 +13,7 @@ export interface Ask {
 
 export interface Answer {
   readonly status: number;
-  // biome-ignore lint/suspicious/noExplicitAny: what comes depends on the call
+  // biome-ignore lint/suspicious/noExplicitAny: the response body depends on the call
   readonly body: any;
 }
 
@@ -23,21 +23,19 @@ interface AdminSession {
   readonly until: number;
 }
 
-/** Whoever did not answer is left alone for so long. */
+/** How long the client avoids a node that did not answer. */
 const avoidMs = 1_000;
 const credentials = { username: 'storm', password: 'correct horse battery' };
-/** Well before an access token ends. */
+/** An access token is renewed after this time, well before it expires. */
 const tokenMs = 5 * 60_000;
 const patienceMs = 5_000;
 
-/** Milliseconds since 1970 that never go back. */
+/** A monotonic clock, in milliseconds since 1970. */
 export function now(): number {
   return performance.timeOrigin + performance.now();
 }
 
-/**
- * What is asked of the nodes of a cluster, over plain HTTP: no retry, no other node. The SDK would hide what this is to find.
- */
+/** A plain HTTP client for fault tests. The SDK's automatic retries and failover would hide the bugs they look for. */
 export class ClusterClient {
   readonly #nodes: () => readonly ServedNode[];
   readonly #avoidUntil = new Map<string, number>();
@@ -55,14 +53,14 @@ export class ClusterClient {
     return this.#nodes();
   }
 
-  /** Registers the user of the storm, and finds its admin. */
+  /** Registers and logs in the test user, then waits for an admin session. */
   async register(): Promise<void> {
     await this.#post(userPaths.users, credentials);
     await this.#logIn();
     await waitUntil('a node keeps a session of its admin', () => this.#adminToken());
   }
 
-  /** The next node after `turn` that serves and is not known to be silent; any one that serves, if all are. */
+  /** Picks a listening node round-robin. Avoids nodes that recently failed to answer, unless all did. */
   nodeFor(turn: number): ServedNode | undefined {
     const serving = this.#nodes().filter(({ address }) => address !== undefined);
     const good = serving.filter(({ name }) => (this.#avoidUntil.get(name) ?? 0) < now());
@@ -70,7 +68,7 @@ export class ClusterClient {
     return from[turn % from.length];
   }
 
-  /** Rejects when there is no answer in time. */
+  /** Sends one request to one node as the test user, without retry. Rejects on a timeout or connection error. */
   async ask(node: ServedNode, ask: Ask, signal?: AbortSignal): Promise<Answer> {
     const { address } = node;
     if (address === undefined) throw new Error(`${node.name} does not serve`);
@@ -85,7 +83,7 @@ export class ClusterClient {
     }
   }
 
-  /** Asks one node after the other until one answers with success. */
+  /** Tries the request on each node until one succeeds. Rejects if all fail. */
   async insist(ask: Ask): Promise<Answer> {
     const failures: string[] = [];
     for (const node of this.#nodes()) {
@@ -100,7 +98,7 @@ export class ClusterClient {
     throw new Error(`${ask.method} ${ask.path}: ${failures.join('; ')}`);
   }
 
-  /** The map of the cluster as one node knows it. */
+  /** Fetches one node's view of the cluster: nodes, partitions and leaders. */
   cluster(node: ServedNode): Promise<Answer> {
     return this.ask(node, { method: 'GET', path: clusterPaths.cluster, timeoutMs: patienceMs });
   }
@@ -125,7 +123,7 @@ export class ClusterClient {
     });
   }
 
-  /** Asks one node after the other. Resolves with whether any of them did it. */
+  /** Tries the request as admin on each node until one succeeds. Returns false if all fail. */
   async #asAdmin(ask: Ask): Promise<boolean> {
     for (const { address } of this.#nodes()) {
       if (address === undefined) continue;
@@ -137,7 +135,7 @@ export class ClusterClient {
     return false;
   }
 
-  /** Each node keeps a session of its admin in its data folder: good for one use, which gives the next token. */
+  /** Returns an admin access token. The first comes from the single-use refresh token in a node's data folder. */
   async #adminToken(): Promise<string> {
     const known = this.#admin;
     if (known !== undefined && known.until > now()) return known.token;
@@ -191,7 +189,7 @@ async function request(
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   });
   const answer: Answer = { status: response.status, body: response.status === 204 ? undefined : await response.json() };
-  // The first release writes this refusal to an idle connection, and still handles a request that crosses it.
+  // The first release sends this error on an idle connection, but still executes a request that is in flight.
   if (answer.body?.detail === 'The request did not come in whole in time.') throw new Error('the connection timed out');
   return answer;
 }

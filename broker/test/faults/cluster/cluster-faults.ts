@@ -15,16 +15,16 @@ import { Workload } from './workload.ts';
 export interface FaultSettings {
   readonly seed: number;
   readonly nodes: number;
-  /** Which may join in the storm. */
+  /** How many extra nodes may join during the test. */
   readonly more: number;
   readonly isRoot: boolean;
-  /** One node on each kind of store. */
+  /** Runs one node on PostgreSQL and one on MariaDB. The others use SQLite. */
   readonly databases?: boolean;
-  /** The `main.js` of the release that nodes begin with, if it is not this one. */
+  /** Path to the `main.js` that nodes start with, to test another release. */
   readonly program?: string;
-  /** A storm that lasts so long, `apart`: each fault when the one before is healed; or these faults one after the other. */
+  /** The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never overlap. */
   readonly plan: { readonly stormMs: number; readonly apart: boolean } | { readonly faults: readonly Fault[] };
-  /** Says what happens, as it happens. */
+  /** Receives progress lines during the test. */
   readonly tell?: (text: string) => void;
 }
 
@@ -35,26 +35,26 @@ export interface FaultReport {
   readonly outages: readonly Outage[];
   readonly anomalies: readonly Anomaly[];
   readonly judgedOrder: number;
-  /** How long it took until everything was in sync after the last fault. */
+  /** The time from the end of the last fault until all replicas were in sync. */
   readonly healedMs: number;
-  /** How long a neighbour's small sends took then. */
+  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. */
   readonly neighbour: SendFigures;
   readonly seconds: number;
-  /** Where logs and data are, when something was wrong. */
+  /** The folder with the nodes' logs and data. It is kept only if the test found an anomaly. */
   readonly folder: string | undefined;
 }
 
 const partitions = 6;
 const healedMs = 60_000;
 const decidedMs = 30_000;
-/** Between faults that follow a plan. */
+/** The pause between faults that are injected one at a time. */
 const calmMs = 2_000;
-/** Between lulls. */
+/** How long random faults are injected before the cluster gets a break to recover. */
 const squallMs: [min: number, max: number] = [20_000, 45_000];
 
 /**
- * Real nodes and a real ZooKeeper, producers and consumers through all nodes, and faults. Then everything is healed and drained,
- * and the history says what of the promises was broken.
+ * Injects faults into a real cluster with ZooKeeper while producers and consumers use all nodes. Then lets it recover,
+ * drains the queues and reports broken guarantees.
  */
 export async function runClusterFaults(settings: FaultSettings): Promise<FaultReport> {
   const begunAt = performance.now();
@@ -143,7 +143,7 @@ async function weather(
 async function follow(storm: Storm, random: Random, faults: readonly Fault[]): Promise<void> {
   for (const fault of faults) {
     await storm.hold(calmMs);
-    // Who leads may not be known yet.
+    // Retry, because the leaders may not be known yet.
     while (!(await fault(storm, random))) await storm.hold(calmMs / 10);
   }
   await storm.hold(calmMs);
@@ -178,7 +178,7 @@ async function rageIn(storm: Storm, lane: Lane, random: Random): Promise<void> {
   }
 }
 
-/** So that what each fault costs by itself can be seen. */
+/** Injects random faults one at a time, with recovery in between, to measure the outage that each causes. */
 async function rageApart(storm: Storm, random: Random): Promise<void> {
   while (!storm.isOver) {
     await anyOf(random.pick(lanes), random)(storm, random.fork());

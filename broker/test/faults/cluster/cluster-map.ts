@@ -6,7 +6,7 @@ interface PartitionJson {
   readonly replicas: readonly { readonly node: string }[];
 }
 
-/** Who leads what, as some node said last. */
+/** A cached view of the cluster's controller, partition leaders and replicas, used to pick targets for faults. */
 export class ClusterMap {
   readonly #client: ClusterClient;
   #partitions: readonly PartitionJson[] = [];
@@ -17,7 +17,7 @@ export class ClusterMap {
     this.#client = client;
   }
 
-  /** No answer leaves what is known. */
+  /** Fetches the current leaders and replicas from a node. Keeps the cached ones if the request fails. */
   async refresh(): Promise<void> {
     const node = this.#client.nodeFor(this.#turn++);
     if (node === undefined) return;
@@ -25,7 +25,7 @@ export class ClusterMap {
     if (answer?.status !== 200) return;
     const { partitions, controller } = answer.body;
     const known = new Map(this.#partitions.map((one) => [one.partition, one]));
-    // One without a leader was led until now by whom we know.
+    // A leaderless partition keeps its last known leader.
     this.#partitions = partitions.map((one: PartitionJson) =>
       one.leader === '' ? (known.get(one.partition) ?? one) : one,
     );
@@ -36,7 +36,7 @@ export class ClusterMap {
     return this.#controller;
   }
 
-  /** Data partitions: producers do not send to the catalog. */
+  /** The partitions that hold messages: all but the metadata partition 0. */
   get partitions(): readonly number[] {
     return this.#partitions.map(({ partition }) => partition).filter((partition) => partition > 0);
   }
@@ -49,7 +49,7 @@ export class ClusterMap {
     return this.partitions.filter((partition) => this.leaderOf(partition) === node);
   }
 
-  /** Whether a copy of anything is there, the catalog included; also while it is not known where something is. */
+  /** Whether the node holds a replica of any partition. Also true while a partition's replicas are unknown. */
   keepsAny(node: string): boolean {
     return this.#partitions.some(
       ({ replicas }) => replicas.length === 0 || replicas.some((replica) => replica.node === node),

@@ -4,7 +4,7 @@ import type { FaultReport } from './cluster-faults.ts';
 import { leaseOverlaps } from './lease-overlaps.ts';
 import { figuresOf } from './outages.ts';
 
-/** The figures of a run, as a person reads them. */
+/** Formats the results of a fault test as lines for the console. */
 export function describeReport(report: FaultReport): string[] {
   const { history, faults, anomalies, judgedOrder, healedMs, seconds, settings } = report;
   const confirmed = new Set(
@@ -29,7 +29,7 @@ function anomalyLines(found: readonly AnomalyKind[]): string[] {
   return [`  ${counts.slice(0, 7).join(', ')}`, `  ${counts.slice(7).join(', ')}`];
 }
 
-/** By kind of fault: how often, and how long the partitions that it touched took nothing. */
+/** Formats a table with a row per kind of fault: its count, and how long affected partitions accepted no sends. */
 export function outageTable({ faults, outages }: Pick<FaultReport, 'faults' | 'outages'>): string[] {
   const header = ['fault', 'times', 'partitions', 'p50 s', 'p99 s', 'max s', 'never'];
   const rows = [...Map.groupBy(faults, ({ kind }) => kind)].sort().map(([kind, done]) => {

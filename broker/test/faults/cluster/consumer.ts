@@ -16,15 +16,15 @@ const timeoutMs = 2_500;
 const waitMs = 1_000;
 const receiveMarginMs = 1_500;
 const pauseMs = { taken: 30, failed: 60, nobody: 100 };
-/** Of what comes: how much is acked, how much given back; the rest is left to its lease. */
+/** The fractions of deliveries to ack and to nack. The leases of the rest are left to expire. */
 const shares = { ack: 0.8, nack: 0.1 };
 const drainMax = 500;
 
-/** Receives, and acks, gives back or forgets what it got; through any node. */
+/** A test consumer that receives through any node, and randomly acks, nacks or ignores each message. */
 export class Consumer {
   readonly #options: ConsumerOptions;
   #turn: number;
-  /** When draining: it ends when nothing has come for so long. */
+  /** Set while draining the queue: the consumer stops after this long without a message. */
   #patienceMs: number | undefined;
   #lastCameAt = 0;
   #running: Promise<void> | undefined;
@@ -59,7 +59,7 @@ export class Consumer {
     }
   }
 
-  /** False when the node gave no good answer. */
+  /** Receives one batch, records it and settles it. Returns false if the receive call failed. */
   async #receive(node: ServedNode): Promise<boolean> {
     const { client, history, group, random } = this.#options;
     const body = { max: this.#patienceMs === undefined ? random.between(1, 40) : drainMax, waitMs };
@@ -92,7 +92,7 @@ export class Consumer {
       if (draw < shares.ack) ack.push(delivery);
       else if (draw < shares.ack + shares.nack) nack.push(delivery);
     }
-    // Not always by the node that gave them out.
+    // Sometimes settle through a different node than the one that delivered.
     if (random.chance(0.3)) this.#turn += 1;
     const node = client.nodeFor(this.#turn);
     if (node !== undefined && ack.length + nack.length > 0) await this.#tell(node, ack, nack);
@@ -140,7 +140,7 @@ function deliveriesOf(
   });
 }
 
-/** An error of the whole call, or one that may have come too late to know, says nothing. */
+/** Classifies the result of one ack or nack. Any failure but `stale_lease` is `open`: it may have taken effect. */
 function outcomeOf(answer: Answer | undefined, index: number): Settlement['outcome'] {
   const result = answer?.status === 200 ? answer.body.results[index] : undefined;
   if (result === undefined) return 'open';

@@ -1,6 +1,6 @@
 import type { Fault } from './storm.ts';
 
-/** It comes back with what it had synced; its node waits for it. */
+/** Kills a node's database server and restarts it on its synced data. The node must wait for it. */
 export const databaseKilled: Fault = async (storm, random) => {
   const nodes = storm.allFree.filter(({ database }) => database !== undefined);
   if (nodes.length === 0) return false;

@@ -7,7 +7,8 @@ import type { ServedNode } from './served-node.ts';
 import type { Fault, Storm } from './storm.ts';
 
 /**
- * The guarantee is for fewer lost disks than `minInSync` says, which is two: the next one may go when every copy is in sync again.
+ * Kills a node, damages its data with `change`, and restarts it. First waits until all replicas are in sync, because a
+ * `minInSync` of 2 tolerates only one lost disk.
  */
 async function loseDisk(
   storm: Storm,
@@ -34,7 +35,7 @@ const loseAll = async ({ data, database }: ServedNode): Promise<void> => {
   await database?.empty();
 };
 
-/** The folder itself may be where a disk is mounted. */
+/** Deletes a folder's contents but keeps the folder, which may be a mount point. */
 function empty(folder: string): void {
   for (const entry of readdirSync(folder)) rmSync(join(folder, entry), { recursive: true });
 }
@@ -45,7 +46,7 @@ const hasFile = ({ database }: ServedNode): boolean => database === undefined;
 
 export const oldDisk: Fault = (storm, random) => revert(storm, random, storm.anyFree(random, hasFile));
 
-/** Who has the seat next has heard nothing from anybody. */
+/** Restarts the controller on an old copy of its disk. The next controller has no reports from any node yet. */
 export const oldDiskOfController: Fault = (storm, random) =>
   revert(
     storm,
@@ -53,7 +54,7 @@ export const oldDiskOfController: Fault = (storm, random) =>
     storm.anyFree(random, (node) => hasFile(node) && node.name === storm.map.controller),
   );
 
-/** The disk is as it was at one instant some time ago. */
+/** Snapshots a node's data folder, and some seconds later restarts the node on that stale snapshot. */
 async function revert(storm: Storm, random: Random, node: ServedNode | undefined): Promise<boolean> {
   if (node === undefined) return false;
   const copy = `${node.data}.old`;

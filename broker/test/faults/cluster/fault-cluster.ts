@@ -12,34 +12,34 @@ import { ServedNode } from './served-node.ts';
 export interface ClusterShape {
   /** How many nodes the cluster begins with. */
   readonly nodes: number;
-  /** How many may join later. */
+  /** How many extra nodes may join the cluster later. */
   readonly more: number;
-  /** Each node and each server of ZooKeeper in a network namespace of its own, and the last node on a small disk. */
+  /** Enables faults that need root: a network namespace per node and ZooKeeper server, and one small disk to fill. */
   readonly isRoot: boolean;
   readonly partitions: number;
   /** The first two nodes keep their stores in PostgreSQL and MariaDB. */
   readonly databases: boolean;
-  /** The `main.js` of the release that nodes begin with, if it is not this one. */
+  /** Path to the `main.js` that nodes start with, to test another release. */
   readonly program?: string | undefined;
 }
 
 const servers = 3;
-/** Of the small disk: a node keeps 64 MiB of it free. */
+/** The size of the disk that the disk-full fault fills. A node keeps 64 MiB of it free. */
 export const diskSize = '256m';
 
-/** Processes of a real cluster: nodes, the ensemble, the network between them, and a folder with all their data and logs. */
+/** A real cluster for fault tests: node processes, ZooKeeper, their network, and a folder for data and logs. */
 export class FaultCluster {
   readonly folder: string;
   readonly nodes: ServedNode[] = [];
   readonly client = new ClusterClient(() => this.nodes);
-  /** The node whose disk is its own. */
+  /** The node that runs on a small disk for the disk-full fault, and that disk's mount point. */
   smallDisk: { readonly node: ServedNode; readonly folder: string } | undefined;
   readonly network: NetworkNamespaces | undefined;
   readonly #databases = new NodeDatabases();
   #zookeeper: ZooKeeperEnsemble | undefined;
   readonly #shape: ClusterShape;
   readonly #tell: (text: string) => void;
-  /** Nodes that were ever there: names are not given twice. */
+  /** The number of nodes created so far, including removed ones, so that no name is reused. */
   #named = 0;
 
   constructor(shape: ClusterShape, tell: (text: string) => void) {
@@ -60,12 +60,12 @@ export class FaultCluster {
     return this.#zookeeper;
   }
 
-  /** Nodes that can still join. */
+  /** How many more nodes may still join the cluster. */
   get more(): number {
     return this.#shape.nodes + this.#shape.more - this.#named;
   }
 
-  /** Until every node serves and every partition is in sync. */
+  /** Starts ZooKeeper and the nodes, and waits until all replicas are in sync. */
   async start(): Promise<void> {
     process.once('exit', this.#abandon);
     this.network?.open();
@@ -114,12 +114,12 @@ export class FaultCluster {
     return node;
   }
 
-  /** It has ended, and is not expected back. */
+  /** Forgets a node that was stopped permanently. */
   remove(node: ServedNode): void {
     this.nodes.splice(this.nodes.indexOf(node), 1);
   }
 
-  /** Until every node says that every partition has a leader and all its copies in sync. Rejects with what is missing. */
+  /** Waits until every node reports all nodes live and all replicas in sync. Rejects with the reason on timeout. */
   async healthy(deadlineMs: number): Promise<void> {
     let missing = '';
     const isHealthy = async () => {
@@ -149,7 +149,7 @@ export class FaultCluster {
     return (await Promise.all(reports)).filter((text) => text !== '').join('; ');
   }
 
-  /** When this process ends before it has closed the cluster: nothing of it may go on. */
+  /** Exit handler: kills the cluster's processes and removes its network and mount if `close` was never called. */
   readonly #abandon = (): void => {
     for (const node of this.nodes) node.killNow();
     for (const server of this.#zookeeper?.servers ?? []) server.killNow();
@@ -158,7 +158,7 @@ export class FaultCluster {
     if (this.smallDisk !== undefined) unmountDisk(this.smallDisk.folder, false);
   };
 
-  /** All processes and all that they were given; the folder stays if it is asked for. */
+  /** Kills the cluster's processes and removes its network and mount. Deletes data and logs unless `keepFolder`. */
   async close(keepFolder: boolean): Promise<void> {
     process.off('exit', this.#abandon);
     await Promise.all(this.nodes.map((node) => node.kill()));
@@ -173,7 +173,7 @@ export class FaultCluster {
   }
 }
 
-/** Why the faults of links and disks cannot be had here; undefined when they can. */
+/** The reason why this machine cannot inject network and disk-full faults, or undefined if it can. */
 export async function missingRoot(): Promise<string | undefined> {
   return missingNetworkNamespaces() ?? (await missingSmallDisk());
 }

@@ -14,9 +14,9 @@ import { killAll, killAny, killController, killLeader, pauseLeader } from './pro
 import type { Fault } from './storm.ts';
 import { allServersRestarted, oneServerDown, quorumLost, quorumLostForLong, serverPaused } from './zookeeper-faults.ts';
 
-/** Faults that follow each other; those of different lanes overlap. */
+/** A weighted set of faults that are injected one at a time. Different sets run concurrently. */
 export interface Lane {
-  /** Between the end of one and the beginning of the next. */
+  /** The range of the random pause between two faults. */
   readonly gapMs: [min: number, max: number];
   readonly faults: Readonly<Record<string, readonly [Fault, weight: number]>>;
 }

@@ -1,26 +1,26 @@
-/** Who is to get a message: a queue, or a subscription. */
+/** A queue or subscription that the test consumes from. */
 export interface Group {
   readonly name: string;
   readonly kind: 'queue' | 'subscription';
-  /** It is in one partition, so that first deliveries come in the order of arrival. */
+  /** Whether first deliveries must follow publish order, which holds only within a single partition. */
   readonly isOrdered: boolean;
 }
 
-/** One try to send one message. Times are of one clock, in milliseconds. */
+/** One attempt to send one message. All times are milliseconds on the test process's clock. */
 export interface Send {
-  /** `<producer>-<counter>` and what follows from it: stands for (producer, sequence), whatever comes of it. */
+  /** `<producer>-<counter>` plus filler. It identifies the message across retries and deliveries. */
   readonly payload: string;
-  /** Names of the groups that are to get it. */
+  /** The queues or subscriptions that should receive the message. */
   readonly groups: readonly string[];
-  /** The node that was asked. */
+  /** The node that the request was sent to. */
   readonly via: string;
   readonly askedAt: number;
   readonly answeredAt: number;
-  /** `open`: it may have happened or not, and is tried again as the same message. `refused`: it never will. */
+  /** The result of the send. `open` is unknown, so the same message is retried. `refused` is permanent. */
   readonly outcome: 'confirmed' | 'open' | 'refused';
-  /** Of a confirmed one. */
+  /** The message id, if the send was confirmed. */
   readonly id?: string;
-  /** Why not. */
+  /** The error code, if the send was not confirmed. */
   readonly code?: string;
 }
 
@@ -34,7 +34,7 @@ export interface Delivery {
   readonly via: string;
   readonly askedAt: number;
   readonly receivedAt: number;
-  /** Among the messages of the same answer. */
+  /** The message's index in the receive response. */
   readonly place: number;
 }
 
@@ -49,8 +49,8 @@ export interface Settlement {
 }
 
 /**
- * A receive without an answer, or with an error: messages may have been leased to it and never seen. Also later: a node that
- * stood still takes up what it was asked when it goes on.
+ * A receive call that timed out or failed. It may have leased messages that no client saw, even after it ended: a
+ * paused node handles its pending requests when it resumes.
  */
 export interface FailedReceive {
   readonly group: string;
@@ -70,14 +70,14 @@ export interface Counts {
   readonly dropped: number;
 }
 
-/** What a node said of a group when all was over. */
+/** The message counts of a queue or subscription, as one node reported them at the end of the test. */
 export interface FinalCounts {
   readonly group: string;
   readonly via: string;
   readonly counts: Counts;
 }
 
-/** All that the clients of a cluster asked and were told, in one process, so that before and after are certain. */
+/** Every send, delivery and settlement of a fault test. One process records them, so their times are comparable. */
 export class History {
   readonly groups: readonly Group[];
   readonly sends: Send[] = [];
@@ -96,7 +96,7 @@ export class History {
   }
 }
 
-/** What a lease token says in the clear: enough to tell who gave it out, and in which order. */
+/** The readable fields of a lease token. They tell which leader issued the lease, and in which order. */
 export interface LeaseOrigin {
   readonly partition: number;
   readonly offset: number;
@@ -104,7 +104,7 @@ export interface LeaseOrigin {
   readonly nonce: number;
 }
 
-/** `partition.group.offset.distance.size.attempt.leaderEpoch.nonce.tag` */
+/** Parses a lease token: `partition.group.offset.distance.size.attempt.leaderEpoch.nonce.tag`. */
 export function leaseOrigin(lease: string): LeaseOrigin {
   const [partition, , offset, , , , leaderEpoch, nonce] = lease.split('.').map(Number);
   return { partition: partition!, offset: offset!, leaderEpoch: leaderEpoch!, nonce: nonce! };

@@ -1,13 +1,13 @@
 import { type Delivery, type History, leaseOrigin } from './history.ts';
 
 export interface LeaseOverlaps {
-  /** Leases that were good when the next leader first handed something out: it may know nothing of them. */
+  /** The number of leases still valid at the next leader's first delivery. That leader may not know them. */
   readonly inFlight: number;
-  /** Of those, how many saw their message given to somebody else while they were good. */
+  /** The number of leases whose message a new leader redelivered while they were still valid. */
   readonly duplicates: number;
 }
 
-/** What changes of leaders did to those who held messages. */
+/** Counts the leases that were open during leader changes, and the duplicate deliveries that resulted. */
 export function leaseOverlaps({ deliveries, settlements }: History): LeaseOverlaps {
   const endedAt = new Map<string, number>();
   for (const { lease, answeredAt, outcome } of settlements) if (outcome === 'done') endedAt.set(lease, answeredAt);

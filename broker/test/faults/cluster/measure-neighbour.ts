@@ -8,7 +8,7 @@ const everyMs = 100;
 const sendsMax = 50;
 const timeoutMs = 30_000;
 
-/** How long one small message every 100 ms takes, while the clients of the storm go on with their work. */
+/** Measures the latency of one small send every 100 ms while other clients load the cluster. */
 export async function measureNeighbour(client: ClusterClient): Promise<SendFigures> {
   await client.insist({ method: 'POST', path: queuePaths.all, body: { name: queue }, timeoutMs });
   const ask = { method: 'POST', path: queuePaths.messages(queue), timeoutMs } as const;

@@ -13,7 +13,7 @@ export const nodeAdded: Fault = async (storm) => {
   return true;
 };
 
-/** Others lead at once what it led, and its leases go on there. Its copies stay: the drain is over too soon. */
+/** Drains a node briefly. Its leaderships and leases move at once, but the drain ends before its replicas move. */
 export const nodeDrained: Fault = async (storm, random) => {
   const node = storm.freeLeader(random);
   if (node === undefined) return false;
@@ -21,14 +21,14 @@ export const nodeDrained: Fault = async (storm, random) => {
   return draining(storm, node, `${node.name} for ${ms} ms`, () => storm.hold(ms));
 };
 
-/** Another one takes its place, and when that has all its copies it goes for good. */
+/** Adds a node, drains an old one until it holds no replicas, and then removes the old one. */
 export const nodeReplaced: Fault = async (storm, random) => {
   const { cluster } = storm;
   const node = cluster.more === 0 ? undefined : anyOnCommonDisk(storm, random);
   if (node === undefined) return false;
   const { name } = cluster.addNode();
   return draining(storm, node, `${node.name}, replaced by ${name}`, async () => {
-    // Also when the storm is over: that is a minute at least.
+    // Keep waiting even after fault injection ends: moving the replicas takes at least a minute.
     const hasGivenUp = async () => {
       await storm.map.refresh();
       return !storm.map.keepsAny(node.name);
@@ -40,12 +40,15 @@ export const nodeReplaced: Fault = async (storm, random) => {
   });
 };
 
-/** The small disk stays, for those who fill it. */
+/** Picks a node to remove. Spares the node on the small disk, which the disk-full fault needs. */
 function anyOnCommonDisk(storm: Storm, random: Random): ServedNode | undefined {
   return storm.anyFree(random, (node) => node !== storm.cluster.smallDisk?.node);
 }
 
-/** Ends the drain of one that is still there, however long that takes: also of one that may not have begun. */
+/**
+ * Drains a node while `work` runs, then cancels the drain unless the node was removed. Cancels even after a failed
+ * drain request, which may have taken effect.
+ */
 async function draining(storm: Storm, node: ServedNode, detail: string, work: () => Promise<void>): Promise<boolean> {
   const { client, nodes } = storm.cluster;
   await storm.holding([node], async () => {

@@ -3,7 +3,7 @@ import type { Random } from '../../simulation/random.ts';
 import type { ServedNode } from './served-node.ts';
 import type { Fault, Storm } from './storm.ts';
 
-/** From one place to another, one way. */
+/** A one-way network link between two hosts: `[from, to]`. */
 type Link = readonly [string, string];
 
 const cutMs = (random: Random) => (random.chance(0.7) ? random.between(1_000, 10_000) : random.between(10_000, 30_000));
@@ -30,7 +30,7 @@ function mend(network: NetworkNamespaces, links: readonly Link[]): void {
   for (const [from, to] of links) network.mend(from, to);
 }
 
-/** Both ways between everyone of one side and everyone of the other. */
+/** All network links between two sets of hosts, in both directions. */
 function between(side: readonly string[], other: readonly string[]): Link[] {
   return side.flatMap((one) =>
     other.flatMap((two): Link[] => [
@@ -74,7 +74,7 @@ export const cutInHalves: Fault = (storm, random) => {
   });
 };
 
-/** Everyone sees two neighbours; of three nodes, two do not see each other. */
+/** Cuts the network so that each node reaches only its neighbours in a ring. Three nodes form a chain instead. */
 export const cutToRing: Fault = (storm, random) => {
   const nodes = shuffled(random, placesOf(storm).nodes);
   const isNear = (a: number, b: number) =>
@@ -108,7 +108,7 @@ export const isolateLeader: Fault = (storm, random) =>
     between([name], [...others, ...servers]),
   );
 
-/** It hears and is not heard. */
+/** Drops a leader's outgoing traffic to other nodes and ZooKeeper. Incoming traffic still arrives. */
 export const muteLeader: Fault = (storm, random) =>
   cutOne(storm, random, 'link cut one way, from a leader', ({ name }, others, servers) =>
     [...others, ...servers].map((other): Link => [name, other]),
@@ -119,7 +119,7 @@ export const deafenLeader: Fault = (storm, random) =>
     [...others, ...servers].map((other): Link => [other, name]),
   );
 
-/** It reaches ZooKeeper and nobody else: its session goes on. */
+/** Cuts a leader off from the other nodes, while its ZooKeeper session stays alive. */
 export const cutFollowers: Fault = (storm, random) =>
   cutOne(storm, random, 'link cut to the followers only', ({ name }, others) => between([name], others));
 

@@ -4,16 +4,16 @@ import { SharedServer } from '../../rig/shared-server.ts';
 import { withMariadb } from '../../rig/with-mysql.ts';
 import { withPostgres } from '../../rig/with-postgres.ts';
 
-/** A store that is not in the data folder of its node. */
+/** A PostgreSQL or MariaDB database that holds one node's data. */
 export interface NodeDatabase {
-  /** Through a socket of the system: it leads out of a network namespace. */
+  /** The database URL. It names a Unix socket, which is reachable from inside a network namespace. */
   readonly url: string;
   readonly server: DatabaseProcess;
-  /** As when its disk was lost. */
+  /** Drops the node's tables, to simulate a lost disk. */
   empty(): Promise<unknown>;
 }
 
-/** What both kinds of server can do. */
+/** The operations common to the PostgreSQL and MariaDB test servers. */
 interface Rig {
   readonly process: DatabaseProcess;
   createDatabase(): Promise<string>;
@@ -21,7 +21,7 @@ interface Rig {
   ask(database: string, sql: string): Promise<unknown>;
 }
 
-/** Real servers, one of each kind, with a database for one node each. */
+/** Runs a PostgreSQL and a MariaDB server, each with a database for one node. */
 export class NodeDatabases {
   readonly #servers: readonly SharedServer<Rig>[] = [
     new SharedServer<Rig>((body) => withPostgres(body)),

@@ -1,22 +1,22 @@
 import type { Send } from './history.ts';
 
-/** A fault, as it was done. */
+/** An injected fault: its kind, target and start time. */
 export interface FaultRecord {
   readonly kind: string;
   readonly detail: string;
   readonly at: number;
-  /** Partitions that it can have made unavailable. */
+  /** The partitions that the fault may have made unavailable. */
   readonly affected: readonly number[];
 }
 
 export interface Outage {
   readonly kind: string;
   readonly partition: number;
-  /** From the fault to the first confirmed send that began after it; undefined: there was none. */
+  /** The time from the fault until a send that began after it was confirmed. Undefined if none was. */
   readonly ms: number | undefined;
 }
 
-/** How long each partition that a fault touched took nothing, as its producers saw it. */
+/** Measures how long producers could not send to each affected partition after each fault. */
 export function outagesOf(faults: readonly FaultRecord[], sends: readonly Send[]): Outage[] {
   const confirmed = sends.filter(({ outcome }) => outcome === 'confirmed');
   const byPartition = Map.groupBy(confirmed, ({ id }) => Number(id!.split('-', 1)[0]));

@@ -2,9 +2,9 @@ import type { Random } from '../../simulation/random.ts';
 import type { ServedNode } from './served-node.ts';
 import type { Fault, Storm } from './storm.ts';
 
-/** So long a killed node stays dead: sometimes it comes back before anybody has noticed. */
+/** Picks how long a killed node stays down. Sometimes it is back before the cluster notices. */
 const deadMs = (random: Random) => (random.chance(0.3) ? random.between(0, 800) : random.between(800, 12_000));
-/** Mostly less than a session of ZooKeeper, sometimes much longer. */
+/** Picks how long a node stays frozen: usually less than the ZooKeeper session timeout, sometimes much more. */
 const pausedMs = (random: Random) =>
   random.chance(0.75) ? random.between(1_000, 9_000) : random.between(9_000, 60_000);
 
@@ -48,7 +48,7 @@ export const killAll: Fault = async (storm, random) => {
   return true;
 };
 
-/** It stands still and does not know it: what it does first afterwards it decides on what was true before. */
+/** Freezes a node with SIGSTOP for `ms`. When it resumes, it acts on stale state. */
 async function pauseFor(storm: Storm, node: ServedNode, ms: number): Promise<void> {
   await storm.holding([node], async () => {
     storm.strike('SIGSTOP of a node', `${node.name} for ${ms} ms`, storm.map.ledBy(node.name));
@@ -65,7 +65,7 @@ export const pauseLeader: Fault = async (storm, random) => {
   return true;
 };
 
-/** As long as the short run needs to see another leader, and less than the session. */
+/** Freezes a leader long enough for a failover, but not long enough to expire its ZooKeeper session. */
 export const pauseLeaderBriefly: Fault = async (storm, random) => {
   const node = storm.freeLeader(random);
   if (node === undefined) return false;

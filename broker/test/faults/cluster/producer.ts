@@ -6,15 +6,15 @@ import type { Random } from '../../simulation/random.ts';
 import { type Answer, type ClusterClient, now } from './cluster-client.ts';
 import type { History, Send } from './history.ts';
 
-/** Where a batch goes. */
+/** The destination of a batch: its address fields, and the queues or subscriptions that should receive it. */
 export interface Place {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly groups: readonly string[];
-  /** Of the sequence: one for each partition. */
+  /** The key of the producer's sequence counter. Each partition has its own counter. */
   readonly counter: string;
 }
 
-/** A queue or a topic. */
+/** A queue or topic that test producers send to. */
 export interface Stream {
   readonly name: string;
   readonly place: (random: Random) => Place;
@@ -32,12 +32,12 @@ interface Batch {
   readonly messages: readonly { readonly payload: string; readonly sequence: number }[];
 }
 
-/** A node that is stopped answers nothing: another one is asked after this time. */
+/** The timeout of a send, after which another node is tried. A frozen node never answers. */
 const timeoutMs = 2_500;
 const pauseMs = { sent: 40, failed: 60, nobody: 100 };
 let producers = 0;
 
-/** Sends batches under an id of its own, one at a time; one that is not decided is repeated as it was, through any node. */
+/** An idempotent test producer. It retries each batch unchanged, through any node, until the outcome is known. */
 export class Producer {
   readonly #options: ProducerOptions;
   readonly #name = `p${++producers}`;
@@ -60,7 +60,7 @@ export class Producer {
     return this.#running;
   }
 
-  /** Payloads that were not decided before the deadline. */
+  /** Stops the producer. Returns the payloads whose outcome is still unknown at the deadline. */
   async end(deadline: AbortSignal): Promise<string[]> {
     this.#isEnding = true;
     this.#deadline = deadline;
@@ -91,7 +91,7 @@ export class Producer {
     return { place, messages };
   }
 
-  /** Whether every message of it is decided. */
+  /** Sends a batch once and records the results. Returns whether every message was confirmed or permanently refused. */
   async #send(batch: Batch): Promise<boolean> {
     const { client } = this.#options;
     const node = client.nodeFor(this.#turn);
@@ -108,7 +108,7 @@ export class Producer {
       return { payload, groups: place.groups, via: node.name, askedAt, answeredAt, ...outcomeOf(answer, index) };
     });
     this.#options.history.sends.push(...sends);
-    // Those after it would leave a gap.
+    // A refused message leaves a gap in the sequence numbers, so continue under a new producer id.
     if (sends.some(({ outcome }) => outcome === 'refused')) this.#beginAnew();
     return sends.every(({ outcome }) => outcome !== 'open');
   }
@@ -136,7 +136,7 @@ function newId(): string {
   return randomBytes(12).toString('base64url');
 }
 
-/** Shows when a byte of it changed. */
+/** Builds a payload that repeats the message's name, so that corruption is detectable. */
 function payloadOf(name: string): string {
   return `${name} ${`${name}·`.repeat(1 + (name.length % 7) * 4)}`;
 }

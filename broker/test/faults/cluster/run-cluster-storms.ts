@@ -19,7 +19,7 @@ export interface StormOptions {
 
 const shown = 20;
 
-/** A storm for each seed, with what came of it; whether nothing was wrong in any of them. */
+/** Runs one random fault test on a cluster per seed and prints the reports. Returns whether all passed. */
 export async function runClusterStorms(options: StormOptions): Promise<boolean> {
   const missing = missingPackage(
     ...zookeeperPackages,
@@ -31,7 +31,7 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
   }
   const lacksRoot = await missingRoot();
   if (lacksRoot !== undefined) console.log(`without faults of links and full disks: ${lacksRoot}`);
-  // So that what was started is ended.
+  // Exit explicitly, so that the exit handlers kill the child processes.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
   const first = options.seed ?? randomInt(1_000_000);
   const reports: FaultReport[] = [];

@@ -6,33 +6,33 @@ import { fileURLToPath } from 'node:url';
 import type { NodeDatabase } from './node-databases.ts';
 
 const ownProgram = fileURLToPath(new URL('../../../../tui/main.js', import.meta.url));
-/** One that ended by itself is started again after this time, as whoever supervises services does. */
+/** The delay before a crashed node is restarted, as a service supervisor would do. */
 const againMs = 1_000;
 
 export interface NodePlace {
   readonly name: string;
-  /** Its data; kept over its processes. */
+  /** The node's data folder, kept across restarts. */
   readonly data: string;
-  /** Its output, of all its processes. */
+  /** The file that collects the node's output across restarts. */
   readonly log: string;
   readonly host: string;
-  /** What its command begins with. */
+  /** A prefix for the node's command line, to run it in a network namespace. */
   readonly command: readonly string[];
   /** Options of `serve` that all nodes share. */
   readonly options: readonly string[];
   readonly secret: string;
-  /** Where its store is; undefined: in a file beside its other data. */
+  /** The node's external database. Undefined if it uses a SQLite file in its data folder. */
   readonly database: NodeDatabase | undefined;
-  /** It ended although nobody had killed it. */
+  /** Called when the node's process exits without the test having stopped it. */
   readonly ended: (node: string, how: string) => void;
 }
 
-/** A node as its operator runs it: `chasqui serve` in a process of its own, started again when it ends. */
+/** A node that runs `chasqui serve` in a child process, and is restarted if it crashes. */
 export class ServedNode {
   readonly name: string;
   readonly data: string;
   readonly database: NodeDatabase | undefined;
-  /** The `main.js` of another release, for the next start. */
+  /** Path to the `main.js` of another release, to run at the node's next start. */
   program: string | undefined;
   readonly #place: NodePlace;
   #child: ChildProcess | undefined;
@@ -56,18 +56,18 @@ export class ServedNode {
     return this.#isPaused;
   }
 
-  /** Where clients reach it; undefined while it does not serve. */
+  /** The node's URL for clients. Undefined while it is not listening. */
   get address(): string | undefined {
     if (!this.runs) return undefined;
     try {
       const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as { address: string; pid: number };
-      return note.pid === this.#child?.pid ? note.address : undefined; // Another one's: it was killed.
+      return note.pid === this.#child?.pid ? note.address : undefined; // A killed process leaves a stale file.
     } catch {
       return undefined;
     }
   }
 
-  /** Does not wait until it serves: that may take others. */
+  /** Spawns the node's process. Does not wait until it is ready, which may depend on other nodes. */
   start(): void {
     this.#isWanted = true;
     if (this.runs) return;
@@ -85,18 +85,18 @@ export class ServedNode {
     child.once('exit', (code, signal) => this.#exited(child, `${signal ?? `exit code ${code}`}`));
   }
 
-  /** Without waiting for its end. */
+  /** Sends SIGKILL to the node without waiting for it to exit. */
   killNow(): void {
     this.#isWanted = false;
     this.#child?.kill('SIGKILL');
   }
 
-  /** SIGKILL, and it stays dead until it is started. */
+  /** Sends SIGKILL to the node and waits for it to exit. It is not restarted automatically. */
   async kill(): Promise<void> {
     await this.#end('SIGKILL');
   }
 
-  /** SIGTERM, which it has ten seconds to obey. */
+  /** Stops the node with SIGTERM, followed by SIGKILL after ten seconds. */
   async stop(): Promise<void> {
     const hurry = setTimeout(() => this.#child?.kill('SIGKILL'), 10_000);
     await this.#end('SIGTERM');
@@ -130,7 +130,7 @@ export class ServedNode {
   }
 }
 
-/** The last line of a log that says that something is wrong. */
+/** The last line of a log file that is not a warning or lower, to explain a crash. */
 function lastWords(log: string): string {
   const lines = readFileSync(log, 'utf8').slice(-20_000).trimEnd().split('\n');
   const line = lines.findLast((one) => !/"level":[1-4]0/.test(one)) ?? '';

@@ -9,15 +9,15 @@ import type { ServedNode } from './served-node.ts';
 const mapMs = 300;
 const healthyMs = 60_000;
 
-/** What a fault may use: the cluster, its map, time, and the record of what was done. */
+/** The context of one fault-injection run: the cluster, its current leaders, timers, and the faults so far. */
 export class Storm {
   readonly cluster: FaultCluster;
   readonly map: ClusterMap;
   readonly faults: FaultRecord[] = [];
-  /** Aborted when it is to end: whoever holds a fault heals it. */
+  /** Aborted when fault injection ends, so that every active fault is undone early. */
   readonly #end = new AbortController();
   readonly #tell: (text: string) => void;
-  /** Nodes whose process or disk somebody is busy with. */
+  /** The names of nodes that an active fault has reserved. */
   readonly #taken = new Set<string>();
   #lull: Promise<unknown> | undefined;
 
@@ -35,7 +35,7 @@ export class Storm {
     this.#end.abort();
   }
 
-  /** Keeps the map fresh until it ends. */
+  /** Polls the cluster for its leaders and replicas until fault injection ends. */
   async watch(): Promise<void> {
     while (!this.isOver) {
       await this.map.refresh();
@@ -43,12 +43,12 @@ export class Storm {
     }
   }
 
-  /** Or until the storm ends. */
+  /** Sleeps for `ms`, or until fault injection ends. */
   async hold(ms: number): Promise<void> {
     await pause(ms, undefined, { signal: this.#end.signal }).catch(() => undefined);
   }
 
-  /** Whether every copy has come in sync, while the storm lasts. */
+  /** Waits until all replicas are in sync. Returns false after a minute, or when fault injection ends. */
   async healthy(): Promise<boolean> {
     const until = performance.now() + healthyMs;
     while (!this.isOver && performance.now() < until) {
@@ -61,14 +61,14 @@ export class Storm {
     return false;
   }
 
-  /** Nothing new befalls the cluster until all is in sync: what goes wrong from there on is other than what goes on being wrong. */
+  /** Holds back new faults until all replicas are in sync, to tell new failures from lasting ones. */
   async lull(): Promise<void> {
     this.#lull = this.healthy();
     await this.#lull;
     this.#lull = undefined;
   }
 
-  /** So long after the last lull. */
+  /** Sleeps for `ms` before the next fault. If faults are paused for recovery, waits for that and sleeps again. */
   async holdBetweenLulls(ms: number): Promise<void> {
     do {
       await this.#lull;
@@ -76,7 +76,7 @@ export class Storm {
     } while (this.#lull !== undefined);
   }
 
-  /** What happens from now on. `affected`: partitions whose sends may have to wait for it. */
+  /** Records and logs the start of a fault. `affected` lists the partitions whose sends it may delay. */
   strike(kind: string, detail: string, affected: readonly number[]): void {
     this.faults.push({ kind, detail, at: now(), affected });
     this.#tell(`${kind}: ${detail}`);
@@ -86,7 +86,7 @@ export class Storm {
     this.#tell(text);
   }
 
-  /** A node that runs and that nobody is busy with. */
+  /** Picks a random running node that no active fault has reserved. */
   anyFree(random: Random, wanted: (node: ServedNode) => boolean = () => true): ServedNode | undefined {
     const free = this.#free.filter(wanted);
     return free.length === 0 ? undefined : random.pick(free);
@@ -100,7 +100,7 @@ export class Storm {
     return this.#free;
   }
 
-  /** The leader of a partition by chance, if it is free. */
+  /** The leader of a random partition. Undefined if it is down or reserved by an active fault. */
   freeLeader(random: Random): ServedNode | undefined {
     const { partitions } = this.map;
     if (partitions.length === 0) return undefined;
@@ -108,7 +108,7 @@ export class Storm {
     return this.#free.find(({ name }) => name === leader);
   }
 
-  /** Nobody else touches these nodes meanwhile. */
+  /** Reserves the nodes while `work` runs, so that other faults do not pick them. */
   async holding(nodes: readonly ServedNode[], work: () => Promise<void>): Promise<void> {
     for (const { name } of nodes) this.#taken.add(name);
     try {
@@ -119,5 +119,5 @@ export class Storm {
   }
 }
 
-/** Does something to the cluster and heals it again; false when it could not be done now. */
+/** Injects one fault into the cluster and undoes it. Returns false if the fault is not possible now. */
 export type Fault = (storm: Storm, random: Random) => Promise<boolean>;

@@ -11,13 +11,13 @@ const subscriptions = [
   { name: 'all', filter: 'events/#' },
   { name: 'some', filter: 'events/a/*' },
 ];
-/** Short, so that many run out; and so many attempts that none becomes a dead letter. */
+/** Queue options: short leases so that many expire, and enough attempts that no message is dead-lettered. */
 const options = { leaseMs: 3_000, maxAttempts: 1_000 };
 const deadlineMs = 30_000;
 const producersPerQueue = 2;
 const consumersPerGroup = 2;
 
-/** One queue in each partition, a topic with two subscriptions, and clients of all of them. */
+/** The load of a fault test: producers and consumers on a queue per partition and a topic with two subscriptions. */
 export class Workload {
   readonly history: History;
   readonly #client: ClusterClient;
@@ -57,19 +57,19 @@ export class Workload {
     this.#running = Promise.all([...this.#producers, ...this.#consumers].map((client) => client.run()));
   }
 
-  /** No new messages; what is not decided is repeated. Resolves with those that are open after the deadline. */
+  /** Stops the producers after their pending retries. Returns the payloads with an unknown outcome at the deadline. */
   async endSending(deadlineMs: number): Promise<string[]> {
     const deadline = AbortSignal.timeout(deadlineMs);
     return (await Promise.all(this.#producers.map((producer) => producer.end(deadline)))).flat();
   }
 
-  /** Consumers ack all that comes, until nothing has come for so long that every lease has run out. */
+  /** Makes the consumers ack every message, until none has arrived for two lease durations. */
   async drain(): Promise<void> {
     await Promise.all(this.#consumers.map((consumer) => consumer.drain(2 * options.leaseMs)));
     await this.#running;
   }
 
-  /** What each node says of each group. */
+  /** Records the final message counts of each queue and subscription, as each node reports them. */
   async count(): Promise<void> {
     for (const { node, group, answer } of await this.#askAll()) {
       const { finalCounts } = this.history;
@@ -89,7 +89,7 @@ export class Workload {
   }
 }
 
-/** Names that the hash spreads over all partitions, one in each. */
+/** Finds one queue name that hashes to each partition. */
 function queueInEach(partitions: number): string[] {
   const names = new Map<number, string>();
   for (let n = 1; names.size < partitions; n++) {
@@ -103,7 +103,10 @@ function queueStream(name: string): Stream {
   return { name, place: () => ({ fields: { queue: name }, groups: [name], counter: name }) };
 }
 
-/** A key decides the partition, and with it the numbers that count; the path whom it reaches. */
+/**
+ * Picks random destinations in the test topic. The key selects the partition and its sequence counter. The path selects
+ * the subscriptions.
+ */
 function topicStream(partitions: number): Stream {
   const { name, partitions: count } = topic;
   const keys = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6'].map((key) => {

@@ -1,7 +1,7 @@
 import type { Random } from '../../simulation/random.ts';
 import type { Fault, Storm } from './storm.ts';
 
-/** Servers are killed, and started again on their data. */
+/** Kills `count` ZooKeeper servers, and restarts them on their data after `ms`. */
 async function withoutServers(storm: Storm, kind: string, count: number, ms: number, random: Random): Promise<boolean> {
   const { servers } = storm.cluster.zookeeper;
   const from = random.between(0, servers.length - 1);
@@ -20,7 +20,7 @@ export const oneServerDown: Fault = (storm, random) =>
 export const quorumLost: Fault = (storm, random) =>
   withoutServers(storm, 'ZooKeeper: quorum lost', 2, random.between(2_000, 30_000), random);
 
-/** Longer than any session, and than what a lease or a client waits. */
+/** Takes ZooKeeper's quorum down for longer than any session, lease or client timeout. */
 export const quorumLostForLong: Fault = (storm, random) =>
   withoutServers(storm, 'ZooKeeper: quorum lost for long', 2, random.between(60_000, 80_000), random);
 
@@ -30,7 +30,7 @@ export const allServersRestarted: Fault = (storm, random) =>
 export const stoppedForLong: Fault = (storm, random) =>
   withoutServers(storm, 'ZooKeeper: stopped for 15 s', 3, 15_000, random);
 
-/** Its connections stay open and say nothing. */
+/** Freezes one ZooKeeper server with SIGSTOP. Its connections stay open but get no answers. */
 export const serverPaused: Fault = async (storm, random) => {
   const server = random.pick(storm.cluster.zookeeper.servers);
   const ms = random.between(1_000, 15_000);
@@ -42,7 +42,7 @@ export const serverPaused: Fault = async (storm, random) => {
   return true;
 };
 
-/** Links between servers may be cut: then it is not waited for. */
+/** Waits until ZooKeeper is ready. Ignores a timeout, because another fault may have cut its network. */
 async function served({ cluster }: Storm): Promise<void> {
   await cluster.zookeeper.ready().catch(() => undefined);
 }

@@ -5,13 +5,13 @@ export type Right = (typeof rights)[number];
 export interface AccessRule {
   /** The action, as `docs/access.md` names it. */
   readonly title: string;
-  /** Users who need no grant for the action. On a private thing `everyone` means its owner and admins. */
+  /** The users who may perform the action without a grant. On a private resource, `everyone` is owner and admins. */
   readonly who: 'everyone' | 'owner' | 'admin';
-  /** A grant with this right permits it too, and a token needs it. Without `right`, no grant and no token permits it. */
+  /** The right that a grant or token must carry to permit the action. If absent, no grant or token permits it. */
   readonly right?: Right | 'any';
 }
 
-/** The table of rights. The broker decides by it, `docs/access.md` shows it, and a test tries each of its cells. */
+/** The permission rules for each action. The broker enforces them, `docs/access.md` shows them, a test tries each. */
 export const accessTable = {
   see: { title: 'see a queue, topic or subscription, its options and counts', who: 'everyone', right: 'any' },
   send: { title: 'send messages', who: 'everyone', right: 'publish' },

@@ -5,7 +5,7 @@ const slabBytes = 64 * 1024;
 let slab = Buffer.alloc(0);
 let used = 0;
 
-/** Encodes entries into one shared buffer. The results are safe to keep for a long time. */
+/** Encodes log entries as protobuf into one shared buffer. Keeping the results pins no unrelated memory. */
 export function encodeEntries(entries: readonly IEntry[]): Uint8Array[] {
   return encodeEach(entries, Entry.encode, allocate);
 }
@@ -24,14 +24,14 @@ function allocate(size: number): Buffer {
   return slab.subarray(used - size, used);
 }
 
-/** The writer's buffer is reused unless it has grown beyond this size. */
+/** The shared protobuf writer is discarded after encoding more than this, to free its large buffer. */
 const keptBytesMax = 1024 * 1024;
 
 type Allocate = (size: number) => Uint8Array;
 
 let writer = protobuf.Writer.create();
 
-/** Runs `write` on the shared writer and returns a copy, with one allocation. `write` must not call this function. */
+/** Encodes with a shared protobuf writer and returns a copy, in one allocation. `write` must not re-enter this. */
 export function encodeReusing(
   write: (writer: protobuf.Writer) => void,
   allocate: Allocate = Buffer.allocUnsafe,

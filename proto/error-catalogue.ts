@@ -1,7 +1,7 @@
 interface ErrorKind {
-  /** HTTP status. */
+  /** The HTTP status of a response with this error. */
   readonly status: number;
-  /** Exit code of the command line. */
+  /** The command line's exit code for this error. */
   readonly exit: number;
   /** One sentence: what happened and what to do. */
   readonly sentence: string;
@@ -126,7 +126,7 @@ export const errorCatalogue = {
 
 export type ErrorCode = keyof typeof errorCatalogue;
 
-/** Whether `text` is a code of the catalogue: for answers that come from a node of another version. */
+/** Whether `text` is a known error code. A node of another version may send unknown ones. */
 export function isErrorCode(text: string): text is ErrorCode {
   return Object.hasOwn(errorCatalogue, text);
 }

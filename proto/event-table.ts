@@ -1,7 +1,7 @@
 interface EventKind {
   /** Level of the event in the node's log. */
   readonly level: 'info' | 'warn' | 'error';
-  /** A sentence for the operator: the event and its consequence. A name in braces stands for a fact. */
+  /** The message for the operator: the event and its consequence. Names in braces are placeholders for values. */
   readonly text: string;
 }
 
@@ -105,12 +105,12 @@ export function eventHelp(code: string): string | undefined {
 
 type NamesIn<Text extends string> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never;
 
-/** A value for each name in the text of the event. */
+/** The values for the `{name}` placeholders in an operator event's message. */
 export type EventFacts<Code extends EventCode> = Readonly<
   Record<NamesIn<(typeof eventTable)[Code]['text']>, string | number>
 >;
 
-/** Reports an event. The type is for code that may not import `EventLog`. */
+/** A callback that reports an event to operators, for code that may not import `EventLog`. */
 export type NoteEvent = <Code extends EventCode>(code: Code, facts: EventFacts<Code>) => void;
 
 export function eventText<Code extends EventCode>(code: Code, facts: EventFacts<Code>): string {

@@ -8,10 +8,10 @@ import { groupOptions, type OptionTable, topicOptions } from './options.ts';
  */
 export const supportedFeatureLevel = 2;
 
-/** The level of nodes and stores that are too old to state a level. */
+/** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;
 
-/** The feature level that the cluster needs before this entry may be appended to the catalog. */
+/** The log format version that the cluster must have enabled before this entry may enter its metadata log. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.ownerChanged) return 2;
   if (entry.groupDefined?.options) return levelOfOptions(groupOptions, entry.groupDefined.options);
@@ -24,7 +24,7 @@ function levelOfOptions(table: OptionTable, options: object): number {
   return Math.max(firstFeatureLevel, ...levels);
 }
 
-/** The reason for which a node stops when it meets a higher level than it understands. */
+/** The error message of a node that stops because the log format version is newer than it supports. */
 export function levelTooNewText(level: number): string {
   return `The data is at feature level ${level}, and this release understands level ${supportedFeatureLevel}. Upgrade this node.`;
 }

@@ -14,7 +14,7 @@ const openObject = 0x7b;
 const closeObject = 0x7d;
 const space = 0x20;
 
-/** Up to this length a loop finds the end of a string sooner than `indexOf` does. */
+/** Up to this many bytes, a loop finds a JSON string's closing quote faster than `indexOf` does. */
 const shortString = 24;
 
 /** The position of the closing quote of the string whose content begins at `start`, or the end of the text. */
@@ -89,7 +89,7 @@ export function isNestedDeeper(json: Uint8Array, depthMax: number): boolean {
   return json.length > depthMax && endOfValue(json, afterSpace(json, 0), depthMax) < 0;
 }
 
-/** Finds all values at one path. */
+/** Scans JSON text for the byte ranges of all values at one field path. */
 class ValueFinder {
   readonly found: (Span | undefined)[] = [];
   readonly #json: Uint8Array;

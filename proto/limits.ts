@@ -1,9 +1,9 @@
 /** The limits and defaults that the broker, the SDK and the OpenAPI document share. */
 export const limits = {
   nameLengthMax: 128,
-  /** `.` and `..` are not valid names, because URL parsers treat them as path steps. */
+  /** The pattern of valid names. It excludes `.` and `..`, because URL parsers treat them as path steps. */
   namePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._-]{1,128}$',
-  /** A name, or a prefix followed by `*`. */
+  /** The pattern for the target of a permission grant: a name, or a prefix followed by `*`. */
   grantPattern: '^(?!\\.{1,2}$)[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]$',
   usernameLengthMax: 64,
   usernamePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._@-]{1,64}$',
@@ -41,7 +41,10 @@ export const limits = {
   consumerLengthMax: 128,
   reasonBytesMax: 1024,
   waitMsMax: 60_000,
-  /** Length of one poll of a client that waits for ever. Proxies end a silent call after 15 s (Envoy), 50 s (HAProxy on Debian) or a minute. */
+  /**
+   * The default long-poll duration. It stays below proxies' idle timeouts: 15 s (Envoy), 50 s (HAProxy on Debian) or a
+   * minute.
+   */
   waitMsDefault: 10_000,
   leaseMsDefault: 30_000,
   leaseMsMin: 1_000,
@@ -68,20 +71,20 @@ export const limits = {
   queueMetricsDefault: 300,
   queueMetricsMax: 5_000,
   partitionsMax: 1000,
-  /** Limits per queue or subscription. No message is dropped silently at any of them. */
+  /** Messages awaiting redelivery, per queue or subscription. No message is dropped silently at the limit. */
   returnedMax: 1_000_000,
   scheduledMax: 1_000_000,
-  /** Messages with a time to live of their own. */
+  /** Messages with an individual time to live, per queue or subscription. */
   expiriesMax: 1_000_000,
   /** Beyond this, the oldest dead letters are dropped and counted. */
   deadMax: 1_000_000,
   leasedMax: 100_000,
-  /** Messages that a leader wakes, expires or drops in one step, so that others have their turn in between. */
+  /** Messages that a leader makes ready, expires or drops in one step, before it yields to other work. */
   sliceMax: 1_000,
   /** Leases per partition that survive a planned leader change. */
   handedOverMax: 100_000,
   waitersPerGroupMax: 10_000,
-  /** Producers, keys and ids that a partition remembers. The oldest are evicted. */
+  /** Producers that a partition remembers for deduplication. The oldest are evicted, as are keys and ids below. */
   producersMax: 10_000,
   oneShotKeysMax: 20_000,
   runsPerProducerMax: 64,
@@ -100,31 +103,31 @@ export const limits = {
   serviceTokenMsDefault: 90 * 24 * 3600_000,
   serviceTokenMsMax: 5 * 366 * 24 * 3600_000,
   grantsPerUserMax: 100,
-  /** Feeds that one user may start, and feeds per node. Readers of the same queue or filter share a feed. */
+  /** Feeds (live, non-consuming message views) per user. Readers of the same queue or filter share a feed. */
   feedsPerUserMax: 100,
   feedsMax: 1_000,
-  /** Polls that wait for one feed. */
+  /** Long polls that may wait on one live message feed. */
   feedWaitersMax: 10_000,
-  /** How long a feed is kept after its last poll. */
+  /** How long a live message feed keeps buffering after its last poll. */
   feedKeepMs: 60_000,
-  /** The buffer of one feed. Beyond it, the oldest messages are dropped and counted. */
+  /** Messages buffered per live message feed. Beyond this, the oldest are dropped and counted. */
   feedMessagesMax: 5_000,
   feedBytesMax: 4 * 1024 * 1024,
-  /** The buffers of all feeds of a node. Beyond it, the least recently polled feed is emptied. */
+  /** Bytes buffered for all live message feeds of a node. Beyond this, the least recently polled one is emptied. */
   feedsBytesMax: 128 * 1024 * 1024,
-  /** Messages per feed response. */
+  /** Messages per response when polling a live message feed. */
   feedPageMax: 1_000,
-  /** Open event streams per user, and per node. */
+  /** Open server-sent event streams per user. The next limit is per node. */
   streamsPerUserMax: 100,
   streamsMax: 10_000,
-  /** Unsettled messages per event stream. */
+  /** The default limit of unacknowledged messages per server-sent event stream. */
   streamInFlightDefault: 20,
   /** The heartbeat interval of an idle stream. It keeps proxies from closing the stream, and detects lost readers. */
   streamHeartbeatMs: 15_000,
-  /** If a reader stalls this long, its unwritten messages are released. After `streamStallMs` it is disconnected. */
+  /** If a streaming consumer stalls this long, its unsent messages are requeued. `streamStallMs` disconnects it. */
   streamPatienceMs: 1_000,
   streamStallMs: 60_000,
-  /** With `ack=true`, the ack is delayed this long, so that a reconnecting reader can get a message again. */
+  /** How long a stream with `ack=true` delays its automatic ack, so a reconnecting consumer can get a message again. */
   streamAckMs: 1_000,
   usersMax: 100_000,
   queuesMax: 100_000,

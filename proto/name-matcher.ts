@@ -1,6 +1,6 @@
-/** The characters of names. A text with any other character is an expression. */
+/** Matches a search text of name characters only. It is used as a substring, any other text as an expression. */
 const ofNames = /^[\w.-]*$/;
-/** The allowed expressions. `.*` is the only repetition, so matching cannot take long. */
+/** The regular expressions allowed in a name search. `.*` is the only repetition, so matching stays fast. */
 const simple = /^(?:[\w.@-]|\.\*|\\\.|\||\^|\$)*$/;
 
 /**

@@ -4,25 +4,28 @@
 import { limits } from './limits.ts';
 
 interface OptionBase {
-  /** One short line. It must fit beside the label in a form. */
+  /** The option's one-line description. It must fit beside the label in a form. */
   readonly summary: string;
-  /** Further sentences for `--help` and the reference. */
+  /** The option's longer description, for `--help` and the reference pages. */
   readonly details?: string;
-  /** The name in forms and in `info`, if it differs from the flag. */
+  /** The option's display name in forms and `info` output, if it differs from its command-line flag. */
   readonly label?: string;
   /** The value's name in `--help`, if it differs from the usual one for the type. */
   readonly placeholder?: string;
-  /** The meaning of the value 0. */
+  /** Help text that explains what setting the option to 0 means. */
   readonly zero?: string;
   /** The option has no effect unless one of these is set. */
   readonly needs?: readonly string[];
   /** Lists show the option as a column, if a listed item has it set. */
   readonly listed?: true;
-  /** The feature level that a cluster needs before the option can be set. */
+  /** The log format version that the cluster must have enabled before the option can be set. */
   readonly level?: number;
 }
 
-/** One option. Durations are milliseconds, sizes are bytes. An option without a default is absent until it is set. */
+/**
+ * The type, default and help of a queue, topic or message option. Durations are milliseconds, sizes are bytes. An
+ * option without a default is absent until it is set.
+ */
 export type OptionSpec = OptionBase &
   (
     | {
@@ -237,14 +240,14 @@ export function decodeOptions<T extends OptionTable>(
   return mapOptions(table, (spec, name) => stored?.[name] || zeroOf(spec)) as OptionValues<T>;
 }
 
-/** The summary and the default in one line. `format` writes a value as the reader would type it. */
+/** An option's summary and default as one line of help. `format` writes a value as a user would type it. */
 export function optionHint({ summary, zero, default: value }: OptionSpec, format: (value: unknown) => string): string {
   if (value === undefined) return summary;
   const zeroNote = zero === undefined ? '' : `, ${value === 0 ? '' : '0: '}${zero}`;
   return `${summary}; default ${format(value)}${zeroNote}`;
 }
 
-/** The hint, followed by the details. */
+/** An option's full help text: summary, default and details. */
 export function optionHelp(spec: OptionSpec, format: (value: unknown) => string): string {
   return optionHint(spec, format) + (spec.details === undefined ? '' : `. ${spec.details}`);
 }

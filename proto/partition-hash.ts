@@ -1,4 +1,4 @@
-/** The catalog is partition 0; queues live in partitions 1 … P. */
+/** The partition that holds cluster metadata, such as users and queue definitions. Messages use partitions 1 … P. */
 export const catalogPartition = 0;
 
 /**

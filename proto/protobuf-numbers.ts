@@ -7,7 +7,7 @@ protobuf.configure();
 const readAny: () => unknown = protobuf.Reader.prototype.uint64;
 const writeAny = protobuf.Writer.prototype.uint64;
 const writeMany = protobuf.Writer.prototype.uint64s;
-/** Varints of up to seven bytes are always safe integers. Longer ones use the library's code. */
+/** The longest varint, in bytes, that is always a safe integer. Longer ones are decoded by protobufjs. */
 const groupsMax = 7;
 
 // These replacements avoid the object that protobufjs allocates for the two halves of each 64-bit number.

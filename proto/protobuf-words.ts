@@ -2,11 +2,11 @@
 // each.
 import protobuf from 'protobufjs/minimal.js';
 
-/** Longer strings rarely repeat, and are not cached. */
+/** The longest decoded string that is cached. Longer ones rarely repeat. */
 const wordLengthMax = 64;
 const placesMax = 256;
 
-/** The last string seen in each hash slot. ASCII only, so that characters can be compared with bytes. */
+/** A cache of decoded strings, one per hash slot. ASCII only, so that characters can be compared with bytes. */
 const words = new Array<string>(placesMax).fill('');
 
 const readAnew = protobuf.Reader.prototype.stringVerify;

@@ -37,7 +37,7 @@ import {
 type Phase = 'closed' | 'opening' | 'open' | 'closing';
 
 const fatalForWrites = ['failed', 'doubtful', 'corrupt'] as const;
-/** A damaged row fails only the read that finds it. Other rows may still be readable. */
+/** The read errors that make the whole store unusable. Corruption is not one: other rows may still be readable. */
 const fatalForReads = ['failed', 'doubtful'] as const;
 
 /** A store in an SQL database. The statements are in `queries/`, and the dialect runs them. */

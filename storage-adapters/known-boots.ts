@@ -1,4 +1,4 @@
-/** The most boot names that a store keeps, about 40 KB. A restart loop reaches this within minutes. */
+/** The most process starts that a store remembers, about 40 KB of ids. A restart loop reaches this within minutes. */
 export const bootsMax = 1_000;
 
 /**

@@ -22,7 +22,7 @@ export interface SegmentHeads {
   readonly heads: Uint8Array;
 }
 
-/** A segment as read from the database, without bodies. `headsCrc` is its stored `headsChecksum`. */
+/** The entry headers of a stored log segment, read without the bodies. `headsCrc` is their stored checksum. */
 export interface StoredHeads extends SegmentHeads {
   readonly partition: number;
   readonly headsCrc: StoredChecksum;
@@ -61,7 +61,7 @@ export function packRows(rows: readonly LogRow[]): LogSegment[] {
   return packSegments(columns, new Uint8Array(packedSize(entries)), 0);
 }
 
-/** Reads the heads of a stored segment by index. Throws `corrupt` if its checksum or its lengths are wrong. */
+/** Indexed access to a log segment's entry headers. Throws `corrupt` if its checksum or its lengths are wrong. */
 export class OpenHeads {
   readonly partition: number;
   readonly count: number;
@@ -113,7 +113,7 @@ export class OpenHeads {
 
 export class OpenSegment extends OpenHeads {
   readonly #bodies: Uint8Array;
-  /** The start position of each body, followed by the end of the last one. */
+  /** The byte position of each entry's body in the log segment, followed by the end of the last body. */
   readonly #starts: Uint32Array;
 
   constructor(segment: StoredSegment) {
@@ -225,7 +225,7 @@ export interface PackedBatches {
    * offset, size of the heads, size of the bodies.
    */
   readonly numbers: Float64Array<ArrayBuffer>;
-  /** The heads and bodies of all segments, concatenated. */
+  /** The entry headers and bodies of all log segments, concatenated. */
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 

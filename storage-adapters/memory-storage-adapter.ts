@@ -66,7 +66,7 @@ interface SavedBlock {
 
 interface MemoryPartition {
   record: PartitionRecord;
-  /** The log rows, ascending by offset. Gaps occur only below the floor. */
+  /** The log entries, ascending by offset. Only the old, pruned part of the log has gaps. */
   rows: LogRow[];
   headers: Map<number, SavedHeader>;
   parts: SavedPart[];
@@ -74,8 +74,8 @@ interface MemoryPartition {
 }
 
 /**
- * The reference implementation of the contract, in arrays. Its data survives `close` but not the process. Each
- * operation takes effect synchronously, so calls apply in call order.
+ * The in-memory reference implementation of a store. Its data survives `close` but not the process. Each operation
+ * takes effect synchronously, so calls apply in call order.
  */
 export class MemoryStorageAdapter implements StorageAdapter {
   readonly supports = { durable: false, freeBytes: false, exactBytes: true } as const;
@@ -271,7 +271,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     found.blocks = blocks.map((block) => savedBlock(partition, checkpoint.offset, block));
   }
 
-  /** Removes the partition at once: in memory, slices would gain nothing. */
+  /** Deletes a partition's data in one step. In memory, deleting in batches would gain nothing. */
   async removePartition(partition: number): Promise<void> {
     const { record } = this.#openPartition(partition);
     this.#partitions.set(partition, emptied(afterRemoval(record)));
@@ -374,7 +374,7 @@ function dropIncompleteCheckpoints(partition: MemoryPartition, except: number | 
   partition.blocks = partition.blocks.filter(isKept);
 }
 
-/** Drops the headers, parts and blocks that neither of the last two checkpoints needs. */
+/** Drops the checkpoint data and index blocks that neither of the last two checkpoints needs. */
 function dropSuperseded(partition: MemoryPartition): void {
   const { newestCheckpoint = -1, previousCheckpoint = -1 } = partition.record;
   for (const offset of partition.headers.keys()) {

@@ -17,12 +17,12 @@ import { StorageError } from './storage-adapter.ts';
  * Invariant: floor ≤ newest checkpoint ≤ end. Without a checkpoint the floor is 0.
  */
 export interface PartitionRecord extends PartitionState {
-  /** The long operation in progress. Meanwhile the partition counts as empty and accepts only snapshot rows. */
+  /** The snapshot installation or removal in progress. The partition counts as empty and takes only snapshot rows. */
   readonly unfinished: 'installation' | 'removal' | undefined;
   /** Offset of the newest complete checkpoint. */
   readonly newestCheckpoint: number | undefined;
   readonly previousCheckpoint: number | undefined;
-  /** Offset of the checkpoint whose slices are being saved; at most one, always above the newest complete one. */
+  /** The log offset of the one partly saved checkpoint, if any. It is always above the newest complete one. */
   readonly pendingCheckpoint: number | undefined;
   /** Progress of a snapshot installation: the number of rows received, and the offset after the last one. */
   readonly installedRows: number;
@@ -131,7 +131,7 @@ export function afterPrune(record: PartitionRecord, slice: PruneSlice): Partitio
   return { ...record, floor };
 }
 
-/** Empties the record but keeps its leader epoch: an emptied replica must still refuse older leaders. */
+/** A partition's metadata after its data is deleted. The leader epoch stays, to keep refusing older leaders. */
 export function afterRemoval({ partition, currentEpoch }: PartitionRecord): PartitionRecord {
   return { ...emptyPartition(partition), currentEpoch };
 }
@@ -158,7 +158,7 @@ export function afterInstallRows(record: PartitionRecord, rows: readonly LogRow[
   return { ...record, installedEnd, installedRows: record.installedRows + rows.length };
 }
 
-/** The snapshot rows found in the store: a summary of those below the floor, and the count in [floor, end). */
+/** The stored log entries of an incoming snapshot: a summary of the pruned range, and a count of the gapless rest. */
 export interface InstalledRows {
   readonly retained: SnapshotManifest['retained'];
   readonly complete: number;

@@ -9,7 +9,7 @@ export type StoredChecksum = number | null;
 
 interface CheckpointPlace {
   readonly partition: number;
-  /** Offset of the checkpoint. */
+  /** The log offset at which the checkpoint was taken. */
   readonly checkpoint: number;
 }
 
@@ -38,7 +38,10 @@ export function verifyHeader(place: CheckpointPlace, header: Uint8Array, stored:
   throw mismatch(`the checkpoint at offset ${place.checkpoint} of partition ${place.partition}`);
 }
 
-/** Throws `corrupt` on a mismatch. `place` is the checkpoint that saved the part, which may be an older one. */
+/**
+ * Verifies the checksum of a queue's or subscription's checkpointed state, or throws `corrupt`. `place` is the
+ * checkpoint that saved the state, which may be older than the one being loaded.
+ */
 export function verifyPart(place: CheckpointPlace, part: CheckpointPart, stored: StoredChecksum): void {
   if (stored === null || partChecksum(place, part) === stored) return;
   const { partition, checkpoint } = place;

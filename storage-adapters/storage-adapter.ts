@@ -46,21 +46,24 @@ export interface ReadLimit {
   readonly bytes: number;
 }
 
-/** One group's state in a checkpoint. An undefined `state` means that the group was deleted. */
+/** The checkpointed delivery state of a queue or subscription. An undefined `state` means that it was deleted. */
 export interface CheckpointPart {
   readonly group: number;
   readonly state: Uint8Array | undefined;
 }
 
-/** The ascending offsets of a group's messages from `firstOffset` to `lastOffset`. Checkpoints write these blocks. */
+/** One block of the index that lists a queue's or subscription's message offsets, ascending. Saved with checkpoints. */
 export interface IndexBlock {
   readonly group: number;
   readonly lane: number;
-  /** The offset of the group's previous message plus one, or 0 in its first block. Settled intervals start here. */
+  /**
+   * The start of the log range that this index block covers: the previous indexed offset plus one, or 0 in the first
+   * block. Ranges of settled messages start here.
+   */
   readonly from: number;
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** The offsets in the broker's packed form. The store does not interpret them. */
+  /** The indexed message offsets, encoded by the broker. The store does not interpret them. */
   readonly offsets: Uint8Array;
 }
 
@@ -98,7 +101,7 @@ export interface SnapshotManifest {
   readonly end: number;
   readonly currentEpoch: number;
   readonly epochs: PartitionState['epochs'];
-  /** A summary of the rows below the floor, with their `retainedChecksum`. `finishInstall` verifies it. */
+  /** A summary of the entries left in the pruned part of the log. The snapshot's receiver verifies it. */
   readonly retained: { readonly rows: number; readonly bytes: number; readonly checksum: number };
 }
 
@@ -121,8 +124,8 @@ export interface StorageAdapter {
    */
   renewStorageId(): Promise<string>;
   /**
-   * Durably removes all names from `boots` except this process. Idempotent. Call it only after this process has
-   * registered: until then the coordinator knows the store by an earlier name.
+   * Durably forgets the ids of earlier processes that opened the store. Idempotent. Call it only after this process has
+   * registered with the coordinator, which until then knows the store by an earlier id.
    */
   forgetOlderBoots(): Promise<void>;
   /** Reads a partition's state as `open` would report it now. Used when a node hosts the partition again. */
@@ -135,9 +138,9 @@ export interface StorageAdapter {
    */
   append(batches: readonly AppendBatch[]): Promise<void>;
   /**
-   * Durably deletes all entries from `end` on, and the epochs that start there, in one transaction. Fails with
-   * `invalid` below a complete checkpoint or the floor. During a snapshot installation, `end` 0 cancels it and leaves
-   * the partition empty.
+   * Durably deletes all log entries from offset `end` on, and the epochs that start there, in one transaction. Fails
+   * with `invalid` below a complete checkpoint or in the pruned range. During a snapshot installation, `end` 0 cancels
+   * it and leaves the partition empty.
    */
   truncate(partition: number, end: number): Promise<void>;
 
@@ -145,7 +148,7 @@ export interface StorageAdapter {
   read(partition: number, from: number, until: number, limit: ReadLimit): Promise<LogRow[]>;
   /** Reads the rows at these ascending offsets and skips missing ones. After the limit the caller asks for the rest. */
   readOffsets(partition: number, offsets: readonly number[], limit: ReadLimit): Promise<LogRow[]>;
-  /** Reads the offsets and streams of at most `rows` entries in [from, until), without their bodies. */
+  /** Reads the offset and the queue or topic id of at most `rows` log entries in [from, until), without bodies. */
   readStreams(
     partition: number,
     from: number,
@@ -154,8 +157,8 @@ export interface StorageAdapter {
   ): Promise<{ offset: number; stream: number }[]>;
 
   /**
-   * Saves one slice of the checkpoint at `offset`, which must be above the newest complete one and at most the end. It
-   * has no effect until `completeCheckpoint`. Slices of an incomplete checkpoint at another offset are dropped.
+   * Saves one batch of a checkpoint's data. `offset` must be above the newest complete checkpoint and at most the log
+   * end. It has no effect until `completeCheckpoint`. An incomplete checkpoint at another offset is dropped.
    */
   saveCheckpointSlice(
     partition: number,
@@ -168,26 +171,27 @@ export interface StorageAdapter {
   /** The newest complete checkpoint, or the one before it. */
   loadCheckpoint(partition: number, which: 'newest' | 'previous'): Promise<Checkpoint | undefined>;
   /**
-   * Reads up to `limit` blocks of a group and lane with `lastOffset` ≥ `from`, ascending. Blocks of incomplete
-   * checkpoints are left out.
+   * Reads up to `limit` blocks of the message offset index of a queue or subscription (`group`) and priority (`lane`),
+   * with `lastOffset` ≥ `from`, ascending. Blocks of incomplete checkpoints are left out.
    */
   readBlocks(partition: number, group: number, lane: number, from: number, limit: number): Promise<IndexBlock[]>;
   /**
-   * Deletes rows, deletes or rewrites index blocks, and raises the floor. It takes one transaction, or several if the
-   * rows are large. The floor cannot pass the newest complete checkpoint, and the rows must be below the floor. Missing
-   * rows and blocks are skipped, but rewriting a missing block is `invalid`.
+   * Deletes log entries, deletes or rewrites index blocks, and raises the floor (the offset from which the log has no
+   * gaps). Large entries take several transactions. The floor cannot pass the newest complete checkpoint, and the
+   * entries must be below the floor. Missing entries and blocks are skipped. Rewriting a missing block is `invalid`.
    */
   prune(partition: number, slice: PruneSlice): Promise<void>;
 
-  /** Reads the rows below the floor, ascending from `from`, up to the limit. Snapshots are made from them. */
+  /** Reads the entries left in the pruned part of the log, ascending from `from`, to build a snapshot. */
   readRetained(partition: number, from: number, limit: ReadLimit): Promise<LogRow[]>;
-  /** Sets the `installing` marker and empties the partition. While it is set the partition counts as empty, also after a restart. */
+  /** Empties a partition to install a snapshot. It counts as empty until `finishInstall`, even after a restart. */
   beginInstall(partition: number): Promise<void>;
-  /** Stores snapshot rows: first the retained ones, then [floor, end). Offsets must ascend and crcs must match. */
+  /** Stores the next log entries of an incoming snapshot. Offsets must ascend and crcs must match. */
   installRows(partition: number, rows: readonly LogRow[]): Promise<void>;
   /**
-   * Verifies the rows against the manifest, stores checkpoint and epochs and clears the `installing` marker, in one
-   * transaction. On a mismatch it fails with `invalid` and the marker stays. Requires floor ≤ checkpoint ≤ end.
+   * Completes a snapshot installation in one transaction: verifies the entries against the manifest, and stores
+   * checkpoint and epochs. On a mismatch it fails with `invalid` and the installation stays unfinished. Requires
+   * `manifest.floor` ≤ checkpoint offset ≤ `manifest.end`.
    */
   finishInstall(
     partition: number,
@@ -209,7 +213,7 @@ export interface StorageAdapter {
 export interface PruneSlice {
   readonly rows: readonly number[];
   readonly blocksRemoved: readonly { readonly group: number; readonly lane: number; readonly firstOffset: number }[];
-  /** Each `block` replaces the stored block with this group, lane and firstOffset. */
+  /** Message index blocks that pruning changed. Each replaces the stored one with its group, lane and firstOffset. */
   readonly blocksRewritten: readonly {
     readonly group: number;
     readonly lane: number;

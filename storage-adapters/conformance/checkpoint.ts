@@ -6,7 +6,7 @@ import { assertCode, type Suite } from './suite.ts';
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const part = (group: number, text?: string) => ({ group, state: text === undefined ? undefined : bytes(text) });
 
-/** Header and parts of the checkpoint as text. */
+/** Loads a stored checkpoint and decodes its contents as text, for assertions. */
 async function loaded(adapter: StorageAdapter, partition: number, which: 'newest' | 'previous') {
   const found = await adapter.loadCheckpoint(partition, which);
   if (found === undefined) return undefined;

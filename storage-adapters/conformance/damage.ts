@@ -19,7 +19,7 @@ async function assertDamaged(call: Promise<unknown>, offset: number): Promise<vo
 const stateOf = (group: number, checkpoint: number) => sampleBytes(group, checkpoint, 40);
 const headerOf = (checkpoint: number) => sampleBytes(99, checkpoint, 40);
 
-/** 30 entries, and checkpoints at 10 and 20: groups 1 and 2 in the first, 2 and 3 in the second. */
+/** Writes test data: 30 log entries, and checkpoints at offsets 10 (queue ids 1 and 2) and 20 (ids 2 and 3). */
 async function fill({ adapter }: OpenStore): Promise<void> {
   await adapter.append([sampleBatch({ partition, from: 0, count: 30 })]);
   for (const [checkpoint, groups] of [

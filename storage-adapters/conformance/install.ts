@@ -20,7 +20,7 @@ interface Snapshot {
   readonly blocks: readonly IndexBlock[];
 }
 
-/** Retained rows at every tenth offset below 200, complete rows of [200, 230), a checkpoint at 210. */
+/** A test snapshot: every tenth log entry below offset 200, all of [200, 230), and a checkpoint at 210. */
 function sampleSnapshot(partition: number): Snapshot {
   const all = sampleRows({ partition, from: 0, count: 230, leaderEpoch: 3 });
   const retained = all.filter(({ offset }) => offset < 200 && offset % 10 === 0);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { AppendBatch, Checkpoint, IndexBlock, LogRow, StorageAdapter } from '../storage-adapter.ts';
 import { emptySlice, retainedSummary, sampleBlock, sampleBytes, sampleRows, unlimited } from './sample-rows.ts';
 
-/** The tracked state of a partition. Steps use it to make calls that are mostly valid and sometimes off by one. */
+/** A randomized test's model of a partition, used to generate calls that are mostly valid, sometimes off by one. */
 interface Known {
   end: number;
   floor: number;
@@ -10,14 +10,14 @@ interface Known {
   leaderEpoch: number;
 }
 
-/** A call for any adapter, and the update of the tracked state after its success. */
+/** One step of a randomized test: a store call, and the update of the test's model if the call succeeds. */
 export interface Step {
   readonly text: string;
   call(adapter: StorageAdapter): Promise<unknown>;
   succeeded?(): void;
 }
 
-/** The random numbers from which one step is built. */
+/** The random numbers from which one store call of a randomized test is generated. */
 interface Seed {
   readonly kind: keyof typeof stepKinds;
   readonly partition: number;
@@ -43,7 +43,7 @@ export class StepMaker {
 
 type Maker = (partition: number, known: Known, a: number, b: number, c: number) => Omit<Step, 'text'>;
 
-/** Mostly 0, sometimes off by one. */
+/** Turns a random number into a deliberate off-by-one error: usually 0, sometimes 1 or -1. */
 const slip = (n: number): number => (n % 11 === 0 ? 1 : n % 13 === 0 ? -1 : 0);
 
 const near = (n: number, end: number): number => n % (end + 3);
@@ -200,7 +200,7 @@ function largeEntry(partition: number, offset: number): Pick<LogRow, 'bytes' | '
   return { bytes: row!.bytes, crc: row!.crc };
 }
 
-/** Builds adjacent index blocks for two groups, as the broker would write them. */
+/** Builds adjacent blocks of the message offset index for two queues, as the broker would write them. */
 function blocksFor(known: Known, offset: number, seed: number): IndexBlock[] {
   if (offset <= known.checkpoint + 2) return [];
   return [

@@ -56,7 +56,7 @@ function registerRemoval(suite: Suite): void {
   });
 }
 
-/** Tests removal together with installations and reads. */
+/** Registers tests of how removing a partition interacts with snapshot installations and reads. */
 function registerAround(suite: Suite): void {
   suite.test('remove: a snapshot that is being installed is given up', async (adapter, partition) => {
     await fillPartition(adapter, partition);

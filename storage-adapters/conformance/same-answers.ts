@@ -20,7 +20,7 @@ const outcome = (call: Promise<unknown>) =>
     (error: { code: string; message: string }) => ({ code: error.code, message: error.message }),
   );
 
-/** Replaces the random boot names by their order of appearance, so that two stores can be compared. */
+/** Replaces the random ids of the processes that opened a store by ordinals, so that two stores can be compared. */
 function placesOf(seen: string[], { boots }: StorageIdentity): number[] {
   return boots.map((name) => (seen.includes(name) ? seen.indexOf(name) : seen.push(name) - 1));
 }

@@ -48,7 +48,7 @@ export function sampleBatch({
   };
 }
 
-/** The rows that a sample batch becomes. */
+/** The log entries that a read should return after this test batch was appended. */
 export function sampleRows(batch: SampleBatch): LogRow[] {
   const { baseOffset, leaderEpoch, streams, crcs, entries } = sampleBatch(batch);
   return entries.map((bytes, i) => ({
@@ -84,7 +84,7 @@ export function retainedSummary(rows: readonly LogRow[]): SnapshotManifest['reta
   };
 }
 
-/** Fills a partition with retained rows, index blocks, two checkpoints and the slices of a third. */
+/** Fills a partition with all kinds of data: a pruned log, index blocks, two checkpoints and an unfinished third. */
 export async function fillPartition(adapter: StorageAdapter, partition: number): Promise<void> {
   await adapter.append([sampleBatch({ partition, from: 0, count: 5_000, leaderEpoch: 2, size: 200 })]);
   for (const checkpoint of [3, 4_000]) {

@@ -45,7 +45,7 @@ export async function backUpSqlite(path: string, to: string, options: BackupOpti
   }
 }
 
-/** Creates the file, readable by its owner only: it will hold password hashes and signing keys. @throws StorageError */
+/** Creates the temporary backup file, owner-only because it will hold password hashes and keys. @throws StorageError */
 function beginDraft(path: string): void {
   try {
     rmSync(path, { force: true }); // A killed backup may have left one.

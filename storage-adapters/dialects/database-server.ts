@@ -20,7 +20,7 @@ export interface Outcome {
  * Numbers are exact up to 2^53, and bytes come back as they were stored.
  */
 export abstract class ServerConnection {
-  /** The server's id for this session. */
+  /** The database server's id for this connection. */
   readonly session: number;
   /** Whether the connection is broken or closed. */
   isLost = false;
@@ -86,20 +86,20 @@ export abstract class DatabaseServer {
 
   abstract connect(): Promise<ServerConnection>;
   /**
-   * Rejects with a StorageError when a connection pooler shares the session with other clients. The lock of the store would not
-   * protect it then.
+   * Rejects with a StorageError if a connection pooler shares the database session with other clients. The session's
+   * lock would then not keep other nodes out.
    */
   requireOwnSession?(connection: ServerConnection): Promise<void>;
   /**
-   * Rejects with a StorageError when the server is too old or cannot store the largest row. Rejects with a `temporary`
-   * ServerError when it is read-only, for example during a planned switch-over.
+   * Reads the database server's durability settings. Rejects with a StorageError if it is too old or cannot store the
+   * largest row, and with a `temporary` ServerError if it is read-only, as during a switch-over.
    */
   abstract readSettings(connection: ServerConnection): Promise<ServerSettings>;
   /** SQL that selects each table's `name`. */
   abstract readonly tablesQuery: string;
   /** Tries to lock the database and returns whether it succeeded. The lock lasts until the session ends. */
   abstract takeLock(connection: ServerConnection): Promise<boolean>;
-  /** Kills an older session of this process if it still holds the lock. */
+  /** Kills an earlier database session of this process if it still holds the store's exclusive lock. */
   abstract endSession(connection: ServerConnection, session: number): Promise<void>;
 
   protected takesNoWrites(why: string): ServerError {

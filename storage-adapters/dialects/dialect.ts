@@ -7,11 +7,11 @@ import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-a
  * errors to StorageErrors: only it knows which errors roll a transaction back and which leave its outcome unknown.
  */
 export interface Dialect {
-  /** Which figures `stats` can report. */
+  /** Whether this database can report its free space and its exact size. */
   readonly statsKnow: Pick<StorageAdapter['supports'], 'freeBytes' | 'exactBytes'>;
-  /** Takes the lock, checks durability, migrates, records this boot and drops unfinished work of the last process. */
+  /** Locks the database, checks durability, migrates, records this start and drops work that a crash interrupted. */
   open(): Promise<StorageIdentity>;
-  /** Waits for running calls, then releases the lock. */
+  /** Waits for running calls, then closes the database and releases its exclusive lock. */
   close(): Promise<void>;
   /**
    * Runs one transaction, which is durable when it resolves. Calls commit in call order. The buffers in `transfer` may

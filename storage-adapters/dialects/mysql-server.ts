@@ -78,10 +78,13 @@ function withPlainBytes(row: Record<string, SqlValue>): SqlRow {
   return row;
 }
 
-/** Each row must fit into one packet. The largest row is the checkpoint of a group with millions of exceptions. */
+/**
+ * The smallest acceptable `max_allowed_packet`. It must fit the largest row: the checkpoint of a queue with millions of
+ * individually tracked messages.
+ */
 const packetBytesMin = 64 * 1024 * 1024;
 
-/** Settings of every session. A lock that is never released leads to an error, not to an endless wait. */
+/** Settings for each MySQL connection. Timeouts turn a lock that is never released into an error. */
 const sessionSettings = [
   "sql_mode = 'ANSI_QUOTES,STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'",
   'innodb_lock_wait_timeout = 5',
@@ -90,7 +93,7 @@ const sessionSettings = [
 /** Stops MySQL from caching table sizes for a day. MariaDB lacks the setting and ignores this versioned comment. */
 const uncachedSizes = '/*!80000 , information_schema_stats_expiry = 0 */';
 
-/** Lock names are global to the server, so the name is derived from the database. */
+/** SQL for the name of the store's exclusive lock. It hashes the database name, as lock names are server-wide. */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
 
 interface Reported {
@@ -184,7 +187,7 @@ export class MysqlServer extends DatabaseServer {
   }
 }
 
-/** Servers report a boolean setting as a number or a word. MariaDB 12 has ON, OFF, NO_LOCK … for `read_only`. */
+/** Whether a MySQL setting is off. It may be a number or a word: MariaDB 12 has ON, OFF, NO_LOCK … for `read_only`. */
 const isOff = (value: number | string): boolean => ['0', 'OFF'].includes(String(value).toUpperCase());
 
 function durabilityOf(reported: Reported): ServerSettings {

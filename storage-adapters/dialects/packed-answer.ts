@@ -24,7 +24,7 @@ export function unpackAnswer(kind: ReadKind, value: unknown): ReadResult {
   return kind === 'streams' ? unpackStreams(value as Float64Array) : (value as ReadResult);
 }
 
-/** The buffers of a packed answer. They move to the other thread without being copied. */
+/** The buffers in a worker's read result that can be transferred to the main thread without copying. */
 export function buffersOf(value: unknown): ArrayBuffer[] {
   if (value instanceof Float64Array) return [value.buffer as ArrayBuffer];
   const { numbers, bytes } = (value ?? {}) as Partial<PackedRows>;

@@ -44,7 +44,7 @@ class PostgresConnection extends ServerConnection {
     return (this.#client as unknown as { processID: number }).processID !== this.session;
   }
 
-  /** Whether the next transaction is in the same session. */
+  /** Whether the next transaction runs in the same PostgreSQL session, which a connection pooler may not ensure. */
   async keepsSession(): Promise<boolean> {
     return (await sessionOf(this.#client)) === this.session;
   }

@@ -55,7 +55,7 @@ export function parseServerAddress(scheme: string, rest: string, defaultPort: nu
   };
 }
 
-/** Connections to other machines carry passwords and messages, so they use TLS unless the URL turns it off. */
+/** Chooses the TLS mode. Remote databases default to TLS, because the connection carries passwords and messages. */
 function tlsMode(given: string | null, staysHere: boolean): ServerAddress['tls'] {
   if (given === null) return staysHere ? 'disable' : 'verify-full';
   const mode = tlsModes.find((known) => known === given);

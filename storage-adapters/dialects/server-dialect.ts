@@ -88,7 +88,7 @@ class ServerReader {
   readonly #retries: Retries;
   #connection: ServerConnection | undefined;
   #earlier: Promise<unknown> = Promise.resolve();
-  /** Number of unanswered calls. */
+  /** The number of reads queued or running on this database connection. */
   waiting = 0;
 
   constructor(server: DatabaseServer, retries: Retries) {
@@ -96,7 +96,7 @@ class ServerReader {
     this.#retries = retries;
   }
 
-  /** Closes the session. The next call opens a new one. */
+  /** Closes the database connection. The next read opens a new one. */
   disconnect(): void {
     this.#connection?.destroy();
   }

@@ -29,7 +29,7 @@ interface Row {
   readonly mysql: readonly number[];
 }
 
-/** Errors of databases that a node survives, by cause. Every other error is `refused`. */
+/** The database error codes that a node can recover from, by cause. All others are treated as permanent. */
 const rows: Readonly<Record<string, Row>> = {
   'the connection broke': { kind: 'lost', postgres: ['08'], mysql: [1158, 1159, 1160, 1161] },
   'the server stops or has crashed': { kind: 'lost', postgres: ['57P01', '57P02'], mysql: [1053, 1079] },
@@ -106,7 +106,7 @@ function tlsAdvice(code: string, message: string): string | undefined {
  */
 const retryMs = 30_000;
 const pauseMsMax = 500;
-/** Shorter failures, such as a deadlock or one broken connection, are not reported. */
+/** How long database calls must fail to be reported as an outage. A deadlock or one reconnect takes less. */
 const outageMs = 500;
 
 /** Retries failures that may pass. All sessions of a store share one instance, so each outage is reported once. */

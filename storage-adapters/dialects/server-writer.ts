@@ -12,7 +12,7 @@ import type { StorageOptions } from './dialect.ts';
 import { runTransaction } from './run-transaction.ts';
 import { type Retries, ServerError, storageError } from './server-errors.ts';
 
-/** The server keeps the session of a killed process, and its lock, for a moment. */
+/** How long to wait for the database lock. The server keeps a killed process's session and lock for a moment. */
 const lockWaitMs = 3_000;
 const lockPauseMs = 50;
 
@@ -28,7 +28,7 @@ export class ServerWriter {
   readonly #options: StorageOptions;
   #connection: ServerConnection | undefined;
   #store: LogStore | undefined;
-  /** The number of the last committed write. */
+  /** The sequence number of the last committed write transaction. */
   #lastWrite = 0;
   durability: StorageStats['durability'] = {};
   /** Called when the connection breaks. */
@@ -76,7 +76,7 @@ export class ServerWriter {
     this.#connection = undefined;
   }
 
-  /** Takes the lock again before another node can take it. */
+  /** Reconnects to the database and retakes its exclusive lock before another node can. */
   async reconnect(): Promise<void> {
     await this.#retries.run(() => this.#connected());
   }
@@ -177,7 +177,7 @@ export class ServerWriter {
     }
   }
 
-  /** Number of the last write in the store. Rejects when another process has opened it. */
+  /** Reads the sequence number of the last committed write. Rejects if another process has opened the store. */
   async #readMark(connection: ServerConnection): Promise<number> {
     const mark = await runTransaction(connection, { begin: this.#server.beginRead, query: readWriteMark() });
     if (mark.bootSequence !== this.#store?.identity.bootSequence) throw openedByAnother();

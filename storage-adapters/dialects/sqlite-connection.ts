@@ -4,7 +4,7 @@ import { StorageError } from '../storage-adapter.ts';
 
 export const pageSize = 4096;
 
-/** At this size of the write-ahead log the writer copies it at each commit. Readers normally do so much earlier. */
+/** The WAL size at which SQLite checkpoints on each commit. Reader threads normally checkpoint much earlier. */
 const walBytesMax = 64 * 1024 * 1024;
 const cacheBytes = 8 * 1024 * 1024;
 
@@ -30,9 +30,9 @@ export function configureWriter(connection: Connection): Durability {
 }
 
 /**
- * Copies the log of an earlier process into the database, syncs that, and starts an empty log. If a sync of the old log failed, its
- * entries can be read but may never reach the disk ("fsyncgate"). A power cut would then lose them and everything after them. On
- * a full disk the log stays as it is. A backup that still reads the log is asked to end.
+ * Checkpoints and truncates the WAL of an earlier process. After a failed fsync its frames are readable but may never
+ * reach the disk ("fsyncgate"), so a power cut would lose them and all later ones. On a full disk the WAL stays. A
+ * backup that still reads it is asked to stop.
  */
 function emptyLog(connection: Connection): void {
   connection.pragma('busy_timeout = 500');
@@ -49,12 +49,12 @@ function signalStart(path: string): void {
   utimesSync(`${path}.lock`, now, now);
 }
 
-/** The time of the lock file. It changes when a starting node waits for a backup to end. */
+/** The lock file's modification time. A starting node touches the file to ask a running backup to stop. */
 export function lastStartSignal(path: string): number | undefined {
   return statSync(`${path}.lock`, { throwIfNoEntry: false })?.mtimeMs;
 }
 
-/** Whether the file can shrink step by step. Files from earlier versions cannot. */
+/** Whether the SQLite file supports incremental vacuum. Files from earlier releases do not. */
 export function canShrink(connection: Connection): boolean {
   return connection.pragma('auto_vacuum', { simple: true }) === 2;
 }

@@ -141,7 +141,7 @@ export class SqliteSession {
   }
 }
 
-/** The calls of a reader thread. */
+/** Opens the SQLite file for reading, and returns the functions that the main thread may call on this worker. */
 function openForReading(path: string) {
   const connection = openReader(path);
   const session = new SqliteSession(connection);
@@ -153,7 +153,7 @@ function openForReading(path: string) {
   };
 }
 
-/** Locks and migrates the store, and returns the calls of the writer thread. */
+/** Locks and migrates the SQLite file, and returns the functions that the main thread may call on this worker. */
 async function openForWriting(path: string) {
   const { default: knex } = await import('knex'); // Reader threads do not need it.
   const lock = takeLock(path);
@@ -200,7 +200,10 @@ function writerCalls(session: SqliteSession, path: string) {
     identity: () => store.identity,
     copyWal: () => session.copyWal(),
     releasePages: (pages: number) => ({ pages: session.releasePages(pages), wal: session.walLength() }),
-    /** Runs one transaction. `fullSeen` counts the `full` errors that the caller had received when it sent this call. */
+    /**
+     * Runs one write transaction. `fullSeen` counts the disk-full errors that the caller has seen. If it missed one,
+     * this write fails too, because it may depend on the failed write.
+     */
     write(operation: WriteOperation, fullSeen: number) {
       // An earlier write hit a full disk after this one was sent. This write may depend on it, so it fails too.
       if (fullSeen < fullCount) throw new StorageError('full', 'an earlier write found the disk full');
@@ -223,7 +226,7 @@ export type ReaderCalls = ReturnType<typeof openForReading> & { open(path: strin
 export type Calls = Record<string, (...args: never[]) => unknown>;
 export type Answer = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
 
-/** The calls that this thread answers. `open` replaces itself by the calls of a writer or a reader. */
+/** The functions that the main thread may call on this worker. `open` replaces them with a writer's or reader's. */
 let calls: Calls = {
   async open(path: string) {
     calls = workerData === 'writer' ? await openForWriting(path) : openForReading(path);

@@ -14,14 +14,14 @@ import type { Answer, Calls, ReaderCalls, WalLength, WriterCalls } from './sqlit
 const readerCount = 2;
 /** The write-ahead log is copied into the database when this much of it is new. */
 const uncopiedBytesDue = 8 * 1024 * 1024;
-/** The writer itself copies at most this much between two commits. */
+/** Reader threads checkpoint the WAL until this much is left, for the writer thread to copy between two commits. */
 const uncopiedBytesForWriter = 512 * 1024;
-/** At this size of the write-ahead log the writer copies the rest, even if writes are waiting. */
+/** The WAL size at which the writer thread finishes a WAL checkpoint even if writes are waiting. */
 const walBytesMax = 32 * 1024 * 1024;
 const copyPassesMax = 4;
-/** Pause between two steps that shrink the file, if the store was written meanwhile. An idle store does not pause. */
+/** The pause between incremental vacuum steps if the database was written meanwhile. An idle one needs no pause. */
 const releasePauseMs = 20;
-/** After this many pauses with waiting writes the next step runs anyway: a busy store has no quiet moment. */
+/** How often an incremental vacuum step yields to waiting writes before it runs anyway. A busy store is never idle. */
 const postponedMax = 50;
 
 type Writer = SqliteThread<WriterCalls>;
@@ -41,7 +41,7 @@ export class SqliteDialect implements Dialect {
   #copyingWal: Promise<void> | undefined;
   readonly #sparePages = new SparePages();
   #releasing: Promise<void> | undefined;
-  /** Whether a write arrived since the last step that shrinks the file. */
+  /** Whether a write arrived since the last incremental vacuum step. */
   #wasWritten = false;
   #isClosing = false;
   #failure: StorageError | undefined;
@@ -115,7 +115,7 @@ export class SqliteDialect implements Dialect {
     }
   }
 
-  /** Shrinks the file in short steps while the node works, if possible when no write waits. */
+  /** Shrinks the SQLite file by `pages` in short vacuum steps, preferably while no write is waiting. */
   async #releasePages(pages: number): Promise<void> {
     try {
       let postponed = 0;
@@ -164,7 +164,7 @@ export class SqliteDialect implements Dialect {
     }
   }
 
-  /** A full disk is no failure here: the next write reports it. */
+  /** Marks the store as failed after a background error. Ignores a full disk, which the next write reports. */
   #failUnlessFull(error: unknown): void {
     if (error instanceof StorageError && error.code !== 'full') this.#failure = error;
   }
@@ -199,7 +199,7 @@ class SqliteThread<Api extends Calls> {
     this.#worker.on('exit', () => this.#end('the storage thread has ended'));
   }
 
-  /** The number of unanswered calls. */
+  /** The number of calls that the worker thread has not answered yet. */
   get waiting(): number {
     return this.#pending.length;
   }
@@ -262,7 +262,7 @@ function syncNames(folder: string): void {
   }
 }
 
-/** Free pages that are kept for the next writes: 64 MiB. */
+/** The number of free SQLite pages (64 MiB) kept for future writes when the file is shrunk. */
 const reserve = 16_384;
 /** Pages that stayed free for this long are returned to the file system. */
 const spareMs = 10_000;

@@ -18,7 +18,7 @@ import {
 import { readMarks } from './partition-rows.ts';
 import { execute, inList, inLists, insertAll, type Query, select, selectFirst } from './query.ts';
 
-/** Inserts parts and blocks of a checkpoint. The parts replace its earlier parts for the same groups. */
+/** Adds queue and subscription states and index blocks to a checkpoint, replacing its earlier versions of them. */
 export function* insertSlice(
   partition: number,
   checkpoint: number,
@@ -44,7 +44,7 @@ export function insertHeader(partition: number, checkpoint: number, header: Uint
   );
 }
 
-/** Deletes the parts and blocks of checkpoints that were never completed, apart from checkpoint `except`. */
+/** Deletes the data of checkpoints that were never completed, apart from the one at offset `except`. */
 export function* deleteIncomplete(record: PartitionRecord, except: number | undefined): Query<void> {
   for (const table of ['checkpoint_parts', 'index_blocks']) {
     yield* execute(
@@ -56,7 +56,7 @@ export function* deleteIncomplete(record: PartitionRecord, except: number | unde
   }
 }
 
-/** Deletes the headers, parts and blocks that neither of the last two checkpoints needs. */
+/** Deletes the checkpoint data and index blocks that neither of the last two checkpoints needs. */
 export function* deleteSuperseded({ partition, newestCheckpoint, previousCheckpoint }: PartitionRecord): Query<void> {
   if (newestCheckpoint !== undefined) yield* deleteReplacedBlocks(partition, newestCheckpoint);
   if (previousCheckpoint === undefined) return;
@@ -104,7 +104,7 @@ interface PartRow {
   readonly crc: StoredChecksum;
 }
 
-/** Loads the latest part of each existing group, up to this checkpoint. */
+/** Loads the latest saved state of each queue and subscription that exists at this checkpoint. */
 function* loadParts(partition: number, checkpoint: number): Query<Checkpoint['parts']> {
   const rows = yield* select<PartRow>(
     `select part.group_id as "group", part.state as "state", part.checkpoint_offset as "checkpoint", part.crc as "crc" from checkpoint_parts part
@@ -122,7 +122,7 @@ function* loadParts(partition: number, checkpoint: number): Query<Checkpoint['pa
   });
 }
 
-/** Selects rows by their checkpoint: those before a given one, up to it, or exactly at it. */
+/** The SQL operator that compares a row's checkpoint offset with a given one. */
 type Comparison = '<' | '<=' | '=';
 
 function* deleteParts(partition: number, parts: readonly { group: number }[], is: Comparison, checkpoint: number) {
@@ -139,7 +139,7 @@ type BlockPlace = Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>;
 const unindexedCheckpoint = 'checkpoint_offset + 0';
 const blockKey = 'partition_id = ? and group_id = ? and lane = ? and first_offset = ?';
 
-/** Inserts the blocks of a checkpoint. They replace its blocks with the same group, lane and first offset. */
+/** Adds blocks of the message offset index to a checkpoint, replacing its blocks with the same key. */
 function* insertBlocks(partition: number, checkpoint: number, blocks: readonly IndexBlock[]): Query<void> {
   yield* deleteBlocks(partition, blocks, '=', checkpoint);
   yield* insertAll(
@@ -152,7 +152,7 @@ function* insertBlocks(partition: number, checkpoint: number, blocks: readonly I
   );
 }
 
-/** Deletes older blocks that start at the same offset as a block of this completed checkpoint. */
+/** Deletes older versions of the message index blocks that this completed checkpoint wrote. */
 function* deleteReplacedBlocks(partition: number, checkpoint: number): Query<void> {
   const blocks = yield* select<BlockPlace>(
     `select group_id as "group", lane as "lane", first_offset as "firstOffset" from index_blocks

@@ -40,7 +40,7 @@ import { readLogEnd, savePartition } from './partition-rows.ts';
 import { execute, insertAll, type Query, type SqlValue, selectFirst } from './query.ts';
 import { headColumns, SegmentsAhead, selectSegment } from './read-operation.ts';
 
-/** Turns write operations into statements, and keeps the committed record of each partition in memory. */
+/** Turns store writes into SQL statements, and caches each partition's committed metadata. */
 export class LogStore {
   readonly #node: NodeIdentity;
   readonly #records: Map<number, PartitionRecord>;
@@ -68,7 +68,7 @@ export class LogStore {
     return { records: [record], ...rest };
   }
 
-  /** Keeps the result of `write` or `dropUnfinished`. Call it after the transaction has committed. */
+  /** Updates the cached partition metadata with a write's result. Call it after the transaction has committed. */
   keep({ records }: Written): void {
     for (const record of records) this.#records.set(record.partition, record);
   }
@@ -81,7 +81,7 @@ export class LogStore {
     return true;
   }
 
-  /** Drops one slice of a snapshot, removal or checkpoint that a crash interrupted. Returns undefined when done. */
+  /** Deletes one batch of rows left by an interrupted snapshot, removal or checkpoint. Returns undefined when done. */
   *dropUnfinished(guard = guardBootSequence(this.#node.bootSequence)): Query<Written | undefined> {
     yield* guard;
     for (const record of this.#records.values()) {
@@ -127,7 +127,7 @@ type PartitionOperation = Exclude<WriteOperation, NodeOperation | { kind: 'appen
 type PartitionRecords = ReadonlyMap<number, PartitionRecord>;
 
 export interface Written {
-  /** The new partition records. They are valid once the transaction has committed. */
+  /** The new metadata of the written partitions. It is valid once the transaction has committed. */
   readonly records: readonly PartitionRecord[];
   /** The rest of a long operation, to run in the next transaction. */
   readonly continueWith?: WriteOperation;
@@ -209,7 +209,7 @@ function* removeSlice(record: PartitionRecord): Query<PartitionWritten> {
   return { record: afterRemoval(record) };
 }
 
-/** Deletes the slices of another checkpoint that was started but never completed. */
+/** Deletes the data of an unfinished checkpoint, unless it is the one at `offset`. */
 function* deleteAbandoned(record: PartitionRecord, offset: number): Query<void> {
   const { pendingCheckpoint } = record;
   if (pendingCheckpoint !== undefined && pendingCheckpoint !== offset) yield* deleteIncomplete(record, offset);
@@ -337,7 +337,7 @@ const tables = [
   { name: 'epochs', column: 'leader_epoch' },
 ];
 
-/** Deletes the next slice of a partition's rows. Returns true if more may be left. */
+/** Deletes the next batch of rows while a partition is emptied. Returns true if more may be left. */
 function* deleteSliceOfAll(partition: number): Query<boolean> {
   for (const { name, column } of tables) {
     const last = yield* selectFirst<{ value: number }>(

@@ -5,7 +5,7 @@ import { execute, type Query, select, selectFirst } from './query.ts';
 type NodeRow = Pick<StorageIdentity, 'storageId' | 'bootSequence'>;
 export type NodeIdentity = Omit<StorageIdentity, 'partitions'>;
 
-/** Records that a process opens the store: raises the boot sequence. The first start creates the storage id. */
+/** Records that a process opened the store, and increments the start counter. The first start sets the storage id. */
 export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdentity> {
   const node = yield* raiseBootSequence(newStorageId);
   return { ...node, boots: yield* addBoot(node.bootSequence, boot) };
@@ -36,7 +36,7 @@ function* addBoot(bootSequence: number, boot: string): Query<readonly string[]> 
   return boots;
 }
 
-/** Keeps only the newest boot. That is this process, because no older one can write. */
+/** Deletes all recorded process starts but the newest. That is this process, because no older one can write. */
 export function deleteOlderBoots(): Query<void> {
   return execute('delete from boots where boot_sequence < (select boot_sequence from node where id = 1)');
 }
@@ -45,16 +45,16 @@ export function setStorageId(storageId: string): Query<void> {
   return execute('update node set storage_id = ? where id = 1', storageId);
 }
 
-/** Throws if another process has opened the store since. Every write runs it, in case the lock was lost. */
+/** Throws if another process opened the store after this one. Every write checks this, in case the lock was lost. */
 export function* guardBootSequence(mine: number): Query<void> {
   const found = yield* selectFirst<NodeRow>('select boot_sequence as "bootSequence" from node where id = 1');
   if (found?.bootSequence !== mine) throw openedByAnother();
 }
 
 /**
- * `guardBootSequence` for database servers, where sessions write concurrently. The update locks the row until the
- * transaction ends, and the number tells later whether it committed. SQLite needs neither, and would write one more
- * page per commit.
+ * Stores a write's sequence number, and fails if another process has opened the store. The row lock blocks concurrent
+ * sessions, and the number tells later whether the write committed. Only for database servers: SQLite needs neither,
+ * and would write one more page per commit.
  */
 export function* numberWrite(bootSequence: number, number: number): Query<void> {
   yield {

@@ -20,7 +20,7 @@ const columns = `partition_id as "partition", floor_offset as "floor", current_e
 /** The meanings of 0, 1 and 2 in the column `installing`, which was named before removals existed. */
 const unfinishedStates = [undefined, 'installation', 'removal'] as const;
 
-/** Reads the records of all partitions. Throws `corrupt` for a state that no operation can produce. */
+/** Reads the metadata of all stored partitions. Throws `corrupt` for a state that no operation can produce. */
 export function* readPartitions(): Query<PartitionRecord[]> {
   const records: PartitionRecord[] = [];
   for (const row of yield* select<PartitionRow>(`select ${columns} from partitions order by partition_id`)) {
@@ -43,10 +43,10 @@ export function* readLogEnd(partition: number): Query<number> {
   return row === undefined ? 0 : row.last + 1;
 }
 
-/** The offsets of a partition that reads depend on. */
+/** The offset up to which a partition's log is pruned, and the offsets of its last two checkpoints. */
 type PartitionMarks = Pick<PartitionRecord, 'floor' | 'newestCheckpoint' | 'previousCheckpoint'>;
 
-/** Reads floor and checkpoint offsets. Undefined if the partition is missing, or is being installed or removed. */
+/** Reads a partition's pruning and checkpoint offsets. Undefined if it is missing, or being installed or removed. */
 export function* readMarks(partition: number): Query<PartitionMarks | undefined> {
   const row = yield* selectFirst<PartitionRow>(`select ${columns} from partitions where partition_id = ?`, partition);
   return row?.installing === 0 ? marksOf(row) : undefined;
@@ -60,7 +60,7 @@ function marksOf(row: PartitionRow): PartitionMarks {
   };
 }
 
-/** Writes the changes between two records. `end` is not stored: it follows from the log. */
+/** Saves a partition's metadata if it changed. The end offset is not stored, because it follows from the log. */
 export function* savePartition(known: PartitionRecord | undefined, next: PartitionRecord): Query<void> {
   if (known !== undefined && !hasChanged(known, next)) return;
   const values = recordValues(next);

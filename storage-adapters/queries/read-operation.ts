@@ -116,7 +116,7 @@ function* readOffsets(
   return result.rows;
 }
 
-/** Calls `visit` for the head of each entry in [from, until), until it returns false. No body is read. */
+/** Calls `visit` for the header of each log entry in [from, until), until it returns false. No body is read. */
 function* scanHeads(partition: number, from: number, until: number, visit: (heads: OpenHeads, i: number) => boolean) {
   for (let next = from; next < until; ) {
     const segment = yield* selectFirst<StoredHeads>(`select ${headColumns} ${place}`, partition, next);
@@ -138,7 +138,7 @@ function* readStreams(partition: number, { from, until, rows }: Range & { readon
   return result;
 }
 
-/** Summarises [from, until) for comparison with a snapshot's manifest. The bodies were verified on arrival. */
+/** Counts and checksums the log entries in [from, until) to verify a snapshot. Bodies were verified on arrival. */
 function* summarizeRows(partition: number, { from, until }: Range): Query<RowSum> {
   const summary = { rows: 0, bytes: 0, checksum: 0 };
   yield* scanHeads(partition, from, until, (open, i) => {
@@ -150,7 +150,7 @@ function* summarizeRows(partition: number, { from, until }: Range): Query<RowSum
   return summary;
 }
 
-/** About how many bytes are read ahead, estimated from the largest segment of the last fetch. */
+/** The target size of one prefetch of log segments, estimated from the largest segment of the last fetch. */
 const bytesAhead = 512 * 1024;
 
 type Wanted = { readonly offsets: readonly number[] } | { readonly until: number };

@@ -8,7 +8,7 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { type Shell, withShell } from './with-shell.ts';
 
 const inShell = (body: (shell: Shell) => Promise<void>) =>
-  withTemporaryFolder((folder) => withShell({ folder, env: { ...process.env }, deadlineMs: 5_000 }, body));
+  withTemporaryFolder((folder) => withShell({ folder, env: { ...process.env } }, body));
 
 test('it gives output, errors among it, and exit code of each command', () =>
   inShell(async ({ run }) => {
@@ -35,8 +35,8 @@ test('a command in the background is waited for until it printed what is expecte
 
 test('a command in the background that never prints it does not fit', async () => {
   await withTemporaryFolder((folder) =>
-    withShell({ folder, env: { ...process.env }, deadlineMs: 200 }, async ({ start }) => {
-      assert.equal(await start('echo down &', ['up']), { output: 'down\n', fits: false });
+    withShell({ folder, env: { ...process.env } }, async ({ start }) => {
+      assert.equal(await start('echo down &', ['up'], { deadlineMs: 3_000 }), { output: 'down\n', fits: false });
     }),
   );
 });
@@ -44,9 +44,9 @@ test('a command in the background that never prints it does not fit', async () =
 test('a command that does not end fails with what it printed, and takes what runs in the background with it', async () => {
   let pid = 0;
   const reason = await withTemporaryFolder((folder) =>
-    withShell({ folder, env: { ...process.env }, deadlineMs: 500 }, async ({ run }) => {
+    withShell({ folder, env: { ...process.env } }, async ({ run }) => {
       pid = Number((await run('tail -f /dev/null & echo $!')).output);
-      await run('echo begun; while :; do sleep 0.01; done');
+      await run('echo begun; while :; do sleep 0.01; done', { deadlineMs: 3_000 });
     }),
   ).catch(String);
   assert.match(String(reason), /until this command ended: echo begun.*it printed:\nbegun/s);

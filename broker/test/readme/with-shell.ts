@@ -9,15 +9,20 @@ import { outputFits } from './output-fits.ts';
 
 export interface Shell {
   /** Runs a shell command to completion with empty stdin. Variables and the working directory carry over. */
-  run(command: string): Promise<{ readonly output: string; readonly exitCode: number }>;
+  run(command: string, limit?: Limit): Promise<{ readonly output: string; readonly exitCode: number }>;
   /** Starts a background command (ending in `&`) and waits for its expected output. */
-  start(command: string, expected: readonly string[]): Promise<{ readonly output: string; readonly fits: boolean }>;
+  start(
+    command: string,
+    expected: readonly string[],
+    limit?: Limit,
+  ): Promise<{ readonly output: string; readonly fits: boolean }>;
 }
+
+type Limit = { readonly deadlineMs: number };
 
 interface ShellOptions {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
-  readonly deadlineMs?: number;
   /** A cleanup command that runs when the shell exits, even after a failure. */
   readonly atEnd?: string;
 }
@@ -30,14 +35,14 @@ const mark = '\u001e';
  * process is killed, bash sees its input close and cleans up after the current command.
  */
 export function withShell<T>(options: ShellOptions, body: (shell: Shell) => Promise<T>): Promise<T> {
-  const { folder, deadlineMs = 60_000, atEnd = ':' } = options;
+  const { folder, atEnd = ':' } = options;
   return withTemporaryFolder(async (logs) => {
     const env = { [testRunMark]: process.env[testRunMark], ...options.env };
     const bash = spawn('bash', ['--noprofile', '--norc'], { cwd: folder, env, stdio: 'pipe' });
     const exit = once(bash, 'exit');
     bash.stdin.write(`exec 2>&1\ntrap '{ ${atEnd}; kill $(jobs -p); wait; } >/dev/null 2>&1' EXIT\n`);
     try {
-      return await body(shellOver(bash, logs, deadlineMs));
+      return await body(shellOver(bash, logs));
     } finally {
       bash.stdin.end();
       await exit;
@@ -45,7 +50,7 @@ export function withShell<T>(options: ShellOptions, body: (shell: Shell) => Prom
   });
 }
 
-function shellOver(bash: ChildProcess, logs: string, deadlineMs: number): Shell {
+function shellOver(bash: ChildProcess, logs: string): Shell {
   let received = '';
   let jobs = 0;
   bash.stdout!.setEncoding('utf8').on('data', (chunk: string) => {
@@ -55,24 +60,24 @@ function shellOver(bash: ChildProcess, logs: string, deadlineMs: number): Shell 
     received = '';
     bash.stdin!.write(`{ ${command}\n} </dev/null ${redirection}\nprintf '\\n${mark}%s\\n' $?\n`);
   };
-  const ended = (command: string) =>
+  const ended = (command: string, limit?: Limit) =>
     waitUntil(
       `this command ended: ${command}`,
       () => {
         const [output, exitCode] = received.split(mark);
         return exitCode?.endsWith('\n') ? { output: output!, exitCode: Number(exitCode) } : undefined;
       },
-      { deadlineMs },
+      limit,
     ).catch(({ message }: Error) => {
       bash.kill(); // Bash is stuck in this command and would not read the next one.
       throw new Error(`${message}; it printed:\n${received}`);
     });
   return {
-    async run(command) {
+    async run(command, limit) {
       type(command, '');
-      return await ended(command);
+      return await ended(command, limit);
     },
-    async start(command, expected) {
+    async start(command, expected, limit) {
       jobs += 1;
       const log = join(logs, String(jobs));
       type(command, `>'${log}' 2>&1`);
@@ -81,9 +86,7 @@ function shellOver(bash: ChildProcess, logs: string, deadlineMs: number): Shell 
       const fits = await waitUntil(
         'it printed what it should',
         () => expected.length === 0 || outputFits(expected, output()),
-        {
-          deadlineMs,
-        },
+        limit,
       ).catch(() => false);
       return { output: output(), fits };
     },

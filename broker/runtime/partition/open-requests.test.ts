@@ -18,7 +18,7 @@ function decide(highWatermark: number, starts: Record<number, number>, now = 0):
   const epochs = new EpochHistory(
     Object.entries(starts).map(([leaderEpoch, startOffset]) => ({ leaderEpoch: Number(leaderEpoch), startOffset })),
   );
-  requests.decide({ epochs, committed: highWatermark }, now);
+  requests.decide({ epochs, highWatermark }, now);
   assert.is(requests.owesAnswers, answer === undefined);
   return answer;
 }

@@ -11,7 +11,7 @@ interface OpenRequest {
 }
 
 type Undecided = EffectOf<'undecided'>;
-type CommittedLog = Pick<PartitionLog, 'epochs' | 'committed'>;
+type CommittedLog = Pick<PartitionLog, 'epochs' | 'highWatermark'>;
 
 /**
  * How long a request waits to learn whether it committed after its leader stepped down. Short, because clients have
@@ -81,10 +81,11 @@ export class OpenRequests {
  * The answer to a request left open by a leader change, if the log shows whether it committed. Offset and epoch
  * identify an entry (docs/replication.md, rule 25).
  */
-function outcomeOf(request: Undecided, { epochs, committed }: CommittedLog): ReplyValue | undefined {
+function outcomeOf(request: Undecided, { epochs, highWatermark }: CommittedLog): ReplyValue | undefined {
   const { leaderEpoch, first, last } = request;
-  if (committed > first && epochs.at(first) !== leaderEpoch) return request.lost;
-  if (committed <= last) return undefined;
+  // The fold may lag behind the commit position. Wait for it, so that the caller can read what it wrote.
+  if (highWatermark > first && epochs.at(first) !== leaderEpoch) return request.lost;
+  if (highWatermark <= last) return undefined;
   return epochs.at(last) === leaderEpoch ? request.committed : request.unknown;
 }
 

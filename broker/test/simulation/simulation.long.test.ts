@@ -24,6 +24,10 @@ for (const { name, cluster, seeds } of [
 }
 
 /** Fails on any anomaly. Returns the hash of the trace. */
+test('a leader that is elected again after a full disk confirms a send only once it is folded', async () => {
+  await runSeed(435, true);
+});
+
 async function runSeed(seed: number, cluster: boolean): Promise<string> {
   const { anomalies, checks, traceHash } = await new Simulation(seed, { cluster }).run();
   const repeat = `npm run simulate -- ${cluster ? '--cluster ' : ''}--from ${seed} --seeds 1 --trace`;

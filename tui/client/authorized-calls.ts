@@ -40,8 +40,8 @@ export class AuthorizedCalls {
   }
 
   /**
-   * Long-polls for up to `waitMs`. If a proxy cuts the poll off, continues with shorter polls until data arrives or the
-   * time is over.
+   * Long-polls for up to `waitMs`, in several shorter polls if a proxy cuts one off. `callFor` builds the request for a
+   * given wait, and `isEmpty` recognises a response without data.
    */
   async poll<T>(waitMs: number, callFor: (waitMs: number) => Call, isEmpty: (body: T) => boolean): Promise<T> {
     const until = performance.now() + waitMs;
@@ -54,7 +54,7 @@ export class AuthorizedCalls {
     }
   }
 
-  /** Makes a call and returns its parsed body, unchecked. `payloadBytes` can recover the exact text of its payloads. */
+  /** Makes a REST call and returns its parsed body, without checking that it is a `T`. */
   async ask<T>(call: Call): Promise<T> {
     const { body, bytes } = await this.call(call);
     return withPayloadText<T>(body, bytes);

@@ -28,7 +28,7 @@ export class Batcher<Item> {
     setImmediate(() => void this.#run());
   }
 
-  /** Puts items at the front of the queue for a retry. */
+  /** Queues items for a retry, ahead of all items that wait for a batch. */
   putBack(items: readonly Item[]): void {
     this.#waiting = [...items, ...this.#waiting];
   }

@@ -92,7 +92,10 @@ export function errorOfItem(error: ItemError, about?: string): ChasquiError {
   return new ChasquiError(code, { detail, about, retryAfterMs });
 }
 
-/** Maps an unknown code from a newer node to the nearest known code. The original code goes into `detail`. */
+/**
+ * Keeps an error code that this client knows. Replaces an unknown one, from a newer node, with `nearest()` and names
+ * the original in `detail`.
+ */
 function withKnownCode(
   code: string,
   detail: string | undefined,

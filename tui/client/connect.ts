@@ -50,7 +50,10 @@ export interface ConnectOptions {
 const timeoutMsDefault = 30_000;
 const unsentBytesMaxDefault = 64 * 1024 * 1024;
 const backoffDefault: Backoff = { baseMs: 50, maxMs: 5_000 };
-/** Timeout of a token refresh. It locks the file of saved connections, so it must end before that lock is stale. */
+/**
+ * Timeout of a token refresh. The refresh locks the file of saved connections, so it must end before other processes
+ * treat that lock as abandoned.
+ */
 const refreshTimeoutMs = 15_000;
 /** A saved access token is reused only if it is valid for at least this long. */
 const freshMs = 30_000;
@@ -58,7 +61,7 @@ const freshMs = 30_000;
 interface Origin {
   readonly nodes: readonly string[];
   readonly name?: string;
-  /** Addresses that an earlier client learned from the cluster. */
+  /** Node addresses that an earlier client learned from the cluster. */
   readonly learned?: readonly string[] | undefined;
   readonly ca?: string | undefined;
   readonly onLearned?: OnLearned;
@@ -126,7 +129,7 @@ async function fromContext(wanted: string | undefined): Promise<Origin> {
   return { nodes, learned, ca, name, tokens, onLearned: (urls) => keepLearned(store, name, context, urls) };
 }
 
-/** Stores discovered node addresses in a saved connection, unless it points to other nodes by now. */
+/** Stores discovered node addresses in a saved connection, unless its configured addresses have changed meanwhile. */
 async function keepLearned(
   store: ContextStore,
   name: string,

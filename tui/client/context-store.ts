@@ -30,8 +30,8 @@ export interface Contexts {
 }
 
 /**
- * Age at which a lock on `contexts.json` counts as abandoned and is taken over. It must exceed `refreshTimeoutMs` in
- * connect.ts.
+ * Age at which a lock on `contexts.json` counts as abandoned and is taken over. It must exceed the timeout of a token
+ * refresh, which holds the lock.
  */
 const staleLockMs = 30_000;
 

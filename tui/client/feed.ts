@@ -15,7 +15,7 @@ export interface FeedOptions {
   readonly retryForMs?: number | undefined;
   /** Pause between polls, in ms. A longer pause gives fewer, larger responses. Default 0. */
   readonly pauseMs?: number | undefined;
-  /** Called when the feed is open. Messages accepted after this call are shown. */
+  /** Called when the live feed has opened. The feed yields the messages that the broker accepts from then on. */
   readonly onOpen?: (() => void) | undefined;
   /**
    * Called when the feed skipped messages. `count` is `undefined` if the number is unknown, for example after a node

@@ -3,7 +3,7 @@ import { ChasquiError } from './chasqui-error.ts';
 import type { HttpAnswer } from './http-exchange.ts';
 import { type Failure, foreignRule } from './retry-rules.ts';
 
-/** Most characters of a foreign server's response that an error message quotes. */
+/** Most characters that an error message quotes from the response of a server that is not a Chasqui node. */
 const shownMax = 80;
 
 /**
@@ -49,7 +49,7 @@ function shown(text: string): string {
   return line.length > shownMax ? `${line.slice(0, shownMax)}…` : line;
 }
 
-/** Reads a `Retry-After` header in seconds, the only form that common proxies use. */
+/** Converts a `Retry-After` header from seconds to ms. Ignores the date form, which common proxies do not use. */
 function secondsOf(header: string | undefined): number | undefined {
   const seconds = Number(header);
   return header !== undefined && Number.isFinite(seconds) && seconds >= 0 ? seconds * 1000 : undefined;

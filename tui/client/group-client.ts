@@ -29,7 +29,7 @@ export interface ConsumerContext {
   readonly timeoutMs: number;
   /** Fires when the client closes. */
   readonly closing: AbortSignal;
-  /** Cleanup functions that `close()` calls and awaits. */
+  /** One function per running consumer, which resolves when it has stopped. Closing the client calls them all. */
   readonly leaving: Set<() => Promise<void>>;
 }
 
@@ -41,7 +41,7 @@ export interface GroupDependencies<View> {
 }
 
 export interface LoopOptions extends ReceiveOptions {
-  /** Most messages to fetch at a time. Default 10. A slow program gets one at a time. */
+  /** Most messages to fetch at a time. Default 10. A consumer that settles slowly gets one at a time. */
   readonly max?: number | undefined;
 }
 
@@ -89,6 +89,7 @@ export class GroupClient<View extends GroupFacts> {
       if (group === undefined) return undefined;
       const { leaseMs = group.leaseMs } = options;
       const inbox = this.#inbox({ ...options, leaseMs }, signal);
+      // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
       return { inbox, keeper: new LeaseKeeper(leaseMs), max: group.maxAttempts === 1 ? 1 : max };
     };
     const loop = new ReceiveLoop(signal, open, () => leaving.delete(leave));
@@ -121,6 +122,7 @@ export class GroupClient<View extends GroupFacts> {
     const group = await this.#optionsUntil(signal);
     if (group === undefined) return;
     const { leaseMs = group.leaseMs } = options;
+    // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
     const prefetch = group.maxAttempts === 1 ? 0 : options.prefetch;
     const inbox = this.#inbox({ ...options, leaseMs }, signal);
     const work = new Worker(inbox, new LeaseKeeper(leaseMs), handler, { ...options, prefetch, signal }).run();
@@ -202,11 +204,7 @@ export class GroupClient<View extends GroupFacts> {
     return this.#groups.messages.remove(this.name, id, options);
   }
 
-  /**
-   * Reads the options of the queue or subscription, or returns `undefined` if aborted. Extending a lease needs
-   * `leaseMs`. With `maxAttempts` 1 nothing is prefetched, because a crash would turn buffered messages into dead
-   * letters.
-   */
+  /** Fetches the options of the queue or subscription. Returns `undefined` if `signal` aborts first. */
   async #optionsUntil(signal: AbortSignal): Promise<GroupFacts['options'] | undefined> {
     if (signal.aborted) return undefined;
     try {

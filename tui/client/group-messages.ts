@@ -53,7 +53,7 @@ export class GroupMessages {
 
   /**
    * Settles leased messages in one request. Returns one result per lease, in the order ack, nack, reject, extend,
-   * release. `repeated` is true after a lost response.
+   * release, and whether the request was repeated after a lost response.
    */
   async settle(
     group: string,
@@ -73,8 +73,8 @@ export class GroupMessages {
   }
 
   /**
-   * Returns one page of messages without consuming them. The default `state` is ready. With `search`, an empty page can
-   * have a cursor.
+   * Returns one page of messages, by default the ready ones, without consuming them. A search can return an empty page
+   * before its end: continue while there is a cursor.
    */
   browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
     const path = this.#paths.messages(group);

@@ -57,7 +57,7 @@ export function exchange(dispatcher: Dispatcher, request: HttpRequest): Promise<
   });
 }
 
-/** A low-level undici handler. Unlike undici's `request`, it can tell whether the request was sent. */
+/** Collects the response to one HTTP request. Unlike undici's `request`, it can tell whether a failed one was sent. */
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #signal: AbortSignal | undefined;
   readonly #onSent: (() => void) | undefined;

@@ -45,15 +45,18 @@ export class Inbox {
     this.#retries = new RetryBudget(options);
   }
 
-  /** How many messages to fetch for a program that can handle `now` at once and may hold `max`. */
+  /**
+   * How many messages to fetch. The consumer can start `now` messages immediately, and has room for `max` including
+   * prefetched ones.
+   */
   sizeOf(now: number, max: number): number {
     const size = this.#sawRedelivery ? now : Math.min(Math.max(now, this.#pace.recent), max);
     return Math.min(size, limits.receiveMax);
   }
 
   /**
-   * Fetches messages for a program that can handle `now` at once and may hold `max`. Returns none after `waitMs`, after
-   * an abort, and after a failure that the caller should retry.
+   * Fetches up to `now` messages to handle immediately, or up to `max` with prefetching. Returns none if the long-poll
+   * times out, is aborted or fails temporarily.
    * @throws ChasquiError
    */
   async fetch(now: number, max: number): Promise<ReceivedMessage[]> {
@@ -78,7 +81,10 @@ export class Inbox {
     }
   }
 
-  /** Resolves when a node has answered the settlement of this message. Watches only one message at a time. */
+  /**
+   * Resolves when the request that acks or otherwise settles this message has ended, even with an error. Only the
+   * promise of the latest call resolves.
+   */
   settlementOf({ lease }: ReceivedMessage): Promise<void> {
     return new Promise((answered) => {
       this.#watched = { lease, answered };

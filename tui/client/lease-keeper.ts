@@ -17,7 +17,7 @@ export class LeaseKeeper {
     this.#leaseMs = leaseMs;
   }
 
-  /** Extends the message's lease until `drop`. Calls `onLost` once if the lease is lost anyway. */
+  /** Starts extending the message's lease periodically. Calls `onLost` once if the lease is lost anyway. */
   hold(message: ReceivedMessage, onLost: (error: ChasquiError) => void = () => {}): void {
     const until = this.#held.get(message)?.until ?? performance.now() + this.#leaseMs;
     this.#held.set(message, { until, onLost });

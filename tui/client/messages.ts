@@ -23,8 +23,8 @@ export interface SendOptions extends CallOptions {
 export type SendAnswer = SendResults & { readonly repeated: boolean };
 
 /**
- * Low-level REST calls on messages. `group` is always a queue here. Most programs use `chasqui.queue(name)` or
- * `chasqui.topic(name)`.
+ * Low-level REST calls that send messages, look them up and consume them from queues. Most programs use
+ * `chasqui.queue(name)` or `chasqui.topic(name)`.
  */
 export class Messages extends GroupMessages {
   readonly #calls: AuthorizedCalls;

@@ -16,8 +16,8 @@ export function parseNodeAddress(text: string): NodeAddress | undefined {
 }
 
 /**
- * Whether the client may send its token to an address learned from the node at `reporter`. The address must be as safe
- * from eavesdropping as the configured ones. It must also mean the same machine to that node and to the client.
+ * Whether the client may send its token to an address learned from the node at `reporter`. It must be as safe from
+ * eavesdropping as the configured addresses (`given`), and must not be a wildcard or a remote node's loopback.
  */
 export function mayLearn(learned: NodeAddress, reporter: NodeAddress, given: readonly NodeAddress[]): boolean {
   const { hostname } = new URL(learned.origin);
@@ -34,8 +34,8 @@ function protectionOf(address: NodeAddress): number {
 }
 
 /**
- * The protection that learned addresses need: TLS if any configured address has it, otherwise the weakest configured
- * level.
+ * The protection level (0 plain HTTP, 1 loopback, 2 TLS) that a discovered node address needs: TLS if any configured
+ * address has it, otherwise the weakest configured level.
  */
 function requiredProtection(given: readonly NodeAddress[]): number {
   const levels = given.map(protectionOf);

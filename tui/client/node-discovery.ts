@@ -18,12 +18,12 @@ const refreshAfterMs = 60_000;
 /** Delay before the client fetches the cluster's node list again, after a node or the last fetch failed. */
 const againAfterMs = 1_000;
 const learnTimeoutMs = 5_000;
-/** How long `close()` waits for a running fetch of the cluster's node list, so that the next client can use it. */
+/** How long a closing client waits for a running fetch of the cluster's node list, to save it for the next client. */
 const lingerMs = 250;
 
 /**
- * Learns the cluster's nodes: after the first response, about once a minute, and after a node fails. It runs only while
- * the client makes calls, and no call waits for it. `NodeList` decides which addresses are safe.
+ * Fetches the cluster's node list in the background: after the client's first response, about once a minute, and after
+ * a node fails. It runs only while the client makes calls.
  */
 export class NodeDiscovery implements NodeWatcher {
   readonly #calls: AuthorizedCalls;

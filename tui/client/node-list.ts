@@ -12,7 +12,7 @@ export interface ReportedNode {
 export interface KnownNodes {
   /** Node addresses that the user configured, as opposed to discovered ones. */
   readonly nodes: readonly string[];
-  /** Addresses learned from the cluster earlier. */
+  /** Node addresses that an earlier client learned from the cluster. */
   readonly learned?: readonly string[] | undefined;
   /** The CA certificate of the nodes, as PEM, if the CA is private. */
   readonly ca?: string | undefined;
@@ -65,14 +65,14 @@ export class NodeList {
     return (this.#nodes.find(({ isDown }) => !isDown) ?? this.#nodes[0]!).url;
   }
 
-  /** Addresses learned from the cluster. */
+  /** Node addresses that the client learned from the cluster, without the configured ones. */
   get learned(): readonly string[] {
     return this.urls.slice(this.#given.length);
   }
 
   /**
-   * Picks the node for a call's next try: `best` if it is healthy, otherwise the next untried one. Among failed nodes,
-   * the one whose cooldown ends first.
+   * Picks the node for a call's next try: the one at URL `best` if it is healthy and untried, otherwise round robin. If
+   * all nodes have failed, picks the one whose cooldown ends first.
    */
   next(tried: ReadonlySet<Node>, best?: string): Node {
     const usable = this.#usable();
@@ -84,7 +84,7 @@ export class NodeList {
     return chosen;
   }
 
-  /** Whether an untried node is worth an immediate retry. */
+  /** Whether a call has an untried node to fail over to. Failed nodes count only if no node is healthy. */
   hasOther(tried: ReadonlySet<Node>): boolean {
     return this.#usable().some((node) => !tried.has(node));
   }

@@ -16,7 +16,7 @@ export interface OutgoingMessage extends MessageOptions {
   readonly deliverAt?: Date | string | undefined;
 
   // The fields below are inherited. They are repeated only so that editors show their documentation.
-  /** The subject of the message, such as `order-42`. A topic keeps messages of one key in order. */
+  /** Identifies what the message is about, such as `order-42`. A topic keeps messages of one key in order. */
   readonly key?: MessageOptions['key'];
   /** Deliver the message only after this many milliseconds. */
   readonly delayMs?: MessageOptions['delayMs'];

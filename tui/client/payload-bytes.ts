@@ -49,8 +49,8 @@ class SameObject {
 }
 
 /**
- * Attaches the position of the payload's text to a parsed message. Private fields are invisible to `JSON.stringify`,
- * comparisons and `console.log`. They cost nothing, while a WeakMap adds a quarter to the parsing time.
+ * Remembers, on a parsed message, where its payload's original text is in the response. It uses private fields, which
+ * `JSON.stringify`, comparisons and `console.log` ignore. A WeakMap would add a quarter to the parsing time.
  */
 class Origin extends SameObject {
   readonly #payloads: AnswerPayloads;
@@ -70,7 +70,8 @@ class Origin extends SameObject {
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /**
- * Links the messages in `body` to their original text in `json`. Parsing loses long numbers, spaces and repeated names.
+ * Links each message of the parsed response `body` to its payload's original text in `json`, because parsing loses long
+ * numbers, spaces and repeated names.
  */
 export function keepPayloadText(json: Buffer, body: unknown): void {
   if (!isObject(body)) return;
@@ -83,8 +84,8 @@ export function keepPayloadText(json: Buffer, body: unknown): void {
 }
 
 /**
- * Returns a payload's bytes as they were sent. Do not modify them: they may share memory with the response. For a
- * copied or hand-made message, the value is encoded as JSON.
+ * Returns a payload's bytes as they were sent, or encodes its value again if the message object is not from a response.
+ * Do not modify the bytes: they may share memory with the response.
  */
 export function payloadBytes(message: PayloadJson): Buffer {
   const { payloadBase64, payloadText } = message;

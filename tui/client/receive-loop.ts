@@ -11,7 +11,7 @@ export interface ReceiveLoopParts {
   readonly max: number;
 }
 
-/** How long the loop waits for a redelivered message to be settled before it fetches the next one. */
+/** How long a consumer's next fetch waits for a redelivered message to be settled, so that it is handled alone. */
 const aloneMs = 1_000;
 const end = { done: true, value: undefined } as const;
 
@@ -23,7 +23,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
   readonly #signal: AbortSignal;
   readonly #open: () => Promise<ReceiveLoopParts | undefined>;
   readonly #onEnd: () => void;
-  /** Prefetched messages. Their leases are extended. */
+  /** Prefetched messages that the application has not got yet. Their leases are extended meanwhile. */
   readonly #waiting: ReceivedMessage[] = [];
   /** Messages given to the program that may still be unsettled. */
   #handed: ReceivedMessage[] = [];
@@ -32,7 +32,7 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
   #ended = false;
   /** Resolves when the program has settled the last redelivered message. */
   #settledAlone: Promise<void> | undefined;
-  /** Whether the program collects several messages before it settles the first. */
+  /** Whether the application seems to collect messages before it settles any. Fetches then never wait for an ack. */
   #isCollecting = false;
 
   /**
@@ -120,10 +120,11 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
   }
 
   /**
-   * Waits for a redelivered message to be settled, so that a crash costs only this message an attempt. A program that
-   * collects messages first would never settle it. So the wait is short, and is skipped after one timeout.
+   * Waits briefly for a redelivered message to be settled before the next fetch, so that a crash costs only this
+   * message a delivery attempt.
    */
   async #leaveAlone(): Promise<void> {
+    // A program that collects messages before settling them would always time out, so it waits only once.
     if (this.#settledAlone === undefined || this.#isCollecting) return;
     const late = new AbortController();
     const cancel = after(aloneMs, () => late.abort());
@@ -134,8 +135,8 @@ export class ReceiveLoop implements AsyncIterableIterator<ReceivedMessage, void,
   }
 
   /**
-   * Stops tracking delivered messages that are settled or older than the last `leasedMax`, the most that a node leases.
-   * This bounds memory if a program never settles.
+   * Stops tracking delivered messages that are settled, and the oldest ones beyond a node's limit of leases. This
+   * bounds memory if a program never settles.
    */
   #forgetOld(): void {
     this.#handed = this.#handed.filter((one) => !one.settled).slice(-limits.leasedMax);

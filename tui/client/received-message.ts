@@ -89,7 +89,7 @@ export class ReceivedMessage extends PublishedMessage {
     });
   }
 
-  /** Returns the message unprocessed. No attempt is counted. */
+  /** Gives the message back to the broker unprocessed. No delivery attempt is counted. */
   async release(): Promise<void> {
     await this.#end({ kind: 'release', lease: this.lease });
   }
@@ -108,14 +108,17 @@ export class ReceivedMessage extends PublishedMessage {
   }
 }
 
-/** Validates a number in the client, because one invalid settlement would fail the whole shared request. */
+/**
+ * Returns `value` if it is an integer in range, and throws otherwise. The client checks this because one invalid nack
+ * or lease extension would fail its whole batch.
+ */
 function checked(name: string, value: number, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
   const message = `is not an integer from ${min} to ${max}`;
   throw new ChasquiError('invalid_request', { detail: `${name} ${message}.`, issues: [{ path: `/${name}`, message }] });
 }
 
-/** Truncates a reason to the node's limit, at a character boundary. */
+/** Truncates the error text of a nack or reject to the node's byte limit, at a character boundary. */
 function cut(text: string): string {
   const bytes = Buffer.from(text);
   if (bytes.length <= limits.reasonBytesMax) return text;

@@ -18,7 +18,7 @@ interface Redriving extends Pause {
   readonly redrive: (ids: readonly string[]) => Promise<number>;
 }
 
-/** The target number of redrive calls per second. Only high rates need more. */
+/** A rate-limited redrive sizes its batches for about this many calls per second. */
 const callsPerSecond = 10;
 /** Most dead letters per redrive call: large enough to save calls, small enough to show progress. */
 const batchMax = 50;
@@ -26,7 +26,7 @@ const batchMax = 50;
 export interface Redriven {
   /** Ids of the dead letters in this redrive batch. Empty if the search found none on this page. */
   readonly ids: readonly string[];
-  /** Number of messages redriven. Less than `ids` if another client got to some first. */
+  /** Number of dead letters that this batch redrove, without any that another client redrove or deleted first. */
   readonly count: number;
   /** Number of dead letters searched since the start. */
   readonly looked: number;
@@ -71,8 +71,8 @@ interface Answer {
 }
 
 /**
- * Pages through the first `count` dead letters. A message that dies again meanwhile is behind the cursor and is not
- * repeated.
+ * Yields the ids of the first `count` dead letters, page by page. A message that is redriven and dead-lettered again
+ * meanwhile is not yielded twice.
  */
 export async function* deadLetterPages(
   count: number,
@@ -93,7 +93,10 @@ export async function* deadLetterPages(
 
 const dealtWith: readonly unknown[] = ['not_dead', 'message_not_found', 'message_gone'];
 
-/** Redrives a batch. If another client has redriven or deleted one of its messages, redrives the others singly. */
+/**
+ * Redrives dead letters and returns their number, skipping any that are no longer dead. `mayBeDone` counts the skipped
+ * ones too, because our own earlier try may have redriven them.
+ */
 async function redriveBatch(redriving: Redriving, ids: readonly string[], mayBeDone = false): Promise<number> {
   let isOwn = mayBeDone;
   try {
@@ -164,7 +167,7 @@ export interface RedriveOptions {
 /** The progress of a redrive. */
 export interface RedriveStep {
   readonly redriven: number;
-  /** Number of dead letters processed or searched, out of `total`. */
+  /** Number of dead letters that the redrive has examined so far, matching its search or not. */
   readonly looked: number;
   readonly total: number;
 }
@@ -173,7 +176,7 @@ interface Counted {
   readonly counts: { readonly dead: number };
 }
 
-/** Redrives a group's dead letters in batches and yields the progress after each. */
+/** Redrives the dead letters of a queue or subscription in batches, and yields the progress after each. */
 export async function* redriveLetters(
   groups: Groups<Counted>,
   name: string,

@@ -5,7 +5,7 @@ import { sleep } from './timers.ts';
 export interface RetryBudgetOptions {
   readonly signal: AbortSignal;
   readonly backoff: Backoff;
-  /** How long to keep trying until the first answer, in ms. */
+  /** How long a consumer or live feed retries if no node has answered it yet, in ms. */
   readonly timeoutMs: number;
   /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
   readonly retryForMs?: number | undefined;

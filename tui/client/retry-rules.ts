@@ -49,7 +49,10 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
   unreachable: { done: 'maybe', again: 'elsewhere' },
 };
 
-/** The retry rule for a node that did not respond. */
+/**
+ * Decides how to retry after a node did not respond: at another node, avoiding this one for a while. If the request
+ * left this machine (`wasSent`), it may have taken effect.
+ */
 export const lostRule = (wasSent: boolean): RetryRule => ({
   done: wasSent ? 'maybe' : 'no',
   again: 'elsewhere',
@@ -57,8 +60,8 @@ export const lostRule = (wasSent: boolean): RetryRule => ({
 });
 
 /**
- * The retry rule for a response from a proxy or another server. A proxy's error does not tell whether the node acted. A
- * request that is too large is never retried.
+ * Decides how to retry after an error from a proxy or another server that is not a node: at another address. Returns
+ * undefined (no retry) if the request was too large.
  */
 export const foreignRule = (status: number): RetryRule | undefined =>
   [413, 414, 431].includes(status)
@@ -76,5 +79,5 @@ export function isTemporaryRefusal({ code, retryAfterMs }: ChasquiError): boolea
   return rule.again === 'elsewhere' || rule.again === 'later' || retryAfterMs !== undefined;
 }
 
-/** Whether the call may have taken effect. An idempotent retry finds out. */
+/** Whether a call that failed with this error may still have taken effect. */
 export const mayHaveHappened = ({ code }: ChasquiError): boolean => retryRules[code]?.done === 'maybe';

@@ -18,7 +18,7 @@ export interface Route {
   readonly isTopic: boolean;
   /** The start of each message's JSON, such as `{"queue":"orders"`. */
   readonly start: string;
-  /** Number of partitions: 1 for a queue. For a topic, undefined until it has been fetched. */
+  /** Number of partitions that the destination is spread over: 1 for a queue, undefined for a topic until fetched. */
   spread: number | undefined;
   /** The partition of the destination queue or topic, if it has only one and the client knows it. */
   partition: number | undefined;
@@ -55,7 +55,7 @@ export interface SendLaneOptions {
   /** How long sending one message may take, including retries, in ms. */
   readonly timeoutMs: number;
   readonly backoff: Backoff;
-  /** Called when the send of a message has succeeded, failed or been cancelled. */
+  /** Called when the send of a message has succeeded, failed or been cancelled, to free its space in the buffer. */
   readonly onDone: (item: Unsent) => void;
 }
 
@@ -64,13 +64,13 @@ interface InFlight {
   readonly batch: readonly Unsent[];
   /** Messages in the current request. Empty before the first request. */
   request: readonly Unsent[];
-  /** Cancels the requests and retry pauses of the batch being sent, with the abort reason `givenUp`. */
+  /** Cancels the requests and retry pauses of the batch being sent. */
   readonly aborter: AbortController;
 }
 
 const givenUp = new Error('The program gave up on messages of this request.');
 
-/** The next step for a message: none, a retry with a new sequence number, or a retry with the same one. */
+/** The next step for a message whose send failed: give up, retry with a new sequence number, or with the same one. */
 type Verdict = 'done' | 'renumber' | 'repeat';
 
 /** Errors that mean that the sequence number does not fit the broker's state for this producer. */
@@ -122,7 +122,7 @@ export class SendLane {
     return this.#batcher.idle();
   }
 
-  /** Cancels a message. If it was not sent yet, it never will be. */
+  /** Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it never will be. */
   giveUp(item: Unsent, error: unknown): void {
     this.#reject(item, error);
     const inFlight = this.#inFlight;
@@ -162,8 +162,8 @@ export class SendLane {
   }
 
   /**
-   * Handles the results of a sent batch: completes the sends with a final result and puts the others into `to` for a
-   * retry. Returns the pause before that retry, if any.
+   * Handles the results of a sent batch: completes the sends with a final result and collects the others for a retry.
+   * Returns the pause before that retry, if any.
    */
   #sort(
     producerId: string,
@@ -192,7 +192,7 @@ export class SendLane {
     return delayMs;
   }
 
-  /** Rejects messages that timed out and filters out cancelled ones. */
+  /** Returns the messages that still need sending. Drops cancelled ones, and fails the sends that have timed out. */
   #stillWanted(batch: readonly Unsent[]): Unsent[] {
     const oldest = performance.now() - this.#options.timeoutMs;
     return batch.filter((item) => {
@@ -343,7 +343,7 @@ export class SendLane {
   }
 }
 
-/** Whether a publish failed because its topic was deleted or recreated. Fetching it again tells which. */
+/** Whether a publish failed because its topic was deleted or recreated, so its cached partitions are stale. */
 function isPlaceLost({ route }: Unsent, { code }: ChasquiError): boolean {
   return route.isTopic && code === 'topic_not_found';
 }

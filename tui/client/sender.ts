@@ -17,7 +17,7 @@ export interface Address {
   readonly path: string;
 }
 
-/** Memory that a pending message needs in addition to its text. */
+/** Estimated memory of an unconfirmed message in addition to its text. It counts against the send buffer. */
 const overheadBytes = 256;
 const routesMax = 100_000;
 const namePattern = new RegExp(limits.namePattern);

@@ -150,7 +150,7 @@ export class Settler {
     this.#pausing.add(tracked);
   }
 
-  /** Schedules a retry of a failed ack or other settlement. Returns false if the deadline does not allow one. */
+  /** Schedules a retry of a failed ack or other settlement. Returns false if it would come after the deadline. */
   #again(pending: Pending, { retryAfterMs = 0 }: ChasquiError): boolean {
     const delayMs = Math.max(retryAfterMs, backoffMs(this.#options.backoff, ++pending.failures));
     if (performance.now() + delayMs > pending.until) return false;
@@ -169,10 +169,7 @@ function requestOf(batch: readonly Pending[]): SettleRequest {
   return request as SettleRequest;
 }
 
-/**
- * Builds the error for a settlement whose response was lost. A stale lease may have been settled by that request or may
- * have expired.
- */
+/** Builds the `outcome_unknown` error for an ack or other settlement whose response was lost. */
 function unknownOutcome(cause: unknown): ChasquiError {
   if (!(cause instanceof ChasquiError) || cause.code === 'outcome_unknown')
     return new ChasquiError('outcome_unknown', { cause, detail: (cause as Error).message });

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Number of waits of `stepMs` after which a liveness probe of a node times out. */
+/** The timeout of a node's liveness probe, as a number of short waits. */
 const steps = 4;
 const stepMs = 250;
 
@@ -9,7 +9,7 @@ const stepMs = 250;
  * proves nothing, so a small probe is sent beside it. Concurrent calls share the probe.
  */
 export class SilenceWatch {
-  /** Sends a liveness probe to the node. Also rejects if the node has left the cluster and its pool is closed. */
+  /** Sends a liveness probe to the node. Rejects if there is no response, or the client no longer uses the node. */
   readonly #ask: (signal: AbortSignal) => Promise<unknown>;
   #heardAt = Number.NEGATIVE_INFINITY;
   #asking: Promise<boolean> | undefined;

@@ -7,7 +7,7 @@ export interface TokenSource {
   readonly hasToken: boolean;
   /** The token to send; `undefined` for a call without one. Renews it first when it is about to expire. */
   current(): Promise<string | undefined>;
-  /** Another token after a node refused `refused`; `undefined` when there is no way to get one. */
+  /** Gets a new access token to replace the one that a node refused. Undefined if there is no way to get one. */
   renew(refused: string): Promise<string | undefined>;
 }
 
@@ -16,7 +16,10 @@ export function fixedToken(token: string | undefined): TokenSource {
   return { hasToken: token !== undefined, current, renew: async () => undefined };
 }
 
-/** Removes the line end of a token that was read from a file. @throws ChasquiError `invalid_request` if it cannot be a token */
+/**
+ * Trims white space from an access token, such as the line end from a file.
+ * @throws ChasquiError `invalid_request` if it cannot be a token
+ */
 function trimmedToken(given: string): string {
   const token = given.trim();
   if (/^[\x21-\x7e]+$/.test(token)) return token;
@@ -55,10 +58,7 @@ export class RefreshedToken implements TokenSource {
   /** Fetches and saves new tokens. `refused` is the access token that must be replaced. */
   readonly #exchange: (refused: string | undefined) => Promise<HeldTokens>;
   #token: string | undefined;
-  /**
-   * When to renew the access token. This and `#expiresAt` use the monotonic clock, because the wall clock may be wrong
-   * or jump.
-   */
+  /** When to renew the access token, in `performance.now()` ms, because the wall clock may be wrong or jump. */
   #renewAt = 0;
   #expiresAt = 0;
   #renewing: Promise<string> | undefined;

@@ -94,7 +94,7 @@ export class TopicClient {
     return this.#topics.update(this.name, patch, options);
   }
 
-  /** Deletes the retained messages. Subscriptions keep theirs. @throws ChasquiError `forbidden`. */
+  /** Deletes the topic's retained messages. Subscriptions keep their backlog. @throws ChasquiError `forbidden`. */
   purge(options?: CallOptions): Promise<PurgeResult> {
     return this.#topics.purge(this.name, options);
   }
@@ -117,7 +117,7 @@ export class TopicMessage extends PublishedMessage {
     this.#json = json;
   }
 
-  /** The position in the partition. Pass it as `from` to read from here. */
+  /** The message's position in its partition. Pass it as the `from` option of a topic read to start here. */
   get offset(): number {
     return this.#json.offset;
   }

@@ -62,8 +62,8 @@ export class Topics {
   }
 
   /**
-   * Deletes the retained messages. Subscriptions keep theirs. Waits while a subscription is being backfilled with older
-   * messages.
+   * Deletes a topic's retained messages. Subscriptions keep their backlog. Waits while a subscription is being
+   * backfilled with older messages.
    * @throws ChasquiError `topic_not_found`, `forbidden`.
    */
   purge(name: string, options: CallOptions = {}): Promise<PurgeResult> {

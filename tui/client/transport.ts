@@ -35,7 +35,7 @@ export interface Call extends CallOptions {
   readonly repeatable: boolean | 'once';
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
-  /** A routing hint: this partition's leader is tried first, which saves a hop. */
+  /** The queue or partition that the call concerns. Its leader is tried first, which saves a hop. */
   readonly place?: Place | undefined;
   /** Called at each try when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
@@ -49,7 +49,7 @@ export interface Answer {
   readonly body: unknown;
   /** The response body before parsing. */
   readonly bytes: Buffer;
-  /** Whether an earlier try lost its response. That try may have had the effect that this response reports. */
+  /** Whether the call was retried after a lost response, so an earlier try may already have taken effect. */
   readonly repeated: boolean;
   /** Address of the node that responded. */
   readonly node: string;
@@ -96,7 +96,7 @@ const json = { 'content-type': 'application/json' };
 const attemptTimeoutMs = 10_000;
 /** A node is probed after this long without a response, during a normal call and during a long-poll. */
 const quietMs = { call: 1_000, poll: 2_000 } as const;
-/** A timeout shorter than this does not mark the node as failed. */
+/** A request that times out marks its node as failed only if it waited at least this long. */
 const conclusiveMs = 1_000;
 
 /** Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an effect. */
@@ -121,7 +121,7 @@ export class Transport {
     return this.#nodes.urls;
   }
 
-  /** URLs learned from the cluster. */
+  /** Node URLs that the client learned from the cluster, without the configured ones. */
   get learned(): readonly string[] {
     return this.#nodes.learned;
   }
@@ -227,8 +227,8 @@ export class Transport {
   }
 
   /**
-   * Watches for a frozen node. Returns undefined if failover is impossible: there is no other node, or the call cannot
-   * be retried.
+   * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is impossible: there
+   * is no other node, or the call cannot be retried.
    */
   #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: Call): HttpRequest['onSilence'] {
     if (this.#nodes.urls.length === 1 || repeatable === false) return undefined;
@@ -277,8 +277,8 @@ export class Transport {
   }
 
   /**
-   * The error after the last try. A write with a lost response is `outcome_unknown`. A read or an unsent request is
-   * `unreachable`.
+   * Chooses the error to throw when a call's retries end, from its `last` error and the one `before`. A write that lost
+   * a response (`repeated`) gives `outcome_unknown`.
    */
   #finalError(call: Call, last: ChasquiError, before: ChasquiError | undefined, repeated: boolean): ChasquiError {
     // If the deadline cut off the last try, the error before it is more informative.
@@ -308,13 +308,17 @@ function isRefusedByUndici(cause: unknown): boolean {
   return cause instanceof errors.InvalidArgumentError;
 }
 
-/** Nodes answer with JSON or an empty body. A 2xx response with other text comes from another server. */
+/**
+ * Whether a response is a node's result: a 2xx with JSON or no body, or a body that the call accepts with any status.
+ */
 function isSuccess(status: number, body: unknown, call: Call): boolean {
+  // A 2xx response with other text comes from another server.
   return (status >= 200 && status < 300 && typeof body !== 'string') || call.isAnswer?.(body) === true;
 }
 
-/** Whether a proxy ended a long-poll early. No message had arrived, and the node sees the connection close. */
+/** Whether a proxy ended a long-poll with status 504 before its wait was over. */
 function isCutPoll({ status }: HttpAnswer, body: unknown, { waitMs = 0 }: Call, tookMs: number): boolean {
+  // Polling again is safe: no message had arrived, and the node sees the connection close.
   return status === 504 && !isProblem(body) && tookMs < waitMs;
 }
 

@@ -56,7 +56,10 @@ export class Users {
     return this.#calls.ask({ ...options, method: 'POST', path, body: encodeJson(handover), repeatable: false });
   }
 
-  /** Changes a user; for admins. A new password ends the user's sessions and tokens. @throws ChasquiError `user_not_found`, `weak_password`, `forbidden` */
+  /**
+   * Changes a user; for admins. A new password ends the user's sessions and tokens.
+   * @throws ChasquiError `user_not_found`, `weak_password`, `forbidden`
+   */
   update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
     const body = encodeJson(patch);
     return this.#calls.ask({ ...options, method: 'PATCH', path: userPaths.user(username), body, repeatable: true });

@@ -15,7 +15,7 @@ export type Handler = (
 export interface WorkOptions extends ReceiveOptions {
   /** How many messages are handled at once; default 1. */
   readonly concurrency?: number | undefined;
-  /** How many more may be fetched ahead while the handlers are quick; default 0, which is fair to other workers. */
+  /** Most messages to fetch ahead while the handlers are quick. Default 0, which is fair to other workers. */
   readonly prefetch?: number | undefined;
   /** Pause before a failed message is retried. It doubles with each attempt. Default: from 1 s up to 5 min. */
   readonly backoff?: Backoff | undefined;
@@ -42,8 +42,8 @@ export class Worker {
   readonly #aborters = new Set<AbortController>();
   #stopping = false;
   /**
-   * Whether the last response had a message that must be handled alone. The next fetch then waits until no handler
-   * runs.
+   * Whether the last fetch returned a message that probably crashes consumers. The worker then handles one message at a
+   * time.
    */
   #oneByOne = false;
   /** Wakes the worker's fetch loop when it has room for another message. */

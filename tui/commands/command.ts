@@ -15,7 +15,7 @@ export interface Invocation<A extends ArgumentSet, O extends OptionSet> {
 export interface CommandContext {
   readonly shell: Shell;
   readonly common: CommonValues;
-  /** Aborts on the first Ctrl-C, SIGTERM or SIGHUP (but see `Shell.onReload`). */
+  /** Aborts on the first Ctrl-C, SIGTERM or SIGHUP, unless the command uses SIGHUP to reload. */
   readonly signal: AbortSignal;
   /** Aborts on the second interrupt. The command must then stop without waiting. */
   readonly forced: AbortSignal;

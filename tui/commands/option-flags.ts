@@ -88,7 +88,7 @@ export function typedText({ type }: OptionSpec, value: unknown): string {
   return type === 'size' ? sizeText(value as number) : String(value);
 }
 
-/** Label and value of each option, for `info`. Leaves out options that are off by default and still off. */
+/** Lists a resource's options as labels and values for the `info` commands. Leaves out unused options. */
 export function optionDetails(table: OptionTable, values: Values): [label: string, text: string][] {
   return Object.entries(table).flatMap(([name, spec]) => {
     const value = values[name];

@@ -7,10 +7,10 @@ import { durationText, sizeText } from './print/units.ts';
 export const namedThings = ['queue', 'topic', 'sub', 'node', 'user', 'context'] as const;
 export type NamedThing = (typeof namedThings)[number];
 
-/** One `--option` of a command. Its key in `options` is the name in camel case. `V` is the parsed type. */
+/** Defines one `--option` of a command. `V` is the type of its parsed value. */
 export interface Option<V> {
   readonly describe: string;
-  /** Name of the value in help; a flag has none. */
+  /** The name of the option's value in help, such as `file` in `--ca <file>`. An on/off flag has none. */
   readonly placeholder?: string;
   /** The option's one-letter alias, such as `f` for `-f`. */
   readonly short?: string;

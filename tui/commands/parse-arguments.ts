@@ -188,7 +188,7 @@ function located<T>(place: string, parse: () => T): T {
 const examplesText = (examples: readonly string[]): string =>
   examples.length === 0 ? '' : `\nExamples:\n${examples.map((line) => `  ${line}`).join('\n')}`;
 
-/** Turns commander's error into one sentence that ends with the help command. */
+/** Turns an error of the argument parser into one sentence that ends with the matching `--help` command. */
 function sentenceOf(error: CommanderError, argv: readonly string[], { commands }: Catalogue): string {
   const said = error.message
     .replace(/^error: /, '')

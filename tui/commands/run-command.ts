@@ -119,8 +119,8 @@ async function* rowsOf(result: Promise<unknown> | AsyncIterable<unknown>): Async
 }
 
 /**
- * Chooses a command's exit code: `partly_done` if some items were refused, the first refusal's code if all were. A
- * terminal has already shown each refusal.
+ * Chooses a command's exit code: `partly_done` if some items were refused, the first refusal's code if all were. Also
+ * prints that error, unless it was already shown.
  */
 function exitCodeOfTally({ done, refused, firstRefusal }: Tally, { shell, common }: CommandContext): number {
   if (firstRefusal === undefined) return 0;

@@ -3,7 +3,7 @@ import type { CallOptions } from '../../client/client.ts';
 import { askPatiently } from '../../client/redrive-at-rate.ts';
 import type { CommandContext } from '../command.ts';
 
-/** Time after which another node is asked, unless --timeout is given. */
+/** Default timeout of each call of a command that watches the cluster. The call is then repeated. */
 const answerMs = 5_000;
 
 /** Repeats a call while nodes are slow, down or starting, for commands that watch a cluster in trouble. */

@@ -33,10 +33,7 @@ complete -F _chasqui chasqui
 `;
 }
 
-/**
- * Builds a bash `case` pattern for the command words that take a subcommand, such as `queue`. Commands of one word take
- * only arguments.
- */
+/** Builds a bash `case` pattern for the command words that take a subcommand, such as `queue`. */
 function nounPattern(commands: readonly AnyCommand[]): string {
   const nouns = new Set(commands.map(nounAndVerb).flatMap(([noun, verb]) => (verb === undefined ? [] : [noun])));
   return [...nouns].map((noun) => `|${noun}`).join('');

@@ -7,7 +7,8 @@ const shells = ['bash', 'zsh', 'fish'] as const;
 const zshUnderstandsBash = 'autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n';
 
 /**
- * Defines the `completion` command. It calls `load` only when it runs, because the list of commands includes itself.
+ * Defines the shell `completion` command. `load` supplies all commands lazily, because this one is among them. `nouns`
+ * has the description of each command group.
  */
 export const completionOf = (load: () => Promise<AnyCommand[]>, nouns: Readonly<Record<string, string>>): AnyCommand =>
   defineCommand({

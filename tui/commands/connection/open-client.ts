@@ -27,8 +27,8 @@ export async function openAnonymousClient(
 }
 
 /**
- * Chooses the connection: --url or --context, then the environment, then the current context. A token can be combined
- * with each.
+ * Chooses the connection: --url or --context, then the environment, then the current saved connection. A given token
+ * replaces the saved login.
  */
 async function connectionOf({ url, ca, token, context }: Where, env: Env): Promise<ConnectOptions> {
   if (url !== undefined && context !== undefined) throw usageError('Give either --url or --context.');

@@ -1,7 +1,7 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
 import { hasCode } from '../connection/has-code.ts';
 
-/** A queue, topic or subscription of the demo. The demo removes only those that it created. */
+/** The calls that look up, create and remove one queue, topic or subscription of the demo. */
 interface DemoResource {
   readonly info: (client: Chasqui, call: CallOptions) => Promise<unknown>;
   readonly make: (client: Chasqui, call: CallOptions) => Promise<unknown>;

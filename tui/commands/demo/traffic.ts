@@ -14,7 +14,7 @@ const order = (n: number) => ({
 });
 
 interface Source {
-  /** The destination queue. Undefined for a topic. */
+  /** The queue that this demo producer sends to. Undefined if it publishes to a topic. */
   readonly queue?: string;
   readonly perSecond: number;
   readonly send: (client: Chasqui, n: number) => Promise<unknown>;

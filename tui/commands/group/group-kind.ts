@@ -4,7 +4,7 @@ import type { Argument, OptionSet } from '../option.ts';
 
 export type GroupView = Queue | Subscription;
 
-/** The differences between queue and subscription commands. Each shared verb is defined once and takes a kind. */
+/** Describes queues or subscriptions, so that a command that both have, such as `purge`, is defined only once. */
 export interface GroupKind {
   /** The command word for this resource type, as in `chasqui sub ls`. */
   readonly noun: 'queue' | 'sub';

@@ -168,9 +168,7 @@ export const consumers = (kind: GroupKind) =>
     },
   });
 
-/**
- * Defines the `delete` command, which deletes messages of a queue or subscription. `delete` itself is a reserved word.
- */
+/** Defines the `delete` command, which deletes messages of a queue or subscription by id. */
 export const deleteMessages = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} delete`,

@@ -13,9 +13,9 @@ import type { GroupView } from './group-kind.ts';
 
 interface OutputAckerOptions {
   readonly context: CommandContext;
-  /** Whether to ack messages: `--ack`. */
+  /** Whether to ack each received message after printing it (`--ack`). */
   readonly ack: boolean;
-  /** Lease in ms: `--lease`. */
+  /** How long each received message is leased, in ms (`--lease`). Default: as the queue or subscription says. */
   readonly lease: number | undefined;
 }
 
@@ -109,8 +109,8 @@ export class OutputAcker {
   }
 
   /**
-   * Acks the remaining messages after the last write succeeded.
-   * @throws CommandError that names leases that had ended
+   * Acks the printed messages that are still unacked. Call it after the last write to stdout succeeded.
+   * @throws CommandError that names the messages whose lease had ended
    */
   async finish(): Promise<void> {
     for (const { message } of this.#written.splice(0)) this.#ack(message);
@@ -121,7 +121,7 @@ export class OutputAcker {
     throw new CommandError('partly_done', `Written but not acked, because the lease had ended: ${ids}.`);
   }
 
-  /** Releases all unsettled messages. */
+  /** Stops acking, and gives all unsettled messages back to the broker. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     const left = [...this.#written.map(({ message }) => message), ...this.#waiting];

@@ -15,7 +15,7 @@ interface RunnerOptions {
   readonly context: CommandContext;
 }
 
-/** The exit code of a program that cannot handle any message now (EX_TEMPFAIL of sysexits). */
+/** The exit code with which a handler program asks for a retry that counts no delivery attempt (EX_TEMPFAIL). */
 const tryAgain = 75;
 
 /** Runs the user's program once per message for the `work` command, and decides when to stop consuming. */
@@ -40,7 +40,10 @@ export class ProgramRunner {
     this.#waitForWork();
   }
 
-  /** Runs the user's program on one message and settles the message according to the result. */
+  /**
+   * Runs the user's program on one message, and acks or nacks it by the exit code. `lost` fires if the lease is lost,
+   * which stops the program.
+   */
   async handle(message: ReceivedMessage, lost: AbortSignal): Promise<void> {
     const { count = Number.POSITIVE_INFINITY } = this.#options;
     if (this.#taken >= count) return message.release();
@@ -59,7 +62,7 @@ export class ProgramRunner {
     }
   }
 
-  /** Reports a failed settlement. The message will be delivered again. */
+  /** Prints the error of a failed ack or nack on stderr. */
   heard(error: unknown, { id }: ReceivedMessage): void {
     this.#options.context.note(`${id}: ${(error as Error).message}`);
   }
@@ -129,7 +132,7 @@ export class ProgramRunner {
     context.note(`${id}, attempt ${attempt}: ${error}; ${isDead ? 'now a dead letter' : givenBack}${uncounted}`);
   }
 
-  /** Stops the work if the program cannot be started, because every other message would fail too. */
+  /** Stops consuming if the handler program cannot be started, as every message would fail. Rethrows other errors. */
   #fail(error: unknown): void {
     if (!(error instanceof CommandError)) throw error;
     this.#failure = error;

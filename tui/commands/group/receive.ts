@@ -106,8 +106,8 @@ class RetryingInbox {
   }
 
   /**
-   * Returns up to `max` messages, or none after `waitMs`.
-   * @throws ChasquiError, or the reason of the context's signal
+   * Returns up to `max` messages, or none if the command's wait time passes first.
+   * @throws ChasquiError, or the reason of an interrupt
    */
   async fetch(max: number): Promise<Delivery[]> {
     const { waitMs, context, ...request } = this.#options;

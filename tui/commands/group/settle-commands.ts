@@ -106,8 +106,8 @@ const settledView = (): TextView<{ readonly lease: string } & Settled> =>
   });
 
 /**
- * Settles leases in batches and yields a result for each, in order. `requestOf` builds the request of a batch.
- * @throws CommandError `partly_done` when a line of stdin has no lease, after the leases before it
+ * Acks or otherwise settles leases in batches, and yields a result for each, in order.
+ * @throws CommandError at a line of stdin that has no lease, after settling the leases before it
  */
 async function* settleLeases(
   { client, call, shell }: CommandContext,

@@ -11,7 +11,10 @@ const utf8Mark = Buffer.from('\ufeff');
 /** Bytes at the start of a file that tell its encoding. */
 const signatureBytes = 4;
 
-/** Whether detecting the encoding needs more bytes. A short first line must not wait for the next line. */
+/**
+ * Whether these first bytes of a stream are too few to tell UTF-8 from UTF-16. False as early as possible, so that a
+ * short first line is not delayed.
+ */
 const isUndecided = (start: Buffer): boolean =>
   start.length < signatureBytes && /^(?:.?$|[\0\xef\xfe\xff]|.\0)/s.test(start.toString('latin1'));
 
@@ -37,7 +40,10 @@ export function decodeText(bytes: Buffer): Buffer {
   }
 }
 
-/** Decodes text that comes piece by piece. @throws CommandError `usage` if it begins as UTF-16 and is not valid UTF-16 */
+/**
+ * Converts a stream of UTF-8 or UTF-16 text to UTF-8 without a byte order mark.
+ * @throws CommandError `usage` if it begins as UTF-16 and is not valid UTF-16
+ */
 export async function* decodePieces(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {
   let start: Buffer = Buffer.alloc(0);
   let decoder: TextDecoder | undefined;

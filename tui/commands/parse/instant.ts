@@ -1,6 +1,6 @@
 import { timeOf } from '../../../proto/typed-time.ts';
 
-/** Converts a typed time to RFC 3339. Returns `undefined` if it is not a time. */
+/** Converts user input, such as a date or `2h` (two hours before `now`), to RFC 3339. Undefined if it is not a time. */
 export function instantOf(typed: string, now: number): string | undefined {
   const ms = timeOf(typed, now);
   return ms === undefined ? undefined : new Date(ms).toISOString();

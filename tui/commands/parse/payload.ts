@@ -17,7 +17,8 @@ interface PayloadOptions {
 export const jsonType = /^application\/([^;]*\+)?json\b/i;
 
 /**
- * Chooses the content type: JSON, text or bytes. --content-type and --raw override the detection.
+ * Encodes a payload for sending and detects its content type: JSON, text or bytes. --content-type and --raw override
+ * the detection.
  * @throws CommandError `usage`
  */
 export function outgoingPayload(bytes: Uint8Array, { raw, contentType }: PayloadOptions): OutgoingPayload {

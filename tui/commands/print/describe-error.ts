@@ -5,7 +5,7 @@ import { defaultUrl } from '../connection/context-of.ts';
 /** An error as a command reports it. */
 export interface ErrorReport {
   readonly code: string;
-  /** A text that names the problem and the way out. */
+  /** The error text for the user: the problem and how to fix it. */
   readonly message: string;
   readonly exitCode: number;
   /** The id to search for in the node's log. */

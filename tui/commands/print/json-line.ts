@@ -16,7 +16,7 @@ export function jsonLine(row: unknown, isTerminal: boolean): string {
   return `{${fields.map(([name, value]) => `${safeJson(name)}:${name === 'payload' ? payload : safeJson(value)}`).join()}}`;
 }
 
-/** Whether a result to print is a message with a JSON payload. Text messages also have `payload` at this point. */
+/** Whether a result to print is a message whose `payload` field holds JSON, not plain text. */
 function hasJsonPayload(row: unknown): row is PayloadJson {
   const { id, contentType, payload } = (row ?? {}) as Record<string, unknown>;
   return payload !== undefined && typeof id === 'string' && !/^text\//i.test(String(contentType));
@@ -27,7 +27,7 @@ interface Row {
   readonly contentType?: unknown;
 }
 
-/** Replaces `payloadBase64` of a text message with a readable `payload`. The content type tells it apart from JSON. */
+/** Replaces `payloadBase64` of a text message with a readable `payload`. Returns other results unchanged. */
 function withTextPayload(row: unknown): unknown {
   const { payloadBase64, contentType } = (row ?? {}) as Row;
   if (typeof payloadBase64 !== 'string' || !/^text\//i.test(String(contentType))) return row;

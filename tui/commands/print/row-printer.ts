@@ -24,7 +24,8 @@ const firstRows = 500;
 const nothing = async (): Promise<void> => {};
 
 /**
- * Chooses the output format: a table or text on a terminal, JSON lines in a pipe. Plain views print the same in both.
+ * Creates the printer for a command's results: a table or text on a terminal, JSON lines in a pipe or with --json. Raw
+ * output, such as a script, stays raw in a pipe.
  */
 export function rowPrinter<Row>(view: View<Row>, target: PrintTarget): RowPrinter<Row> {
   if (view.kind === 'plain' && !target.json) return plainPrinter(view, target);

@@ -21,7 +21,7 @@ export function safeText(text: string): string {
 
 const lineOrTab = /(\n|\t)/;
 
-/** Like `safeText`, but keeps line feeds and tabs. */
+/** Replaces control and invisible characters with visible symbols for a terminal, but keeps line feeds and tabs. */
 export function safeLines(text: string): string {
   return text
     .split(lineOrTab)

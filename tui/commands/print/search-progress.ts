@@ -12,7 +12,7 @@ export class SearchProgress implements Disposable {
   #looked = 0;
   #total: number | undefined;
 
-  /** `countAll` returns the number of messages to search. It is called at most once. */
+  /** Creates a search's progress bar. `countAll` fetches the number of messages to search, at most once. */
   constructor(context: CommandContext, countAll: () => Promise<number>) {
     this.#line = new ProgressLine(context);
     this.#countAll = countAll;

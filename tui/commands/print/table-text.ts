@@ -21,7 +21,7 @@ export function fitText(text: string, width: number): string {
 }
 
 interface TableOptions {
-  /** Width of the terminal: a last column that is too wide is cut. */
+  /** Width of the terminal, in characters. Longer table lines are truncated. */
   readonly columns: number;
   readonly styled: boolean;
   readonly heading: boolean;

@@ -30,7 +30,7 @@ export const messageDetails = (message: Shown): (readonly [string, string | unde
   ['payload', payloadText(message)],
 ];
 
-/** A message as one line of `tail`. */
+/** Formats a message as one output line of the `tail` commands, which watch new messages. */
 export function feedLine(message: FeedMessageJson): string {
   const { publishedAt, id, address, key } = message;
   const fields = [publishedAt, id, address, key === undefined ? undefined : `key=${key}`, payloadText(message)];

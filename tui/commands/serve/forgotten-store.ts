@@ -9,12 +9,13 @@ export interface StorePlace {
   readonly store: string;
 }
 
-/** Files that show that a data folder is in use. The last one is from `up --nodes`. */
+/** Files that show that a data folder holds the data of a single node or a local cluster. */
 const storeFiles = ['chasqui.db', 'store.json', join('n1', 'chasqui.db')];
 
 /**
- * Refuses to create an empty store when an earlier version read the same settings differently and left a store elsewhere.
- * `before`: the place that the earlier version used. @throws CommandError `usage`
+ * Refuses to create an empty store at `now` if there is one at `before`, where earlier versions looked with the same
+ * settings.
+ * @throws CommandError `usage`
  */
 export function refuseForgottenStore(now: StorePlace, before: StorePlace): void {
   const hasData = (data: string): boolean => storeFiles.some((file) => existsSync(join(data, file)));

@@ -26,7 +26,7 @@ export const storeOptions = {
 
 export const acceptWeakDurability = flag('Accept a database server whose settings may lose confirmed messages');
 
-/** The options of a node. Each has a variable: `CHASQUI_NODE_LOG_LEVEL` for --log-level, `CHASQUI_NODE_NAME` for --node. */
+/** The command-line options of a node. Each has an environment variable, such as `CHASQUI_NODE_LOG_LEVEL`. */
 export const nodeOptions = {
   ...storeOptions,
   plugin: repeated('file', 'A module with one more kind of --store or --listen, repeatable'),
@@ -61,7 +61,7 @@ export const nodeOptions = {
 } satisfies OptionSet;
 export type NodeOptions = ValuesOf<typeof nodeOptions>;
 
-/** The options of a command that works on a store of any kind. */
+/** The options that locate a node's database for the `storage` commands, with --plugin for other database types. */
 export const anyStoreOptions = { ...storeOptions, plugin: nodeOptions.plugin } satisfies OptionSet;
 
 export type ServeSettings = NodeSettings;
@@ -75,9 +75,8 @@ export const configFile = ({ config }: Pick<NodeOptions, 'config'>, env: Env): C
 type StoreOptions = ValuesOf<typeof storeOptions>;
 
 /**
- * Merges a node's variables from the environment and the settings file. Refuses settings that would lead away from the
- * existing store because earlier versions read them differently.
- * @throws CommandError `usage`
+ * Merges a node's variables from the environment and the settings file.
+ * @throws CommandError `usage`, also if they name no existing store but did as earlier versions parsed them
  */
 export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   const file = configFile({ config: typed.config }, env);
@@ -91,7 +90,11 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   return merged;
 }
 
-/** Builds a node's settings. Options override variables, which override defaults. @throws CommandError `usage` */
+/**
+ * Builds a node's settings. Options override variables, which override defaults. With `localAdmin`, the node keeps an
+ * admin token in its data folder.
+ * @throws CommandError `usage`
+ */
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
   const given = withFilesFromHome({ ...typed, ...fromVariables(nodeOptions, typed, env) }, env);
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;

@@ -9,7 +9,7 @@ import { parseSettings, type Setting } from './parse-settings.ts';
 export type Env = Readonly<Record<string, string | undefined>>;
 
 const prefix = 'CHASQUI_NODE_';
-/** Matches the variables that Kubernetes sets for a service named chasqui-node. */
+/** Matches the variables that Kubernetes sets for a service named chasqui-node. They only look like node settings. */
 const ofKubernetes = /^CHASQUI_NODE_(SERVICE|PORT)(_|$)/;
 
 /** The variable for an option: `CHASQUI_NODE_LOG_LEVEL` for `logLevel`, `CHASQUI_NODE_NAME` for `node`. */
@@ -22,7 +22,7 @@ export function variableName(key: string): string {
 export interface ConfigFile {
   readonly path: string;
   readonly variables: Env;
-  /** The settings as earlier versions read them: a value ended at a "#". */
+  /** The file's settings as earlier versions parsed them, ending a value at "#". Used to detect a changed data path. */
   readonly before: Env;
 }
 
@@ -62,7 +62,8 @@ export function readConfigFile(
 }
 
 /**
- * Refuses an unclear "#" in a critical setting. For systemd a trailing comment is part of the value, for a shell not.
+ * Refuses a data folder, store URL or cluster secret in a settings file if a "#" in it may start a comment. A shell
+ * would drop such a comment, but systemd keeps it in the value.
  */
 function refuseAmbiguous({ name, line, beforeComment, hasBareHash }: Setting, path: string): void {
   if (!critical.includes(name)) return;
@@ -76,7 +77,10 @@ function refuseAmbiguous({ name, line, beforeComment, hasBareHash }: Setting, pa
   );
 }
 
-/** Merges the file with the environment, which wins. @throws CommandError `usage` */
+/**
+ * Merges the variables of a node's settings file with the environment, which wins.
+ * @throws CommandError `usage` for a `CHASQUI_NODE_` environment variable that is not in `known`
+ */
 export function mergeVariables(file: ConfigFile | undefined, env: Env, known: ReadonlySet<string>): Env {
   const ours = Object.keys(env).filter((name) => name.startsWith(prefix) && !ofKubernetes.test(name));
   refuseUnknown(ours, known, 'the environment');

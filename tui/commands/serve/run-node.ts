@@ -52,8 +52,9 @@ function endOf(node: RunningNode, stop: AbortSignal): Promise<Error | undefined>
   });
 }
 
-/** Converts an error of the broker to a CommandError. It goes by name, because broker classes are not imported here. */
+/** Converts an error from starting a node or opening its store to a CommandError. */
 export function refusalToStart(error: unknown): unknown {
+  // Errors are matched by name, because broker classes are not imported here.
   const { name, code, reason, message } = error as { name?: string; code?: string; reason?: string; message: string };
   if (name === 'StorageError' && code === 'in_use') return new CommandError('data_in_use', message, { cause: error });
   if (name === 'StorageError' && code === 'invalid') return new CommandError('usage', message, { cause: error });

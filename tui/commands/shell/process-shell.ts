@@ -83,7 +83,7 @@ function pipeBytes(): number {
   return kind?.isSocket() ? 256 * 1024 : 0;
 }
 
-/** Whether the process has a terminal, even with all streams redirected. Its shell then sends SIGHUP on exit. */
+/** Whether the process has a controlling terminal, even with all streams redirected. */
 function hasControllingTerminal(): boolean {
   try {
     closeSync(openSync('/dev/tty', 'r'));
@@ -137,7 +137,7 @@ function askTerminal({ question, signal, echo, interrupt }: Question): Promise<s
   });
 }
 
-/** Whether this process may use its terminal now. A job that a shell started with `&` may not: the terminal would stop it. */
+/** Whether this process may use its terminal now. False for a background job (`&`), which would be suspended. */
 function isInForeground(): boolean {
   try {
     const [group, foregroundGroup] = process.platform === 'linux' ? groupsFromProc() : groupsFromPs();
@@ -150,11 +150,9 @@ function isInForeground(): boolean {
 
 type Groups = readonly (number | undefined)[];
 
-/**
- * Reads our process group and the terminal's foreground group from /proc/self/stat. The file's second field is the
- * program's name, which may contain spaces and parentheses.
- */
+/** Reads our process group and the terminal's foreground group from /proc/self/stat. */
 function groupsFromProc(): Groups {
+  // The file's second field is the program's name, which may contain spaces and parentheses.
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const [, , group, , , foregroundGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return [Number(group), Number(foregroundGroup)];

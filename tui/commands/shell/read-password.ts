@@ -11,7 +11,10 @@ export interface PasswordReader {
    * @throws CommandError `usage` when there is neither a terminal nor --password-stdin, or a line is missing.
    */
   read(question: string): Promise<string>;
-  /** Reads a password that may be missing: undefined for an empty answer, or if stdin has only one line, which is the next password. */
+  /**
+   * Reads a password that may be omitted. Returns undefined for an empty answer, or if stdin has only one line: that
+   * line is left for the next read.
+   */
   readOptional(question: string): Promise<string | undefined>;
   /** Reads a new password. A terminal asks twice to catch typos. Stdin gives one line. */
   readNew(question: string): Promise<string>;

@@ -5,8 +5,8 @@
 export const secondNode = 'CHASQUI_SECOND_NODE';
 
 /**
- * Makes the restarted process stop when its parent exits. Without the parent, Ctrl-C and npm's SIGTERM would not reach
- * it.
+ * If an old Node.js restarted this program under a newer one, makes this process stop when that parent exits. Without
+ * the parent, Ctrl-C and npm's SIGTERM would not reach it.
  */
 export function followFirstNode(): void {
   if (process.env[secondNode] === undefined) return;

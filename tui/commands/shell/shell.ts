@@ -34,7 +34,7 @@ export interface Shell {
   /** Writes to stderr. Errors are ignored, because they could not be reported anywhere. */
   writeError(text: string): void;
   /**
-   * Prompts on stderr and reads one line. Requires `canAsk`. Returns `undefined` on Ctrl-D. Rejects when `signal`
+   * Prompts on stderr and reads one line from the terminal. Returns `undefined` on Ctrl-D. Rejects when `signal`
    * aborts. Ctrl-C counts as an interrupt.
    */
   ask(question: string, signal: AbortSignal): Promise<string | undefined>;

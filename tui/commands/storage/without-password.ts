@@ -9,7 +9,7 @@ export function withoutPassword(store: string): string {
   return `${scheme}${user}${host}${rest}`;
 }
 
-/** Removes the passwords of URL arguments from the process list. `process.argv` keeps them. */
+/** Hides the passwords in this process's URL arguments from tools such as `ps`. `process.argv` keeps them. */
 export function hidePasswordArguments(): void {
   const args = process.argv.slice(2);
   const shown = args.map((arg) => arg.replace(/[a-z]:\/\/.*(?:@|password=).*/is, withoutPassword));

@@ -9,7 +9,7 @@ interface ScreenOptions {
   readonly contextName: string;
   /** The connection that the terminal UI opens with. If it is not in `contexts.json` yet, a login saves it there. */
   readonly unsaved?: NamedContext | undefined;
-  /** Logs the owner of a local node in again after the session has ended. */
+  /** Logs in again as admin after the session has ended, with the token in a local node's data folder. */
   readonly logInAsOwner?: (() => Promise<void>) | undefined;
   /** The nodes of a local cluster that was started with the terminal UI. */
   readonly nodesHere?: NodesHere | undefined;

@@ -25,10 +25,7 @@ interface Kept<R extends Running> {
   leave(): void;
 }
 
-/**
- * An exit within this time of a process's start counts as a crash loop. Restarts end after more than `soonMax` in a
- * row.
- */
+/** A supervised process that exits within this time of its start counts towards the crash loop limit. */
 const soonMs = 60_000;
 const soonMax = 5;
 

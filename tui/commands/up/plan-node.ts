@@ -9,7 +9,7 @@ import { variableName } from '../serve/node-variables.ts';
 /** The settings of the local node that `chasqui up` starts if none is running. */
 export interface NodePlan {
   readonly settings: ServeSettings;
-  /** Whether any port will do, because the user gave no address. */
+  /** Whether the node may listen on any free TCP port, because the user gave no address. */
   readonly anyPort: boolean;
 }
 
@@ -37,7 +37,7 @@ export async function withFreePort({ settings, anyPort }: NodePlan, { note }: Co
   return { ...settings, listen: [address.replace(/\d+$/, '0')] };
 }
 
-/** This file keeps the last address of a node that `up` chose. The node gets it again, so CHASQUI_URL in programs stays valid. */
+/** Path of the file in a data folder that keeps the node's last listen address, so that restarts keep the same URL. */
 const fileOf = (data: string): string => join(data, 'address');
 
 /**

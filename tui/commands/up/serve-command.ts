@@ -50,7 +50,10 @@ export function serveArguments(settings: ServeSettings): string[] {
   return ['serve', ...words];
 }
 
-/** The environment of a child node. Its only node settings are the secrets. All others are passed as arguments. */
+/**
+ * Builds the environment of a node's child process: `env` without node settings, plus the secrets, which must not
+ * appear in its arguments.
+ */
 export function serveEnvironment(settings: ServeSettings, env: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
   const { cluster, store } = settings;
   const others = Object.entries(env).filter(([name]) => !name.startsWith('CHASQUI_NODE_'));

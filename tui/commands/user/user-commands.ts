@@ -112,7 +112,7 @@ interface Changed {
   readonly username: string;
   /** Number of tokens that stay valid after you change your own password. */
   readonly keptTokens?: number;
-  /** Number of tokens that an admin's reset revoked. */
+  /** Number of the user's service tokens that were revoked because an admin reset the password. */
   readonly endedTokens?: number;
 }
 

@@ -12,11 +12,11 @@ export interface Member {
 
 interface MembersOptions {
   readonly secret: Secret;
-  /** Called when a node exits unexpectedly. */
+  /** Reports to the user that a node of the local cluster exited unexpectedly. */
   readonly lost: (...sentences: readonly string[]) => void;
-  /** Called as soon as a restarted node has a process. */
+  /** Records the process id of a restarted node as soon as it is spawned, before it is ready. */
   readonly spawned: (name: string, pid: number) => void;
-  /** Called when a restarted node is ready. */
+  /** Records that a restarted node is ready, with its new process id. */
   readonly serves: (name: string, pid: number) => Promise<void>;
 }
 

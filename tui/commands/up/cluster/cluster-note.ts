@@ -61,8 +61,8 @@ export async function readHeldNote(data: string): Promise<ClusterNote | undefine
 }
 
 /**
- * Whether another live process runs the local cluster that cluster.json describes. Our own pid there comes from an
- * earlier run, as happens in containers.
+ * Whether the local cluster that cluster.json describes is run by another live process. If the file has our own process
+ * id, an earlier run had the same id, as happens in containers.
  */
 const isHeld = ({ pid }: ClusterNote): boolean => pid !== process.pid && isAlive(pid);
 
@@ -75,8 +75,8 @@ export type Claimed =
   | { readonly kind: 'ours'; readonly claim: ClusterClaim; readonly leftBehind: readonly ClusterProcess[] };
 
 /**
- * Claims a local cluster's data folder for this process, unless a live process has it. Nothing else protects
- * ZooKeeper's data from a second server.
+ * Claims a local cluster's data folder for this process, unless a live process has it. This keeps two ZooKeeper servers
+ * from using the same data.
  */
 export async function claimCluster(data: string): Promise<Claimed> {
   await mkdir(data, { recursive: true, mode: 0o700 });

@@ -28,7 +28,8 @@ interface Machine extends DebianMachine {
 const variable = 'CHASQUI_ZOOKEEPER';
 
 /**
- * Finds ZooKeeper and Java: those of $CHASQUI_ZOOKEEPER and $JAVA_HOME, or Debian's. Installs them if `mayInstall` allows it.
+ * Finds ZooKeeper and Java through $CHASQUI_ZOOKEEPER and $JAVA_HOME, or in Debian's packages. Installs missing
+ * packages if that is allowed.
  * @throws CommandError that says how to get them
  */
 export function provideZooKeeper(
@@ -82,11 +83,9 @@ function findClassPath(env: Env, jar: string): string | undefined {
   throw usageError(`${variable}: there is neither a jar nor a folder at ${named}.`);
 }
 
-/**
- * Builds the Java class path for a ZooKeeper jar. Debian's jar names its dependencies in its manifest, except the
- * logger. In a release they lie in the same folder.
- */
+/** Builds the Java class path for a ZooKeeper jar and its dependencies. */
 function classPathOfJar(jar: string): string {
+  // Debian's jar names its dependencies in its manifest, except the logger. A release has them in the same folder.
   const log = join(dirname(jar), 'slf4j-simple.jar');
   return [jar, existsSync(log) ? log : join(dirname(jar), '*')].join(delimiter);
 }

@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 
 /** The parts of a Debian machine that installing needs; tests replace them. */
 export interface DebianMachine {
-  /** Debian's switch for services: while this file exits with 101, no installed package starts one. */
+  /** Path of Debian's `policy-rc.d` script. While it exits with 101, installing a package starts no service. */
   readonly policyFile: string;
   /** Runs apt-get with these arguments and returns whether it succeeded. */
   aptGet(args: readonly string[]): boolean;
@@ -61,7 +61,7 @@ function aptGet(args: readonly string[], say: (text: string) => void): boolean {
   return status === 0;
 }
 
-/** Runs `install` while no service may start. Keeps a policy that the machine already has. */
+/** Runs `install` with a temporary Debian policy script that blocks service starts, unless one exists already. */
 function withoutServices(policyFile: string, install: () => boolean): boolean {
   if (existsSync(policyFile)) return install();
   writeFileSync(policyFile, '#!/bin/sh\nexit 101\n', { mode: 0o755 });

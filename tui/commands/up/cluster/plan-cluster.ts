@@ -15,7 +15,7 @@ export interface ClusterPlan {
   readonly data: string;
   /** URL of an external ZooKeeper. If undefined, `up` starts one. */
   readonly coordinator: string | undefined;
-  /** The configured file with the secret that a cluster's nodes share. Without it and `secret`, one is generated. */
+  /** The file with the secret that a cluster's nodes share. If the user configured no secret, one is generated. */
   readonly secretFile: string | undefined;
   readonly secret: string | undefined;
   /** Environment variables that are ignored because they apply to a single node. */

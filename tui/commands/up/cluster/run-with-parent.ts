@@ -78,7 +78,7 @@ export async function runWithParent(command: readonly string[], log: NodeLog): P
   };
 }
 
-/** Decodes a shell's exit status: 128 plus the number of the signal that killed its program. */
+/** Returns the name of the signal that killed a program, from its shell's exit status (128 plus the signal number). */
 function signalIn(status: unknown): string | undefined {
   return Object.entries(constants.signals).find(([, number]) => status === 128 + number)?.[0];
 }

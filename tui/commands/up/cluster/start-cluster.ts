@@ -27,7 +27,7 @@ interface StartOptions {
   readonly plan: ClusterPlan;
   readonly claim: ClusterClaim;
   readonly context: CommandContext;
-  /** Called when a process exits unexpectedly. */
+  /** Reports to the user that a node or ZooKeeper exited unexpectedly, and how a ZooKeeper restart went. */
   readonly lost: (...sentences: readonly string[]) => void;
 }
 
@@ -173,11 +173,9 @@ async function ensureClusterSecret(data: string): Promise<string> {
   return file;
 }
 
-/**
- * Whether the cluster's secret file exists. An empty file counts as missing: no data in ZooKeeper can depend on an
- * empty secret.
- */
+/** Whether the cluster's secret file exists and is not empty. */
 async function isThere(file: string): Promise<boolean> {
+  // An empty file is safe to replace: no data in ZooKeeper can depend on an empty secret.
   try {
     return (await readFile(file, 'utf8')).trim() !== '';
   } catch (error) {

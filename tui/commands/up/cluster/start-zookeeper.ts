@@ -25,7 +25,7 @@ interface ZooKeeperPlace {
   /** The TCP port for ZooKeeper to listen on. Default: a free port. */
   readonly port?: number;
   readonly signal: AbortSignal;
-  /** Called for each spawned process, even if it fails to start. */
+  /** Records the id of each spawned ZooKeeper process, even if it then fails to start. */
   readonly spawned: (pid: number) => Promise<void>;
 }
 
@@ -107,7 +107,7 @@ async function answers({ address, process }: LocalZooKeeper, signal: AbortSignal
   return decided === true && !process.hasEnded;
 }
 
-/** Returns ZooKeeper's answer to `srvr`, or an empty text if it is not up yet. */
+/** Sends ZooKeeper the status command `srvr`. Returns its answer, or an empty text if it is not up yet. */
 async function ask(port: number): Promise<string> {
   const socket = connect(port, '127.0.0.1');
   socket.setTimeout(answerMs, () => socket.destroy());

@@ -9,8 +9,7 @@ const pollMs = 25;
  * gone or it is older than `staleMs`. So `action` must take less than `staleMs`.
  */
 export async function withFileLock<T>(path: string, staleMs: number, action: () => Promise<T>): Promise<T> {
-  const own = `${process.pid} ${Date.now()} ${randomBytes(8).toString('hex')}`;
-  await acquire(path, own, staleMs);
+  const own = await acquire(path, staleMs);
   try {
     return await action();
   } finally {
@@ -19,12 +18,17 @@ export async function withFileLock<T>(path: string, staleMs: number, action: () 
   }
 }
 
-async function acquire(path: string, own: string, staleMs: number): Promise<void> {
-  const draft = `${path}.${own.split(' ')[2]}`;
-  await writeFile(draft, own, { mode: 0o600 });
+/** Waits until this process has created the lock file, and returns the file's content. */
+async function acquire(path: string, staleMs: number): Promise<string> {
+  const id = randomBytes(8).toString('hex');
+  const draft = `${path}.${id}`;
   try {
-    // A hard link appears with its content or not at all, so nobody reads a half-written lock.
-    while (!(await tryLink(draft, path))) {
+    while (true) {
+      // Each try gets a new date. After a long wait the lock would otherwise be stale from the start.
+      const own = `${process.pid} ${Date.now()} ${id}`;
+      await writeFile(draft, own, { mode: 0o600 });
+      // A hard link appears with its content or not at all, so nobody reads a half-written lock.
+      if (await tryLink(draft, path)) return own;
       const held = await contentOf(path);
       if (held !== undefined && isStale(held, staleMs)) await takeAway(path, held);
       else await sleep(pollMs);

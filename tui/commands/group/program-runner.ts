@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { spawn } from 'node:child_process';
 import { type Backoff, backoffMs } from '../../client/backoff.ts';
 import type { ReceivedMessage } from '../../client/client.ts';
@@ -46,7 +47,12 @@ export class ProgramRunner {
    */
   async handle(message: ReceivedMessage, lost: AbortSignal): Promise<void> {
     const { count = Number.POSITIVE_INFINITY } = this.#options;
-    if (this.#taken >= count) return message.release();
+    if (this.#taken >= count) {
+      await message.release();
+      // Keep this slot occupied. The worker would otherwise fetch and release the message in a tight loop.
+      if (!this.stopped.aborted) await once(this.stopped, 'abort');
+      return;
+    }
     this.#taken += 1;
     this.#running += 1;
     this.#cancelIdle();

@@ -27,8 +27,8 @@ function isAllowed(catalog: Catalog, actor: Actor, action: Action, record: AnyRe
 }
 
 /**
- * Returns the record with its effective privacy: a subscription to a private topic is private, whatever its options
- * say.
+ * Returns a queue, topic or subscription with its effective privacy: a subscription to a private topic is always
+ * private.
  */
 export function withTopicPrivacy<R extends AnyRecord>(catalog: Catalog, record: R): R {
   if (record.kind !== 'subscription' || record.options.private) return record;
@@ -52,9 +52,8 @@ function mustStillReadTopic(catalog: Catalog, actor: Actor, { filter, owner }: G
 }
 
 /**
- * Whether the actor may manage the grants for exactly this name. A grant covers the queue, the topic and the
- * subscription of that name, so the actor must own all of them, and any private topic that the subscription reads.
- * Records created after the catalog offset `upTo` are ignored.
+ * Whether the actor may give others rights to this name. That takes the `share` right to every queue, topic and
+ * subscription of the name (created up to catalog offset `upTo`), and to a private topic that the subscription reads.
  */
 export function mayShare(catalog: CatalogFold, actor: Actor, name: string, upTo = Number.POSITIVE_INFINITY): boolean {
   const records = catalog.named(name).filter(({ id }) => id <= upTo);
@@ -65,24 +64,22 @@ export function mayShare(catalog: CatalogFold, actor: Actor, name: string, upTo 
   return things.length > 0 && things.every((thing) => isAllowed(catalog, actor, 'share', thing));
 }
 
-/** Checks a filter that begins with a wildcard. Refuses a token that may not read every public topic. */
+/** Throws `forbidden` unless the actor may read every public topic, as a filter with a leading wildcard does. */
 export function mayReadAll(actor: Actor): void {
   if (may(actor, 'browse', { name: '*', owner: '', options: { private: false } })) return;
   throw new BrokerError('forbidden', { detail: 'This token reads only what its pattern names.' });
 }
 
-/** @throws BrokerError `forbidden` unless the actor may create something of this name. */
+/** Throws `forbidden` unless the actor may create a queue, topic or subscription of this name. */
 export function mayCreate(actor: Actor, name: string): void {
   mustBeAllowed(actor, 'create', { name, owner: actor.user, options: { private: false } });
 }
 
-/**
- * Whether the holder of a lease may still ack or nack its message. A user that the catalog does not know is an embedded
- * program.
- */
+/** Whether the holder of a lease still has the right to ack or nack its message. */
 export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHolder): boolean {
   const record = catalog.groupById(group);
   const account = catalog.user(user);
+  // A user that the catalog does not know is an embedded program.
   if (record === undefined || account === undefined) return true;
   const session = token === undefined ? undefined : catalog.sessions.get(token);
   if (account.disabled || (token !== undefined && session === undefined)) return false;

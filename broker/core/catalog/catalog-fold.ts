@@ -72,7 +72,7 @@ export class CatalogFold implements Fold {
   readonly #signingKeys = new Map<string, SigningKeyRecord>();
   readonly #dirty = new Set<number>();
   readonly #recent: RecentChanges;
-  /** A marker that is replaced after each entry that may revoke a right. It is not part of the stored state. */
+  /** An object that is replaced whenever a permission may have been revoked. Compare it to detect that. Not stored. */
   rightsMark: object = {};
   /** The cluster's identity, or undefined before the cluster is created. */
   cluster: ClusterRecord | undefined;
@@ -109,7 +109,7 @@ export class CatalogFold implements Fold {
     return all.filter((record) => record !== undefined);
   }
 
-  /** Queues, topics and subscriptions. */
+  /** Iterates over all topics, queues and subscriptions. */
   *definitions(): Generator<GroupRecord | TopicRecord> {
     yield* this.topics.values();
     yield* this.queues.values();
@@ -138,7 +138,7 @@ export class CatalogFold implements Fold {
     return this.subscriptions.withKey(topic)[0];
   }
 
-  /** Whether `apply` understands this entry. An entry of a newer release may decode to no known field. */
+  /** Whether this release can append and apply a catalog entry. An entry from a newer release may be unknown. */
   static takes(entry: IEntry): boolean {
     if (entry.featureLevelRaised) return (entry.featureLevelRaised.level ?? 0) <= supportedFeatureLevel;
     return kinds.some((kind) => entry[kind] != null);
@@ -191,6 +191,7 @@ export class CatalogFold implements Fold {
     let hash = hashBytes(this.header());
     for (const [part, record] of this.#records) {
       const state = encodeRecord(record);
+      // The key and length are included, so that moving bytes from one part to another changes the hash.
       hash = hashBytes(state, hashNumber(state.length, hashNumber(part, hash)));
     }
     return hash;
@@ -327,12 +328,12 @@ function mayTakeRights({ userDefined, sessionRemoved, grantDefined, groupDefined
   return Boolean(userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged);
 }
 
-/** Whether a conditional entry still applies: the group must not have changed since its writer read it. */
+/** Whether a queue or subscription still has the version that a conditional change expects. True if unconditional. */
 function isAsExpected({ catalogOffset }: GroupRecord, { ifDefinedAt }: { ifDefinedAt?: number | null }): boolean {
   return !ifDefinedAt || ifDefinedAt === catalogOffset;
 }
 
-/** The entry kinds that writers may append. A committed entry of an unknown kind would stop every node permanently. */
+/** The kinds of entry that may be appended to the catalog. An unknown kind would stop every node permanently. */
 const kinds = [
   'groupDefined',
   'groupRemoved',

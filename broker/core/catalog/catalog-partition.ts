@@ -12,7 +12,7 @@ export type CatalogInput =
 /** The state machine of the catalog's leader. It appends entries in order and replies with each committed offset. */
 export class CatalogPartition {
   readonly log: PartitionLog<CatalogFold>;
-  /** This leader's own epoch. At step-down the log already has a higher one. */
+  /** The epoch in which this leader was elected. Copied from the log, whose epoch may rise before the step-down. */
   readonly #leaderEpoch: number;
   readonly #pending = new PendingOperations((id, value) => this.#effects.push({ type: 'reply', id, value }));
   readonly nextDeadline = Number.POSITIVE_INFINITY;

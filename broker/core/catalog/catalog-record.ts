@@ -18,7 +18,7 @@ export interface GroupRecord extends Identity {
 /** The start position of a subscription. Only one of the three fields is set. */
 export interface SubscriptionStart {
   readonly earliest: boolean;
-  /** The earliest publish time, in ms since 1970. 0 if unset. */
+  /** The subscription starts with messages published at or after this time, in ms since 1970. 0 if unset. */
   readonly time: number;
   /** Where a new subscription starts, as pairs of partition and offset. Other partitions deliver only new messages. */
   readonly offsets: readonly number[];
@@ -84,8 +84,8 @@ export interface SigningKeyRecord {
 }
 
 /**
- * The cluster's feature level, which says what stored formats nodes may use. It is a separate part of a checkpoint
- * because a level 1 release stops at an unknown part. That release would ignore a new field of the header.
+ * The cluster's feature level, which says what stored formats nodes may use. Checkpoints store it as its own record: a
+ * level 1 release stops at an unknown record, but would ignore an unknown header field.
  */
 export interface FeatureLevelRecord {
   readonly kind: 'feature-level';
@@ -124,8 +124,8 @@ function startOf(start: Definition<'groupDefined'>['start']): SubscriptionStart 
 }
 
 /**
- * An entry that redefines the group without a change. It cancels pending conditional entries, such as a
- * delete-if-empty.
+ * Builds a catalog entry that only raises the version of a queue or subscription. This cancels pending conditional
+ * changes, such as a delete-if-empty.
  */
 export function definedAnew({ id, name, owner, createdAt, filter, options, catalogOffset }: GroupRecord): IEntry {
   return { groupDefined: { id, name, owner, createdAt, filter, options, ifDefinedAt: catalogOffset } };

@@ -3,12 +3,10 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { Refused } from '../partition/partition-input.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 
-/**
- * Validates a catalog change. Returns a refusal, or further entries to append with it, such as revoked grants. It also
- * reads uncommitted entries, so writers at other nodes cannot race. These rules run before the append, because nodes of
- * every release must replay the same log alike.
- */
+/** Validates a catalog change. Returns a refusal, or further entries to append with it, such as revoked grants. */
 export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | Refused {
+  // These rules run before the append, because nodes of every release must replay the same log alike. The rules for
+  // user names and ended grants also read uncommitted entries, because writers at other nodes can race.
   const { userDefined, groupRemoved, topicRemoved } = entry;
   if (userDefined && !userDefined.id) return refuseTakenName(log, userDefined.name ?? '') ?? [];
   if (groupRemoved || topicRemoved) return endedGrants(log, entry);
@@ -16,8 +14,8 @@ export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): re
 }
 
 /**
- * Refuses to make something private under a name that another owner shares and that has grants. A grant covers the
- * queue, the topic and the subscription of a name, so the other owner's grants would open it.
+ * Refuses to make a queue, topic or subscription private if its name has grants and another owner uses that name too.
+ * Grants apply by name, so the other owner's grants would open it.
  */
 function refuseSharedName(fold: CatalogFold, definition: IEntry['groupDefined'] | IEntry['topicDefined']) {
   const { id, name = '', options } = definition ?? {};

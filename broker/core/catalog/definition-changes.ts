@@ -32,21 +32,14 @@ export interface DefinitionTarget {
   readonly partitions: number;
   /** The partition's committed state, with the queues, topics and subscriptions that it knows. */
   readonly fold: GroupFold;
-  /** The catalog offset up to which the partition is current. The catalog copy must be newer. */
+  /** The catalog offset up to which the partition has already applied changes. */
   readonly since: number;
 }
 
 /** The most catalog changes that a partition applies in one batch, so that it never blocks for long. */
 const changesMax = 1_000;
 
-/**
- * Computes the next batch of changes that a partition needs to follow the catalog. Only a complete batch advances the
- * partition to `upTo`. A leader that takes over in the middle repeats the batch.
- *
- * Each definition is sent in its newest form, at the position of its first change. A partition may therefore be ahead
- * of `upTo`, but never behind it. If the partition lacks an id at or below `upTo`, that id was removed. This stops a
- * new leader with an older catalog copy from bringing it back.
- */
+/** Computes the next batch of queue, topic and subscription changes that a partition must copy from the catalog. */
 export function definitionChanges(
   copy: CatalogCopy,
   target: DefinitionTarget,
@@ -55,6 +48,10 @@ export function definitionChanges(
   const { fold: catalog, highWatermark } = copy;
   const recent = catalog.changesSince(target.since);
   if (recent === undefined) return compareAll(copy, target, max);
+  // Only a complete batch advances the partition to `upTo`. A leader that takes over in the middle repeats the batch.
+  // Each definition is sent in its newest form, at the position of its first change. A partition may therefore be ahead
+  // of `upTo`, but never behind it. If the partition lacks an id at or below `upTo`, that id was removed. This stops a
+  // new leader with an older catalog copy from bringing it back.
   const changes: DefinitionChange[] = [];
   const seen = new Set<number>();
   for (const { offset, id, removedBy } of recent) {
@@ -71,9 +68,8 @@ export function definitionChanges(
 }
 
 /**
- * Finds the changes that a partition lacks by comparing it with the whole catalog, when the cached changes do not reach
- * back far enough. Removals come first and do not advance `upTo`, because their offsets are unknown. Updates follow,
- * then new definitions in order of creation.
+ * Finds the changes that a partition lacks by comparing it with the whole catalog. Used when the cache of recent
+ * changes does not reach back far enough.
  */
 function compareAll(
   { fold: catalog, highWatermark }: CatalogCopy,
@@ -87,6 +83,8 @@ function compareAll(
   const positionOf = (record: Record) => (appliedOffset(fold, record) < 0 ? record.id : since);
   const missing = Array.from(catalog.definitions()).filter((record) => isMissing(record, catalog, target));
   missing.sort((a, b) => positionOf(a) - positionOf(b) || a.id - b.id);
+  // Removals come first and do not advance `upTo`, because their offsets are unknown. Updates follow, then new
+  // definitions in order of creation.
   const changes = removalsOf(gone, fold, highWatermark - 1, '');
   const isWhole = changes.length + missing.length <= max;
   const fitting = missing.slice(0, Math.max(0, max - changes.length));
@@ -109,7 +107,7 @@ function isMissing(record: Record, catalog: CatalogFold, { fold, partition, part
   return placesOf(record, (name) => catalog.topics.get(name), partitions).includes(partition);
 }
 
-/** The catalog offset of the partition's version of a definition, or -1 if it has none. */
+/** The version (catalog offset) of a queue, topic or subscription that a partition has applied, or -1 if none. */
 export function appliedOffset(fold: GroupFold, { kind, id }: Record): number {
   return (kind === 'topic' ? fold.topics : fold.groups).get(id)?.definition.catalogOffset ?? -1;
 }

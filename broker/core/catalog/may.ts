@@ -11,7 +11,7 @@ export interface Grant {
   readonly rights: readonly Right[];
 }
 
-/** The caller. Its properties are read at each decision, so a revoked right ends at once. */
+/** The caller whose permissions are checked. It is read at each check, so a revoked right ends at once. */
 export interface Actor {
   readonly user: string;
   readonly admin: boolean;

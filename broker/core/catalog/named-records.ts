@@ -104,7 +104,7 @@ export class IndexedRecords<
   }
 }
 
-/** Users. The second key is the name in lower case: an old catalog may have users whose names differ only by case. */
+/** The catalog's users, also indexed by lower-case name. An old catalog may have names that differ only by case. */
 export class UserRecords extends IndexedRecords<UserRecord> {
   constructor() {
     super(({ name }) => name.toLowerCase());
@@ -122,7 +122,7 @@ export class UserRecords extends IndexedRecords<UserRecord> {
   }
 }
 
-/** Grants, named by user and pattern. The second key is the pattern. */
+/** The catalog's permission grants. They can be looked up by user or by name pattern. */
 export class GrantRecords extends IndexedRecords<GrantRecord> {
   constructor() {
     super(({ pattern }) => pattern);

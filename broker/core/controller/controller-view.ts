@@ -37,9 +37,9 @@ export type ControllerSettings = Readonly<typeof controllerSettings>;
 /** The periodic report of a node to the controller. */
 export interface NodeReport {
   readonly at: number;
-  /** Peers that the node has no connection to. */
+  /** The peers that the reporting node has no connection to. */
   readonly unreachable: ReadonlySet<string>;
-  /** The node's date differs from most others. It must not lead, because leaders date messages. */
+  /** Whether the node's clock differs from most others. It should not lead then, because leaders timestamp messages. */
   readonly isClockOff?: boolean;
   /** The node's disk is full, so other replicas should lead. */
   readonly isFull?: boolean;
@@ -52,7 +52,7 @@ export interface NodeReport {
   readonly cannotCommit: ReadonlySet<number>;
 }
 
-/** When a partition's leadership last changed, and how many changes followed each other soon. */
+/** When a partition's leader last changed, and how many changes came in quick succession. Used for backoff. */
 export interface LeadershipHistory {
   readonly at: number;
   readonly inARow: number;
@@ -72,7 +72,7 @@ export interface ControllerView {
   readonly drainingSince: ReadonlyMap<string, number>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly leadership: ReadonlyMap<number, LeadershipHistory>;
-  /** A value that is unique to this controller and this round of decisions. */
+  /** A unique id for this round of the controller's decisions. The ids of its proposals begin with it. */
   readonly nonce: string;
 }
 
@@ -91,6 +91,6 @@ export interface Decision {
   readonly partition: number;
   readonly reason: DecisionReason;
   readonly proposal: Proposal;
-  /** The live leader that is being replaced. Ask it to write down its leases first, with a short timeout. */
+  /** The live leader that is being replaced. It first gets a short time to log its consumers' leases. */
   readonly handsOver: string | undefined;
 }

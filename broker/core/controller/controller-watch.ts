@@ -3,8 +3,8 @@ const patienceMs = 500;
 const patienceMsMax = 60_000;
 
 /**
- * Decides when this node should replace an unreachable controller. Its session may last ten more seconds, and no leader
- * is elected meanwhile. Replacing a healthy controller is wasteful but safe (docs/replication.md, rule 3).
+ * Decides when this node should replace an unreachable controller, without waiting for its coordinator session to
+ * expire. No leader is elected during that wait. A needless replacement is safe (docs/replication.md, rule 3).
  */
 export class ControllerWatch {
   /** Node → when its connection was lost. */
@@ -35,7 +35,7 @@ export class ControllerWatch {
     return true;
   }
 
-  /** Whether this node reaches less than half of the others. With only one other node, that cannot be judged. */
+  /** Whether this node reaches less than half of the other nodes. Always false in a cluster of two. */
   #isCutOff(others: readonly string[]): boolean {
     const lost = others.filter((node) => this.#lost.has(node));
     return others.length > 1 && lost.length * 2 > others.length;

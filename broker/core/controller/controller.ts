@@ -10,13 +10,12 @@ import {
 import { decide } from './decide.ts';
 import { placedOf } from './wanted-replicas.ts';
 
-/** Leader changes within this time count as "in a row" for backoff. */
+/** A leader change within this time of the previous one increases the partition's election backoff. */
 const disturbanceMs = 60_000;
 
 /**
- * The cluster controller: collects partition assignments, live nodes and their reports in any order, to decide on
- * leaders and replicas. It starts empty, because the coordinator stores everything essential. Lost timers only make it
- * wait longer.
+ * The cluster controller: collects partition assignments, live nodes and their reports, and decides on leaders and
+ * replicas. It stores nothing: a new controller reads the coordinator and restarts all timeouts.
  */
 export class Controller {
   readonly #given: Pick<ControllerView, 'cluster' | 'settings'>;
@@ -73,7 +72,7 @@ export class Controller {
     this.#known.reports.set(node, report);
   }
 
-  /** Returns the leader and replica changes to propose. Read partitions and nodes first, or they count as missing. */
+  /** Returns the leader and replica changes to propose. Call it only once all partitions and nodes have been read. */
   decide(now: number): Decision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;

@@ -17,9 +17,8 @@ interface PartitionState {
 }
 
 /**
- * Returns the changes to propose now, at most one for each partition. An election comes first, then the end of a move,
- * then a new move. Repeated rounds converge: every partition has a leader, its replicas are on live nodes, and the load
- * is even (docs/replication.md, rules 5 to 7 and 27).
+ * Returns the leader and replica changes to propose now, at most one per partition. Repeated calls converge on a leader
+ * for every partition, replicas on live nodes, and an even load (docs/replication.md, rules 5 to 7 and 27).
  */
 export function decide(view: ControllerView, now: number): Decision[] {
   const decisions = newPartitions(view);
@@ -91,9 +90,7 @@ function election(view: ControllerView, { partition, versioned, nodes, nonce }: 
   return decisionOf(partition, 'drain', proposal, leader);
 }
 
-/**
- * Whether an election should wait, because a node or this controller has just started and reports are still missing.
- */
+/** Whether a leader election should wait for replicas to report their log ends, after a node or controller start. */
 function mustWaitForReports(view: ControllerView, { partition, versioned, nodes }: PartitionState, now: number) {
   const { reports, liveSince, settings } = view;
   return isElectionEarly(versioned, nodes, {
@@ -143,7 +140,7 @@ function raiseMinInSync(view: ControllerView, { partition, versioned, nonce }: P
   return decisionOf(partition, 'minInSync', { ...versioned, record: raised, alive: [] });
 }
 
-/** Returns leadership to the first replica of a few partitions. Runs only when there is nothing else to do. */
+/** Proposes moving the leadership of a few partitions back to their preferred replica. */
 function preferredElections(view: ControllerView, now: number): Decision[] {
   const decisions: Decision[] = [];
   for (const [partition, versioned] of [...view.records].sort(([a], [b]) => a - b)) {
@@ -162,7 +159,7 @@ function preferredElections(view: ControllerView, now: number): Decision[] {
   return decisions;
 }
 
-/** Whether the last leader change is long enough ago. The wait grows when changes are frequent. */
+/** Whether partition `id` has kept its leader long enough to move to the preferred one. The wait has a backoff. */
 function isSettled({ leadership: histories, settings: { preferAfterMs } }: ControllerView, id: number, now: number) {
   const history = histories.get(id);
   return history === undefined || now - history.at >= preferAfterMs * 2 ** Math.min(history.inARow, 8);

@@ -19,18 +19,15 @@ export interface LiveNode {
 
 export type LiveNodes = ReadonlyMap<string, LiveNode>;
 
-/**
- * The reported end of a replica's log. Any member may lead, but electing the longest log discards the fewest entries.
- */
+/** The reported end of a replica's log. Elections prefer the most advanced log, which discards the fewest entries. */
 export interface LogReport {
   readonly lastEpoch: number;
   readonly end: number;
 }
 
 /**
- * Proposes a new leader from the in-sync set, or no leader if no member is live (docs/replication.md, rules 5 and 6).
- * Among equal logs the preferred replica wins, then the member chosen by `turn`. Varying `turn` spreads the partitions
- * of a failed node. Returns undefined if nothing needs to change.
+ * Proposes the in-sync replica with the most advanced log as leader, or no leader if none is live (docs/replication.md,
+ * rules 5 and 6). Returns undefined if nothing needs to change.
  */
 export function electLeader(
   { version, record }: VersionedRecord,
@@ -41,6 +38,8 @@ export function electLeader(
 ): Proposal | undefined {
   if (!needsLeader(record, nodes)) return undefined;
   const candidates = candidatesOf(record, nodes);
+  // Among equal logs the preferred replica wins, then the member chosen by `turn`. Varying `turn` spreads the
+  // partitions of a failed node.
   candidates.unshift(...candidates.splice(turn % (candidates.length || 1)));
   const isPreferred = ({ node }: Member) => Number(node === record.replicas[0]);
   candidates.sort((a, b) => isPreferred(b) - isPreferred(a));
@@ -52,11 +51,7 @@ export function electLeader(
   return leadBy(sound, { node, incarnation }, nonce);
 }
 
-/**
- * Whether an election must wait for more reports. A candidate may have a rolled-back disk that looks sound to the
- * coordinator. Fewer than `minInSync` disks may be lost, so the longest of that many logs has every committed entry
- * (docs/replication.md, rule 6).
- */
+/** Whether a leader election must wait for more replicas to report their log ends (docs/replication.md, rule 6). */
 export function isElectionEarly(
   { record }: VersionedRecord,
   nodes: LiveNodes,
@@ -64,6 +59,8 @@ export function isElectionEarly(
 ): boolean {
   if (record.inSync.length === 1 || !needsLeader(record, nodes)) return false;
   const candidates = candidatesOf(record, nodes).map(({ node }) => node);
+  // A candidate may have a rolled-back disk that looks sound to the coordinator. Fewer than `minInSync` disks may be
+  // lost, so the longest of that many logs has every committed entry.
   return candidates.filter(hasReported).length < record.minInSync && candidates.some(isNew);
 }
 
@@ -118,7 +115,8 @@ function withoutLeader(version: number, record: PartitionRecord, nonce: string):
 }
 
 /**
- * Proposes this process as the leader of the next epoch. It must be in sync: other replicas may lack committed entries.
+ * Proposes `node` as a partition's leader for the next epoch. It must be in sync, or committed entries could be lost.
+ * `nonce` is the proposal's unique id.
  */
 export function leadBy({ version, record }: VersionedRecord, { node, incarnation }: Liveness, nonce: string): Proposal {
   const leaderEpoch = record.leaderEpoch + 1;

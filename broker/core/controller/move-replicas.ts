@@ -2,12 +2,10 @@ import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { LiveNode, LiveNodes } from './elect-leader.ts';
 
-/**
- * Starts a move: adds the target replicas, and keeps the old ones until the new ones are in sync. Redirecting a running
- * move drops the replicas that are neither in sync nor in the new target.
- */
+/** Proposes reassigning a partition to the `target` nodes. The old replicas stay until the new ones are in sync. */
 export function beginMove({ version, record }: VersionedRecord, target: readonly string[], nonce: string): Proposal {
   const isInSync = (name: string) => record.inSync.some(({ node }) => node === name);
+  // Redirecting a running move drops the replicas that are neither in sync nor in the new target.
   const isKept = (node: string) => record.target === undefined || isInSync(node) || target.includes(node);
   const kept = record.replicas.filter(isKept);
   const replicas = [...kept, ...target.filter((node) => !kept.includes(node))];
@@ -15,8 +13,8 @@ export function beginMove({ version, record }: VersionedRecord, target: readonly
 }
 
 /**
- * Finishes a move once all target replicas are in sync: removes the old replicas, and replaces the leader if it is one
- * of them. Returns undefined until then (docs/replication.md, rule 27).
+ * Proposes finishing a partition's reassignment: removes the old replicas, and replaces the leader if it is one of
+ * them. Undefined until all new replicas are in sync (docs/replication.md, rule 27).
  */
 export function endMove({ version, record }: VersionedRecord, nodes: LiveNodes, nonce: string): Proposal | undefined {
   const { target, inSync, minInSync } = record;

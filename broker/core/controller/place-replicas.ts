@@ -47,7 +47,7 @@ export function takeSpare(replicas: readonly string[], loads: Map<string, number
   return node;
 }
 
-/** Moves one replica at a time from the node that has most to the one that has least. */
+/** Evens out the number of replicas per node (`loads`) by moving replicas from the fullest node to the emptiest. */
 function level(placed: ReadonlyMap<number, string[]>, loads: Map<string, number>): void {
   for (;;) {
     const from = heaviest([...loads.keys()], loads);

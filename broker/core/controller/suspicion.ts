@@ -29,7 +29,7 @@ function mustNotLead({ reports, settings }: ControllerView, node: string, now: n
   return (report?.isClockOff || report?.isFull) === true && now - report!.at <= settings.reportMaxAgeMs;
 }
 
-/** Whether the backoff after the last election is over. Without it, the halves of a split network would take turns. */
+/** Whether a partition's election backoff is over. Without it, the halves of a split network would lead in turns. */
 function isCalm({ leadership, settings }: ControllerView, partition: number, now: number): boolean {
   const history = leadership.get(partition);
   if (history === undefined) return true;
@@ -44,10 +44,7 @@ function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now
   });
 }
 
-/**
- * Whether a node reaches at least half of the others. With only one other node that cannot be judged, so it counts as
- * connected.
- */
+/** Whether a node reaches at least half of the other nodes. Always true in a cluster of two. */
 function isConnected({ nodes, reports }: ControllerView, node: string): boolean {
   const others = [...nodes.keys()].filter((other) => other !== node);
   const unreachable = others.filter((other) => reports.get(node)!.unreachable.has(other));

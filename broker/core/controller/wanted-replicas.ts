@@ -7,7 +7,7 @@ export interface WantedReplicas {
   readonly reason: MoveReason;
 }
 
-/** Returns a partition's replicas as they will be after its current move. */
+/** The nodes that will hold a partition's replicas once any running reassignment is done. */
 export const placedOf = ({ target, replicas }: PartitionRecord): readonly string[] => target ?? replicas;
 
 /**
@@ -72,7 +72,7 @@ function repaired(
   return record.target === undefined ? replicas : reachable(view, record, replicas, isUrgent, now);
 }
 
-/** Removes failed nodes without a replacement from the target of a move, so that the move can finish. */
+/** Removes failed nodes from the target replicas of a partition's reassignment, so that it can finish. */
 function reachable(
   view: ControllerView,
   { inSync, minInSync }: PartitionRecord,
@@ -93,8 +93,8 @@ function liveMembers({ nodes }: ControllerView, { inSync }: PartitionRecord): nu
 }
 
 /**
- * Whether a node's replicas must be replaced. In an urgent case that holds for every node that is down: a single new
- * replica would leave no margin for another failure.
+ * Whether a node is down or draining for so long that its replicas must be replaced. With `isUrgent` (too few live
+ * replicas) any downtime is enough: a single new replica would leave no margin for another failure.
  */
 function isLost(view: ControllerView, node: string, isUrgent: boolean, now: number): boolean {
   if (view.nodes.has(node)) return isLeaving(view, node, now);
@@ -115,7 +115,7 @@ function isLeaving({ nodes, drainingSince, settings }: ControllerView, node: str
   return now - (drainingSince.get(node) ?? now) >= settings.drainReplicasAfterMs;
 }
 
-/** Every replica is on a usable node and in sync. */
+/** Whether the cluster may rebalance: every replica is on a usable node, and is in sync or being moved. */
 function isWhole(view: ControllerView): boolean {
   const usable = new Set(usableNodes(view));
   return [...view.records.values()].every(({ record }) =>

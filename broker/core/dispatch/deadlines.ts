@@ -36,7 +36,7 @@ export class Deadlines<T> {
     if (bucket.size === 0) this.#buckets.delete(key);
   }
 
-  /** Removes and returns all items, due or not. */
+  /** Cancels all timeouts, due or not, and returns their items. */
   takeAll(): T[] {
     return this.takeDue(Number.POSITIVE_INFINITY);
   }

@@ -22,7 +22,7 @@ export class DueHeap {
     }
   }
 
-  /** Removes the earliest message if it is due, and returns its offset. */
+  /** Pops the earliest scheduled message off the heap if it is due, and returns its offset. */
   take(now: number): number | undefined {
     if (this.next > now) return undefined;
     const taken = this.#offset[0]!;

@@ -7,7 +7,7 @@ import type { MatchRun } from '../group/known-matches.ts';
 import type { LeaseClaim } from './lease-token.ts';
 import { type Candidate, MatchWindow } from './match-window.ts';
 
-/** The holder of leases in a group. `token` is the id of a service token, if one was used. Older nodes omit it. */
+/** The user who holds leases in a queue or subscription, and the id of the service token used, if known. */
 export interface LeaseHolder {
   readonly group: number;
   readonly user: string;
@@ -51,7 +51,7 @@ export interface ReadRow {
   readonly bytes: Uint8Array;
 }
 
-/** The services that a partition's leader provides to its dispatchers. */
+/** The services that a partition's leader provides to the code that delivers messages to consumers. */
 export interface DispatchHost {
   readonly leaderEpoch: number;
   /** A planned leader change is under way, so no leases are granted. */
@@ -59,9 +59,9 @@ export interface DispatchHost {
   nextNonce(): number;
   /** Counts the consecutive times that a message's lease ran out. */
   readonly lastEnds: { lost(lease: Lease): number };
-  /** Requests a queue's or subscription's message offsets from the stored index. `scanned` gets the result. */
+  /** Starts reading up to `limit` message offsets of a queue or subscription from its stored index. */
   scan(group: number, from: number, limit: number): void;
-  /** Requests the log entries at these ascending offsets. The result arrives through `rowsRead`. */
+  /** Starts reading the log entries at these ascending offsets. `inOrder` hints that reading ahead will pay off. */
   rows(group: number, offsets: readonly number[], inOrder: boolean): void;
   granted(waiter: Waiter, grants: readonly Grant[]): void;
   /** Drops or dead-letters messages whose time to live is over. */
@@ -76,7 +76,7 @@ interface Taken {
   readonly publishedAt: number;
 }
 
-/** A running check whether a group's oldest messages have expired: first the returned ones, then those in log order. */
+/** A running check for expired messages at the head of a queue or subscription. Requeued messages come first. */
 interface HeadCheck {
   at: 'returned' | 'order';
   deadline: number;
@@ -88,11 +88,8 @@ const headCheckRows = 100;
 const scanLimit = 1_000;
 
 /**
- * Delivers one group's messages to its waiting consumers. Consumers are served in order of arrival, and share the
- * available messages evenly. A dispatcher exists only while its group has consumers or leases.
- *
- * Every match below `#position` has ended, is leased, is in an exception set or is in `#released`. Messages are read
- * only on demand, which bounds the memory use.
+ * Delivers the messages of one queue or subscription to its waiting consumers, evenly and in order of arrival. It
+ * exists only while in use, and reads messages only on demand, which bounds the memory use.
  */
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
@@ -107,6 +104,7 @@ export class GroupDispatcher {
   /** The offset of the message whose deletion is appended but not committed. */
   deleting: number | undefined;
   readonly #fold: GroupFold;
+  // Every match below this offset has ended, is leased, is in an exception set or is in `#released`.
   #position: number;
   #returnedFrom = 0;
   #released: Candidate[] = [];
@@ -128,7 +126,7 @@ export class GroupDispatcher {
     return this.isUnused && this.#released.length === 0;
   }
 
-  /** Whether there are no consumers, leases or pending work, so that only the read position is left to lose. */
+  /** Whether the queue or subscription has no waiting consumers, leases, reads or other pending work. */
   get isUnused(): boolean {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     return isEmpty && this.#reading === undefined && this.#headCheck === undefined;
@@ -146,7 +144,7 @@ export class GroupDispatcher {
     return this.group.live - this.group.scheduled.count - this.leases.size;
   }
 
-  /** Starts a read if consumers wait and messages are ready. Only one read runs at a time. */
+  /** Starts reading messages for waiting consumers, or else for an expiry check. Only one read runs at a time. */
   pump(host: DispatchHost): void {
     if (this.#reading !== undefined || this.held) return;
     const mayGrant = !host.isHandingOver && !this.group.definition.paused;
@@ -157,7 +155,7 @@ export class GroupDispatcher {
     if (this.#reading === undefined && isCheckingHead) this.#continueHeadCheck(this.#headCheck!, host);
   }
 
-  /** Expires overdue messages at the head of the group, even if no consumer waits. */
+  /** Expires overdue messages at the head of the queue or subscription, even if no consumer waits. */
   checkHead(host: DispatchHost): void {
     this.#headCheck ??= { at: 'returned', deadline: Number.POSITIVE_INFINITY };
     this.pump(host);
@@ -203,7 +201,7 @@ export class GroupDispatcher {
     else this.#endHeadCheck(check, host);
   }
 
-  /** Records when the oldest unexpired message expires. Later messages expire later, so they need no check. */
+  /** Advances an expiry check: records when the oldest unexpired (`fresh`) message expires. The others expire later. */
   #noteHeadDeadline(check: HeadCheck, fresh: readonly Taken[], host: DispatchHost): void {
     const [first] = fresh;
     if (first === undefined) return;
@@ -240,7 +238,7 @@ export class GroupDispatcher {
     this.pump(host);
   }
 
-  /** Ends a lease without counting an attempt. */
+  /** Ends a lease and makes its message deliverable again, without counting a delivery attempt. */
   release(lease: Lease): void {
     this.leases.delete(lease.offset);
     this.#putBack(lease);
@@ -252,7 +250,7 @@ export class GroupDispatcher {
     this.#putBack(message);
   }
 
-  /** Forgets all read positions, which a seek has made invalid. */
+  /** Restarts delivery from the subscription's cursor after a seek, and discards the buffered offsets. */
   reset(): void {
     this.#position = this.group.cursor;
     this.#returnedFrom = 0;
@@ -323,7 +321,7 @@ export class GroupDispatcher {
   }
 
   /**
-   * Pairs the still deliverable messages with their log entries. Only one removed during the read may lack its entry.
+   * Pairs the messages picked for delivery with the log entries read for them. Skips any that are not deliverable now.
    */
   #match(picked: readonly Candidate[], rows: readonly ReadRow[]): Taken[] {
     const taken: Taken[] = [];
@@ -383,7 +381,7 @@ export class GroupDispatcher {
     return this.leases.has(offset) || this.ending.has(offset);
   }
 
-  /** Whether a running seek has already processed the offset. Only such messages are delivered during a seek. */
+  /** Whether a seek allows delivering this message: no seek is running, or it is requeued and the seek is past it. */
   #isSought(offset: number): boolean {
     const { seek, returned } = this.group;
     return seek === undefined || (offset < seek.next && returned.has(offset));
@@ -394,15 +392,14 @@ export class GroupDispatcher {
     return this.group.isWaitingInOrder(offset) || this.group.returned.has(offset);
   }
 
-  /**
-   * Makes a message available again. A token of an earlier leader may release a message that this dispatcher has not
-   * reached or is reading. That needs no action.
-   */
+  /** Makes a message that was leased or picked for delivery available to consumers again. */
   #putBack({ offset, from }: Candidate): void {
     if (this.group.returned.has(offset)) {
       this.returned(offset);
       return;
     }
+    // A token of an earlier leader may release a message that this dispatcher has not reached or is reading. That needs
+    // no action.
     if (offset >= this.#position || !this.group.isWaitingInOrder(offset) || this.#isBeingRead(offset)) return;
     const before = this.#released.findLastIndex((other) => other.offset <= offset);
     if (this.#released[before]?.offset !== offset) this.#released.splice(before + 1, 0, { offset, from });
@@ -451,12 +448,10 @@ export class GroupDispatcher {
     return { lease, message, publishedAt, isAlone: true };
   }
 
-  /**
-   * Whether a message may be crashing consumers and must be handled alone. One expired lease usually means that a
-   * machine stopped, so it takes two, or one before the last attempt.
-   */
+  /** Whether a message may be crashing consumers and must be handled alone. */
   #isAlone(lease: Lease, host: DispatchHost): boolean {
     const times = host.lastEnds.lost(lease);
+    // One expired lease usually means that a machine stopped, so it takes two, or one before the last attempt.
     return times > 1 || (times === 1 && lease.attempt >= this.group.definition.maxAttempts);
   }
 }

@@ -1,8 +1,8 @@
 import { type SipKey, sipHash } from './sip-hash.ts';
 
 /**
- * The contents of a lease token. It has all that settling needs, so a later leader can accept it without reading the
- * log. A SipHash MAC prevents forgery. It needs no lookup, and is cheap enough for 60,000 tokens a second.
+ * The contents of a lease token: all that an ack or nack needs, so a later leader can accept it without reading the
+ * log. A SipHash MAC prevents forgery, and is cheap enough for 60,000 tokens a second.
  */
 export interface LeaseClaim {
   readonly group: number;
@@ -41,10 +41,11 @@ function tagOf(key: SipKey, { partition, claim }: LeaseToken): readonly [low: nu
   return sipHash(key, words);
 }
 
-/** Stores a number as two 32-bit halves. Avoids the slow `%` for the many numbers that fit the low half. */
+/** Writes a number into the MAC's input buffer as two 32-bit halves, at `index` and `index + 1`. */
 function setWord(index: number, value: number): void {
   words[index] = value | 0;
   words[index + 1] = value < 0x100000000 ? 0 : Math.floor(value / 0x100000000);
+  // The slow `%` is needed only for the few numbers that do not fit the low half.
   if (value >= 0x100000000) words[index] = (value % 0x100000000) | 0;
 }
 
@@ -58,7 +59,7 @@ function hex32(word: number): string {
 
 const hexDigits = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
 
-/** Compares the text at `start` with `hex32(word)`, without allocating a string. */
+/** Whether the text at `start` spells `word` as eight hexadecimal digits. Allocates no string. */
 function isHex32(text: string, start: number, word: number): boolean {
   for (let i = 0; i < 8; i++) {
     if (text.charCodeAt(start + i) !== hexDigits[(word >>> (28 - i * 4)) & 15]) return false;
@@ -66,7 +67,7 @@ function isHex32(text: string, start: number, word: number): boolean {
   return true;
 }
 
-/** Writes a token: decimal numbers separated by dots, then the MAC. `from` is written as its distance from the offset. */
+/** Encodes a lease token as text: decimal numbers separated by dots, then the MAC. */
 export function formatLease(key: SipKey, partition: number, claim: LeaseClaim): string {
   const { group, offset, from, size, attempt, leaderEpoch, nonce } = claim;
   const [low, high] = tagOf(key, { partition, claim });

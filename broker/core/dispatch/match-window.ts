@@ -8,7 +8,7 @@ export interface Candidate {
 
 /** A buffer of the next message offsets of a queue or subscription, read from its index in log order. */
 export class MatchWindow {
-  /** Buffered batches of message offsets. They are not merged: a long-consumed message may be missing between two. */
+  /** Buffered batches of message offsets from the index. Kept apart, because consumed messages may lie between two. */
   readonly #runs: MatchRun[] = [];
   /** The position of the next message offset in the first buffered batch. */
   #index = 0;

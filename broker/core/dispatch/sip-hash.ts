@@ -1,15 +1,15 @@
-/** SipHash-2-4 (Aumasson, Bernstein 2012) over 32-bit words, with 64-bit arithmetic in halves: no BigInt on the hot path. */
+/** A 128-bit SipHash key, split into 32-bit words to avoid BigInt on the hot path. */
 export interface SipKey {
   readonly k0: readonly [low: number, high: number];
   readonly k1: readonly [low: number, high: number];
 }
 
 /**
- * The tag of a message given as 64-bit words (pairs low, high); the last word's top byte carries the length modulo 256, as
- * the paper asks. Returns [low, high]. One long function on purpose: the state stays in registers (three times as fast as
- * with the state in an array).
+ * Computes the 64-bit SipHash-2-4 MAC (Aumasson, Bernstein 2012). `words` is the input as pairs of low and high 32
+ * bits. The top byte of the last word must be the input's length modulo 256.
  */
 export function sipHash(key: SipKey, words: ArrayLike<number>): readonly [low: number, high: number] {
+  // One long function on purpose: the state stays in registers, which is three times as fast as in an array.
   const [k0l, k0h] = key.k0;
   const [k1l, k1h] = key.k1;
   let v0l = k0l ^ 0x70736575;
@@ -66,10 +66,8 @@ export function sipHash(key: SipKey, words: ArrayLike<number>): readonly [low: n
   return [(v0l ^ v1l ^ v2l ^ v3l) >>> 0, (v0h ^ v1h ^ v2h ^ v3h) >>> 0];
 }
 
-/**
- * The carry of a 32-bit addition, from the top bits. Comparing numbers above 2³¹ would cost four times the rest of the
- * hash.
- */
+/** The carry bit of the 32-bit addition `a + b = sum`. */
 function carry(a: number, b: number, sum: number): number {
+  // Uses the top bits. Comparing numbers above 2³¹ would cost four times the rest of the hash.
   return ((a & b) | ((a | b) & ~sum)) >>> 31;
 }

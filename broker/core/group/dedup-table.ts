@@ -24,7 +24,7 @@ export class DedupTable {
     return this.#known.size;
   }
 
-  /** The offset of the first message with this id, if its window is still open. */
+  /** The offset of the message with this dedup id in a queue or topic (`stream`), while its dedup window lasts. */
   find(stream: number, id: string, now: number): number | undefined {
     const known = this.#known.get(keyOf(stream, id));
     return known !== undefined && known.until > now ? known.offset : undefined;

@@ -17,18 +17,16 @@ import type { GroupDefinition } from './group-definition.ts';
 import { GroupSets } from './group-sets.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
-/**
- * A running seek. Its target is the offset `from` and the date `time`. It has read the log up to `next`, and ends at
- * `until`.
- */
+/** The target and progress of a subscription's running seek. */
 export interface Seek {
+  // The target is the offset `from` and the date `time`. The log is read up to `next`, and the seek ends at `until`.
   readonly from: number;
   readonly time: number;
   readonly next: number;
   readonly until: number;
 }
 
-/** Marks a queue that accepts no messages until its removal: the catalog offset of its definition, and the date in ms. */
+/** Marks a queue as closed to new messages before its deletion: which version of it was closed, and when. */
 export interface Seal {
   readonly definedAt: number;
   readonly at: number;
@@ -42,11 +40,11 @@ export interface EndObserver {
   intervalEnded(group: number, from: number, to: number): void;
   messageEnded(offset: number): void;
   /**
-   * Reports that the messages in [from, to) are now tracked individually, so other log entries there can be deleted.
-   * Before, entries that a backfill or seek had skipped looked like waiting messages.
+   * Reports that the messages at offsets [from, to) were requeued or dead-lettered, and are now tracked individually.
+   * Log entries in that range that a backfill or seek skipped can now be deleted.
    */
   movedToExceptions(from: number, to: number): void;
-  /** Counts the dead letters whose reason is in the entry at `entryOffset`. The entry is kept while there are any. */
+  /** Adds `change` to the number of dead letters whose reason is in this log entry. The entry is kept until 0. */
   deadLetters(entryOffset: number, change: number): void;
 }
 
@@ -100,7 +98,7 @@ export class DeliveryGroup {
   seal: Seal | undefined;
   /** The offset of the last seek. A lease token for an earlier message may predate that seek. */
   movedAt = 0;
-  /** The offset of the last redrive. A redrive resets the attempts, so an older lease token would look valid without this. */
+  /** The log offset of the last redrive of dead letters. Used to refuse lease tokens that may predate it. */
   redrivenAt = 0;
   /** Leases that the current leader logged for its successor. Some may have been acked or have expired since. */
   handedOver: readonly ILeaseState[] = [];
@@ -132,7 +130,7 @@ export class DeliveryGroup {
     return this.definition.filter !== '';
   }
 
-  /** Adds this group's memory use to `size`. Must be cheap: there may be 100,000 groups, most of them empty. */
+  /** Adds the memory use of this queue or subscription to `size`. Must be cheap: there may be 100,000 of them. */
   addSize(size: FoldSize): void {
     if (!this.settled.isEmpty) {
       size.intervals += this.settled.count;
@@ -165,12 +163,9 @@ export class DeliveryGroup {
     return this.dropped.reduce((sum, count) => sum + count, 0);
   }
 
-  /**
-   * Whether the offset is in the unacked backlog at or after the cursor. False for requeued, scheduled and dead
-   * messages. `start` is checked because the first message's range may reach back before it, into offsets that a seek
-   * reads.
-   */
+  /** Whether the offset is in the unacked backlog. False for requeued, scheduled and dead messages. */
   isWaitingInOrder(offset: number): boolean {
+    // The first message's range may reach back before `start`, into offsets that a seek reads.
     return offset >= Math.max(this.cursor, this.start) && offset < this.nextMatchFrom && !this.settled.has(offset);
   }
 
@@ -191,7 +186,7 @@ export class DeliveryGroup {
     return outcome === Outcome.EXPIRED ? 'expired' : 'dropped';
   }
 
-  /** The date at which a live message expires, in ms. Its own deadline overrides the group's time to live. */
+  /** When a message expires, in ms. Its own expiry time overrides the time to live of its queue or subscription. */
   deadlineOf(offset: number, publishedAt: number): number {
     const own = this.#sets.expiries?.deadlineOf(offset);
     if (own !== undefined) return own;
@@ -226,7 +221,9 @@ export class DeliveryGroup {
     if (this.seal && definition.catalogOffset > this.seal.definedAt) this.seal = undefined;
   }
 
-  /** Adds a message. `dueAt` 0 means ready now, and `expiresAt` 0 means no deadline of its own. */
+  /**
+   * Adds a message to this queue or subscription. `dueAt` 0 means ready now, and `expiresAt` 0 no expiry of its own.
+   */
   accept(offset: number, size: number, dueAt: number, expiresAt: number): void {
     const from = this.nextMatchFrom;
     this.accepted += 1;
@@ -292,7 +289,7 @@ export class DeliveryGroup {
     for (const offset of offsets ?? []) this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt ?? 0);
   }
 
-  /** Drops all live messages and ends a running seek. */
+  /** Drops all ready, leased and scheduled messages, and ends a running seek. Dead letters stay. */
   purgeWaiting(): void {
     this.#dropWaiting(Outcome.DROPPED_PURGED);
     this.seek = undefined;
@@ -360,7 +357,7 @@ export class DeliveryGroup {
     this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
   }
 
-  /** Passes the handed-over leases to a new leader. Returns whether there are any. */
+  /** Gives a new leader the leases that its predecessor logged. Returns whether there are any. */
   takeOverLeases(): boolean {
     this.adopted = this.handedOver;
     this.handedOver = [];
@@ -400,7 +397,7 @@ export class DeliveryGroup {
     }
   }
 
-  /** Adds [from, to) to `settled` and advances the cursor. The part below the cursor is settled already. */
+  /** Takes the offsets [from, to) out of the in-order backlog, and advances the cursor past them if it can. */
   #settleInterval(from: number, to: number): void {
     const start = Math.max(from, this.cursor);
     if (start >= to) return;

@@ -19,9 +19,9 @@ type Columns = readonly [offset: Float64Array, attempts: Uint16Array, size: Uint
 
 const EMPTY: Columns = [new Float64Array(0), new Uint16Array(0), new Uint32Array(0), new Float64Array(0)];
 
-/** A group's returned, scheduled or dead messages, sorted by offset. Each takes 22 bytes. */
+/** The requeued, scheduled or dead messages of a queue or subscription, sorted by offset. Each takes 22 bytes. */
 export class ExceptionSet extends PackedRows<Columns> {
-  /** The total size of the messages. */
+  /** The total size of the requeued, scheduled or dead messages in this set. */
   bytes = 0;
 
   constructor() {
@@ -34,7 +34,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.#set(index, offset, details);
   }
 
-  /** Adds many messages in one pass. Their offsets must ascend. */
+  /** Inserts requeued, scheduled or dead messages ("exceptions") into this sorted set. Their offsets must ascend. */
   addAll(exceptions: readonly Exception[]): void {
     const places = exceptions.map((exception, i) => {
       assert(i === 0 || exception.offset > exceptions[i - 1]!.offset, 'exceptions that do not ascend');
@@ -46,7 +46,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     });
   }
 
-  /** Removes a message and returns it. The offset must be in the set. */
+  /** Removes a requeued, scheduled or dead message from this set, which must contain it, and returns it. */
   remove(offset: number): Exception {
     const index = this.indexFrom(offset);
     assert(this.isAt(index, offset), `offset ${offset} is not in the set`);
@@ -56,7 +56,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     return removed;
   }
 
-  /** Removes many messages in one pass. The offsets must ascend and be in the set. */
+  /** Removes and returns requeued, scheduled or dead messages. The offsets must ascend and be in this set. */
   removeAll(offsets: readonly number[]): Exception[] {
     const places = offsets.map((offset) => this.indexFrom(offset));
     const removed = places.map((place, i) => {
@@ -77,7 +77,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.isAt(this.indexFrom(offset), offset);
   }
 
-  /** The message at this index, from 0 to count - 1. */
+  /** The requeued, scheduled or dead message at this position in the set, which is sorted by offset. */
   at(index: number): Exception {
     const row = this.head + index;
     assert(index >= 0 && index < this.count, `no element ${index} of ${this.count}`);
@@ -90,7 +90,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.columns[0][this.head + index]!;
   }
 
-  /** A copy of all offsets, ascending. */
+  /** A copy of the log offsets of all messages in this set, ascending. */
   offsets(): Float64Array {
     return this.columns[0].slice(this.head, this.head + this.count);
   }
@@ -99,7 +99,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.count === 0 ? undefined : this.columns[0][this.head]!;
   }
 
-  /** Iterates over the messages by offset. The set must not change meanwhile. */
+  /** Iterates over this set's requeued, scheduled or dead messages by offset. The set must not change meanwhile. */
   *[Symbol.iterator](): Generator<Exception> {
     for (let index = 0; index < this.count; index++) yield this.at(index);
   }
@@ -115,7 +115,9 @@ export class ExceptionSet extends PackedRows<Columns> {
     return set;
   }
 
-  /** Validates a new message and returns the index at which it belongs. */
+  /**
+   * The index at which to insert a message into this sorted set. Asserts that it is new and its fields are in range.
+   */
   #placeOf(offset: number, { attempts, size, at }: ExceptionDetails): number {
     assert(Number.isSafeInteger(offset) && offset >= 0, `no offset: ${offset}`);
     assert(

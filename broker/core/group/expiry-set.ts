@@ -16,7 +16,7 @@ type Columns = readonly [offset: Float64Array, gap: Uint32Array, size: Uint32Arr
 
 const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0), new Uint32Array(0), new Float64Array(0)];
 
-/** A group's live messages that have their own deadline, sorted by offset. Each takes 24 bytes. */
+/** The messages of a queue or subscription that have their own expiry time, sorted by offset. Each takes 24 bytes. */
 export class ExpirySet extends PackedRows<Columns> {
   /** No tracked message expires before this time. */
   #nextAt = Number.POSITIVE_INFINITY;
@@ -52,7 +52,9 @@ export class ExpirySet extends PackedRows<Columns> {
     return this.isAt(index, offset) ? this.columns[3][this.head + index]! : undefined;
   }
 
-  /** Up to `max` expired messages for which `isFree` holds, sorted by offset. */
+  /**
+   * Lists up to `max` expired messages by offset. `isFree` filters out ones that must stay, such as leased messages.
+   */
   due(now: number, max: number, isFree: (offset: number) => boolean): Expiry[] {
     const due: Expiry[] = [];
     const ats = this.columns[3];

@@ -30,9 +30,8 @@ export class Garbage implements EndObserver {
   /** The number of dead letters whose reason is in the entry at each offset. */
   readonly #reasons = new Map<number, number>();
   /**
-   * How many old log offsets topics and subscriptions have released since the last garbage sweep. Other subscriptions
-   * may still need them, so an occasional sweep checks all instead of counting references. The count starts infinite
-   * because a restart loses it, which forces a first sweep.
+   * How many old log offsets topics and subscriptions have released since the last scan for deletable entries. They
+   * share entries, so a high count triggers a scan. It starts infinite, to force one after a restart.
    */
   sharedEnded = Number.POSITIVE_INFINITY;
   /** The number of topic messages that the last garbage sweep kept because they were still needed. */
@@ -57,7 +56,7 @@ export class Garbage implements EndObserver {
     if (offset < this.floor) this.#offsets.push(offset);
   }
 
-  /** Ignores that messages are now tracked individually. A queue skips no log entries, so this frees none. */
+  /** Does nothing: requeuing or dead-lettering a queue's messages frees no log entries. */
   movedToExceptions(): void {}
 
   deadLetters(entryOffset: number, change: number): void {

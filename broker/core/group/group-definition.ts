@@ -8,9 +8,7 @@ export interface Identity {
   readonly name: string;
   readonly owner: string;
   readonly createdAt: number;
-  /**
-   * The definition's version: the catalog offset of its last change. A partition that has it need not copy it again.
-   */
+  /** The version of a queue's, topic's or subscription's settings: the catalog offset of their last change. */
   readonly catalogOffset: number;
 }
 

@@ -31,7 +31,7 @@ import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
  */
 const foldVersion = 1;
 
-/** The state of a data partition, computed from its committed entries: groups, topics, producers and catalog progress. */
+/** A data partition's state, computed from its committed entries: queues, subscriptions, topics and producers. */
 export class GroupFold implements Fold {
   readonly groups = new Map<number, DeliveryGroup>();
   readonly topics = new Map<number, TopicStream>();
@@ -41,12 +41,12 @@ export class GroupFold implements Fold {
   readonly seeking = new Set<DeliveryGroup>();
   /** Empty queues that accept no messages because their removal is under way. */
   readonly sealed = new Set<DeliveryGroup>();
-  /** Queues and subscriptions with leases logged for a leader change. May also contain some without any. */
+  /** Queues and subscriptions that may have leases logged for a planned leader change. */
   readonly leasing = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
   readonly producers = new ProducerTable(limits.producersMax);
-  /** Idempotency-Keys. Each acts as a producer, but in its own table, so many keys cannot evict the real producers. */
+  /** Detects retried publishes by Idempotency-Key. Kept apart from producers, so that many keys cannot evict them. */
   readonly oneShots = new ProducerTable(limits.oneShotKeysMax);
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   readonly garbage = new Garbage();
@@ -55,8 +55,8 @@ export class GroupFold implements Fold {
   /** The partition has applied all its catalog changes up to and including this catalog offset. */
   catalogApplied = 0;
   /**
-   * Ids of deleted queues, topics and subscriptions above `catalogApplied`. They occur when a leader change interrupts
-   * a batch of catalog changes.
+   * Ids of queues, topics and subscriptions deleted by an unfinished batch of catalog changes. They stop a new leader
+   * with an older catalog from creating them again.
    */
   readonly #removedEarly = new Set<number>();
   trimmed = 0;
@@ -112,9 +112,8 @@ export class GroupFold implements Fold {
   }
 
   /**
-   * Whether a log entry older than the retained history is still needed. `stream` is 0 for an entry that is not a
-   * message. `address` is empty for a queue's message. Returns undefined if the answer depends on an address that was
-   * not passed.
+   * Whether a log entry older than the retained history is still needed. `stream` is the message's queue or topic id,
+   * or 0 for other entries. `address` is empty for a queue. Undefined if the answer needs an omitted `address`.
    */
   isRetained(offset: number, stream: number, address?: string): boolean | undefined {
     if (stream === 0) return this.garbage.isReason(offset);
@@ -126,7 +125,7 @@ export class GroupFold implements Fold {
     return address === undefined ? undefined : this.subscriptionsOf(address).some((group) => group.isRetained(offset));
   }
 
-  /** The lowest offset that a group or topic still reads from its index. */
+  /** The lowest log offset that this queue, subscription or topic still needs in its message index. */
   firstNeeded(id: number): number | undefined {
     return this.groups.get(id)?.cursor ?? this.topics.get(id)?.trimmed;
   }
@@ -190,6 +189,7 @@ export class GroupFold implements Fold {
     let hash = hashBytes(this.header());
     for (const id of [...this.groups.keys(), ...this.topics.keys()].sort((a, b) => a - b)) {
       const state = this.#encodePart(id, 0)!;
+      // The key and length are included, so that moving bytes from one part to another changes the hash.
       hash = hashBytes(state, hashNumber(state.length, hashNumber(id, hash)));
     }
     return hash;
@@ -353,7 +353,7 @@ export class GroupFold implements Fold {
     this.#dirty.add(id);
   }
 
-  /** Removes a group or a topic. Their ids never collide, because both are catalog offsets. */
+  /** Removes a queue, subscription or topic from the partition's state. They share one id space. */
   #remove({ id: removed, catalogApplied }: IGroupRemoved): void {
     const id = removed ?? 0;
     this.#applied(catalogApplied);

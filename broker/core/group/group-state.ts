@@ -49,7 +49,7 @@ export function decodeGroupState(
 
 type State = ReturnType<typeof GroupState.decode>;
 
-/** The fields that have the same name and form in a group and in its checkpoint. */
+/** Picks the counters and offsets of a queue or subscription that a checkpoint stores without conversion. */
 function plainFields(source: DeliveryGroup | State) {
   const { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt } = source;
   return { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt };

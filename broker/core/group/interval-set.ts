@@ -7,9 +7,9 @@ type Columns = readonly [from: Float64Array, to: Float64Array, ...outcome: Uint8
 const PLAIN: Columns = [new Float64Array(0), new Float64Array(0)];
 const WITH_OUTCOME: Columns = [...PLAIN, new Uint8Array(0)];
 
-/** Sorted, disjoint, half-open intervals [from, to) of offsets. Neighbours are merged if their outcomes are equal. */
+/** A sorted set of disjoint offset ranges [from, to). Adjacent ranges merge if their messages have the same outcome. */
 abstract class Intervals extends PackedRows<Columns> {
-  /** Adds the offsets [from, to). They must not be in the set yet, because a message gets only one outcome. */
+  /** Adds the offsets [from, to) to this set, which must not have them yet. `outcome` says how their messages ended. */
   add(from: number, to: number, outcome = 0): void {
     const isInterval = Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to;
     assert(isInterval, `no interval: [${from}, ${to})`);
@@ -105,7 +105,7 @@ export class IntervalSet extends Intervals {
     return index < 0 ? 0 : this.to(index);
   }
 
-  /** Removes the intervals that the cursor has reached, and returns the cursor's position after them. */
+  /** Advances a cursor over the offset ranges that touch it, removes them from this set, and returns the new cursor. */
   takeUntil(cursor: number): number {
     let taken = 0;
     let reached = cursor;
@@ -127,7 +127,7 @@ export class IntervalSet extends Intervals {
   }
 }
 
-/** The `Outcome` of a group's expired and dropped messages, while the history is kept. Other ended messages were acked. */
+/** The offset ranges of a queue's or subscription's expired and dropped messages, each with the reason. */
 export class EndedIntervals extends Intervals {
   constructor() {
     super(WITH_OUTCOME);

@@ -1,9 +1,8 @@
 import { packOffsets } from './offset-pack.ts';
 
-/**
- * Ascending offsets of successive messages of a queue or subscription. `from` is the previous one's offset plus one.
- */
+/** A batch of successive message offsets from the index of a queue or subscription. */
 export interface MatchRun {
+  // The offset after the message that precedes the batch.
   readonly from: number;
   readonly offsets: readonly number[];
 }
@@ -26,15 +25,15 @@ export interface MatchBlock {
 }
 
 /**
- * The index of a partition: the message offsets of each group and topic. There is no index row per message. The newest
- * offsets are in memory, and each checkpoint stores them as index blocks.
+ * A partition's message index: the offsets that belong to each queue, subscription and topic. The newest offsets are in
+ * memory, and each checkpoint stores them in packed blocks.
  */
 export class KnownMatches {
   /** Message offsets since the last checkpoint, by queue, subscription or topic. A restart rebuilds them by replay. */
   readonly #newest = new Map<number, OwnRun>();
   /** The message offsets that a checkpoint is writing. They stay readable here until the store has them. */
   readonly #flushing = new Map<number, OwnRun>();
-  /** For each group with stored index blocks, the offset at which they end. */
+  /** The log offset at which the stored message index of each queue, subscription or topic ends. */
   readonly #storedUntil = new Map<number, number>();
 
   /** Indexes a message under a queue, subscription or topic. `from` is the offset after its previous message. */

@@ -14,7 +14,7 @@ export function packOffsets(offsets: ArrayLike<number>): Uint8Array {
   return writer.finish();
 }
 
-/** The packed offsets ≥ `from`. */
+/** Decodes varint deltas into ascending message offsets, and skips the offsets below `from`. */
 export function unpackOffsets(bytes: Uint8Array, { from = 0 } = {}): number[] {
   const reader = new VarintReader(bytes);
   const offsets: number[] = [];

@@ -5,11 +5,12 @@ export type Column = Float64Array | Uint32Array | Uint16Array | Uint8Array;
 const INITIAL_CAPACITY = 4;
 
 /**
- * Sorted rows, stored as one typed array per column, with no object per row. Inserts and removals move the shorter
- * side, so both ends take amortised O(1). Row i is at `head + i` in each column.
+ * A sorted in-memory table, stored as one typed array per column, with no object per row. Inserts and removals at both
+ * ends take amortised O(1).
  */
 export abstract class PackedRows<Columns extends readonly Column[]> {
   protected columns: Columns;
+  // Row i is at `head + i` in each column.
   protected head = 0;
   count = 0;
 
@@ -40,7 +41,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     return writer.finish();
   }
 
-  /** Inserts an uninitialised row at `index` (0 to `count`). The caller fills it. */
+  /** Inserts an uninitialised row into this in-memory table at `index`. The caller fills it. */
   protected insertRow(index: number): void {
     const nearFront = index < this.count / 2;
     const capacity = this.columns[0]!.length;
@@ -51,7 +52,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     this.count += 1;
   }
 
-  /** Removes the rows [from, to). */
+  /** Removes the rows at the indices [from, to) from this in-memory table. */
   protected removeRange(from: number, to: number): void {
     if (from >= to) return;
     const nearFront = from < this.count - to;
@@ -62,7 +63,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     this.#shrink();
   }
 
-  /** Removes the rows at these ascending indices in one pass. Single removals would each move the other rows. */
+  /** Removes the rows at these ascending indices from this in-memory table, moving each other row at most once. */
   protected removeEach(indices: readonly number[]): void {
     const count = indices.length;
     if (count === 0) return;
@@ -77,7 +78,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     this.#shrink();
   }
 
-  /** Inserts an uninitialised row before each of these ascending indices. The i-th new row is at `indices[i] + i`. */
+  /** Inserts an uninitialised table row before each of these ascending indices. New row i is at `indices[i] + i`. */
   protected insertEach(indices: readonly number[]): void {
     const count = indices.length;
     if (this.head + this.count + count > this.columns[0]!.length) {
@@ -87,7 +88,7 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
     this.count += count;
   }
 
-  /** Moves the rows [from, to) by `by` positions. */
+  /** Moves the table rows [from, to) by `by` positions in each column's array, to open or close a gap. */
   #shift(from: number, to: number, by: number): void {
     if (from === to) return;
     const start = this.head + from;

@@ -19,9 +19,8 @@ export type SequenceVerdict =
   | { readonly kind: 'duplicate'; readonly offset: number };
 
 /**
- * Maps each producer's sequence numbers to offsets, so that a retry finds its first try. The number of producers and of
- * runs per producer is limited, and the least recent go first. It is part of the replicated state, so all replicas
- * evict the same.
+ * Maps each producer's recent sequence numbers to offsets, to detect retried publishes. Its size is limited, and the
+ * oldest data is evicted first. It is part of the replicated state, so all replicas evict the same.
  */
 export class ProducerTable {
   readonly #producers = new Map<string, Producer>(); // in the order of their last write

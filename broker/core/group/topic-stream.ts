@@ -21,7 +21,7 @@ export function encodeTopicDefinition(definition: TopicDefinition): ITopicDefine
   return { ...definition, options: decodeOptions(changeableTopicOptions, definition) };
 }
 
-/** Retention is tracked in this many steps. A topic may keep one step too much, but never too little. */
+/** A topic's retention limit is divided into this many trim points. It may keep one step too much, never too little. */
 const samples = 64;
 
 /** The retained messages of one topic in one partition. Part of the replicated state. */
@@ -30,7 +30,7 @@ export class TopicStream {
   definition!: TopicDefinition;
   accepted = 0;
   acceptedBytes = 0;
-  /** The offset of the last message, plus one. */
+  /** The log offset after the topic's newest message. */
   nextMatchFrom = 0;
   /** Messages below this offset can no longer be read from the topic. */
   trimmed = 0;

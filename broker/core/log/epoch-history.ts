@@ -43,13 +43,13 @@ export class EpochHistory {
     return first?.leaderEpoch === leaderEpoch && this.#startBefore(until - 1) === first;
   }
 
-  /** Forgets the epochs that begin at or after `end`. */
+  /** Forgets the leader epochs that begin at or after offset `end`, when the log is truncated there. */
   truncate(end: number): void {
     if ((this.#starts.at(-1)?.startOffset ?? -1) < end) return;
     this.#starts = this.#starts.filter(({ startOffset }) => startOffset < end);
   }
 
-  /** The highest offset up to which both logs are equal. */
+  /** The offset up to which two replicas' logs are equal, judged by their leader epochs and end offsets. */
   matchEnd(end: number, other: EpochHistory, otherEnd: number): number {
     let match = Math.min(end, otherEnd);
     while (match > 0) {

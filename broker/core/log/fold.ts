@@ -1,7 +1,7 @@
 import type { IEntry } from '../../../proto/log-messages.ts';
 
 export interface FoldPart {
-  /** The key of this piece of a checkpoint. For a queue or subscription, this is its id. */
+  /** The id of the object, such as a queue or user, whose state this piece of a checkpoint holds. */
   readonly group: number;
   /** The serialised state of one checkpointed object, such as a queue. Undefined if it was deleted. */
   readonly state: Uint8Array | undefined;

@@ -7,10 +7,7 @@ export function hashBytes(bytes: Uint8Array, seed: number = offsetBasis): number
   return hash >>> 0;
 }
 
-/**
- * Adds an integer in [0, 2^53) to a hash. Parts are hashed with their key and length, so that moving bytes from one
- * part to another changes the hash.
- */
+/** Mixes an integer in [0, 2^53) into the 32-bit FNV-1a hash `seed`, and returns the new hash. */
 export function hashNumber(value: number, seed: number = offsetBasis): number {
   let hash = seed;
   let rest = value;

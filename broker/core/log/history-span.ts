@@ -1,8 +1,8 @@
 export interface SpanSample {
   readonly offset: number;
-  /** Bytes of all entries before `offset`, counted since the log began. */
+  /** The total size of all log entries before this sampled position, including trimmed ones. */
   readonly bytes: number;
-  /** The number of entries before `offset`, counted since the log began. */
+  /** The number of log entries before this sampled position, including trimmed ones. */
   readonly count: number;
   readonly at: number;
 }
@@ -64,7 +64,7 @@ export class HistorySpan {
     return this.#bytes;
   }
 
-  /** The size of the untrimmed history. */
+  /** The size of the log entries that retention has not trimmed yet. */
   get bytes(): number {
     return this.#bytes - (this.#samples[0]?.bytes ?? this.#bytes);
   }

@@ -19,7 +19,7 @@ export interface StoredLog {
   readonly starts: readonly LeaderEpochStart[];
 }
 
-/** A change for the disk. `raise` stores only the leader epoch. */
+/** A change to the log on disk: storing a higher leader epoch, appending entries, or truncating. */
 export type Write =
   | { readonly type: 'raise'; readonly leaderEpoch: number }
   | { readonly type: 'append'; readonly leaderEpoch: number; readonly batches: readonly RowBatch[] }
@@ -50,20 +50,20 @@ export class PartitionLog<F extends Fold = Fold> {
   floor: number;
   /** The offset after the last entry that is committed and applied. Clients see only entries below it. */
   highWatermark = 0;
-  /** The commit position. It is ahead of `highWatermark` while stored entries are replayed. */
+  /** The offset after the last committed entry. The entries below it may not all be applied yet. */
   committed: number;
-  /** The end of the log on disk once all pending writes are done. Below `durableEnd` while a truncation is pending. */
+  /** The offset at which the log on disk will end once all pending appends and truncations are done. */
   writeEnd: number;
-  /** The offset of the next entry. Ahead of `writeEnd` from a leader's `append` until the `write` of that batch. */
+  /** The offset that the next appended entry gets. Counts entries that are not handed to the disk yet. */
   logEnd: number;
   /**
    * Unapplied entries below this offset are on disk only. They are replayed once committed, which saves memory at a
    * restart.
    */
   storedEnd: number;
-  /** The highest leader epoch that this node has accepted. It rises before a deposed leader's machine steps down. */
+  /** The highest leader epoch that this replica has accepted. It may rise before a deposed leader steps down. */
   leaderEpoch: number;
-  /** The leader epoch of each entry below `writeEnd`. */
+  /** Tells the leader epoch of each log entry that is on disk or being written. */
   epochs: EpochHistory;
   /** History below this offset may be deleted. Set by trim entries. */
   trimmed = 0;
@@ -78,7 +78,7 @@ export class PartitionLog<F extends Fold = Fold> {
   /** The encoded size of each log entry that waits in memory to be applied. */
   readonly #suffixBytes: number[] = [];
   #suffixHead = 0;
-  /** The entries appended since the last `takeBatch`. */
+  /** The leader's newly appended log entries that are not yet encoded for the disk and the followers. */
   #batch: { baseOffset: number; entries: IEntry[]; streams: number[] } | undefined;
 
   constructor(fold: F, { floor, end, highWatermark, leaderEpoch = 0, starts }: StoredLog = emptyLog) {
@@ -102,7 +102,9 @@ export class PartitionLog<F extends Fold = Fold> {
     this.append({ timestamp: now, epochStart: {} }, 0);
   }
 
-  /** Adds an entry to the next batch and returns its offset. */
+  /**
+   * Appends an entry to the in-memory log and returns its offset. `stream` is a message's queue or topic id, else 0.
+   */
   append(entry: IEntry, stream: number): number {
     this.#batch ??= { baseOffset: this.logEnd, entries: [], streams: [] };
     this.#batch.entries.push(entry);
@@ -160,7 +162,7 @@ export class PartitionLog<F extends Fold = Fold> {
     return this.#pending({ type: 'raise', leaderEpoch: this.leaderEpoch });
   }
 
-  /** Writes a leader's own batches, or the batches that a follower received. */
+  /** Adds batches of entries to the log, and returns the disk write that the caller must perform. */
   write(batches: readonly RowBatch[]): Write {
     for (const batch of batches) {
       assert(batch.baseOffset === this.writeEnd, `appended at ${batch.baseOffset}, expected ${this.writeEnd}`);
@@ -172,7 +174,7 @@ export class PartitionLog<F extends Fold = Fold> {
     return this.#pending({ type: 'append', leaderEpoch: this.leaderEpoch, batches });
   }
 
-  /** Removes the entries from `end` on, in memory and on disk. */
+  /** Truncates the log at offset `end` in memory, and returns the disk write that does the same. */
   writeTruncation(end: number): Write {
     assert(end <= this.writeEnd && end >= this.floor, `truncated to ${end} of [${this.floor}, ${this.writeEnd})`);
     this.truncate(end);
@@ -188,11 +190,9 @@ export class PartitionLog<F extends Fold = Fold> {
     this.#disk = disk;
   }
 
-  /**
-   * Takes back all pending writes; `truncate` or `forgetSuffix` must follow. The leader epoch stays: a process must never
-   * begin an epoch twice, even one that was not stored.
-   */
+  /** Forgets all pending disk writes after they failed. The caller must then drop their entries from memory. */
   notWritten(): void {
+    // The leader epoch stays: a process must never begin an epoch twice, even one that was not stored.
     this.#pendingWrites = [];
     this.epochs = new EpochHistory(this.#disk.starts);
     this.writeEnd = this.#disk.end;
@@ -210,14 +210,16 @@ export class PartitionLog<F extends Fold = Fold> {
     this.logEnd = end;
   }
 
-  /** Drops unapplied entries from memory, to replay them from disk. After a failed truncation the two differ. */
+  /**
+   * Drops unapplied entries from memory, to replay them from disk. Needed when a failed truncation left others there.
+   */
   forgetSuffix(): void {
     this.truncate(this.highWatermark);
     this.storedEnd = this.writeEnd;
     this.logEnd = this.writeEnd;
   }
 
-  /** For the log of a snapshot: takes over the leader epoch of the log it replaces, with the pending writes of that epoch. */
+  /** Copies the leader epoch and its pending writes from the old log, when an installed snapshot replaces that log. */
   keepEpochOf(replaced: PartitionLog): void {
     const withEpoch = ({ leaderEpoch }: DiskState) => ({ ...this.#disk, leaderEpoch });
     this.leaderEpoch = replaced.leaderEpoch;

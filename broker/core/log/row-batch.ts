@@ -50,7 +50,7 @@ interface StoredRow {
   readonly bytes: Uint8Array;
 }
 
-/** Groups stored rows into one batch per leader epoch. Starts at `from` and stops at the first pruned row. */
+/** Groups stored log entries into one batch per leader epoch. Starts at offset `from` and stops at the first gap. */
 export function toBatches(rows: readonly StoredRow[], from: number): RowBatch[] {
   const consecutive = rows.filter(({ offset }, index) => offset === from + index);
   return [...Map.groupBy(consecutive, (row) => row.leaderEpoch)].map(([leaderEpoch, group]) => ({

@@ -54,11 +54,12 @@ function appendChange(leader: LeaderState, change: DefinitionChange, catalogAppl
 }
 
 /**
- * Seals an empty queue, so that it accepts no messages until its removal. The seal is an entry because the next leader must
- * know of it. Seal and removal both name the definition that the caller saw. A newer definition cancels both, and the order
- * of the catalog decides which came first. Sealing a sealed queue succeeds.
+ * Closes an empty queue to new messages before its deletion. `definedAt` is the version of the queue that the caller
+ * saw. Succeeds if the queue is closed already.
  */
 export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
+  // The seal is an entry because the next leader must know of it. Seal and removal both name the definition that the
+  // caller saw. A newer definition cancels both, and the order of the catalog decides which came first.
   const { fold } = leader;
   const queue = leader.liveGroup(group);
   const appended = leader.sealing.get(group);

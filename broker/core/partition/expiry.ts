@@ -7,12 +7,9 @@ const sweepMs = 1_000;
 const heldMs = 64;
 
 /**
- * Expires messages, whether or not a consumer asks for them. Messages with their own deadline are listed in the fold,
- * and end in slices. The others expire in order, so checking the head of the group finds them. A lease may outlive the
- * deadline, and its message expires if it returns.
- *
- * Dates in a log can go back after a clock jump or a leader change. A message behind one with a later date then expires
- * late, but never early.
+ * Expires messages, whether or not a consumer asks for them. Messages with their own expiry time are tracked
+ * individually, and the others are found at the head of their queue. A leased message expires only if it is requeued.
+ * After a clock jump or leader change, a message behind one with a later timestamp expires late, but never early.
  */
 export class Expiry {
   readonly #leader: LeaderState;
@@ -90,9 +87,10 @@ export class Expiry {
     else this.#checkHead(group);
   }
 
-  /** Checks the oldest messages for expiry. A running check may miss requeued messages, so another follows it. */
+  /** Starts checking the oldest messages of a queue or subscription for expiry, or postpones that while it is busy. */
   #checkHead(group: DeliveryGroup): void {
     const dispatcher = this.#leader.dispatcherOf(group);
+    // A running check may miss requeued messages, so another follows it.
     if (dispatcher.isCheckingHead || group.seek !== undefined) this.#leader.sweepBy(this.#leader.now);
     else {
       this.#leader.headChecks.delete(group.id);

@@ -48,8 +48,7 @@ export class GroupOperations {
 
   /**
    * Drops one batch of requeued, scheduled or dead messages for a purge or seek, which continues after the commit.
-   * Returns false if the operation's own log entry can drop the few that are left. That entry drops the ordinary
-   * backlog at no cost.
+   * Returns false if too few are left to need a batch.
    */
   #dropSlice(
     input: InputOf<'purge' | 'seek'>,
@@ -60,6 +59,7 @@ export class GroupOperations {
   ): boolean {
     const sliceMax = this.#leader.sliceMax;
     const set = sets.find(({ count }) => count > sliceMax);
+    // The operation's own log entry drops the few that are left, and the ordinary backlog at no cost.
     if (set === undefined) return false;
     const ended: EndingMessage[] = [];
     for (const { offset, size } of set) {
@@ -133,11 +133,9 @@ export class GroupOperations {
     });
   }
 
-  /**
-   * Whether redriving these dead letters (all if undefined) exceeds the group's limit. This also applies to drop-oldest
-   * groups, which would drop the redriven messages first.
-   */
+  /** Whether redriving these dead letters (all if undefined) would exceed the queue's or subscription's size limit. */
   #exceedsLimit({ group: { id, dead } }: GroupDispatcher, offsets: readonly number[] | undefined): boolean {
+    // This also applies to drop-oldest groups, which would drop the redriven messages first.
     const limited = this.#leader.limited.get(id);
     if (limited === undefined) return false;
     const { count, bytes } =

@@ -1,6 +1,6 @@
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 
-/** `lost`: the lease ran out. `postponed`: the consumer could not handle the message at that time. */
+/** Why a delivery failed. `lost`: the lease ran out. `postponed`: the consumer sent a temporary nack. */
 type End = 'lost' | 'postponed';
 type Message = Pick<LeaseClaim, 'group' | 'offset'>;
 
@@ -14,7 +14,7 @@ const rememberedMax = 10_000;
 export class LastEnds {
   readonly #ends = new Map<string, { readonly end: End; readonly times: number }>();
 
-  /** Records how a delivery ended, and returns how often in a row it ended that way. */
+  /** Counts a lease expiry or temporary nack of a message, and returns how many of that kind came in a row. */
   add(message: Message, end: End): number {
     const times = this.#times(message, end) + 1;
     this.forget(message);

@@ -32,11 +32,11 @@ export interface PartitionSizes {
  */
 export class LeaderState implements DispatchHost {
   readonly log: PartitionLog<GroupFold>;
-  /** This leader's own epoch. At step-down the log already has a higher one. */
+  /** The epoch in which this leader was elected. Copied from the log, whose epoch may rise before the step-down. */
   readonly leaderEpoch: number;
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
-  /** Requests that wait for a read or a commit. They have appended nothing, and are tried again when the log moves. */
+  /** Requests that are postponed until a read or commit finishes, and are then handled again. */
   readonly deferred = {
     definitions: [] as InputOf<'applyDefinitions'>[],
     operations: [] as InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>[],
@@ -45,15 +45,15 @@ export class LeaderState implements DispatchHost {
   };
   readonly sliceMax: number;
   /**
-   * How many more messages background work (waking, expiring, ending leases) may move before its entries commit. The rest
-   * waits for the commit, so requests are served in between.
+   * How many more messages background work, such as expiry, may process before it must wait for a commit. This lets
+   * client requests be served in between.
    */
   sliceBudget: number;
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
   readonly leaseDeadlines = new Deadlines<Lease>(256);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
-  /** Groups and topics whose removal is appended but not committed. */
+  /** Ids of queues, subscriptions and topics whose deletion is appended but not committed. */
   readonly removing = new Set<number>();
   /** Queues being closed to new messages before deletion, while that log entry is uncommitted. */
   readonly sealing = new Map<number, { readonly definedAt: number; readonly offset: number }>();
@@ -61,9 +61,9 @@ export class LeaderState implements DispatchHost {
   readonly seeking = new Set<number>();
   /** A planned leader change is under way, so no leases are granted. */
   isHandingOver = false;
-  /** Dispatchers that may have messages to deliver. They run after the log has advanced. */
+  /** The dispatchers of queues and subscriptions that should try to deliver after the next commit or rollback. */
   readonly wake = new Set<GroupDispatcher>();
-  /** For each group, the date at which its oldest message must be checked for expiry. */
+  /** For each queue or subscription id, when its oldest message must be checked for expiry. */
   readonly headChecks = new Map<number, number>();
   /** The earliest date at which any message may expire, in ms. */
   sweepAt = Number.POSITIVE_INFINITY;
@@ -137,7 +137,7 @@ export class LeaderState implements DispatchHost {
     if (dispatcher.isUnused && !dispatcher.held) this.#drop(dispatcher);
   }
 
-  /** Schedules an expiry check of the group's oldest messages, if the group has a time to live. */
+  /** Schedules an expiry check of the oldest messages of a queue or subscription, if it has a time to live. */
   checkHeadAt({ id, definition }: DeliveryGroup, at: number): void {
     if (definition.ttlMs === 0) return;
     this.headChecks.set(id, Math.min(at, this.headChecks.get(id) ?? at));
@@ -161,7 +161,7 @@ export class LeaderState implements DispatchHost {
     this.hold(dispatcher, this.append(settledEntry(group.id, Outcome.DROPPED_OVERFLOW, oldest, by)));
   }
 
-  /** Stamps the entry with the time, appends it and returns its offset. */
+  /** Timestamps an entry, appends it to the log and returns its offset. `stream` is a message's queue or topic id. */
   append(entry: IEntry, stream = 0): number {
     entry.timestamp = this.now;
     const offset = this.log.append(entry, stream);
@@ -200,7 +200,7 @@ export class LeaderState implements DispatchHost {
     this.afterCommit(id, offset, () => this.done(id, count()));
   }
 
-  /** Continues a request once the entry at `offset` is committed. Refuses it if the entry is dropped. */
+  /** Runs `next` once the log entry at `offset` is committed. Refuses request `id` if the wait is aborted. */
   afterCommit(id: number, offset: number, next: () => void): void {
     this.pending.add(offset, next, (code) => this.refuse(id, code));
   }
@@ -241,7 +241,7 @@ export class LeaderState implements DispatchHost {
     return starts;
   }
 
-  /** Blocks deliveries and other operations on the group until the entry at `offset` is committed or dropped. */
+  /** Blocks deliveries and operations on a queue or subscription until the entry at `offset` commits or rolls back. */
   hold(dispatcher: GroupDispatcher, offset: number): void {
     dispatcher.held = true;
     this.pending.add(offset, () => {
@@ -251,7 +251,7 @@ export class LeaderState implements DispatchHost {
     });
   }
 
-  /** Revokes the leases when the entry at `entryOffset` commits, whatever their holders do. A rollback keeps them. */
+  /** Revokes the leases when the log entry of `action`, such as a purge, commits. A rollback keeps them. */
   endLeasesWith(leases: Iterable<Lease>, action: string, entryOffset: number): void {
     const ended = [...leases].filter((lease) => lease.settling === undefined);
     for (const lease of ended) {

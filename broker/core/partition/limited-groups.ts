@@ -8,8 +8,8 @@ import { type Amount, OldestFirst } from './oldest-first.ts';
 const nothing: Amount = { count: 0, bytes: 0 };
 
 /**
- * The size of a group that has `maxLength` or `maxBytes`. It includes uncommitted entries, so the limit is exact within
- * a batch and between batches. Only the leader has this state, and can rebuild it from the log.
+ * Tracks the backlog of a queue or subscription that has `maxLength` or `maxBytes`. It counts uncommitted entries too,
+ * so the limit is exact. Only the leader has this state, and can rebuild it from the log.
  */
 export class LimitedGroup {
   readonly group: DeliveryGroup;
@@ -111,7 +111,7 @@ export class LimitedGroup {
 
 /** Tracks the backlog of a partition's size-limited queues and subscriptions as entries are appended. */
 export class LimitedGroups {
-  /** True if no queue or subscription has a size limit. Most partitions pay only for this check. */
+  /** True if no queue or subscription in the partition has a size limit, so that limit checks can be skipped. */
   isEmpty = true;
   /** Queues and subscriptions that may exceed their size limit, and must drop messages after the current input. */
   readonly due = new Set<LimitedGroup>();
@@ -173,7 +173,7 @@ export class LimitedGroups {
     }
   }
 
-  /** Lets overflow drop a message again after its lease was released. A release writes no log entry. */
+  /** Makes a message whose lease was released a candidate for drop-oldest overflow again. */
   putBack(lease: EndingMessage & { readonly group: number }): void {
     const limited = this.#groups.get(lease.group);
     if (!limited?.dropsOldest) return;

@@ -7,23 +7,23 @@ export interface Amount {
   readonly bytes: number;
 }
 
-/** The most messages of a fully loaded backlog that stay cached as candidates to drop on overflow. */
+/** Above this size, the cache of a queue's oldest messages (the candidates to drop on overflow) is cut back. */
 const knownMax = 2_000;
 
 /**
- * Finds the oldest messages of a group, to drop them at its limit. It knows all uncommitted messages, and the committed
- * ones that were read. So a small group needs no reads, and a large one little memory.
- *
- * Ready messages go first. Scheduled ones follow, or they would be a way around the limit. Leased messages stay. The
- * newest message stays too, so a consumer that holds the whole limit still gets news.
+ * Chooses the messages that a full queue or subscription drops: the oldest ready ones, then scheduled ones, which would
+ * otherwise evade the limit. Leased messages stay. So does the newest, for a consumer that has leased the whole limit.
  */
 export class OldestFirst {
+  // All uncommitted messages are cached, and the committed ones that were read. So a small group needs no reads, and a
+  // large one little memory.
+
   readonly #group: DeliveryGroup;
   /** The oldest messages, cached in log order without gaps, to drop on overflow. Some may be leased or gone by now. */
   #known: EndingMessage[] = [];
   /** The offset from which the backlog is not loaded into memory yet, or undefined if all of it is. */
   unreadFrom: number | undefined;
-  /** Uncommitted messages that follow the part of the backlog that is not loaded yet. */
+  /** Uncommitted messages that become candidates to drop on overflow once the older backlog is loaded. */
   #suffix: EndingMessage[] = [];
   #scheduledSuffix: EndingMessage[] = [];
   readonly #log: { readonly highWatermark: number };
@@ -84,7 +84,7 @@ export class OldestFirst {
     this.unreadFrom = undefined;
   }
 
-  /** Lets overflow drop a message again after its lease was released. */
+  /** Makes a message whose lease was released a candidate for drop-oldest overflow again. */
   putBack(message: EndingMessage): void {
     const { offset } = message;
     if (message.isReturned) this.noteReturn();
@@ -190,7 +190,7 @@ export class OldestFirst {
     return messages.filter(({ offset }) => offset >= this.#log.highWatermark);
   }
 
-  /** Bounds the memory by forgetting the newer known messages. They can be read again. */
+  /** Shrinks the cache of messages to drop on overflow by evicting the newer ones. They can be read again. */
   #forgetNewer(): void {
     const known = this.#known.filter(({ offset }) => this.#isPresent(offset));
     const newer = known.splice(knownMax / 2);

@@ -16,15 +16,14 @@ const sliceMax = 10_000;
 
 interface Reading {
   readonly limited: LimitedGroup;
-  /** The first backlog offset not yet loaded when this read began. If that changes, the read is obsolete. */
+  /** The offset up to which a full queue's backlog was cached when this read began. Used to detect a stale read. */
   readonly after: number | undefined;
   readonly what: { readonly scanEnd: number } | readonly Candidate[];
 }
 
 /**
- * Keeps drop-oldest groups within their limits. The entry that drops messages is appended in the same step as the
- * publish, so both are stored together. If the oldest messages must be read first, the publish waits instead of
- * exceeding the limit.
+ * Keeps drop-oldest queues and subscriptions within their size limits. A publish and the drops that it causes are
+ * stored together. If the oldest messages must be read first, the publish waits.
  */
 export class Overflow {
   readonly #leader: LeaderState;

@@ -9,15 +9,14 @@ import type { AppendedEntries } from '../log/partition-log.ts';
 export interface Producer {
   readonly id: string;
   /**
-   * The producer is an Idempotency-Key, scoped to its user. `sequence` then numbers the batch's messages in this
-   * partition.
+   * Whether the producer id is a single request's Idempotency-Key, scoped to its user, instead of a lasting producer.
    */
   readonly oneShot: boolean;
   /** The request's crc32, which tells a retry from a reused Idempotency-Key. 0 for ordinary producers. */
   readonly fingerprint: number;
 }
 
-/** A message to publish. `message.address` is set exactly for topics. `sequence` is used only with a producer. */
+/** A message to publish to a queue or topic, with its producer's sequence number, if any, to detect retries. */
 export interface PublishMessage {
   readonly message: IMessage;
   readonly sequence: number;
@@ -27,7 +26,7 @@ export interface PublishMessage {
 
 export type SettleAction =
   | { readonly kind: 'ack' }
-  /** A `temporary` nack blames the consumer, not the message. It counts no attempt, and the pause grows each time. */
+  /** Requeues a message. A `temporary` nack counts no delivery attempt, and its retry delay grows each time. */
   | { readonly kind: 'nack'; readonly delayMs: number; readonly error: string; readonly temporary?: true }
   | { readonly kind: 'reject'; readonly reason: string }
   | { readonly kind: 'extend'; readonly leaseMs: number }
@@ -64,14 +63,14 @@ type Variants<ByType, Common = unknown> = {
 interface Requests {
   publish: { messages: readonly PublishMessage[]; producer: Producer | undefined };
   receive: LeaseHolder & { max: number; waitMs: number; leaseMs: number | undefined; consumer: string };
-  /** Ends the waiting `receive` that has the same id. */
+  /** Cancels a consumer's long poll on this queue or subscription. Sent with the id of that receive request. */
   cancelReceive: { group: number };
   settle: { group: number; items: readonly SettleItem[]; by: string };
   /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
   applyDefinitions: DefinitionChanges;
   /** Drops a topic's messages. Waits while a subscription's backfill or seek reads the log. */
   purgeTopic: { topic: number; by: string };
-  /** Makes an empty queue refuse messages until it is removed, or defined again after `definedAt`. */
+  /** Closes an empty queue to new messages until it is deleted, or changed after its version `definedAt`. */
   seal: { group: number; definedAt: number };
   /** Starts a planned leader change: stops granting and extending leases, and writes them to the log. */
   handOver: unknown;
@@ -135,7 +134,7 @@ export type ReplyValue =
   | ({ readonly type: 'sought' } & Moved)
   | ({ readonly type: 'refused' } & Refused);
 
-/** Work for the runtime. It must perform the effects of a step in order. */
+/** An action, such as a write, read or reply, that a partition's leader asks the runtime to perform in order. */
 export type PartitionEffect = Variants<{
   append: { batch: AppendedEntries };
   /** Reads up to `limit` message offsets of a queue or subscription from its stored index. */
@@ -146,8 +145,8 @@ export type PartitionEffect = Variants<{
   readLog: { group: number; from: number; until: number };
   reply: { id: number; value: ReplyValue };
   /**
-   * A request that was open when the leader stepped down. It appended the entries [first, last] in `leaderEpoch`. The right
-   * reply becomes known once the log is committed that far. Until then, only `unknown` is true.
+   * A request whose log entries were uncommitted when the leader stepped down. It carries a reply for each outcome:
+   * committed, lost or unknown.
    */
   undecided: {
     id: number;

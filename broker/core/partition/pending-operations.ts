@@ -11,7 +11,7 @@ interface Pending {
 /** A reply that depends only on whether its entries commit. A node can still give it after it has stepped down. */
 export interface PlainAnswer {
   readonly id: number;
-  /** The offsets of the first and the last entry that the reply waits for. */
+  /** The offset of the first log entry whose commit the reply waits for. */
   readonly first: number;
   readonly last: number;
   readonly committed: () => ReplyValue;
@@ -29,8 +29,8 @@ export class PendingOperations {
   }
 
   /**
-   * Registers callbacks for the entry at `offset`. They never run before earlier registrations, so replies keep their
-   * order.
+   * Calls `committed` when the log entry at `offset` commits, or `aborted` on a rollback or step-down, in order of
+   * registration. With `answer`, a step-down keeps that client reply open instead of aborting.
    */
   add(offset: number, committed: () => void, aborted: Pending['aborted'] = committed, answer?: PlainAnswer): void {
     const last = this.#head < this.#pending.length ? this.#pending.at(-1)!.offset : -1;

@@ -67,12 +67,11 @@ export class Publishing {
     else this.#leader.deferred.publishes.push(input);
   }
 
-  /**
-   * Refuses a request that names a queue or topic which this partition lacks. The sender's catalog is then ahead, or it
-   * is behind and the name may have been reused. The whole request is refused, so that it uses no sequence number and
-   * can be repeated. Stream 0 marks a target that the sender already knows to be missing.
-   */
+  /** Returns a refusal for the whole publish if this partition lacks one of its queues or topics, or is deleting it. */
   #unknownTargetIn(messages: readonly PublishMessage[]): Refused | undefined {
+    // The sender's catalog is then ahead, or it is behind and the name may have been reused. The whole request is
+    // refused, so that it uses no sequence number and can be repeated. Stream 0 marks a target that the sender already
+    // knows to be missing.
     let known = 0;
     for (const { message } of messages) {
       const id = message.stream ?? 0;
@@ -161,17 +160,15 @@ export class Publishing {
     return oneShot ? this.#oneShots : this.#producers;
   }
 
-  /**
-   * Returns a checker for the sequence numbers of one request. They must be consecutive, but the first may skip ahead:
-   * a producer has one request in flight per partition, so lower numbers are decided. A refused message uses up its
-   * number.
-   */
+  /** Returns a function that classifies each sequence number of one publish request as new, duplicate or refused. */
   #sequenceJudge(producer: Producer): (sequence: number) => SequenceVerdict | Refused {
     const table = this.#table(producer);
     const known = table.fingerprint(producer.id);
     if (producer.oneShot && known !== undefined && known !== producer.fingerprint) {
       return () => ({ refused: 'idempotency_key_reused' });
     }
+    // The numbers must be consecutive, but the first may skip ahead: a producer has one request in flight per
+    // partition, so lower numbers are decided. A refused message uses up its number.
     let previous: number | undefined;
     let isUnknown = false;
     return (sequence) => {
@@ -185,11 +182,10 @@ export class Publishing {
     };
   }
 
-  /**
-   * The shorter of the message's and its topic's time to live, or 0. The topic's is stored with each message because
-   * one subscription may read several topics. A queue's time to live is checked at delivery instead.
-   */
+  /** The time to live to store with a message: the shorter of its own and its topic's, or 0 for none. */
   #ttlOf({ message, ttlMs = 0 }: PublishMessage): number {
+    // The topic's is stored with each message because one subscription may read several topics. A queue's time to live
+    // is checked at delivery instead.
     const topicMs = message.address ? (this.#leader.fold.topics.get(message.stream ?? 0)?.definition.ttlMs ?? 0) : 0;
     return ttlMs === 0 || topicMs === 0 ? ttlMs + topicMs : Math.min(ttlMs, topicMs);
   }
@@ -235,7 +231,7 @@ export class Publishing {
   }
 }
 
-/** Refuses a message with a delay or a time to live if the group already tracks the maximum number of them. */
+/** Refuses a message with a delay or time to live if its queue or subscription has the maximum of such messages. */
 function groupRefusal(group: DeliveryGroup, dueAt: number, ttlMs: number): Refused | undefined {
   const isScheduleFull = dueAt !== 0 && group.scheduled.count >= limits.scheduledMax;
   if (!isScheduleFull && (ttlMs === 0 || group.expiries.count < limits.expiriesMax)) return undefined;

@@ -32,13 +32,12 @@ export interface GroupRates {
   readonly out: RateMeter;
 }
 
-/** Counts of messages that ended without an ack. Purges and deleted groups name no messages, and are not counted. */
+/** Counts of dead-lettered, expired and dropped messages. Excludes purges, seeks and deletions of whole queues. */
 export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
 
 /**
- * The leader of one data partition, as a state machine: each step takes an input and the date, and returns effects. It
- * decides from the fold plus its own uncommitted entries. It exists only while its replica leads, so it never sees
- * entries of an earlier leader that may still be truncated.
+ * The leader of one data partition, as a state machine without I/O: each step takes an input and the time, and returns
+ * actions to perform. It decides from the committed state plus its own uncommitted entries, never an earlier leader's.
  */
 export class QueuePartition {
   /** Message rates and failure counts, summed over the partition's queues and subscriptions. */
@@ -54,10 +53,7 @@ export class QueuePartition {
   readonly #seeking: Seeking;
   readonly #schedule: Schedule;
   readonly #expiry: Expiry;
-  /**
-   * Ids of the queues and subscriptions that live feeds watch, or `addresses` for all topics. Never logged. While
-   * empty, feeds cost a message one check.
-   */
+  /** Ids of the queues and subscriptions that live message feeds watch. `addresses` stands for all topics. */
   readonly #watched = new Set<number | 'addresses'>();
   readonly #rates = new Map<number, GroupRates>();
 
@@ -87,7 +83,7 @@ export class QueuePartition {
     return count;
   }
 
-  /** The distinct lease holders of each group. */
+  /** The distinct users and service tokens that hold leases, for each queue and subscription. */
   get holders(): readonly LeaseHolder[] {
     const holders = new Map<string, LeaseHolder>();
     for (const { leases } of this.#leader.dispatchers.values()) {
@@ -336,7 +332,7 @@ export class QueuePartition {
     this.#continue();
   }
 
-  /** Retries deferred requests after the log has moved, then serves waiting consumers. */
+  /** Retries postponed requests after a commit or rollback, then serves waiting consumers. */
   #continue(): void {
     this.#retry('definitions');
     this.#retry('operations');
@@ -367,12 +363,10 @@ export class QueuePartition {
     this.#continue();
   }
 
-  /**
-   * Shifts leases, waits and pauses with the clock, so that they keep their length. A partition knows only the date,
-   * because the log and most decisions need dates. With a second clock, every line would have to choose between the
-   * two.
-   */
+  /** Shifts the deadlines of leases, long polls and retries after a clock jump, so that they keep their length. */
   #clockSet(byMs: number): void {
+    // A partition knows only the date, because the log and most decisions need dates. With a second clock, every line
+    // would have to choose between the two.
     this.#leader.clockSet(byMs);
     this.#schedule.clockSet(byMs);
     this.#expiry.clockSet(byMs);

@@ -4,10 +4,10 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
-/** Registers, cancels and times out receive requests. The group's dispatcher serves them. */
+/** Registers, cancels and times out consumers' receive requests (long polls). */
 export class Receiving {
   readonly #leader: LeaderState;
-  /** Consumers that wait for a group whose definition has not reached this partition yet. */
+  /** Consumers that wait on a new queue or subscription that this partition does not know yet, by request id. */
   readonly #early = new Map<number, Waiter>();
 
   constructor(leader: LeaderState) {
@@ -58,7 +58,7 @@ export class Receiving {
     }
   }
 
-  /** Lets a consumer wait for a new queue or subscription. It asks all its partitions, and some may not know it yet. */
+  /** Handles a receive for an unknown queue or subscription: lets it wait if the definition may still arrive. */
   #receiveEarly(input: InputOf<'receive'>): void {
     const isToCome = !this.#leader.fold.hasRemoved(input.group);
     if (isToCome && input.waitMs > 0 && this.#early.size < limits.waitersPerGroupMax) {

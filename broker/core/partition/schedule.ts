@@ -17,7 +17,9 @@ class GroupSchedule {
   heap = new DueHeap();
   /** Offsets of scheduled messages that are due, while the log entry that makes them ready is uncommitted. */
   readonly woken = new Set<number>();
-  /** Retry pauses that a clock jump shifted. `at` is the date in the log, and `dueAt` is the shifted date. */
+  /**
+   * Retry times corrected after a clock jump, by message offset. `at` is the logged time, `dueAt` the corrected one.
+   */
   #moved: ReadonlyMap<number, { readonly at: number; readonly dueAt: number }> = new Map();
 
   /** When a scheduled message is due, corrected for clock jumps. `at` is its due time in the log. */
@@ -77,7 +79,7 @@ export class Schedule {
     }
   }
 
-  /** Appends the entries that make due messages ready. */
+  /** Appends the log entries that make scheduled messages deliverable once they are due. */
   wake(): void {
     const { now } = this.#leader;
     if (this.next > now || this.#leader.sliceBudget <= 0) return;

@@ -21,26 +21,23 @@ interface Slice {
 }
 
 /**
- * Moves a subscription to another position. One entry begins the seek. Then the log is read in slices, and one entry
- * per slice lists the messages to skip and to deliver again. The fold tracks the progress, so any leader can continue.
- *
- * A message that is delivered again counts as newly accepted. So the counts stay exact, and dead letters and other
- * messages stay as they are. All leases end when the seek begins, because nobody may settle a message that a slice
- * names. Until the seek is done, only messages that it has processed are delivered. A purge ends a seek, which may
- * otherwise wait for consumers for ever.
+ * Moves a subscription to another position. It reads the log in batches, and logs for each batch which messages to skip
+ * and which to deliver again, so any leader can continue.
  */
 export class Seeking {
+  // A message that is delivered again counts as newly accepted. So the counts stay exact, and dead letters and other
+  // messages stay as they are. All leases end when the seek begins, because nobody may settle a message that a batch
+  // names. Until the seek is done, only messages that it has processed are delivered. A purge ends a seek, which may
+  // otherwise wait for consumers for ever.
+
   readonly #leader: LeaderState;
   /** The unanswered seek request of each subscription, with the numbers of messages skipped and requeued so far. */
   readonly #asked = new Map<number, { readonly id: number; dropped: number; again: number }>();
-  /** The seek for which each running read was started. After a purge, the group may have another seek. */
+  /** For each subscription, the seek that started its running log read. Detects results of a cancelled seek. */
   readonly #readFor = new Map<number, Seek>();
   /** When seeks are retried after a failed write, in ms since 1970. */
   next = Number.POSITIVE_INFINITY;
-  /**
-   * Batches of log entries read for a seek, which wait for an index scan to tell which belong to the subscription. The
-   * stored index ends at `scanEnd`.
-   */
+  /** Batches of log entries read for a seek, waiting for an index scan to tell which belong to the subscription. */
   readonly #awaitingScan = new Map<
     number,
     { slice: InputOf<'logRead'>; matches: ReadonlySet<number>; scanEnd: number }
@@ -146,9 +143,8 @@ export class Seeking {
   }
 
   /**
-   * Filters out messages that a subscription's backfill skipped because their topic no longer kept them. They lie
-   * inside the offset range of a waiting message, so only the index tells them apart. Returns undefined if the stored
-   * index must be scanned first.
+   * Filters the log entries read for a seek: removes messages that the subscription's backfill skipped as past
+   * retention. Returns undefined if the stored message index must be read first.
    */
   #withoutHoles(
     group: DeliveryGroup,
@@ -157,6 +153,7 @@ export class Seeking {
     knownEnd: number,
   ): readonly ReadRow[] | undefined {
     if (group.definition.fill === undefined) return rows;
+    // They lie inside the offset range of a waiting message, so only the index tells them apart.
     const own: ReadRow[] = [];
     for (const row of rows) {
       const run = group.isWaitingInOrder(row.offset) && row.offset >= knownEnd && this.#matchAt(group, row.offset);
@@ -239,7 +236,7 @@ export class Seeking {
     slice.over.push({ offset, from, size: messageSize(message), isReturned: !isInOrder });
   }
 
-  /** Lists a message for another delivery, unless it has expired or its topic no longer keeps it. */
+  /** Adds a message to a seek's redelivery list (`again`), unless it has expired or its topic no longer keeps it. */
   #add({ again, kept }: Slice, group: DeliveryGroup, offset: number, { timestamp, message }: IEntry): void {
     if (offset < (kept.get(message?.stream ?? 0) ?? Number.POSITIVE_INFINITY)) return;
     const { now } = this.#leader;
@@ -252,11 +249,9 @@ export class Seeking {
   }
 }
 
-/**
- * Whether the seek must wait for consumers, because each redelivered message takes memory until it is settled. Only
- * messages that the seek has processed count, since consumers cannot receive the others.
- */
+/** Whether a seek has requeued so many messages that it must wait for consumers to ack some. This bounds memory. */
 export function mustWaitForConsumers({ returned }: DeliveryGroup, { next }: Seek): boolean {
+  // Only messages that the seek has processed count, since consumers cannot receive the others.
   return returned.indexFrom(next) >= limits.returnedMax / 2;
 }
 

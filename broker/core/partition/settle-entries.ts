@@ -2,14 +2,14 @@ import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import type { EndingMessage, Lease } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 
-/** A failed delivery. The message returns to its group or becomes a dead letter. */
+/** A failed delivery. The message is requeued or becomes a dead letter. */
 export interface FailedLease {
   readonly lease: Lease;
   /** The date at which the message is ready again, in ms. 0 means at once. */
   readonly dueAt: number;
   readonly reason: 'nacked' | 'lease_expired' | 'rejected';
   readonly error: string;
-  /** The delivery does not count as an attempt. */
+  /** Whether this failed delivery is exempt from the message's limit of attempts. */
   readonly isFree?: boolean;
 }
 
@@ -59,7 +59,7 @@ export function deadEntry(group: number, failed: readonly FailedLease[], by: str
   return { settled: { ...settledOf(group, leases, by), outcome: Outcome.DEAD, dead } };
 }
 
-/** The entry that expires the messages. They become dead letters if the group's options say so. */
+/** Builds the log entry that expires the messages, or dead-letters them if their queue or subscription says so. */
 export function expiredEntry(group: DeliveryGroup, messages: readonly EndingMessage[]): IEntry {
   const sorted = messages.toSorted(byOffset);
   const settled = settledOf(group.id, sorted, '');

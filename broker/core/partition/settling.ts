@@ -9,7 +9,7 @@ import { deadEntry, type FailedLease, returnedEntry, settledEntry } from './sett
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
 
-/** The first pause after repeated temporary nacks. It doubles up to `postponeMsMax`. */
+/** The redelivery delay after a message's second temporary nack in a row. Each further one doubles it. */
 const postponeMs = 1_000;
 const postponeMsMax = 60_000;
 
@@ -103,7 +103,7 @@ function act(
   return outcomeOf(action, lease, dispatcher.group);
 }
 
-/** Returns a message without counting an attempt, as a consumer must when it leaves a receive loop. */
+/** Ends a lease and makes its message deliverable again, without counting a delivery attempt. */
 function release(leader: LeaderState, lease: Lease, dispatcher: GroupDispatcher): void {
   leader.leaseDeadlines.remove(lease, lease.deadline);
   dispatcher.release(lease);
@@ -204,11 +204,10 @@ function isDead({ lease, reason, isFree }: Omit<FailedLease, 'dueAt' | 'error'>,
   return !isFree && (reason === 'rejected' || lease.attempt >= group.definition.maxAttempts);
 }
 
-/**
- * Whether a purge, seek, deletion, expiry or redrive has made an earlier leader's token stale. A token does not show
- * whether it predates a seek or redrive. It is refused then, because an extra delivery is better than a missing one.
- */
+/** Whether a purge, seek, deletion, expiry or redrive has invalidated a lease token from an earlier leader. */
 function isStale({ offset }: LeaseClaim, { group, purgedBelow, deleting, ending }: GroupDispatcher): boolean {
+  // A token does not show whether it predates a seek or redrive. It is refused then, because an extra delivery is
+  // better than a missing one.
   if (offset < Math.max(purgedBelow, group.movedAt) || offset === deleting || ending.has(offset)) return true;
   return offset < group.redrivenAt && group.returned.has(offset);
 }

@@ -60,9 +60,10 @@ export class TopicOperations {
     else this.#leader.answerWhenCommitted(id, this.#append(topic.id, below, by), () => count);
   }
 
-  /** Appends a trim. A topic has one uncommitted trim at most, because a later trim must not name a lower offset. */
+  /** Appends the log entry that drops a topic's messages below an offset, and returns its offset. `by` is the user. */
   #append(topic: number, below: number, by: string): number {
     const offset = this.#leader.append({ topicTrimmed: { topic, below, by } });
+    // A topic has one uncommitted trim at most, because a later trim must not name a lower offset.
     this.#trimming.add(topic);
     this.#leader.pending.add(offset, () => this.#trimming.delete(topic));
     return offset;

@@ -57,8 +57,8 @@ export class Followers {
   }
 
   /**
-   * Answers a follower's handshake. An in-sync replica that lacks committed entries has lost data (docs/replication.md,
-   * rule 23).
+   * Answers a follower's handshake: where replication resumes, that it needs a snapshot, or that it has lost data
+   * (docs/replication.md, rule 23). `isMember` says whether it is in the in-sync set.
    */
   hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>, isMember: boolean): void {
     const { log, now, settings } = this.#context;
@@ -135,7 +135,7 @@ export class Followers {
     this.#sendMore(peer);
   }
 
-  /** Stops sending to a node. Returns whether it was a follower. */
+  /** Stops replicating to a node whose connection broke. Returns whether it was a follower. */
   disconnected(node: string): boolean {
     const peer = this.#peers.get(node);
     if (peer !== undefined) peer.isGone = true;
@@ -197,9 +197,8 @@ export class Followers {
   }
 
   /**
-   * Frees the window of acknowledged batches. Doubles it after a fast acknowledgement, and halves it after a slow one.
-   * All partitions share one connection, so too much in flight would delay the answer to a hello. A slow node would
-   * then repeat its hello, get everything again, and fall further behind.
+   * Updates a follower's flow-control window: frees the bytes up to offset `acked`, then doubles the window after a
+   * fast acknowledgement, or halves it after a slow one.
    */
   #adjustWindow(peer: Peer, acked: number): void {
     const { now, settings } = this.#context;
@@ -210,11 +209,13 @@ export class Followers {
       sentAt = taken.sentAt;
     }
     if (sentAt === undefined) return;
+    // All partitions share one connection, so too much in flight would delay the answer to a hello. A slow node would
+    // then repeat its hello, get everything again, and fall further behind.
     const wanted = now - sentAt > settings.helloMs / 2 ? peer.windowBytes / 2 : peer.windowBytes * 2;
     peer.windowBytes = Math.min(Math.max(wanted, settings.firstWindowBytes), settings.windowBytes);
   }
 
-  /** Reads for a follower that is behind, one read at a time, in order. */
+  /** Starts reading the next log entries for a lagging follower, unless a read is running or too much is in flight. */
   #sendMore(peer: Peer): void {
     const { log } = this.#context;
     if (!isWindowOpen(peer) || this.#reading.has(peer.node) || peer.next >= log.writeEnd) return;

@@ -42,7 +42,7 @@ export class Following {
     this.#sayHello();
   }
 
-  /** Stores a higher leader epoch. The log must then be matched with the leader again. */
+  /** Stores a higher leader epoch, and stops replicating until the next handshake with the leader. */
   #raise(leaderEpoch: number): void {
     this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
     this.stop();
@@ -69,7 +69,9 @@ export class Following {
     if (isTimedOut || isUnanswered) this.#sayHello();
   }
 
-  /** The extra silence to allow when the partition is idle, because the leader then sends few heartbeats. */
+  /**
+   * Extra time before a follower times out its leader. An idle partition needs it, because heartbeats are rare then.
+   */
   get #mayRestMs(): number {
     const { log, settings } = this.#context;
     return log.durableEnd === log.writeEnd && this.#committed === log.writeEnd ? settings.restingMs : 0;
@@ -101,7 +103,7 @@ export class Following {
     this.#sayHello();
   }
 
-  /** Handles entries or a heartbeat. The caller has already refused older leader epochs. */
+  /** Handles log entries or a heartbeat from the leader `from`. The caller has already refused older leader epochs. */
   append(from: string, append: Append): void {
     const { log } = this.#context;
     if (append.leaderEpoch > log.leaderEpoch) {

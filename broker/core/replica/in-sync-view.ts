@@ -39,7 +39,10 @@ export class InSyncView {
     return isMember(this.maximal, member);
   }
 
-  /** Begins a change of the in-sync set. From now on it may take effect at any moment. */
+  /**
+   * Records a pending change of the in-sync set, and returns the proposal for the coordinator. `alive` lists the
+   * processes that must still be registered for it to succeed.
+   */
   propose(record: PartitionRecord, alive: readonly Liveness[]): Proposal {
     const proposal = { version: this.version, record, alive };
     this.#possible = unionOfMembers(this.#possible, record.inSync);

@@ -34,7 +34,7 @@ export class Leading {
     return this.#context.log.committed > this.startOffset;
   }
 
-  /** Whether this is the only replica, with no follower and no move in progress. */
+  /** Whether this is the partition's only replica, with no follower and no reassignment in progress. */
   get isAlone(): boolean {
     const { record } = this.view;
     return (
@@ -57,8 +57,8 @@ export class Leading {
   }
 
   /**
-   * Whether new entries would wait for a failing member that cannot be removed: the set is at `minInSync`, or the
-   * coordinator is unreachable.
+   * Whether commits are blocked by a failing in-sync replica that cannot be removed: the in-sync set is at its minimum,
+   * or the coordinator is unreachable.
    */
   get lacksReplicas(): boolean {
     const others = this.#others();
@@ -142,9 +142,10 @@ export class Leading {
     this.#confirms.committed();
   }
 
-  /** Goes on leading after a failed write. If the epoch's first entry was dropped, the next tick appends it again. */
+  /** Reports that a failed write discarded the leader's newest log entries. The replica stays leader. */
   dropped(): void {
     const { log } = this.#context;
+    // If the epoch's first entry was dropped, the next tick appends it again.
     this.startOffset = Math.min(this.startOffset, log.writeEnd);
     this.#context.emit({ type: 'dropped', from: log.writeEnd });
   }

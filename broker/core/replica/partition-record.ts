@@ -20,11 +20,9 @@ export interface PartitionRecord {
   /** While the partition is being reassigned: the nodes that will hold its replicas. */
   readonly target: readonly string[] | undefined;
   readonly minInSync: number;
-  /**
-   * The configured minimum of in-sync replicas. `minInSync` rises to it as they catch up, and never falls by itself.
-   */
+  /** The configured minimum of in-sync replicas. The enforced minimum rises to it as replicas catch up. */
   readonly minInSyncWanted: number;
-  /** A unique name for the last write. It matches an answer of the coordinator to its proposal. */
+  /** The unique id of the last change to a partition's assignment. It ties the coordinator's answer to the request. */
   readonly nonce: string;
 }
 

@@ -4,8 +4,8 @@ import type { RowBatch } from '../log/row-batch.ts';
 /** The messages between the replicas of one partition (docs/replication.md, rules 10 to 13). */
 export type PeerMessage =
   /**
-   * A follower's first message: the end and the epochs of its log. `attempt` is unique across all processes. The answer
-   * repeats it, so that a late answer is recognised.
+   * A follower's handshake with the leader: its log's end offset and leader epochs. The answer repeats its unique id,
+   * so that a late answer is recognised.
    */
   | {
       readonly type: 'hello';
@@ -44,9 +44,11 @@ export type PeerMessage =
 
 export interface Append {
   readonly leaderEpoch: number;
-  /** The offset of the first entry. In a heartbeat, the offset of the next entry. */
+  /** The offset of the first log entry that the leader sends. In a heartbeat, the offset that it will send next. */
   readonly base: number;
-  /** The leader epoch of the entry before `base`, or 0 if there is none. */
+  /**
+   * The leader epoch of the entry just before the replicated ones, or 0. The follower checks its own log against it.
+   */
   readonly previousEpoch: number;
   /** The consecutive batches of log entries that the leader replicates. Empty in a heartbeat. */
   readonly batches: readonly RowBatch[];

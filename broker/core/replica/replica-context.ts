@@ -15,7 +15,7 @@ export interface LocalMember extends Member {
   readonly announcesCommits?: boolean;
 }
 
-/** The state that the leader and follower roles share, and the effects of the current step. */
+/** The state that a replica's leader and follower roles share. It also collects the I/O actions that they request. */
 export class ReplicaContext {
   readonly self: LocalMember;
   /** The name of this process in its current session with the coordinator. */

@@ -55,15 +55,15 @@ export type ReplicaEffect =
   | { readonly type: 'checkVersion'; readonly check: number; readonly version: number }
   /** Fetch and install a snapshot. Answered with `installed`. */
   | { readonly type: 'install'; readonly from: string }
-  /** Append the first entry of this replica's epoch. Repeated if that entry could not be written. */
+  /** Start leading: append the first log entry of this leader epoch. Repeated if that entry could not be written. */
   | { readonly type: 'lead'; readonly leaderEpoch: number }
   | { readonly type: 'stepDown' }
   /** The entries from this offset on were not written. If the replica still leads, no follower has them either. */
   | { readonly type: 'dropped'; readonly from: number }
-  /** Fold the entries below this offset: they are committed. */
+  /** Apply the log entries below this offset to the partition's state: they are committed. */
   | { readonly type: 'commit'; readonly highWatermark: number }
   | { readonly type: 'confirmed'; readonly id: number; readonly isLeader: boolean }
-  /** Give up the storage id, because acknowledged entries are missing (docs/replication.md, rule 23). */
+  /** Give this node's store a new identity, because it lost acknowledged entries (docs/replication.md, rule 23). */
   | { readonly type: 'rotateStorage'; readonly reason: string }
   /** Stop this replica and keep its log for the operator (docs/replication.md, rules 4 and 12). */
   | { readonly type: 'quarantine'; readonly reason: string };

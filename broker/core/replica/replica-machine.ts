@@ -13,8 +13,8 @@ export interface ReplicaIdentity extends LocalMember {
 }
 
 /**
- * One replica of one partition: the protocol of docs/replication.md as a pure state machine. The partition's record
- * decides whether it leads or follows. It moves the positions of the log and never looks into an entry.
+ * One replica of one partition: the protocol of docs/replication.md as a pure state machine. It leads or follows as the
+ * coordinator says, and treats log entries as opaque bytes.
  */
 export class ReplicaMachine {
   readonly #context: ReplicaContext;
@@ -246,9 +246,8 @@ export class ReplicaMachine {
   }
 
   /**
-   * Handles failed writes. A leader goes on only if no follower can have the dropped entries (docs/replication.md, rule
-   * 25). It also steps down if a truncation failed, because its disk then holds entries that differ from those of the
-   * others.
+   * Handles failed log writes. A leader steps down if a follower may have the lost entries (docs/replication.md, rule
+   * 25), or if a failed truncation left diverging entries on its disk.
    */
   #notWritten(): void {
     const { log } = this.#context;
@@ -264,7 +263,7 @@ export class ReplicaMachine {
     this.#context.emit({ type: 'readRecord' });
   }
 
-  /** Stores the epoch again after a failed write. It waits for a tick, because a full disk stays full for a while. */
+  /** Retries a failed write of the leader epoch. Runs on a timer, because a full disk stays full for a while. */
   #retryEpoch(): void {
     const write = this.#context.log.retryEpoch();
     if (write !== undefined) this.#context.emit({ type: 'write', write });

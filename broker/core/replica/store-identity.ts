@@ -4,8 +4,8 @@ export interface StoreIdentity {
   /** The number of times the store was opened. Each process raises it before any other write. */
   readonly bootSequence: number;
   /**
-   * The unique names of the processes that opened the store, this process last. Each is written before its process
-   * registers, and older ones may be dropped afterwards. Undefined if the store keeps no names.
+   * The ids of the recent processes that opened the store, this one last. Each is written before its process joins the
+   * cluster, so a missing id reveals an older copy of the store. Undefined if the store keeps none.
    */
   readonly boots?: readonly string[];
   /** Whether this process created the storage id, so that nothing was acknowledged under it yet. */

@@ -40,7 +40,7 @@ export class FilterTrie<Value> {
     }
   }
 
-  /** The values of all matching filters, unordered. A value appears once for each of its matching filters. */
+  /** The values, such as subscriptions, of all topic filters that match the address: once per filter, unordered. */
   matches(address: Levels): Value[] {
     let reached = new Set<TrieNode<Value>>();
     const [first = ''] = address;

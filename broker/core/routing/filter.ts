@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 
-/** The wildcard for exactly one level. Users may also write `+`. */
+/** The topic filter wildcard for exactly one level. Users may also write `+`. */
 export const oneLevel = '*';
-/** The wildcard for zero or more levels. */
+/** The topic filter wildcard for zero or more levels. */
 export const anyLevels = '#';
 
 /**
@@ -24,7 +24,7 @@ export function withoutMark(address: string): string {
 /** The slash-separated segments of a topic filter or address. Never empty. */
 export type Levels = readonly string[];
 
-/** A valid level: printable characters except spaces, slashes, wildcards and lone surrogates. */
+/** A valid level of a topic address: printable characters except spaces, slashes, wildcards and lone surrogates. */
 const level = /^[^\s/*+#\p{C}]+$/u;
 
 /** Splits a path or address into levels. Undefined if it has an empty level or a wildcard, or exceeds the limits. */
@@ -63,8 +63,8 @@ function parseLevels(text: string, isLevel: (part: string) => boolean): Levels |
 }
 
 /**
- * Rewrites each run of wildcards as its `*`s followed by at most one `#`. It matches the same with fewer paths in the
- * trie.
+ * Normalises a topic filter: adjacent wildcards become their `*`s and then at most one `#`. It matches the same
+ * addresses with less work.
  */
 function canonical(levels: Levels): Levels {
   const result: string[] = [];

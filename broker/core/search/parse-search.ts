@@ -108,7 +108,7 @@ function fieldTest(each: Term, field: string, now: number): Search {
     (message.headers ?? []).some(({ name, value }) => name?.toLowerCase() === header && fits(value ?? ''));
 }
 
-/** Matches the whole value, or a prefix if the value ends in `*`. */
+/** Builds a predicate for a search term's value: an exact match, or a prefix match if it ends in an unquoted `*`. */
 function valueTest({ isQuoted, value }: Term): (text: string) => boolean {
   const beginning = value.slice(0, -1);
   return !isQuoted && value.endsWith('*') ? (text) => text.startsWith(beginning) : (text) => text === value;

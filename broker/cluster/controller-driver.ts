@@ -16,7 +16,7 @@ export interface ControllerDriverOptions {
   readonly coordinator: Coordinator;
   readonly cluster: ClusterRecord;
   readonly settings?: ControllerSettings;
-  /** Asks a leader to write its leases to the log. Calls `goOn` when it has, or after a timeout. */
+  /** Asks a partition's outgoing leader to log its consumers' leases. Calls `goOn` when done, or after a timeout. */
   readonly handOver?: (decision: Decision, goOn: () => void) => void;
   readonly decided?: (decision: Decision) => void;
 }
@@ -73,8 +73,8 @@ export class ControllerDriver {
   }
 
   /**
-   * Sets the id under which this process is registered, to recognise its own election as controller. Call it for the
-   * first coordinator session; later ids arrive as events.
+   * Sets `incarnation`, the id under which this process joined the cluster, so that it can recognise its own election
+   * as controller. Call it after the first registration only.
    */
   registered(incarnation: string, now: number): void {
     this.#now = now;
@@ -178,7 +178,7 @@ export class ControllerDriver {
     });
   }
 
-  /** Sends a decision to the coordinator, which refuses it if another node has become the controller. */
+  /** Asks the coordinator to store a partition's new leader or replicas. Fails if the controller was replaced. */
   #propose({ controller, controllerEpoch, asked }: OwnSeat, decision: Decision): void {
     const { partition, proposal } = decision;
     const { coordinator, decided } = this.#options;

@@ -39,8 +39,8 @@ export interface ControllerSeat {
 export type RegistrationOutcome =
   | { readonly type: 'registered'; readonly incarnation: string }
   /**
-   * Registration was refused without any change, because the node's store may lack acknowledged entries. Give it a new
-   * storage id, durably, and register again with `isNew`.
+   * Registration was refused, because the node's store may have lost acknowledged entries. The node must save a new
+   * storage id and register the store as a new one.
    */
   | { readonly type: 'newStorageId'; readonly reason: string }
   /** Registration was refused: a running process with another store has this node name. Try again later. */
@@ -76,8 +76,8 @@ export type CoordinatorEvent =
 export type OnOutcome = (outcome: ProposalOutcome) => void;
 
 /**
- * The shared state of a cluster: live nodes and partition records, with compare-and-set. No message passes through it.
- * Answers and events are asynchronous and ordered. None arrives after `close`.
+ * The coordination service of a cluster, such as ZooKeeper. It stores the live nodes and each partition's leader and
+ * replicas, with compare-and-set. Answers and events are asynchronous and ordered. None arrives after `close`.
  *
  * While the coordinator is unreachable, `read` and `readAll` may never answer. The events `record`, `nodes`,
  * `controller` and `placement` are repeated when it is back. Every other callback is called exactly once.
@@ -89,25 +89,25 @@ export interface Coordinator {
   close(): void;
 
   /**
-   * Registers this node as live, unless its store may have lost data (`reasonForNewStorageId`). Retries until answered,
-   * and again in each new coordinator session. An earlier process of the same store is dead, so it is replaced at once.
+   * Registers this node as a live cluster member at `address`, unless its store may have lost data. Retries until
+   * answered, and again in each new coordinator session. Replaces any earlier process of this store, which is dead.
    */
   register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void;
   /** Marks a store as failed for good, and retries until that succeeds. The process stops afterwards. */
   poison(storageId: string, answer: () => void): void;
-  /** Starts or cancels the drain of any node. The setting survives restarts. */
+  /** Starts or cancels moving a node's leaders and replicas to other nodes. The setting survives restarts. */
   setDraining(node: string, isDraining: boolean, answer: OnOutcome): void;
   /**
-   * From now on, a node that does not understand this feature level cannot register, and stops if it runs. The level never
-   * falls. Absent where all nodes are of one release.
+   * Locks out nodes whose release does not support feature level `level`: they cannot join, and running ones stop. The
+   * level never falls. A single node's coordinator omits this method.
    */
   fenceOlderNodes?(level: number, answer: OnOutcome): void;
 
   /** Reads the cluster's settings, and retries until it gets an answer. */
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
   /**
-   * Atomically stores a new cluster's settings and its partitions' leaders and replicas (`records`), unless a cluster
-   * exists. A node with existing data passes all records. Other nodes pass none, and the controller creates them.
+   * Atomically stores a new cluster's settings, unless a cluster exists. `records` gives each partition's leader and
+   * replicas if this node already has data. Otherwise it is empty, and the controller assigns them.
    */
   createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void;
 
@@ -124,9 +124,9 @@ export interface Coordinator {
   /** Reads the leader and replicas of every partition. The result may be stale. */
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
   /**
-   * Replaces the record of a partition's leader and replicas by compare-and-set. The record must have the proposal's
-   * version (0: no record yet), and the processes in `alive` must be registered. If `controllerEpoch` is given, it must
-   * still be current. The outcomes `done` and `refused` are certain.
+   * Changes a partition's leader and replicas by compare-and-set. The stored version must equal `proposal.version` (0:
+   * none yet), the processes in `proposal.alive` must be registered, and `controllerEpoch`, if given, must be current.
+   * `answer` gets `done`, `refused` or `unknown`.
    */
   propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void;
   /**

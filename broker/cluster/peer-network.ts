@@ -28,7 +28,7 @@ export interface PeerFeedQuery {
  * format.
  */
 export type PeerCall =
-  /** Forwards a request to a partition's leader. The answer is a `TravellingReply`. */
+  /** Forwards a request, such as a publish or an ack, to a partition's leader on another node. */
   | { readonly type: 'request'; readonly partition: number; readonly input: Requests<PartitionInput> }
   /** Forwards a read-only query to a partition's leader. */
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
@@ -38,7 +38,7 @@ export type PeerCall =
   | { readonly type: 'catalogEnd' }
   /** Waits until a partition's leader has applied the metadata log (the catalog) up to this offset. */
   | { readonly type: 'obey'; readonly partition: number; readonly catalogOffset: number }
-  /** Sends a node's periodic report to the controller. */
+  /** Sends a node's periodic health report to the cluster controller. */
   | { readonly type: 'report'; readonly report: NodeReport }
   /** Asks a node for its status. With `events`, the answer includes its operational events after that position. */
   | { readonly type: 'describe'; readonly events?: EventPosition }
@@ -76,7 +76,7 @@ export class PeerUnreachable extends Error {
   }
 }
 
-/** A peer's clocks and free space, from its last heartbeat. The clocks look late by the network delay. */
+/** A peer's clock offsets and free disk space, from its last heartbeat. Network delay makes its clocks seem behind. */
 export interface PeerVitals extends PeerClock {
   /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;

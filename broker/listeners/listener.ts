@@ -5,7 +5,7 @@ import type { Router } from '../router/router.ts';
 
 /** Paths of PEM files. */
 export interface TlsFiles {
-  /** The certificate, then any intermediates. */
+  /** Path of the PEM file with the TLS certificate, then any intermediates. */
   readonly cert: string;
   readonly key: string;
 }

@@ -136,8 +136,8 @@ function toInput({ publish, receive, settle, other }: IPartitionRequest): Input 
 }
 
 /**
- * Casts a value from a peer after checking only that it is an object. That is enough for queries: an invalid one fails
- * without changing anything.
+ * Casts a value from another node after checking only that it is an object. Use it only for read-only calls, where
+ * invalid input can change nothing.
  */
 function recordOf<T extends object>(value: unknown): T {
   if (typeof value !== 'object' || value === null) throw new Malformed('An object is missing.');
@@ -198,7 +198,7 @@ function fromClaim(claim: ILeaseClaim): LeaseClaim {
   };
 }
 
-/** Requests to a partition's leader that use the generic encoding, because they have no protobuf message. */
+/** The requests forwarded to a partition's leader that have no protobuf schema and travel in a schemaless encoding. */
 type PlainInput = Exclude<Input, { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' }>;
 
 type Check = (value: unknown) => boolean;
@@ -304,7 +304,7 @@ function toGrant({ lease, message, publishedAt, isAlone }: Grants[number]): IGra
   };
 }
 
-/** Decodes an answer into a value or the peer's error. Throws `Malformed`. */
+/** Decodes another node's answer to a call: a value or an error. Throws `Malformed` if the bytes are invalid. */
 export function decodeAnswer(bytes: Uint8Array): { readonly value: PeerAnswer } | { readonly error: BrokerError } {
   return decoded(() => {
     const answer: ICallAnswer = CallAnswer.decode(bytes);

@@ -36,11 +36,9 @@ export class ConnectionGate {
     });
   }
 
-  /**
-   * Keeps a connection open because a call has arrived on it. With TLS that proves a certificate. `peer` is gRPC's
-   * `getPeer()`.
-   */
+  /** Cancels the timer that closes a new connection unless a gRPC call arrives. `peer` is its remote `address:port`. */
   markUsed(peer: string): void {
+    // With TLS, a call proves that the client has a certificate.
     this.#unused.get(peer)?.stopTimer();
     this.#unused.delete(peer);
   }

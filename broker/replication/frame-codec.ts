@@ -5,13 +5,13 @@ import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { decoded, Malformed, numberOf, numbersOf, scalarsOf } from './malformed.ts';
 
-/** The content of a heartbeat. */
+/** The content of a heartbeat between nodes: the sender's clocks and free disk space. */
 export interface Vitals {
   /** The clock by which the heartbeat's sender timestamps messages, in ms since 1970. */
   readonly clock: number;
-  /** The clock of the sender's machine, ms since 1970. */
+  /** The operating system's time at the node that sent the heartbeat, in ms since 1970. */
   readonly machineClock: number;
-  /** Free space in the sender's store. */
+  /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface DecodedFrame {
   readonly part: { readonly bytes: Uint8Array; readonly isLast: boolean } | undefined;
 }
 
-/** Encodes a frame with one message. Concatenated frames decode as one frame with all their messages. */
+/** Encodes a replication message as a frame. Concatenated frames decode as one frame with all their messages. */
 export function encodeMessage(partition: number, message: PeerMessage): Uint8Array {
   const frame = { messages: [toPartitionMessage(partition, message)] };
   return encodeReusing((writer) => Frame.encode(frame, writer));
@@ -40,7 +40,7 @@ export function* encodeParts(frame: Uint8Array, bytesMax: number): Generator<Uin
   }
 }
 
-/** Decodes a frame, or throws `Malformed`. Entries are views of `bytes`, not copies. */
+/** Decodes a frame of the replication stream, or throws `Malformed`. Its log entries share memory with `bytes`. */
 export function decodeFrame(bytes: Uint8Array): DecodedFrame {
   return decoded(() => {
     const reader = protobuf.Reader.create(bytes);
@@ -72,7 +72,10 @@ export class PartJoiner {
     this.#bytesMax = bytesMax;
   }
 
-  /** Adds a part, and returns the whole message after the last one. Throws `Malformed` above the size limit. */
+  /**
+   * Buffers the next part of a split message, and returns the whole message after the last part. Throws `Malformed` if
+   * the message grows too large.
+   */
   add(part: Uint8Array, isLast: boolean): Uint8Array | undefined {
     this.#bytes += part.length;
     if (this.#bytes > this.#bytesMax)
@@ -87,7 +90,7 @@ export class PartJoiner {
   }
 }
 
-/** Wraps a replication message for the encoder. The field names are the same, so nothing is copied. */
+/** Converts a replication message to its protobuf form, without copying its log entries. */
 function toPartitionMessage(partition: number, message: PeerMessage): IPartitionMessage {
   switch (message.type) {
     case 'append':

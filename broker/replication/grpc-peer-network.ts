@@ -46,14 +46,14 @@ export interface GrpcPeerOptions {
 }
 
 /**
- * The peer network over gRPC. Two nodes share one replication stream, opened by the node whose name sorts first. It is
- * up or down as a whole, so `connected` needs no agreement between two directions. Calls use one more connection in
- * each direction, opened on demand. Each snapshot has its own.
+ * The network between cluster nodes, over gRPC. Two nodes share one two-way replication stream, opened by the node
+ * whose name sorts first, so both directions are up or down together. Remote calls use one more connection in each
+ * direction, opened on demand. Each snapshot transfer has its own connection.
  */
 export class GrpcPeerNetwork implements PeerNetwork {
   /** The address at which other nodes reach this node. */
   readonly address: string;
-  /** The bound address, with the real port. */
+  /** The `HOST:PORT` on which this node listens for other nodes, with the actual port if port 0 was requested. */
   readonly listening: string;
   readonly #tools: LinkTools;
   readonly #log: GrpcPeerOptions['log'];
@@ -184,7 +184,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     if (!refusal.isTemporary) this.#logOnce(refusal.reason, '', refusal.message);
   }
 
-  /** Logs a problem only once, because peers retry constantly. */
+  /** Logs a problem in connecting with another node only once, because nodes retry constantly. */
   #logOnce(reason: string, peer: string, message: string): void {
     const key = `${reason} ${peer} ${message.slice(0, 200)}`;
     if (this.#refusals.has(key)) return;
@@ -194,11 +194,9 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 }
 
-/**
- * Refuses a wildcard host such as 0.0.0.0, which other nodes cannot connect to. Port 0 is fine: the real port is
- * advertised.
- */
+/** Throws if the host is a wildcard such as 0.0.0.0, which other nodes cannot connect to. */
 function checkReachable({ host }: PeerAddress): void {
+  // Port 0 is fine: the real port is advertised.
   if (!isUnspecified(host)) return;
   throw new PeerNetworkError(
     'bad_address',

@@ -3,7 +3,7 @@ export class Malformed extends Error {
   override readonly name = 'Malformed';
 }
 
-/** Returns a number field, or 0 if it is absent. Throws `Malformed` unless it is a safe integer. */
+/** Returns a decoded protobuf number, or 0 if it is absent. Throws `Malformed` unless it is a safe integer. */
 export function numberOf(value: number | null | undefined): number {
   const number = value ?? 0;
   if (!Number.isSafeInteger(number)) throw new Malformed('A number is beyond the safe integers.');
@@ -16,7 +16,10 @@ type Scalars<Message> = {
     : never]-?: NonNullable<Message[Field]>;
 };
 
-/** Copies the numbers, strings and bytes of a decoded message into a plain object, with defaults. Absent `optional` fields stay absent. */
+/**
+ * Copies the numbers, strings and bytes of a decoded protobuf message into a plain object, with defaults. Absent
+ * `optional` fields stay absent.
+ */
 export function scalarsOf<Message extends object>(message: Message): Scalars<Message> {
   const scalars: Record<string, unknown> = {};
   // `for … in` also visits the prototype, which holds the defaults.

@@ -34,12 +34,12 @@ export interface LinkTools extends StreamTools {
   readonly after: After;
 }
 
-/** Minimum pause after a failed connection attempt. */
+/** Minimum pause before connecting to another node again after a failed attempt. */
 const againMs = 100;
 
 /**
- * A connection to a peer, opened on demand. It returns a client only when the connection is established. So a caller
- * that gets none knows that the peer received nothing.
+ * A gRPC connection to another node, opened on demand. Calls start only once it is established, so a failure to connect
+ * proves that the node received nothing.
  */
 class PeerChannel {
   readonly #target: PeerTarget;
@@ -61,8 +61,8 @@ class PeerChannel {
   }
 
   /**
-   * Connects, or rejects with `PeerUnreachable`. Rejects with `PeerNetworkError` if the address needs TLS and
-   * there is none.
+   * Connects to another node, or rejects with `PeerUnreachable`. Rejects with `PeerNetworkError` if its address needs
+   * TLS and no certificates are configured.
    */
   connect(): Promise<Client> {
     this.#connecting ??= this.#connect().finally(() => {
@@ -71,7 +71,7 @@ class PeerChannel {
     return this.#connecting;
   }
 
-  /** Closes the connection. The next call opens a new one. */
+  /** Closes the gRPC connection to the peer. The next remote call opens a new one. */
   discard(): void {
     this.#client?.close();
     this.#client = undefined;
@@ -114,7 +114,7 @@ function isReady(client: Client, deadline: number): Promise<boolean> {
 
 type Settle = (error: ServiceError | null, bytes?: Buffer) => void;
 
-/** Makes the calls to one peer. */
+/** Sends gRPC requests to one other node, and tracks them until they are answered. */
 export class OutgoingCalls {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
@@ -148,10 +148,11 @@ export class OutgoingCalls {
   }
 
   /**
-   * Fails the open calls after the peer's stream has ended. It waits a moment first: a stopping node sends its answers
-   * before it ends the stream, but on another connection.
+   * Fails the unanswered calls to a disconnected peer, after a grace period. `isSilent`: its heartbeats stopped, so
+   * client requests for it fail at once until it reconnects.
    */
   abandon(isSilent = false): void {
+    // A stopping node sends its answers before it ends the stream, but on another connection, so they may still come.
     this.#isSilent = isSilent;
     this.#channel.discard();
     this.#cancelSoon();
@@ -261,16 +262,13 @@ function tooMany(node: string, max: number): BrokerError {
   return new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
 }
 
-/** Returns a call's deadline. gRPC wants it by the machine's clock, and converts it to a duration at once. */
+/** Returns the gRPC deadline for a call to another node, by the system clock. A long-poll's includes its wait time. */
 function deadlineOf(call: PeerCall, { settings: { callMs, receiveMarginMs }, clock }: LinkTools): number {
   const isReceive = call.type === 'request' && call.input.type === 'receive';
   return clock.machineNow() + (isReceive ? call.input.waitMs + receiveMarginMs : callMs);
 }
 
-/**
- * Fetches a snapshot over its own connection, so no other traffic waits behind it. `abandoned` aborts when the peer is
- * lost.
- */
+/** Fetches a partition's snapshot from another node over its own connection, so no other traffic waits behind it. */
 export async function* fetchSnapshot(
   target: PeerTarget,
   partition: number,

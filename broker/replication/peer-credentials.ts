@@ -4,7 +4,7 @@ import { ChannelCredentials, experimental, ServerCredentials } from '@grpc/grpc-
 import { nodeUri } from '../../proto/node-uri.ts';
 import { isLoopback, PeerNetworkError } from './peer-address.ts';
 
-/** Contents of PEM files. The certificate names its node as `URI:chasqui://node/NAME` (see `nodeUri`). */
+/** The PEM texts for mutual TLS between nodes. The certificate must name its node as `URI:chasqui://node/NAME`. */
 export interface PeerTls {
   readonly ca: string;
   readonly cert: string;
@@ -12,8 +12,8 @@ export interface PeerTls {
 }
 
 /**
- * Whether a certificate names this node. Addresses and host names prove nothing. `names` is Node's `subjectaltname`
- * string.
+ * Whether a TLS certificate's subject alternative names (`names`) include the URI that identifies `node`. IP addresses
+ * and host names do not count.
  */
 export function isCertificateOf(node: string, names: string | undefined): boolean {
   // Node puts a name in quotes if it contains a comma.
@@ -116,11 +116,9 @@ class RenewableIdentity implements experimental.CertificateProvider {
     for (const listener of this.#ofIdentity) listener(this.#own);
   }
 
-  /**
-   * Subscribes gRPC to the CA certificate. The listener is called on the next tick, because gRPC subscribes its own
-   * watcher only after this call.
-   */
+  /** Subscribes `listener` to the current CA certificate and to its renewals. */
   addCaCertificateListener(listener: CaListener): void {
+    // The first call waits a tick, because gRPC subscribes its own watcher only after this method returns.
     this.#ofAuthority.add(listener);
     process.nextTick(() => listener(this.#ca));
   }

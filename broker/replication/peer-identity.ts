@@ -2,8 +2,8 @@ import { Metadata, type ServerUnaryCall, type ServiceError, type StatusObject, s
 import { isCertificateOf } from './peer-credentials.ts';
 
 /**
- * Version of the peer protocol. Nodes with different versions refuse each other, so add features by feature level
- * instead.
+ * Version of the protocol between nodes. Raising it breaks rolling upgrades, because different versions refuse each
+ * other. Gate new features on the cluster's feature level instead.
  */
 const protocolVersion = '1';
 
@@ -92,7 +92,7 @@ function textOf(metadata: Metadata, key: string): string {
   }
 }
 
-/** Reasons for which a node refuses a peer. The first five last until an operator changes the configuration. */
+/** Reasons for which a node refuses a peer: first the configuration errors, then the temporary conditions. */
 const reasons = [
   'unknown_protocol',
   'wrong_cluster',
@@ -105,7 +105,7 @@ const reasons = [
 ] as const;
 type PeerRefusalReason = (typeof reasons)[number];
 
-/** A node refused a call or a stream before it did anything. */
+/** The error when a node refuses another node's call or stream. Nothing of the call was executed. */
 export class PeerRefusal extends Error {
   override readonly name = 'PeerRefusal';
   readonly reason: PeerRefusalReason;

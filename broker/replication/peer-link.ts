@@ -44,7 +44,7 @@ export class PeerLink {
     this.calls = new OutgoingCalls(target, tools, owner.refused);
   }
 
-  /** Fetches a snapshot. The transfer fails when the current stream to the peer ends. */
+  /** Fetches a partition's snapshot from the peer. The transfer fails if the replication stream to that peer ends. */
   snapshot(partition: number): AsyncIterable<SnapshotChunk> {
     return fetchSnapshot(this.#target, partition, this.#abandoned.signal, this.#tools);
   }
@@ -123,8 +123,8 @@ export class PeerLink {
 type AttemptEnd = PeerRefusal | string | undefined;
 
 /**
- * Makes one attempt to open a stream, on its own connection. Calls `ended` once. Returns a function that ends the attempt.
- * Throws `PeerNetworkError` if the address needs TLS and there is none.
+ * Tries once to open a replication stream to a peer, on its own connection. Returns a function that cancels the attempt
+ * or ends the stream. Throws `PeerNetworkError` if the address needs TLS and no certificates are configured.
  */
 function openStream(
   { node, address }: PeerTarget,

@@ -36,7 +36,7 @@ export interface PeerServerTools extends StreamTools {
   readonly after: After;
 }
 
-/** The gRPC server for other nodes. It refuses every call until `open`. */
+/** The gRPC server for other nodes. It refuses every request until its `open` method is called. */
 export class PeerServer {
   readonly #server: Server;
   readonly #tools: PeerServerTools;
@@ -89,7 +89,7 @@ export class PeerServer {
     for (const controller of this.#calls.get(from) ?? []) controller.abort();
   }
 
-  /** Refuses new calls, sends finished answers for up to `partingMs`, then closes all connections. */
+  /** Stops the gRPC server: refuses new calls, briefly lets finished answers go out, then closes all connections. */
   async close(): Promise<void> {
     for (const from of this.#calls.keys()) this.abandon(from);
     this.#end = undefined;
@@ -171,7 +171,7 @@ export class PeerServer {
     }
   }
 
-  /** Returns a peer's open calls. Throws `PeerRefusal` if one more would be too many. */
+  /** Returns the abort controllers of the unanswered calls from node `from`. Throws `PeerRefusal` at their limit. */
   #openCallsOf(from: string): Set<AbortController> {
     const { peersMax, callsPerPeerMax } = this.#tools.settings;
     const calls = this.#calls;
@@ -237,7 +237,7 @@ function statusOf(error: unknown): ReturnType<typeof toStatus> {
 
 type SnapshotCall = ServerWritableStream<Buffer, Buffer>;
 
-/** Streams a snapshot with backpressure. Stops reading `chunks` when the peer cancels. */
+/** Streams a partition's snapshot to another node, with backpressure. Stops when that node cancels. */
 async function sendSnapshot(
   call: SnapshotCall,
   chunks: AsyncIterable<SnapshotChunk>,

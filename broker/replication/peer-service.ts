@@ -14,8 +14,8 @@ import type { PeerSettings } from './peer-settings.ts';
 setLogVerbosity(logVerbosity.NONE);
 
 /**
- * A serializer that passes bytes through. We encode ourselves, to handle decoding errors and to check sizes before
- * sending.
+ * A gRPC serializer that passes bytes through. Callers do their own encoding, so that they can handle decoding errors
+ * and check sizes before sending.
  */
 export const raw = (bytes: Buffer): Buffer => bytes;
 

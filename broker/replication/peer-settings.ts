@@ -7,7 +7,7 @@ export const peerSettings = {
   heartbeatMs: 300,
   /** A peer counts as down after this many missed heartbeats. */
   missedHeartbeatsMax: 5,
-  /** Timeout for a connection, and for the handshake of a stream. */
+  /** Timeout for connecting to another node, and for the handshake of a replication stream. */
   connectMs: 1_500,
   /** First pause before reconnecting to a peer. It doubles up to `retryMsMax`; jitter takes up to half of it off. */
   retryMsMin: 50,
@@ -15,12 +15,12 @@ export const peerSettings = {
   /** Longest pause between connection attempts while this node or the peer is not ready yet. */
   soonMsMax: 100,
   /**
-   * Limit of the bytes that wait to be sent to one peer. Above it the stream is restarted. A follower that catches up gets
-   * 8 MiB of each partition at once, so a lower limit would restart the stream again and again. The value is the most that
-   * a node may have appended and not yet synced.
+   * Limit of the bytes that wait to be sent to one peer. Above it the replication stream is restarted. It equals the
+   * most that a node may have appended and not yet synced. With less, a follower that catches up (8 MiB per partition
+   * at once) would cause restart after restart.
    */
   bufferedBytesMax: limits.inFlightBytesMax,
-  /** Limit of the bytes queued inside gRPC. The rest waits in the outbox, where a heartbeat can overtake it. */
+  /** Limit of the replication bytes queued inside gRPC. The rest is held back, so that heartbeats can overtake it. */
   writtenBytesMax: 1024 * 1024,
   /**
    * Longer replication messages are split into pieces of this size. Each piece counts as a heartbeat, so a slow link is
@@ -29,7 +29,7 @@ export const peerSettings = {
   pieceBytesMax: 256 * 1024,
   /** Size limit of a replication message after its pieces are reassembled. */
   messageBytesMax: 32 * 1024 * 1024,
-  /** Size limit of a call or an answer. A full batch fits, with its headers. */
+  /** Size limit of a request or response between nodes. The largest batch of messages fits, with its headers. */
   callBytesMax: 16 * 1024 * 1024,
   callMs: 30_000,
   /** A receive request forwarded to another node times out this long after its long-poll time has passed. */
@@ -41,13 +41,13 @@ export const peerSettings = {
   /** Limit of open calls to one peer, and of open calls from it. */
   callsPerPeerMax: limits.waitersPerGroupMax,
   snapshotsPerPeerMax: 8,
-  /** A snapshot fails when no data arrives for this long. */
+  /** A snapshot transfer between nodes fails when no data arrives for this long. */
   snapshotIdleMs: 20_000,
   /** Size limit of one piece of a snapshot. The state of a single queue can be large. */
   snapshotPieceBytesMax: 256 * 1024 * 1024,
   peersMax: 64,
   /** Limit of incoming connections. Each peer needs one for the stream, one for calls and one for each snapshot. */
   connectionsMax: 1_000,
-  /** A connection is closed if no call arrives on it within this time. */
+  /** A new connection from another node is closed unless its first gRPC call arrives within this time. */
   introductionMs: 5_000,
 };

@@ -51,7 +51,8 @@ export class PeerStream {
   readonly #joiner: PartJoiner;
   readonly #stopHeartbeats: () => void;
   /**
-   * Heartbeats sent since data last arrived. They are counted, not timed, so a paused process does not blame its peer.
+   * Heartbeat intervals since data last arrived from the peer. Counting ticks instead of time keeps a pause of this
+   * process from looking like a dead peer.
    */
   #missed = 0;
   #isOver = false;
@@ -135,13 +136,13 @@ export class PeerStream {
 /** Hands bytes to a connection; calls back when it has taken them. */
 type WriteBytes = (bytes: Uint8Array, taken: () => void) => void;
 
-/** The send queue of a stream. It joins small frames and splits long ones, in order. A heartbeat overtakes them all. */
+/** The send queue of a replication stream. It joins small frames and splits long ones; heartbeats go first. */
 class StreamOutbox {
   readonly #write: WriteBytes;
   readonly #limits: PeerSettings;
   #frames: Uint8Array[] = [];
   #waitingBytes = 0;
-  /** The unsent parts of a long frame. */
+  /** The unsent parts of a replication frame that was too long to send at once, and their total size. */
   #parts: { readonly left: Iterator<Uint8Array>; bytes: number } | undefined;
   #heartbeat: Uint8Array | undefined;
   #writtenBytes = 0;
@@ -157,7 +158,7 @@ class StreamOutbox {
     return this.#waitingBytes + this.#writtenBytes;
   }
 
-  /** Queues a frame. It is sent in a microtask, together with the frames added until then. */
+  /** Adds a frame to the send queue for a peer. Queued frames are sent together in a microtask. */
   add(frame: Uint8Array): void {
     if (this.#frames.length === 0) queueMicrotask(() => this.#flush());
     this.#frames.push(frame);
@@ -170,7 +171,7 @@ class StreamOutbox {
     this.#flush();
   }
 
-  /** Drops all waiting frames. That is safe because both sides learn that the stream has ended. */
+  /** Stops sending to the peer and drops unsent frames. That is safe: both nodes learn that their stream has ended. */
   close(): void {
     this.#isClosed = true;
     this.#frames = [];

@@ -12,7 +12,7 @@ export function encodePlain(value: unknown): Uint8Array {
   return writer.finish();
 }
 
-/** Reverses `encodePlain`, and throws on any other input. Byte arrays are views of `bytes`, not copies. */
+/** Decodes the schemaless binary encoding used between nodes, or throws. Byte arrays share memory with `bytes`. */
 export function decodePlain(bytes: Uint8Array): unknown {
   const reader = protobuf.Reader.create(bytes);
   const value = read(reader, 0);
@@ -120,8 +120,9 @@ function read(reader: protobuf.Reader, depth: number): unknown {
   }
 }
 
-/** Reads a list item by item. The count comes from the peer, so no memory is allocated for it in advance. */
+/** Decodes a length-prefixed list from another node. `within` is the nesting depth of its items. */
 function readItems(reader: protobuf.Reader, within: number): unknown[] {
+  // The count comes from the peer, so no memory is allocated for it in advance.
   const items: unknown[] = [];
   for (let left = reader.uint32(); left > 0; left--) items.push(read(reader, within));
   return items;

@@ -10,7 +10,7 @@ type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
 /** Target size of the pieces in which a partition's checkpoint is sent to a follower. */
 const pieceBytes = 256 * 1024;
 
-/** Encodes a snapshot chunk. A checkpoint can be very large, so it is split into pieces and never copied whole. */
+/** Encodes a snapshot chunk for a follower. A checkpoint chunk can be very large, so it yields several pieces. */
 export function* encodeChunk(chunk: SnapshotChunk): Generator<Uint8Array> {
   if (chunk.type === 'checkpoint') yield* encodeCheckpoint(chunk.checkpoint);
   else yield SnapshotPiece.encode(toPiece(chunk)).finish();

@@ -58,11 +58,9 @@ function leaderless({ remembered }: ClusterDescription, partition: number): Plac
   };
 }
 
-/**
- * Whether a partition lacks a leader, in-sync replicas or disk space. Never true for the catalog, which takes no
- * messages.
- */
+/** Whether a partition refuses publishes for lack of a leader, in-sync replicas or disk space. */
 function refusesSends({ partition, leader, inSync, minInSync }: Placement, nodes: ClusterView['nodes']): boolean {
+  // The catalog takes no messages.
   if (partition === catalogPartition) return false;
   const live = new Map(nodes.flatMap((node) => (node.live ? [[node.name, node]] : [])));
   const answering = inSync.filter((node) => live.has(node));

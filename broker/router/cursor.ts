@@ -1,6 +1,6 @@
 import { BrokerError } from '../core/broker-error.ts';
 
-/** Encodes an opaque cursor. `kind` says which call it belongs to, and `value` where that call continues. */
+/** Encodes an opaque paging cursor. `kind` tags the type of list, and `value` says where the next page starts. */
 export function formatCursor(kind: string, value: string | number): string {
   return Buffer.from(`${kind}${value}`).toString('base64url');
 }

@@ -31,8 +31,8 @@ export const isNotFound = (error: unknown): error is BrokerError =>
   error instanceof BrokerError && isUnknownName(error.code);
 
 /**
- * Finds queues, topics and subscriptions by name, and changes their definitions. Lookups read this node's copy of the
- * catalog, which may be behind the catalog's leader. Only lists and statistics show that copy without catching up.
+ * Finds queues, topics and subscriptions by name, and changes their definitions. It reads this node's copy of the
+ * metadata log (the catalog), and catches up with the leader when needed. Lists and statistics may be stale.
  */
 export class Directory {
   readonly runtime: NodeRuntime;
@@ -48,8 +48,8 @@ export class Directory {
   }
 
   /**
-   * Runs `attempt`. If an outdated catalog can explain its failure, catches up and runs it once more. So a name that one
-   * node has created works on every node at once. Rejects with `catalog_unavailable` if the node cannot catch up.
+   * Runs `attempt`. If stale metadata can explain its failure, updates this node's metadata and runs it once more. So a
+   * queue created on one node works on all nodes at once. Rejects with `catalog_unavailable` if the update fails.
    */
   async retryIfOutdated<T>(attempt: (isCaughtUp: boolean) => T | Promise<T>): Promise<T> {
     try {
@@ -93,8 +93,8 @@ export class Directory {
   }
 
   /**
-   * Finds a queue, topic or subscription by name, checks rights and runs `work` on its partitions. `work` runs a second
-   * time only if the name was deleted and created again.
+   * Finds a queue, topic or subscription by name, checks the caller's rights and runs a callback on its partitions. The
+   * callback runs a second time only if the name was deleted and created again.
    */
   use<K extends Kind, T>(
     actor: Actor,
@@ -153,8 +153,8 @@ export class Directory {
   }
 
   /**
-   * Waits until the partitions of a queue, topic or subscription have applied the metadata log up to `offset`. After a
-   * failure they apply it later.
+   * Waits until the partitions of a queue, topic or subscription have applied a change to its definition. If this
+   * rejects, they still apply the change later.
    */
   async propagate(
     record: RecordOf<Kind>,
@@ -174,8 +174,8 @@ export class Directory {
   }
 
   /**
-   * Sends a new queue, topic or subscription to its partitions and returns its status, or undefined if they are
-   * unavailable. That must not be an error: the caller would create the name again and be told that it exists.
+   * Announces a new queue, topic or subscription to its partitions, and returns its settings and statistics. Returns
+   * undefined if they are unavailable: after an error the client would retry the creation and be told that it exists.
    */
   async viewCreated<R extends RecordOf<Kind>, V>(
     record: R,
@@ -190,10 +190,7 @@ export class Directory {
     }
   }
 
-  /**
-   * Changes a queue, topic or subscription, and waits until its partitions have the change. `entryFor` gets the newest
-   * definition, so no other change is undone.
-   */
+  /** Changes the settings of a queue, topic or subscription, and waits until its partitions have the change. */
   async alter<K extends Kind>(
     actor: Actor,
     action: Action,
@@ -201,6 +198,7 @@ export class Directory {
     name: string,
     entryFor: (before: RecordOf<K>) => IEntry,
   ): Promise<RecordOf<K>> {
+    // `entryFor` must get the newest definition, or it would undo another change.
     await this.catchUp();
     const before = this.find(actor, action, kind, name);
     await this.append(entryFor(before));
@@ -211,7 +209,7 @@ export class Directory {
   }
 
   /**
-   * Deletes a queue, topic or subscription. `appendRemoval` resolves with the log offset of the removal. Rejects with
+   * Deletes a queue, topic or subscription. A callback logs the deletion and returns its offset. Rejects with
    * `outcome_unknown` if a partition is unavailable: consumers that already wait there may still get messages.
    */
   async remove<K extends Kind>(
@@ -252,7 +250,10 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
     return this.ports.find((port) => port.partition === partition);
   }
 
-  /** Resolves with a partition's answer, or with undefined if it does not know the queue, topic or subscription. */
+  /**
+   * Awaits a partition's answer. Turns "not found" into undefined if the queue, topic or subscription does exist,
+   * because the partition may not have its definition yet.
+   */
   async skipUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
     try {
       return await answer;
@@ -273,7 +274,7 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
     return known;
   }
 
-  /** Sends a request to partitions and adds up the counts in their replies. */
+  /** Sends a request, such as a purge, to each partition in `ports`. Returns the total number of affected messages. */
   async sumCounts(request: (port: PartitionPort) => Promise<ReplyValue>, ports = this.ports): Promise<number> {
     const replies = await this.askAll(async (port) => expectReply('done', await request(port)), ports);
     return replies.reduce((total, { count }) => total + count, 0);

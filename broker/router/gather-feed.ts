@@ -26,9 +26,9 @@ const roundMs = 2_000;
 const positionsMax = 65;
 
 /**
- * Merges the live message feeds of all nodes, because only a partition's leader sees its new messages. The cursor holds
- * a position per node, so any node can continue from it. A node that does not answer keeps its position. If it returns
- * without its feed, the reader is told of a gap.
+ * Polls all nodes for newly published messages and merges them, because only a partition's leader sees them. The cursor
+ * holds a read position per node, so any node can serve the next poll. An unreachable node keeps its position; if it
+ * has lost its buffered messages when it returns, the result reports a gap.
  */
 export async function gatherFeed(nodes: FeedNodes, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
   const { own, others, after } = nodes;
@@ -72,15 +72,16 @@ async function answerOf(asking: Promise<FeedView | undefined>, round: FeedRound)
   }
 }
 
-/** Rethrows another node's final refusal. An unreachable or overloaded node is ignored. */
+/** Swallows the error of a call to an unreachable, failing or overloaded node. Rethrows permanent client errors. */
 function ignoreUnavailable(error: unknown): undefined {
   if (!(error instanceof BrokerError)) return;
   const { retryable, status } = errorCatalogue[error.code];
   if (status < 500 && !retryable) throw error;
 }
 
-/** Stores a node's new read position at the end of the map, so that a full cursor drops live nodes last. */
+/** Saves in `positions` how far a node's live message feed has been read, according to its `answer`. */
 function advance(positions: Map<string, string>, node: string, answer: Answer): void {
+  // The entry moves to the end of the map, so that a full cursor drops live nodes last.
   const position = isView(answer) ? answer.cursor : positions.get(node);
   if (position === undefined) return;
   positions.delete(node);
@@ -98,7 +99,10 @@ function merged(views: readonly FeedView[], positions: ReadonlyMap<string, strin
   };
 }
 
-/** Splits a cursor into one cursor per node. A single-node cursor dates from before this node joined a cluster. */
+/**
+ * Splits the cursor of a live message feed into one cursor per node. A cursor issued before there was a cluster belongs
+ * to this node, whose name is `own`.
+ */
 function parsePositions(cursor: string | undefined, own: string): Map<string, string> {
   if (cursor === undefined) return new Map();
   if (Buffer.from(cursor, 'base64url').toString().startsWith('f')) return new Map([[own, cursor]]);
@@ -112,9 +116,7 @@ function parsePositions(cursor: string | undefined, own: string): Map<string, st
   );
 }
 
-/**
- * How long nodes may still answer after a poll for new messages has ended. The next poll fetches later answers again.
- */
+/** Grace period for slow nodes after a cluster-wide poll for new messages ends. The next poll gets what it missed. */
 const latenessMs = 500;
 
 /** One poll of several nodes for new messages. It ends for all of them when one has news or the time is up. */

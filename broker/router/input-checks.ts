@@ -38,7 +38,10 @@ export function checkName(name: string): void {
 /** Compiled schemas. Interpreting a schema would add about 30 µs to every receive and settle call. */
 const validators = new Map<XSchema, Validator>();
 
-/** Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which would hide defaults. */
+/**
+ * Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which would override
+ * defaults when merged.
+ */
 export function checkFields<T extends object>(schema: XSchema, fields: T): T {
   const given: Record<string, unknown> = {};
   for (const [path, value] of Object.entries(fields ?? {})) {
@@ -57,8 +60,12 @@ const schemaFaults: Readonly<Record<string, string>> = {
   const: 'is not one of the values that /openapi.json lists',
 };
 
-/** Checks a receive request and fills in its defaults. A protocol may wait longer than a REST call, or ask for more messages. */
+/**
+ * Validates a consumer's request for messages, fills in defaults and caps the number of messages. `user` is the default
+ * consumer name.
+ */
 export function checkReceive(request: api.ReceiveRequest, user: string): api.ReceiveRequest {
+  // Other protocols may wait longer than a REST call, or ask for more messages.
   const { max = 1, waitMs = 0, leaseMs, consumer } = request ?? {};
   if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalidField('waitMs', 'is not a number of 0 or more');
   const name = isString(consumer) ? consumer.toWellFormed() : consumer;
@@ -67,7 +74,7 @@ export function checkReceive(request: api.ReceiveRequest, user: string): api.Rec
   return { ...checked, waitMs };
 }
 
-/** Checks a settle request and fills in its defaults. */
+/** Validates a request to ack, nack, reject, extend or release leased messages, and fills in its defaults. */
 export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>): api.SettleRequest {
   const { ack = [], nack = [], reject = [], extend = [], release = [] } = request ?? {};
   // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with `stale_lease`.
@@ -91,7 +98,7 @@ export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>)
   return { ack, nack: nacks, reject: rejects, extend, release };
 }
 
-/** Checks the fields by which a retry of a send is recognised. */
+/** Validates the fields that deduplicate a retried publish: producer id, sequence numbers and idempotency key. */
 export function checkSendIdentity(
   { producerId, idempotencyKey }: api.SendIdentity,
   messages: readonly { readonly sequence?: number | undefined }[],
@@ -116,8 +123,8 @@ type Message = api.OutgoingMessage;
 const checkedBatches = new WeakSet<readonly Message[]>();
 
 /**
- * Collects the messages of one send and checks each. The HTTP listener fills a batch itself, so that one answer lists all
- * faults and no payload is parsed twice. The router does not check such a batch again.
+ * Collects and validates the messages of one publish request, so that one error can list all invalid fields. A finished
+ * batch is not validated again when it is sent, so no payload is parsed twice.
  */
 export class MessageBatch {
   readonly issues: Issue[] = [];
@@ -132,7 +139,10 @@ export class MessageBatch {
     this.#fieldNames = fieldNames;
   }
 
-  /** Validates a message and adds it to the batch. `isParsed`: the caller has already parsed the payload as JSON. */
+  /**
+   * Validates message number `index` of a publish request, and adds it to the batch if it is valid. `isParsed` skips
+   * the payload check, for a caller that has done it.
+   */
   add(index: number, message: Message, isParsed = false): void {
     const { contentType, payload } = message;
     const before = this.issues.length;
@@ -153,7 +163,10 @@ export class MessageBatch {
     this.#messages.push(message);
   }
 
-  /** Returns the messages. One invalid message refuses the whole batch: leaving it out would be a gap in the sequence numbers. */
+  /**
+   * Returns the validated messages of a publish request. Throws if any was invalid, because leaving it out would make a
+   * gap in the producer's sequence numbers.
+   */
   finish(): readonly Message[] {
     if (this.issues.length > 0) throw new InvalidFields(this.issues);
     checkedBatches.add(this.#messages);
@@ -166,7 +179,7 @@ export class MessageBatch {
   }
 }
 
-/** Checks the arguments of `Router.send`. Returns the messages to store. */
+/** Validates the messages and deduplication ids of a publish request. Returns the messages to store. */
 export function checkSend(messages: readonly Message[], identity: api.SendIdentity, now: number): readonly Message[] {
   if (checkedBatches.has(messages)) return messages;
   if (!Array.isArray(messages)) throw invalidField('messages', 'is not a list');
@@ -178,7 +191,7 @@ export function checkSend(messages: readonly Message[], identity: api.SendIdenti
   return batch.finish();
 }
 
-/** Copies a message, because a plugin may reuse its buffers after the check. */
+/** Copies a message and fills in its defaults. A plugin that sent it may reuse its buffers after validation. */
 function copyWithDefaults({
   queue = '',
   key = '',
@@ -215,7 +228,7 @@ function textFault(text: string, bytesMax = Number.POSITIVE_INFINITY): Fault {
   return text.isWellFormed() ? undefined : 'has half of a surrogate pair, which has no UTF-8';
 }
 
-/** Checks an optional id. Its length counts code points, as JSON Schema does. */
+/** Returns why an optional id is invalid, or undefined. `lengthMax` counts code points, as JSON Schema does. */
 function idFault(id: string | undefined, lengthMax: number): Fault {
   if (id === undefined) return undefined;
   const fits = isString(id) && id !== '' && (id.length <= lengthMax || [...id].length <= lengthMax);

@@ -65,8 +65,8 @@ interface RankedPage {
 }
 
 /**
- * Returns `limit` queues sorted by a statistic such as depth, starting at `from` or centred on it. Each partition
- * reports its queues nearest to that position. A queue that is still being created is missing.
+ * Returns a page of queues sorted by a statistic such as depth, starting at a given position or centred on it. Queues
+ * that are still being created are left out.
  */
 export async function rankedQueues(
   { catalog, ports }: Directory,
@@ -87,15 +87,14 @@ export async function rankedQueues(
 
 type Counts = Pick<QueryOf<'ranking'>, 'before' | 'after'>;
 
-/**
- * Finds the queues around a position in the sorted queue list. Queues are spread evenly, so each partition is first
- * asked for a generous share of the page. A partition whose whole share is used is asked again for more.
- */
+/** Collects from all partitions the queues just before and after a position in the list sorted by a statistic. */
 async function nearestOf(
   ports: PartitionPorts,
   query: Omit<QueryOf<'ranking'>, keyof Counts>,
   wanted: Counts,
 ): Promise<RankedPart> {
+  // Queues are spread evenly, so each partition is first asked for a generous share of the page. A partition whose
+  // whole share is used is asked again for more.
   const shareOf = (count: number): number => Math.min(count, 3 * Math.ceil(count / ports.all.length) + 10);
   const share = { before: shareOf(wanted.before), after: shareOf(wanted.after) };
   const parts = await Promise.all(ports.all.map((port) => port.query({ ...query, ...share })));
@@ -122,7 +121,7 @@ function mergeRankings(parts: readonly RankedPart[], { order, ...count }: Counts
   return { before: before.all(), after: after.all(), ...sumFields(parts, ['preceding', 'total']) };
 }
 
-/** Waits for a change since `cursor`, then returns message rates and queue depths. It never reads the store. */
+/** Returns message rates and queue depths from memory. Given the previous cursor, it first long-polls for a change. */
 export async function statistics(
   directory: Directory,
   actor: Actor,

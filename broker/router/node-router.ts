@@ -30,7 +30,7 @@ export class NodeRouter implements api.Router {
   readonly subscriptions: api.SubscriptionCalls;
   readonly topics: api.TopicCalls;
 
-  /** `storageKind` is the scheme of the store's URL. */
+  /** Creates the node's request router. `storageKind` is the store's URL scheme, shown in the cluster status. */
   constructor(runtime: NodeRuntime, storageKind: string) {
     this.#runtime = runtime;
     this.#directory = new Directory(runtime);
@@ -141,12 +141,10 @@ export class NodeRouter implements api.Router {
   }
 }
 
-/**
- * Deletes a queue only if it is empty: first closes ("seals") it to new messages, then removes its definition.
- * Redefining the queue ends the seal, so the removal only counts if the definition is unchanged. Returns the removal's
- * offset.
- */
+/** Deletes a queue only if it is empty, on behalf of user `by`. Returns the deletion's offset in the metadata log. */
 async function removeIfEmpty(directory: Directory, record: QueueRecord, by: string): Promise<number> {
+  // The queue is first sealed against new messages. Redefining it ends the seal, so the removal only counts if the
+  // definition is unchanged.
   const { id, catalogOffset: definedAt } = record;
   // The partition must have the definition that the seal names.
   await directory.propagate(record);

@@ -45,15 +45,15 @@ export class PartitionPort {
   }
 
   /**
-   * Whether a queue or subscription is known to have no ready message in this partition, which saves a request. False
-   * if another node leads.
+   * Whether the queue or subscription with id `group` is known to have no ready message in this partition. Always false
+   * if another node leads the partition.
    */
   isEmpty(group: number): boolean {
     const found = this.#ledHere()?.log.fold.groups.get(group);
     return found !== undefined && found.live === found.scheduled.count;
   }
 
-  /** Waits until the partition has applied the metadata log up to this offset. After a rejection it does so later. */
+  /** Waits until the partition has applied the metadata log up to this offset. If this fails, it catches up later. */
   async applyCatalog(catalogOffset: number): Promise<void> {
     const runner = this.#ledHere();
     if (runner !== undefined) await this.#runtime.definitions.obey(runner, catalogOffset);
@@ -84,7 +84,8 @@ export class PartitionPort {
 }
 
 /**
- * Creates an abort signal and gives `onStart` its trigger. Undefined without `onStart`: such a peer call is cheaper.
+ * Creates the abort signal for a call to another node, and passes `onStart` the function that aborts it. Undefined
+ * without `onStart`, because a call that cannot be cancelled is cheaper.
  */
 function cancelSignal(onStart: ((cancel: () => void) => void) | undefined): AbortSignal | undefined {
   if (onStart === undefined) return undefined;
@@ -142,14 +143,12 @@ export class PartitionPorts {
   }
 }
 
-/**
- * Copies a caller's user name and rights into plain data for another node. A logged-in identity is a class instance.
- */
+/** Copies a caller's user name and rights into a plain object, because class instances cannot be sent to a peer. */
 export function plainActor({ user, admin, grants, scope }: Actor): Actor {
   return { user, admin, grants, scope };
 }
 
-/** Returns the reply if it has the expected type. Throws a refusal as a `BrokerError`. */
+/** Returns a partition leader's reply if it has the expected type. Throws a refusal as a `BrokerError`. */
 export function expectReply<T extends ReplyValue['type']>(
   type: T,
   reply: ReplyValue,

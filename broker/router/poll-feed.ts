@@ -40,8 +40,8 @@ interface FeedPosition {
 }
 
 /**
- * Returns the messages since the cursor, from the partitions that this node leads. Waits up to `waitMs` if there are none.
- * The same cursor gives the same messages again.
+ * Long-polls for messages published since a cursor in the partitions that this node leads, without consuming them. The
+ * same cursor gives the same messages again.
  */
 export async function pollFeed(
   directory: Directory,
@@ -132,10 +132,7 @@ function parseFeedCursor(cursor: string): { readonly id: string; readonly positi
   return { id, position: Number(digits) };
 }
 
-/**
- * Waits until `listen` calls back, `waitMs` have passed or the signal aborts. `listen` returns its unsubscribe
- * function.
- */
+/** Waits for a notification, a timeout or an abort signal, whichever comes first, and then unsubscribes. */
 export function waitFor(
   after: After,
   waitMs: number,

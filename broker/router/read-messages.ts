@@ -73,8 +73,8 @@ function browsed(partition: number, row: BrowsedRow, state: BrowseState): Browse
 const cursorKind = 't';
 
 /**
- * Reads a page of a topic's retained messages, partition by partition. `newest` returns a single page from all
- * partitions.
+ * Reads a page of a topic's retained messages, partition by partition. With `query.order` set to `newest`, it returns
+ * the latest messages of all partitions in a single page.
  */
 export async function readTopic(target: Target<TopicRecord>, query: ReadTopic): Promise<SearchedPage<TopicMessage>> {
   const selection = selectionOf(target.record, query);
@@ -116,7 +116,7 @@ function selectionOf({ id: topic }: TopicRecord, { from, filter, search }: ReadT
   return { topic, since: 'time' in from ? from.time : 0, filter, search };
 }
 
-/** The position where a topic page starts. Its `partition` is an index into the topic's partitions. */
+/** Returns where to start reading a topic: an index into its list of partitions, and an offset in that partition. */
 async function startOf(target: Target, { from, cursor }: ReadTopic): Promise<PagePosition> {
   if (cursor === undefined) {
     if ('time' in from || from.offset === 0) return { partition: 0, offset: 0 };
@@ -127,7 +127,7 @@ async function startOf(target: Target, { from, cursor }: ReadTopic): Promise<Pag
   return parsePosition(cursorKind, cursor);
 }
 
-/** The partition and offset at which a page of messages starts. `partition` is numbered as in paging cursors. */
+/** Where a page of messages starts: a partition (for a topic, an index into its partitions) and an offset. */
 interface PagePosition {
   readonly partition: number;
   readonly offset: number;
@@ -180,9 +180,7 @@ function isSpent({ rows, looks, bytes }: PageLimits): boolean {
   return rows <= 0 || looks <= 0 || bytes <= 0;
 }
 
-/**
- * Parses a paging cursor into a partition and an offset. Throws `invalid_cursor` unless `pageOverPartitions` made it.
- */
+/** Parses a paging cursor into a partition and an offset. Throws `invalid_cursor` unless it is tagged with `kind`. */
 function parsePosition(kind: string, cursor: string): PagePosition {
   const match = /^(\d{1,7})-(\d{1,16})$/.exec(parseCursor(kind, cursor));
   if (match === null) throw new BrokerError('invalid_cursor');

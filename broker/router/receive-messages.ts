@@ -21,16 +21,16 @@ interface ReceiveCall {
   /** A round-robin counter that selects the partition to ask for messages first. */
   readonly turn: number;
   readonly after: After;
-  /** Releases messages that arrived after the call stopped waiting for them. */
+  /** Releases messages for redelivery if a partition leased them after the receive request had stopped waiting. */
   giveBack(granted: readonly Granted[]): void;
 }
 
-/** How long a receive that already has messages waits for other partitions' replies. The leases run meanwhile. */
+/** How long a receive request that has messages waits for more partitions. Short, because their leases are running. */
 const graceMs = 200;
 
 /**
- * Leases messages from a group's partitions in turn, with no order across partitions. If none is ready, waits in all
- * partitions until one delivers. Several may deliver at once, so the caller must release messages beyond `max`.
+ * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits in all partitions
+ * until one delivers. Several may deliver at once, so the caller must release messages beyond `consumer.max`.
  */
 export async function receiveMessages(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
   const { signal, turn } = call;
@@ -92,7 +92,7 @@ async function waitEverywhere(target: Target, consumer: Consumer, call: ReceiveC
   return granted;
 }
 
-/** Waits for all replies, but no longer than `graceMs` after the requests were cancelled. */
+/** Waits for all partitions to answer a receive request, but only for a short grace period once `cancelled` aborts. */
 async function awaitReplies(waits: readonly Promise<void>[], cancelled: AbortSignal, after: After): Promise<void> {
   let stopTimer = () => {};
   const grace = new Promise<void>((resolve) => {
@@ -106,7 +106,7 @@ async function awaitReplies(waits: readonly Promise<void>[], cancelled: AbortSig
   stopTimer();
 }
 
-/** Waits up to `graceMs` for a reply. After that it resolves with undefined, and late messages are released. */
+/** Waits briefly for messages leased from a partition. On timeout, returns undefined and releases them on arrival. */
 async function withinGrace(answer: Promise<Granted[] | undefined>, { after, giveBack }: ReceiveCall) {
   const isInTime = await withinTime<true>(after, graceMs, (hear) =>
     Promise.allSettled([answer]).then(() => hear(true)),

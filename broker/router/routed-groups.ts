@@ -127,8 +127,9 @@ export class RoutedGroups implements api.GroupCalls {
     return undefined;
   }
 
-  /** Releases leases in the background; on failure they expire. Rights are not checked, because the actor may have lost them. */
+  /** Releases leased messages for redelivery, in the background. If that fails, their leases simply expire. */
   #release(actor: Actor, target: Target, granted: readonly Granted[]): void {
+    // Rights are not checked, because the actor may have lost them.
     if (granted.length === 0) return;
     const actions = granted.map((one): LeaseAction => [this.#delivery(one).lease, { kind: 'release' }]);
     this.#settle(actor, target, actions).catch(() => undefined);

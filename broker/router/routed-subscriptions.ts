@@ -112,7 +112,10 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
   }
 }
 
-/** The position that a seek moves to in one partition. Undefined if the seek leaves that partition alone. */
+/**
+ * The offset and time to which a seek moves a subscription in one partition; undefined if it stays unchanged there. An
+ * undefined `start` means the end of the log.
+ */
 function seekPosition(start: LoggedStart | undefined, { partition }: PartitionPort): ReturnType<typeof fillOf> {
   return start === undefined ? { from: Number.MAX_SAFE_INTEGER, time: 0 } : fillOf(start, partition);
 }

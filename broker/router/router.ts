@@ -29,7 +29,7 @@ export interface GroupView {
   readonly paused: boolean;
   /** `true` while the newest settings of the queue or subscription have not reached all of its partitions. */
   readonly pending: boolean;
-  /** When the oldest unsettled message was published. Lists include it only with `oldest`. */
+  /** When the oldest unsettled message was published. Lists of queues or subscriptions include it only on request. */
   readonly oldestAt?: number | undefined;
 }
 
@@ -65,7 +65,7 @@ export interface TopicView {
   readonly createdAt: number;
   readonly partitions: readonly number[];
   readonly options: TopicOptions;
-  /** The number of messages ever published. */
+  /** The number of messages ever published to the topic. */
   readonly accepted: number;
   /** The number of retained messages. */
   readonly kept: number;
@@ -108,7 +108,7 @@ export interface ListPlace {
 }
 
 export interface ListPage<T> extends Page<T> {
-  /** The page's start index and the total number of items. Set if the query chose the page with `part`. */
+  /** The page's start index and the list's length. Set if the query asked for a first, last or centred page. */
   readonly place?: ListPlace | undefined;
 }
 
@@ -121,7 +121,7 @@ export interface SearchedPage<T> extends Page<T> {
 export interface ListNames {
   readonly owner?: string;
   readonly prefix?: string;
-  /** Lists only the names that fit this pattern; see `proto/name-matcher.ts`. */
+  /** Lists only the names that match this pattern: a regular expression limited to text, `.`, `.*`, `^`, `$`, `|`. */
   readonly match?: string;
   readonly limit: number;
   readonly cursor?: string;
@@ -136,7 +136,7 @@ export interface ListGroups extends ListNames {
   readonly oldest?: boolean;
 }
 
-/** The figures by which queue lists can be sorted. Only statistics sort by `held` (depth plus dead letters). */
+/** The statistics by which clients can sort a queue list. `held` (depth plus dead letters) is for internal use. */
 export type ListMeasure = Exclude<QueueMeasure, 'held'>;
 
 export interface ListQueues extends ListGroups {
@@ -150,7 +150,7 @@ export type ConsumerView = ConsumerPart;
 export interface OutgoingMessage {
   /** The destination queue. Empty for a message to a topic. */
   readonly queue: string;
-  /** The destination topic. The path may be empty. */
+  /** The destination topic, and the path below it that subscription filters match. The path may be empty. */
   readonly topic?: { readonly name: string; readonly path: string } | undefined;
   /** The topic partition for which the producer chose the message's sequence number. */
   readonly partition?: number | undefined;
@@ -200,7 +200,7 @@ export interface StoredMessage {
   readonly contentType: string;
   readonly headers: readonly { readonly name: string; readonly value: string }[];
   readonly key: string;
-  /** Topic and path. Undefined for a message of a queue. */
+  /** The `topic/path` to which the message was published. Undefined for a message of a queue. */
   readonly address?: string | undefined;
   readonly payload: Uint8Array;
 }
@@ -209,7 +209,7 @@ export interface Delivery extends StoredMessage {
   readonly lease: string;
   readonly attempt: number;
   readonly leaseUntil: number;
-  /** The message has repeatedly lost its consumer and may cause crashes. Handle no other message at the same time. */
+  /** The message's leases ran out repeatedly, so it may crash consumers. Handle no other message at the same time. */
   readonly isAlone?: true | undefined;
 }
 
@@ -244,7 +244,7 @@ export type PurgeScope = 'waiting' | 'dead' | 'all';
 
 export interface BrowseMessages {
   readonly state: BrowseState;
-  /** Returns only the messages that match this search expression; see `core/search/parse-search.ts`. */
+  /** Returns only the messages that match this search expression, for example `declined key:order-42`. */
   readonly search?: string | undefined;
   readonly limit: number;
   readonly cursor?: string;
@@ -299,7 +299,7 @@ export interface StatsQuery {
   readonly scope: 'top' | 'names';
   readonly names: readonly string[];
   readonly limit: number;
-  /** The cursor of the last answer. With a cursor the call waits for a change, at most `waitMs`. */
+  /** The cursor from the previous statistics response. With it, the request long-polls until something changes. */
   readonly cursor: string | undefined;
   readonly waitMs: number;
 }
@@ -326,11 +326,11 @@ export interface ClusterView {
   readonly id: string;
   /** The kind of cluster coordinator, as the scheme of its URL: for example `zookeeper`. */
   readonly coordinator: string;
-  /** While the coordinator is unreachable, leaders keep working but cannot be replaced. */
+  /** Whether this node can reach the coordinator. Without it, leaders keep working but cannot be replaced. */
   readonly coordinatorReachable: boolean;
   /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
   readonly controller: string | undefined;
-  /** The replicas of a healthy partition: the configured number, or fewer if the cluster has too few nodes. */
+  /** The replication factor: the configured number of replicas per partition, or fewer if there are too few nodes. */
   readonly copies: number;
   /** The version number that decides which features and stored formats the cluster's nodes may use. */
   readonly featureLevel?: number;
@@ -386,8 +386,8 @@ export interface EventsView {
 /** The calls that queues and subscriptions have in common. */
 export interface GroupCalls {
   /**
-   * Waits up to `waitMs` for at least one message. Ends with no messages when `signal` aborts. Return messages that you
-   * cannot pass on with `settle({ release })`, which counts no attempt.
+   * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns none if `signal`
+   * aborts. Release messages that you cannot pass on, so that no delivery attempt is counted.
    */
   receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal): Promise<readonly Delivery[]>;
   /** Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend, release. */
@@ -437,7 +437,7 @@ export interface TopicCalls {
   list(actor: Actor, query: ListNames): Promise<ListPage<TopicView>>;
   update(actor: Actor, name: string, options: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView>;
   delete(actor: Actor, name: string): Promise<void>;
-  /** Drops a topic's retained messages. Waits while a subscription still collects them. Subscriptions keep theirs. */
+  /** Drops a topic's retained messages, once no subscription is replaying them. Subscriptions keep their backlogs. */
   purge(actor: Actor, name: string): Promise<{ dropped: number }>;
   /** Reads a topic's retained messages, in order within each partition. */
   read(actor: Actor, name: string, query: ReadTopic): Promise<SearchedPage<TopicMessage>>;

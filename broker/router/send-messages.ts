@@ -55,16 +55,18 @@ export async function sendMessages(
   return results;
 }
 
-/**
- * Whether the caller may not send to a message's queue or topic. Such a message is routed as if its destination did not
- * exist, so it uses up its sequence number. Only the answer differs.
- */
+/** Whether a message's queue or topic exists, but the caller has no right to send to it. */
 function isForbidden({ catalog }: Directory, actor: Actor, { queue, topic }: OutgoingMessage): boolean {
+  // Such a message is routed as if its destination did not exist, so it uses up its sequence number. Only the answer
+  // differs.
   const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
   return record !== undefined && !may(actor, 'send', record);
 }
 
-/** Publishes a batch and fills in its results. Returns false if the partition took nothing because a destination is unknown there. */
+/**
+ * Publishes a batch to one partition, and writes each message's outcome to `results` at its position in `indexes`.
+ * Returns false if the partition took nothing because it does not know a queue or topic.
+ */
 async function publish({ port, producer, messages, indexes }: PartitionBatch, results: SendResult[]): Promise<boolean> {
   const reply = await port.request({ type: 'publish', messages, producer });
   if (reply.type === 'refused' && isUnknownName(reply.refused)) return false;
@@ -78,9 +80,9 @@ async function publish({ port, producer, messages, indexes }: PartitionBatch, re
 /** The destination of one message. */
 interface Route {
   readonly port: PartitionPort;
-  /** The id of the queue or topic, or 0 if the message is to be refused. */
+  /** The id of the message's destination queue or topic, or 0 if the message is to be refused. */
   readonly stream: number;
-  /** Topic and path. Empty for a queue. */
+  /** The `topic/path` to which the message is published. Empty for a message to a queue. */
   readonly address: string;
   readonly isPrivate: boolean;
 }
@@ -96,12 +98,10 @@ function routeToQueue({ catalog, ports }: Directory, actor: Actor, name: string)
   return { port, stream, address: '', isPrivate: false };
 }
 
-/**
- * Chooses the partition for a topic message. A message that its sender numbered for another partition goes there and is
- * refused: in the right one its sequence number could belong to another message. This happens when a topic was deleted
- * and created again.
- */
+/** Chooses the partition for a topic message by its key or path, and marks it for refusal if it may not be sent. */
 function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: OutgoingMessage): Route {
+  // A message that its sender numbered for another partition goes there and is refused: in the right one its sequence
+  // number could belong to another message. This happens when a topic was deleted and created again.
   const { name, path } = message.topic!;
   const { key, partition: numberedFor } = message;
   const address = path === '' ? name : `${name}/${path}`;
@@ -116,7 +116,10 @@ function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: Outg
   return { port, stream: isOpen ? topic.id : 0, address, isPrivate };
 }
 
-/** Groups the routed messages into batches. Messages that no partition needs to see are refused in `results`. */
+/**
+ * Groups the messages of a publish request into batches by partition. A message without a valid destination is refused
+ * here, unless a partition must see its sequence number.
+ */
 function splitByPartition(
   { user }: Actor,
   messages: readonly OutgoingMessage[],
@@ -141,23 +144,23 @@ function splitByPartition(
 }
 
 /**
- * Whether a message without a destination must still go to a partition, to use up its sequence number there. A topic message
- * with an Idempotency-Key does not: its partition is unknown until the topic exists.
+ * Whether a message without a valid destination must still go to a partition, so that the producer's sequence numbers
+ * there have no gap.
  */
 function usesUpSequence({ topic }: OutgoingMessage, producer: Producer | undefined): boolean {
+  // A topic message with an Idempotency-Key does not: its partition is unknown until the topic exists.
   return producer !== undefined && !(producer.oneShot && topic !== undefined);
 }
 
-/**
- * Finds or adds the batch for a message. With an Idempotency-Key each topic is numbered separately, under its name. So a topic
- * that is created or deleted between two tries does not shift other numbers, and a recreated topic gets no message twice.
- */
+/** Returns the batch in which a message will be sent to its partition, and creates that batch if necessary. */
 function batchFor(
   batches: Map<string | number, PartitionBatch>,
   port: PartitionPort,
   { topic }: OutgoingMessage,
   producer: Producer | undefined,
 ): PartitionBatch {
+  // With an Idempotency-Key each topic is numbered separately, under its name. So a topic that is created or deleted
+  // between two tries does not shift other numbers, and a recreated topic gets no message twice.
   const isSeparate = producer?.oneShot === true && topic !== undefined;
   const key = isSeparate ? `${port.partition}/${topic.name}` : port.partition;
   let batch = batches.get(key);

@@ -134,8 +134,9 @@ function isPending({ catalogOffset }: Versioned, parts: readonly Versioned[], pa
   return parts.length < partitionCount || parts.some((part) => part.catalogOffset < catalogOffset);
 }
 
-/** Merges the consumer lists of all partitions. One receive call waits in every partition, but counts once. */
+/** Merges the consumer lists of all partitions into one entry per consumer. */
 export function consumerViews(parts: readonly (readonly ConsumerView[])[]): ConsumerView[] {
+  // One receive call waits in every partition, but counts once.
   const byName = Map.groupBy(parts.flat(), ({ user, consumer }) => `${user}/${consumer}`);
   return Array.from(byName.values(), (same) => {
     const waiting = Math.max(...same.map((part) => part.waiting));

@@ -14,7 +14,7 @@ import type {
 
 export interface StandaloneOptions {
   readonly node: string;
-  /** Number of data partitions. Available once the catalog has been read. */
+  /** Returns the number of data partitions. Call it only after the node has loaded its metadata. */
   readonly partitions: () => number;
   /** Partition → highest leader epoch in the store. */
   readonly storedEpochs: ReadonlyMap<number, number>;
@@ -59,7 +59,7 @@ export class StandaloneCoordinator implements Coordinator {
     this.#tell({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
   }
 
-  /** Ignores the request to mark a store as failed. A single node saves that beside its store (`StoreGuard`). */
+  /** Only calls `answer`. A single node records that its store has failed locally, not at a coordinator. */
   poison(_storageId: string, answer: () => void): void {
     this.#answer(answer);
   }

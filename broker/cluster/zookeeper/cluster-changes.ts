@@ -12,7 +12,7 @@ function placementChange(paths: ZnodePaths): ZnodeChange {
   return { type: 'set', path: paths.placement, data: nothing };
 }
 
-/** Replaces this version of a znode. Without a version, creates the znode. */
+/** Builds the ZooKeeper operation that overwrites a znode if it has `version`, or creates it if none is given. */
 export function writeChange(path: string, data: Buffer, version?: number): ZnodeChange {
   return version === undefined
     ? { type: 'create', path, data, isEphemeral: false }
@@ -59,7 +59,7 @@ export function clusterChanges(
   ];
 }
 
-/** Builds the changes that remove the controller of this epoch. They fail if it has a successor. */
+/** Builds the ZooKeeper transaction that deposes the controller of this epoch. It fails if there is a newer one. */
 export function seatRemoval(paths: ZnodePaths, controllerEpoch: number): readonly ZnodeChange[] {
   return [
     { type: 'check', path: paths.controllerEpoch, version: controllerEpoch },
@@ -68,8 +68,8 @@ export function seatRemoval(paths: ZnodePaths, controllerEpoch: number): readonl
 }
 
 /**
- * Builds the changes that install a controller. They fail if another node was faster, or this process is not
- * registered.
+ * Builds the ZooKeeper transaction that makes the process in `seat` the cluster controller. It fails if another node
+ * was faster, or the process is not registered.
  */
 export function seatChanges(paths: ZnodePaths, seat: ControllerSeat): readonly ZnodeChange[] {
   const { node, incarnation, controllerEpoch } = seat;

@@ -6,7 +6,7 @@ import { decodeLive, decodeNode, decodeRecord, type NodeContents } from './znode
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
-/** The znodes of one node. They are read separately, so they may be from different moments. */
+/** One broker node's state in ZooKeeper. Its znodes are read separately, so they may be from different moments. */
 export interface NodeReading {
   /** Version of the node's persistent znode; undefined if it does not exist. */
   readonly version: number | undefined;
@@ -55,7 +55,7 @@ export async function readNode(
   return { version: znode?.version, contents, live };
 }
 
-/** Reads all nodes. Rejects with `ZooKeeperRefusal` if the cluster's feature level is too high for this release. */
+/** Reads every broker node's state from ZooKeeper. Rejects if this release is too old for the cluster. */
 export async function readNodes(
   session: ZooKeeperSession,
   paths: ZnodePaths,

@@ -36,7 +36,7 @@ export class MemberSession {
   #registered: OwnRegistration | undefined;
   /** The id under which this process is registered in the current ZooKeeper session. */
   #incarnation: string | undefined;
-  /** Counts changes of the session state. Code compares it after an `await` to notice that its connection is gone. */
+  /** Counts ZooKeeper session state changes, so that code can notice a disconnect that happened during an `await`. */
   #stateChanges = 0;
   #isReady = false;
   #isToldReachable = false;
@@ -79,7 +79,7 @@ export class MemberSession {
     return outcome;
   }
 
-  /** Runs `work`, and runs it again after each lost connection until it succeeds. */
+  /** Runs `work` once ZooKeeper is connected, and runs it again whenever a lost connection makes it fail. */
   async retry<T>(work: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
     for (;;) {
       if (!this.#isReady) await new Promise<void>((resolve) => this.#waiting.add(resolve));
@@ -98,7 +98,7 @@ export class MemberSession {
     watched.refresh();
   }
 
-  /** Replaces the controller of this epoch. All nodes, this one too, learn the result from their watch. */
+  /** Tries to make this node the cluster controller in place of the one elected in `controllerEpoch`. */
   async replaceController(controllerEpoch: number): Promise<void> {
     const { paths, node } = this.#options;
     if (this.#incarnation === undefined) return;
@@ -124,7 +124,10 @@ export class MemberSession {
     this.#heard('expired');
   }
 
-  /** Reads the controller, and tries to become it if there is none. The first node wins; the others see that in their watch. */
+  /**
+   * Reads from ZooKeeper which node is the controller, and tries to become it if there is none. `changed` is called
+   * when the controller changes.
+   */
   async #readSeat(changed: () => void): Promise<void> {
     const { paths, node } = this.#options;
     const znode = await readOrAwait(this.#session, paths.seat, changed);
@@ -191,8 +194,8 @@ export class MemberSession {
   }
 
   /**
-   * Sets up a new connection: creates missing znodes, registers again if necessary, then resumes waiting calls and
-   * watches.
+   * Sets up a new ZooKeeper connection: creates missing znodes, registers this node again if needed, and resumes calls
+   * and watches. Gives up if the count of session state changes no longer equals `change`.
    */
   async #becomeReady(change: number): Promise<void> {
     const session = this.#session;

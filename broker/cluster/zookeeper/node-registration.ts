@@ -24,7 +24,10 @@ const triesMax = 100;
 export class NodeRegistration {
   readonly #paths: ZnodePaths;
   readonly #node: string;
-  /** Unique id of this process. After a lost answer, it tells our own registration from one by a copy of our store. */
+  /**
+   * Unique id of this process, stored with its ZooKeeper registration. It lets a retry tell its own earlier write from
+   * that of another process with a copy of the same store.
+   */
   readonly #process = randomUUID();
 
   constructor(paths: ZnodePaths, node: string) {
@@ -50,7 +53,7 @@ export class NodeRegistration {
     throw tooManyConflicts(this.#paths.node(this.#node));
   }
 
-  /** Registers the same process in a new session. Resolves with the reason if the process must stop instead. */
+  /** Registers this process again after its ZooKeeper session expired. Returns a reason if it must stop instead. */
   async registerAgain(
     session: ZooKeeperSession,
     own: OwnRegistration,

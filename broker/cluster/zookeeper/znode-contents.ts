@@ -8,7 +8,7 @@ import { ZooKeeperRefusal } from './znode.ts';
 export interface NodeContents {
   /** The store that the node last registered with; undefined if it never registered. */
   readonly store: RegisteredStore | undefined;
-  /** Id of the process that registered. A process with a copy of the same store has another one. */
+  /** Random id of the process that last registered as this node. It tells apart processes with copies of one store. */
   readonly process: string | undefined;
   readonly isDraining: boolean;
 }
@@ -31,7 +31,7 @@ export function encode(
   return bytes;
 }
 
-/** Checks a JSON value and returns it typed. `place` names the value in a refusal. */
+/** Checks a JSON value and returns it typed. `place` names the value in the error message. */
 type Reader<T> = (value: unknown, place: string) => T;
 type Shape<T> = { readonly [Field in keyof Required<T>]: Reader<T[Field]> };
 

@@ -7,7 +7,7 @@ export function isSegment(name: string): boolean {
   return segment.test(name) && name !== '.' && name !== '..';
 }
 
-/** Returns why `path` cannot be the root of a cluster, or undefined if it can. */
+/** Returns why `path` cannot be a cluster's root path in ZooKeeper, or undefined if it can. */
 export function reasonAgainstPath(path: string): string | undefined {
   const segments = path.split('/').slice(1);
   const bad = segments.find((name) => !isSegment(name));
@@ -18,9 +18,10 @@ export function reasonAgainstPath(path: string): string | undefined {
 }
 
 /**
- * Name of the znode that locks out old releases. It holds the cluster's feature level as a bare number. It is placed
- * among the nodes, because a level 1 release reads all of them before it registers. That release stops at a znode
- * without a JSON object and prints its name. The name is too long for a node.
+ * Name of the znode that locks out old releases. It holds the cluster's feature level as a bare number.
+ *
+ * It sits among the znodes of the broker nodes, which a level 1 release reads before it joins. That release exits if
+ * one is not a JSON object, and prints its name as the operator's hint. No real node can have so long a name.
  */
 export const levelFence = 'upgrade-this-node.the-cluster-has-a-feature-level-that-it-does-not-understand';
 
@@ -40,9 +41,9 @@ export function znodePaths(base: string) {
     cluster: `${base}/cluster`,
     /** Ephemeral znode that names the controller. */
     seat: `${base}/controller`,
-    /** The version of this znode counts the controllers. Each write of a controller checks that it has no successor. */
+    /** The znode whose version is the controller epoch. Checking it in each write fences off a deposed controller. */
     controllerEpoch: `${base}/controller_epoch`,
-    /** Changes whenever replicas move. A node then only has to watch this znode and the partitions that it hosts. */
+    /** The znode that changes whenever replicas move, so that a node need not watch partitions it does not host. */
     placement: `${base}/placement`,
     /** Path of the znode that holds a broker node's persistent state. */
     node: (node: string) => childOf(nodes, node),

@@ -1,10 +1,10 @@
-/** The result of a read. `version` counts the changes of the data, from 0. */
+/** The data of a ZooKeeper znode. `version` counts its changes, from 0. */
 export interface Znode {
   readonly data: Buffer;
   readonly version: number;
 }
 
-/** One operation of a transaction. Without `version`, any version matches. */
+/** One operation of a ZooKeeper transaction. With `version`, it fails unless the znode has that version. */
 export type ZnodeChange =
   | { readonly type: 'check'; readonly path: string; readonly version?: number }
   | { readonly type: 'create'; readonly path: string; readonly data: Buffer; readonly isEphemeral: boolean }

@@ -5,7 +5,7 @@ import { assert } from '../../core/assert.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { inOrder, type Znode, type ZnodeChange, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
 
-/** The credentials that resume a session on a new connection. */
+/** The credentials that resume a ZooKeeper session on a new connection. */
 export interface SessionKey {
   readonly id: Buffer;
   readonly password: Buffer;
@@ -27,12 +27,12 @@ export interface ConnectionOptions {
   expired(): void;
 }
 
-/** Private parts of node-zookeeper-client 1.1.3 that the workarounds need. This is why its version is pinned. */
+/** Private fields of node-zookeeper-client 1.1.3, used to work around its bugs. This is why its version is pinned. */
 interface ConnectionManager {
   xid: number;
-  /** The newest transaction that the client has seen. */
+  /** The id of the newest ZooKeeper transaction that the client has seen. */
   zxid: Buffer;
-  /** The timer that `connect` starts. The client forgets to clear it when the socket closes. */
+  /** The ZooKeeper library's connect timer. We clear it when the socket closes, because the library does not. */
   connectTimeoutHandler: NodeJS.Timeout | null;
   pendingBuffer: Buffer | null;
   socket: Socket;
@@ -51,20 +51,20 @@ type Failure = Error | Exception | null;
 const user = 'chasqui';
 const requestsMax = 10_000;
 /**
- * Size limit of a transaction. ZooKeeper allows 1 MiB including overhead. Creating 1,000 partitions takes about half of
- * that.
+ * Size limit of a ZooKeeper transaction. The server allows 1 MiB including overhead. Creating 1,000 partitions takes
+ * about half of that.
  */
 const changesBytesMax = 768 * 1024;
-/** Size limit of an answer. ZooKeeper's own limit is 1 MiB. */
+/** Size limit of a response from ZooKeeper, well above the server's own limit of 1 MiB. */
 const answerBytesMax = 8 * 1024 * 1024;
 /** How long to wait for ZooKeeper to confirm that a session is closed. */
 const closeMs = 1_000;
 
 const { NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_AUTH } = zookeeper.Exception;
 const { MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMENTS, INVALID_ACL } = zookeeper.Exception;
-/** Error codes which mean that a transaction was certainly not applied. */
+/** ZooKeeper error codes which mean that a transaction was certainly not applied. */
 const refusals: readonly number[] = [NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPTY];
-/** Error codes for which a retry cannot help. */
+/** ZooKeeper error codes for which a retry cannot help. */
 const faults: readonly number[] = [MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMENTS, INVALID_ACL];
 
 /**
@@ -132,9 +132,8 @@ export class ZooKeeperConnection {
   }
 
   /**
-   * Reads a znode. `changed` is called once, inside the socket's handler, when the znode is changed or removed. With
-   * `exists` it also fires on creation, and with `children` when the list changes. Passing the same function twice sets
-   * one watch.
+   * Reads a znode; undefined if it does not exist. `changed` is called once, inside the socket's handler, when the
+   * znode is changed or removed. Passing the same function twice sets one watch.
    */
   read(path: string, changed?: () => void): Promise<Znode | undefined> {
     return this.#ask(path, (settle, fail) => {

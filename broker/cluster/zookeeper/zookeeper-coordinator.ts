@@ -24,10 +24,7 @@ export interface ZooKeeperOptions extends ZooKeeperPlace {
 /** Default ZooKeeper session timeout, far above the longest pause of the event loop. */
 const sessionTimeoutMs = 10_000;
 
-/**
- * The coordinator of a cluster, kept in ZooKeeper. Safety comes only from the conditions in transactions, never from
- * reads.
- */
+/** The cluster coordinator on ZooKeeper. Reads may be stale, so only conditional writes guarantee consistency. */
 export class ZooKeeperCoordinator implements Coordinator {
   readonly #options: ZooKeeperOptions;
   readonly #paths: ZnodePaths;
@@ -151,8 +148,9 @@ export class ZooKeeperCoordinator implements Coordinator {
     return this.#member;
   }
 
-  /** Reads a znode without staleness. A sync request and the read are sent at once, so they use the same connection. */
+  /** Reads a znode, including every write that ZooKeeper committed before this call. */
   async #readCurrent(session: ZooKeeperSession, path: string): ReturnType<ZooKeeperSession['read']> {
+    // Both requests are sent at once, so they use the same connection.
     const [, znode] = await Promise.all([session.catchUp(), session.read(path)]);
     return znode;
   }
@@ -166,11 +164,9 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#answer(outcome, answer);
   }
 
-  /**
-   * Passes the result of a ZooKeeper request to its callback. After a lost connection there is no callback: events
-   * repeat the state after the reconnect.
-   */
+  /** Passes the result of a ZooKeeper request to `answer`. Never calls it if the request fails. */
   #answer<T>(result: Promise<T>, answer: (value: T) => void): void {
+    // After a lost connection, events repeat the cluster's state instead.
     result.then((value) => this.#later(() => answer(value)), this.#failed);
   }
 

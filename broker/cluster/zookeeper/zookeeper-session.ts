@@ -4,7 +4,7 @@ import { inOrder, type Znode, type ZnodeChange } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
 /**
- * A change of the session's state. `reachable` comes after each reconnect: earlier requests may be unanswered, and
+ * A new state of the ZooKeeper session. `reachable` comes after each reconnect: earlier requests may be unanswered, and
  * watched znodes must be read again. `suspended`: no connection, or no answer for a third of the timeout. `expired` is
  * final.
  */
@@ -15,17 +15,19 @@ export interface SessionOptions {
   /** The requested ZooKeeper session timeout. The server may grant another one. */
   readonly timeoutMs: number;
   readonly secret: string;
-  /** The znode that heartbeats ask for. */
+  /** The znode that is polled to check that ZooKeeper still answers. */
   readonly heartbeatPath: string;
   hear(news: SessionNews): void;
 }
 
 /**
- * Fractions of the session timeout: heartbeat interval, time until `suspended`, time until a reconnect, timer interval.
+ * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended` and `silent`: time without an
+ * answer until the session is in doubt, and until a reconnect. `look`: how often these are checked.
  */
 const shares = { heartbeat: 1 / 6, suspended: 1 / 3, silent: 2 / 3, look: 1 / 24 };
 /**
- * Handshake timeouts, as fractions of the session timeout. Resuming gets less time, because the session is running out.
+ * Handshake timeouts for a new ZooKeeper session (`first`) and a resumed one (`again`), as fractions of the session
+ * timeout. Resuming gets less time, because the session is running out.
  */
 const openShares = { first: 1 / 2, again: 1 / 6 };
 
@@ -87,14 +89,10 @@ export class ZooKeeperSession {
     return this.#connection.change(changes);
   }
 
-  /**
-   * Makes the following reads on this connection current. They need not await it.
-   *
-   * It sends a transaction that only checks, because every transaction is ordered with all writes, even a failed one.
-   * The client has no `sync`. That would not help either: `sync` needs no quorum, so a deposed ZooKeeper leader can
-   * answer it.
-   */
+  /** Makes later reads on this ZooKeeper connection see all writes committed so far. They need not await it. */
   catchUp(): Promise<void> {
+    // Every transaction is ordered with all writes, even one that only checks or fails. The client has no `sync`, which
+    // would not help either: it needs no quorum, so a deposed ZooKeeper leader can answer it.
     return this.change([{ type: 'check', path: this.#options.heartbeatPath }]).then(() => undefined);
   }
 
@@ -138,11 +136,9 @@ export class ZooKeeperSession {
     this.#nextTimer = setTimeout(() => this.#connect(), this.#turns.pauseMs());
   }
 
-  /**
-   * Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last answered request. Counting
-   * ticks would be wrong, because timers can be late.
-   */
+  /** Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last answered request. */
   #look(): void {
+    // Time is measured rather than counted in ticks, because timers can be late.
     const connection = this.#connection;
     const now = performance.now();
     if (connection.isOpen) this.#watchOver(connection, now);
@@ -187,11 +183,9 @@ export class ZooKeeperSession {
   }
 }
 
-/**
- * Returns the session credentials `known` with the higher of both ZooKeeper transaction ids. A connection that failed
- * to open has seen no transaction.
- */
+/** Returns the ZooKeeper session credentials `known`, with the last seen transaction id of `other` if it is newer. */
 function newerKey(known: SessionKey, other: SessionKey): SessionKey {
+  // A connection that failed to open has seen no transaction.
   const isNewer = other.zxid.readBigInt64BE() > known.zxid.readBigInt64BE();
   return isNewer ? { ...known, zxid: other.zxid } : known;
 }

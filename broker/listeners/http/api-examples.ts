@@ -8,7 +8,7 @@ import type * as topics from '../../../proto/http/topics.ts';
 import type * as users from '../../../proto/http/users.ts';
 import { groupOptions, withDefaults } from '../../../proto/options.ts';
 
-/** Builds a timestamp for the API examples. In all of them, user ann has a queue `orders` and a topic `shop`. */
+/** Builds a timestamp for the API examples from a time of day, on a fixed date. */
 const at = (time: string): string => `2026-03-14T${time}.000Z`;
 const lease = '7.12.1234.0.7.1.4.17.8f3a61c2d4e5b697';
 const message = {

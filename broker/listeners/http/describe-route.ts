@@ -11,9 +11,9 @@ const reference = (schema: TSchema & { readonly $id?: string }) => (schema.$id ?
 
 interface Answer {
   readonly description: string;
-  /** The schema of the body. Absent if the response has none. */
+  /** The schema of the response body. Absent if there is no body. */
   readonly schema?: TSchema & { readonly $id?: string };
-  /** The media type of the body. Default: JSON. */
+  /** The media type of the response body. Default: JSON. */
   readonly contentType?: string;
 }
 
@@ -36,9 +36,9 @@ interface RouteFacts {
   readonly description?: string;
   /** The route's responses by HTTP status. The lowest status is sent unless the handler sets another. */
   readonly answers: Readonly<Record<number, Answer>>;
-  /** The route's own error codes. `errorsOf` adds the common ones. */
+  /** The error codes to document for this route, besides those common to all routes of its kind. */
   readonly errors?: readonly ErrorCode[];
-  /** Whether the route writes to the log, and so documents storage errors. Default: every method except GET. */
+  /** Set to `false` if a non-GET route stores nothing, so that its documentation omits the errors of writes. */
   readonly writes?: false;
   readonly options?: Pick<RouteOptions, 'bodyLimit' | 'exposeHeadRoute'>;
 }
@@ -52,7 +52,7 @@ type Request<P, Q, H, B, T> = FastifyRequest<{
 }> &
   (T extends 'required' ? { readonly identity: Identity } : unknown);
 
-/** Returns the function that declares the routes of one section of the API. A declaration also yields the OpenAPI entry. */
+/** Returns a function that declares a REST route and documents it in the OpenAPI section `tag`. */
 export function routesOf(tag: string) {
   return <P = typeof GroupParams, Q = unknown, H = unknown, B = unknown, T extends Route['token'] = 'required'>(
     call: `${HTTPMethods} /${string}`,
@@ -99,7 +99,7 @@ function errorsOf(method: string, url: string, facts: RouteFacts & Inputs): Set<
 
 const retryHeader = { 'Retry-After': { type: 'integer', description: 'Seconds' } };
 
-/** Builds the OpenAPI reference to a named schema's example. An inline schema carries its own example. */
+/** Builds the OpenAPI reference to the example for the schema `name`. Empty if there is no such example. */
 export const exampleOf = (name = '') => (name in apiExamples ? { examples: { [name]: exampleReference(name) } } : {});
 
 const exampleReference = (name: string) => ({ $ref: `#/components/examples/${name}` });

@@ -21,7 +21,7 @@ export interface Failure {
   readonly results?: readonly unknown[] | undefined;
 }
 
-/** A batch of which no message was accepted. Its failure carries the result of each. */
+/** The error for a send in which every message was refused. It carries the result of each message. */
 export class RefusedBatch extends BrokerError {
   readonly failure: Failure;
 
@@ -146,7 +146,10 @@ function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySc
     });
 }
 
-/** The specific error code for a schema violation, such as `invalid_name`, if any. It spares clients the details. */
+/**
+ * Returns a more specific error code than `invalid_request` for a schema violation, if there is one. `context` is the
+ * invalid part of the request, such as `body`.
+ */
 function ownCode(context: string, error: FastifySchemaValidationError): ErrorCode | undefined {
   if (context === 'params' && error.instancePath === '/id') return 'invalid_message_id';
   if (error.keyword === 'pattern' && error.params.pattern === limits.namePattern) return 'invalid_name';
@@ -202,8 +205,8 @@ export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket
 }
 
 /**
- * Whether nothing was received. Browsers and proxies connect in advance, and would take an error for their next
- * response.
+ * Whether a client has sent nothing on this socket yet. Such a socket must get no error response: a browser or proxy
+ * that connected in advance would take it for the answer to its first request.
  */
 const isUnused = ({ bytesRead }: Socket): boolean => bytesRead === 0;
 

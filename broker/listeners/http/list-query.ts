@@ -6,7 +6,7 @@ import { invalidField } from '../../router/input-checks.ts';
 import type { ListGroups, ListPage } from '../../router/router.ts';
 import { withInstants } from './instant.ts';
 
-/** Converts the query string of a list call for the router. */
+/** Converts the query string of a REST list request into filter and paging options. `owner=me` means the caller. */
 export function toListQuery({ owner, around, ...rest }: ListSubscriptionsQuery, { user }: Identity): ListGroups {
   checkMatch(rest.match);
   if ([around, rest.cursor, rest.part].filter((given) => given !== undefined).length > 1)
@@ -25,7 +25,7 @@ export function checkMatch(match: string | undefined): void {
     throw invalidField('/query/match', 'has more than texts, ., .*, ^, $ and |');
 }
 
-/** The response for a page of a list. `field` names its items. */
+/** Builds the JSON response for a page of a list: its items and the cursor of the next page. */
 export function toListJson<T extends object>(
   field: string,
   page: ListPage<T>,

@@ -43,7 +43,7 @@ function headersJson(headers: api.StoredMessage['headers']): string {
 const asBase64 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
 
-/** Whether the request asked for `payloadText` instead of `payloadBase64`. */
+/** Whether a response returns UTF-8 payloads that are not JSON as text instead of base64. */
 type AsText = boolean | undefined;
 
 /** Writes one message as a JSON object. `more` holds further fields, each with a leading comma. */

@@ -2,7 +2,7 @@ import Fastify, { type FastifyInstance } from 'fastify';
 import { BrokerError } from '../../core/broker-error.ts';
 import { sendFailure } from './error-responses.ts';
 
-/** Settings that keep the reference page offline: no web fonts, no telemetry, no hosted client. */
+/** Settings that keep the REST API reference page offline: no web fonts, no telemetry, no hosted client. */
 const configuration = {
   withDefaultFonts: false,
   telemetry: false,
@@ -13,7 +13,7 @@ const configuration = {
   agent: { disabled: true },
 } as const;
 
-/** The reference page. Its URLs are relative, because a proxy may serve the node under a base path. */
+/** The HTML of the REST API reference. Its URLs are relative, because a proxy may serve it under a base path. */
 const page = `<!doctype html>
 <html lang="en">
 <head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Chasqui REST API</title></head>

@@ -81,7 +81,8 @@ const readAny: ReadJson = (json) => {
 const payloadPath = ['messages', '*', 'payload'];
 
 /**
- * Parses a send request but keeps each `payload` as bytes. A parsed value would lose digits, spaces and repeated names.
+ * Parses a publish request, but keeps each message's `payload` as raw bytes. Parsing a payload would lose number
+ * precision, white space and duplicate keys.
  */
 const readMessages: ReadJson = (json) => {
   const payloads = findValues(json, payloadPath, limits.jsonDepthMax);
@@ -135,14 +136,14 @@ export function keepPayloadText(app: FastifyInstance): void {
   addParser(app, readMessages);
 }
 
-/** The bytes parsed per turn of the event loop, unless one value is larger. It takes about a millisecond. */
+/** Bytes of a large JSON body to parse per turn of the event loop (about 1 ms). A larger value is parsed whole. */
 const partBytesMax = 256 * 1024;
 
 const jsonNull = Buffer.from('null');
 
 /**
- * Parses a large JSON text in steps, so that other requests run in between. `values` are ascending byte ranges that are
- * checked separately and are `null` in the result. A position in an error message may be relative to one step.
+ * Parses a large JSON text in steps, so that other requests run in between. The values in the given ascending byte
+ * ranges are only checked for syntax, and are `null` in the result. An error's position may be relative to a range.
  */
 export async function parseInParts(
   json: Buffer,

@@ -88,14 +88,14 @@ export interface HttpEdge extends Pick<ListenerContext, 'router' | 'auth' | 'log
   readonly programs: RecentPrograms;
 }
 
-/** One REST call, as `route` in `describe-route.ts` declares it. */
+/** One REST endpoint: its method, path, schemas, authentication rule and handler. */
 export interface Route {
   readonly options: Omit<RouteOptions, 'handler'>;
   /** The HTTP status of a successful response, unless the handler sets another. */
   readonly status: number;
   /**
-   * Whether the route needs a bearer token. `optional` refuses an invalid Authorization header. `ifBearer` ignores one
-   * that is not a bearer token.
+   * Whether the route needs a bearer token. `optional` and `ifBearer` check a token if one is sent. Other Authorization
+   * schemes, such as Basic, are refused by `optional` and ignored by `ifBearer`.
    */
   readonly token: 'required' | 'optional' | 'ifBearer' | 'none';
   /** Returns the response body. A `Buffer` is JSON that is already serialised. */

@@ -10,7 +10,7 @@ import { deliveryEvent } from '../message-json.ts';
 import { clientGone, type EndReason } from '../waiting-calls.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
 
-/** The node's two clocks: `now` for dates, and the monotonic `steady` for spans. */
+/** The node's two clocks: `now` for dates, and the monotonic `steady` for durations. */
 export type EdgeClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;
 
 /** A queue or subscription, and the caller who consumes it. */
@@ -46,9 +46,9 @@ const opening = 'retry: 1000\n\n';
 const heartbeat = ':\n\n';
 
 /**
- * Pushes a group's messages to one consumer as server-sent events. It receives more when fewer than `max` are in flight
- * and the socket has drained. Messages that cannot be written are released. `@fastify/sse` is not used, because it does
- * not report when an event was flushed, and releasing depends on that.
+ * Pushes the messages of a queue or subscription to one consumer as server-sent events, with backpressure. Messages
+ * that cannot be written are released for redelivery. That requires knowing when an event was flushed, which
+ * `@fastify/sse` does not report.
  */
 export class EventStream {
   readonly options: StreamOptions;
@@ -60,7 +60,7 @@ export class EventStream {
   #isHandedOver = false;
   #woken = Promise.withResolvers<void>();
   #wroteAt: number;
-  /** When the socket last accepted data. */
+  /** When the consumer's socket was last seen without backpressure, to detect a stalled consumer. */
   #drainedAt: number;
 
   constructor({ edge, options, raw, signal, sent }: StreamContext) {
@@ -110,7 +110,7 @@ export class EventStream {
     await this.#close(reason);
   }
 
-  /** Runs the timed work: lease expiry, stall detection, heartbeats and automatic acks. */
+  /** Runs the periodic work of a consumer's stream: lease expiry, stall detection, heartbeats and automatic acks. */
   tick(): void {
     const now = this.#edge.clock.steady();
     this.sent.endDue(now);
@@ -167,7 +167,7 @@ export class EventStream {
     });
   }
 
-  /** Waits until the socket has drained and fewer than `max` messages are in flight. */
+  /** Waits until the consumer's socket has drained and its in-flight limit allows another message. */
   async #awaitCapacity(): Promise<void> {
     while (!this.#isOver) {
       if (this.options.autoAck) await this.#ackBeyondHalf();
@@ -176,7 +176,10 @@ export class EventStream {
     }
   }
 
-  /** Acks the older messages in flight. The newest `max / 2` stay leased, so they can be resent after a reconnect. */
+  /**
+   * Acks a streaming consumer's oldest messages until only half of its in-flight limit is used. The rest stay leased,
+   * so they can be resent after a reconnect.
+   */
   async #ackBeyondHalf(): Promise<void> {
     const surplus = this.sent.open - Math.floor(this.options.max / 2);
     if (surplus > 0) await this.#ack(this.sent.openWhere(isSent).slice(0, surplus));

@@ -31,8 +31,8 @@ export class EventStreams {
   }
 
   /**
-   * Opens a stream, or resumes the one that `lastEventId` belongs to. On resuming, unseen messages are released so that
-   * they are delivered next. With automatic acks, seen messages are acked.
+   * Opens a consumer's stream of server-sent events, or resumes the one that sent message `lastEventId`. On resuming,
+   * later messages are released for redelivery. With automatic acks, the others are acked.
    */
   async begin(context: StreamContext, lastEventId: string | undefined): Promise<EventStream> {
     const earlier = lastEventId === undefined ? undefined : this.#find(context.options, lastEventId);
@@ -53,8 +53,8 @@ export class EventStreams {
   }
 
   /**
-   * Frees in-flight capacity of streaming consumers after an ack, nack or similar call at this listener. A message
-   * settled elsewhere counts until its lease would have expired.
+   * Updates streaming consumers' in-flight messages after an ack, nack or similar call, so that more can be pushed. A
+   * message settled through another listener stays in flight until its lease would have expired.
    */
   settled(request: SettleRequest, results: readonly SettleResult[]): void {
     if (this.#byLease.size === 0) return;
@@ -65,11 +65,9 @@ export class EventStreams {
     }
   }
 
-  /**
-   * Finds the stream that a reconnecting consumer resumes, by its `Last-Event-ID`. A redelivered message may be in
-   * several; the one with the fewest later events wins.
-   */
+  /** Finds the stream that a reconnecting consumer resumes. `id` is the last message that it saw. */
   #find(options: StreamOptions, id: string): EventStream | undefined {
+    // A redelivered message may be in several streams. The one with the fewest later events wins.
     let found: EventStream | undefined;
     let least = Number.POSITIVE_INFINITY;
     for (const stream of [...this.#broken, ...this.#open]) {
@@ -144,8 +142,8 @@ function note(sent: SentEvents, lease: string, result: SettleResult, clock: Edge
 }
 
 /**
- * Resumes a consumer's stream after message `id`, and releases later messages for redelivery. If `id` was sent twice,
- * automatic acks assume the first.
+ * Resumes a consumer's stream after message `id`, and releases later messages for redelivery. With automatic acks, it
+ * acks the messages up to the first delivery of `id`.
  */
 async function resume(stream: EventStream, id: string, now: number): Promise<void> {
   const { sent, options } = stream;
@@ -157,7 +155,7 @@ async function resume(stream: EventStream, id: string, now: number): Promise<voi
   await stream.settle({ ack, release: unseen });
 }
 
-/** The leases of a settle request, in the order of its results. */
+/** Lists all lease tokens of a request to ack, nack or otherwise settle messages, in the order of its results. */
 export const leasesOf = ({ ack, nack, reject, extend, release }: SettleRequest): string[] => [
   ...ack,
   ...[...nack, ...reject, ...extend].map(({ lease }) => lease),

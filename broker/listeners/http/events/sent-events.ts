@@ -4,7 +4,7 @@ import type { Delivery } from '../../../router/router.ts';
 export interface SentEvent {
   readonly id: string;
   readonly lease: string;
-  /** When the consumer's lease on the message expires. All times in this file use the monotonic clock. */
+  /** When the consumer's lease on the message expires, by the monotonic clock. */
   leaseUntil: number;
   /** When the message's last byte was passed to the operating system. Until then the consumer cannot have all of it. */
   sentAt: number | undefined;
@@ -25,7 +25,8 @@ export class SentEvents {
   readonly #byLease: Map<string, SentEvents>;
 
   /**
-   * `byLease` maps each lease to the consumer stream that holds it. All streams share it, so an ack finds its stream.
+   * Starts tracking the messages pushed to one consumer. `byLease` is shared by all such trackers, so that an ack can
+   * find the right one by its lease token.
    */
   constructor(byLease: Map<string, SentEvents>) {
     this.#byLease = byLease;

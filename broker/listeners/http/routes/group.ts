@@ -18,7 +18,7 @@ import { messageLimit } from '../list-query.ts';
 import { browsePageJson, deliveriesJson } from '../message-json.ts';
 import type { HttpEdge, Route } from '../request-handling.ts';
 
-/** The words in which the routes of queues and of subscriptions differ. `tag` also names the URL segment and the router calls. */
+/** The names with which each shared REST route is generated twice: for queues and for subscriptions. */
 const groupKinds = [
   { noun: 'queue', Noun: 'Queue', tag: 'queues' },
   { noun: 'subscription', Noun: 'Subscription', tag: 'subscriptions' },
@@ -171,7 +171,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): Route[] {
   ];
 }
 
-/** Waits for messages and returns the response. Messages that cannot be sent are released. */
+/** Handles a consumer's long-poll: leases messages and returns them as JSON. Releases them if they cannot be sent. */
 async function receive(edge: HttpEdge, reply: FastifyReply, source: Source, body: schemas.ReceiveRequest) {
   const { calls, identity, group } = source;
   const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = body;
@@ -185,7 +185,7 @@ async function receive(edge: HttpEdge, reply: FastifyReply, source: Source, body
   return deliveriesJson(aborted ? [] : deliveries, payloadText);
 }
 
-/** Calls back if the connection closes before the whole response was flushed. A later loss shows only as an expired lease. */
+/** Calls `callback` if the connection closes before the whole HTTP response was flushed. */
 function onUnsent({ raw }: FastifyReply, callback: () => void): void {
   raw.once('close', callback).once('finish', () => raw.off('close', callback));
 }
@@ -198,10 +198,13 @@ function toSettleResults(request: api.SettleRequest, results: readonly api.Settl
   });
 }
 
-/** Response headers of a stream. The connection is not reused, so no request queues behind it. Proxies must not buffer. */
+/**
+ * Response headers for server-sent events. They turn off proxy buffering, and connection reuse so that no request
+ * queues behind the stream.
+ */
 const streamHeaders = { 'content-type': 'text/event-stream', connection: 'close', 'x-accel-buffering': 'no' };
 
-/** Answers with an event stream. Resolves when the stream has ended. */
+/** Pushes messages to a consumer as server-sent events, resuming after `lastEventId`. Resolves when the stream ends. */
 async function follow(edge: HttpEdge, reply: FastifyReply, options: StreamOptions, lastEventId?: string) {
   const { waiting, streams } = edge;
   using call = waiting.begin(reply, options.identity, Number.POSITIVE_INFINITY);

@@ -5,7 +5,7 @@ import { toListJson, toListQuery } from '../list-query.ts';
 
 const route = routesOf('queues');
 
-/** The routes that create, list, change and delete queues. `group.ts` has the routes for their messages. */
+/** The REST routes that create, list, change and delete queues. */
 export const queueRoutes = [
   route('POST /v1/queues', 'createQueue', {
     summary: 'Create a queue',

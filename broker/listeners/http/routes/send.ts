@@ -66,7 +66,7 @@ const facts = {
   errors: [...destinationErrors, ...limitErrors, ...retryErrors, 'expires_before_due'],
 } as const;
 
-/** The routes that send messages. They need the body parser of `keepPayloadText`. */
+/** The REST routes that publish messages. They need a body parser that keeps payloads as raw bytes. */
 export const sendRoutes = [
   // One call serves many queues. With thousands of queues, a call per queue would mean one request per message.
   route('POST /v1/messages', 'sendMessages', {
@@ -116,7 +116,7 @@ const toResultJson = (result: SendResult) =>
 /** A message of a request body. `payload` holds the bytes of its JSON text. */
 export type IncomingMessage = Omit<OutgoingJson, 'payload'> & { readonly payload?: Uint8Array };
 
-/** The queue or topic that the URL names. Undefined if each message names its own. */
+/** The destination of a whole batch of messages, from the request's URL. Undefined if each message names its own. */
 type BatchTarget = { readonly queue?: string; readonly topic?: string } | undefined;
 
 interface BatchContext {
@@ -170,7 +170,7 @@ function dueAtOf({ delayMs, deliverAt }: IncomingMessage, now: number): number {
   return at <= now ? 0 : at;
 }
 
-/** An invalid field that only a message sent as JSON can have, such as bad base64. The router finds all others. */
+/** An error in the JSON form of a published message, such as bad base64. Undefined if there is none. */
 type FormFault = readonly [field: string, message: string] | undefined;
 
 function payloadFault(json: IncomingMessage, { payload, contentType }: OutgoingMessage): FormFault {

@@ -8,7 +8,7 @@ const route = routesOf('subscriptions');
 const owner = 'the owner of the subscription or an admin';
 const inputErrors = ['invalid_filter', 'invalid_start', 'invalid_options'] as const;
 
-/** The routes that manage subscriptions. `group.ts` has the routes for their messages. */
+/** The REST routes that create, list, change, seek and delete subscriptions. */
 export const subscriptionRoutes = [
   route('PUT /v1/subscriptions/:name', 'putSubscription', {
     summary: 'Subscribe: create a subscription, or change its options',

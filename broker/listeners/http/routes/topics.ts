@@ -11,7 +11,7 @@ import { topicMessagesJson } from '../message-json.ts';
 const route = routesOf('topics');
 const owner = 'the owner of the topic or an admin';
 
-/** The routes that manage and read topics. Publishing is in `send.ts`. */
+/** The REST routes that manage topics and read their retained messages. */
 export const topicRoutes = [
   route('POST /v1/topics', 'createTopic', {
     summary: 'Create a topic',

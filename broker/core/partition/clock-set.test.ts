@@ -58,6 +58,16 @@ for (const [where, byMs] of [
     assert.is(leader.receive(1).length, 1);
   });
 
+  test(`the pause after a temporary failure keeps its length when the clock is set ${where}`, () => {
+    const leader = new OneQueueLeader();
+    leader.settle(leader.lease(1), { kind: 'nack', delayMs: 60_000, error: '', temporary: true });
+    leader.setClock(byMs);
+    leader.pass(59_000);
+    assert.is(leader.receive(1).length, 0);
+    leader.pass(2_000);
+    assert.is(leader.receive(1).length, 1);
+  });
+
   test(`a store that refused a message is tried again after a second when the clock is set ${where}`, () => {
     const leader = new OneQueueLeader();
     leader.slowDown();

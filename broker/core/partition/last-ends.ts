@@ -33,6 +33,11 @@ export class LastEnds {
     return this.#ends.size === 0 ? 0 : this.#times(message, 'lost');
   }
 
+  /** Whether the message's last delivery ended with a temporary nack. */
+  isPostponed(message: Message): boolean {
+    return this.#ends.size > 0 && this.#times(message, 'postponed') > 0;
+  }
+
   #times(message: Message, end: End): number {
     const last = this.#ends.get(keyOf(message));
     return last?.end === end ? last.times : 0;

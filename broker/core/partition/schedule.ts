@@ -29,11 +29,11 @@ class GroupSchedule {
   }
 
   /** Shifts retry delays after a clock jump, to keep their length. Delayed first deliveries keep their date. */
-  clockSet(scheduled: Iterable<Exception>, byMs: number): void {
+  clockSet(scheduled: Iterable<Exception>, byMs: number, isPostponed: (offset: number) => boolean): void {
     const moved = new Map<number, { readonly at: number; readonly dueAt: number }>();
     this.heap = new DueHeap();
     for (const { offset, at, attempts } of scheduled) {
-      const dueAt = this.dueAtOf(offset, at) + (attempts > 0 ? byMs : 0);
+      const dueAt = this.dueAtOf(offset, at) + (attempts > 0 || isPostponed(offset) ? byMs : 0);
       if (dueAt !== at) moved.set(offset, { at, dueAt });
       this.heap.add(dueAt, offset);
     }
@@ -74,7 +74,8 @@ export class Schedule {
     if (Math.abs(byMs) <= stepMs) return;
     this.next = Number.POSITIVE_INFINITY;
     for (const [id, schedule] of this.#groups) {
-      schedule.clockSet(this.#leader.fold.groups.get(id)?.scheduled ?? [], byMs);
+      const isPostponed = (offset: number) => this.#leader.lastEnds.isPostponed({ group: id, offset });
+      schedule.clockSet(this.#leader.fold.groups.get(id)?.scheduled ?? [], byMs, isPostponed);
       this.next = Math.min(this.next, schedule.heap.next);
     }
   }

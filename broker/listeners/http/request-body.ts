@@ -20,7 +20,8 @@ export function limitUploads(app: FastifyInstance, maxBytes: number = limits.bod
 
   app.addHook('preParsing', (request, reply, _payload, done) => {
     const bytes = announcedBytes(request);
-    if (bytes <= countedFrom) return done();
+    // The parser refuses an oversized body unread, with an error that is not worth a retry.
+    if (bytes <= countedFrom || bytes > limits.bodyBytesMax) return done();
     if (taken + bytes > maxBytes) {
       throw new BrokerError('too_many_requests', { detail: 'Too many large uploads at once.', retryAfterMs: 250 });
     }

@@ -177,7 +177,7 @@ export function recordChanges(app: FastifyInstance, log: ListenerContext['log'])
     const { method, identity, routeOptions, id: requestId } = request;
     const audit = (routeOptions.schema as { readonly operationId?: string } | undefined)?.operationId;
     const counts = identity !== null || status < 400;
-    if (method !== 'GET' && audit !== undefined && !traffic.test(audit) && counts) {
+    if (method !== 'GET' && method !== 'HEAD' && audit !== undefined && !traffic.test(audit) && counts) {
       const { target, change } = describeChange(request);
       const token = identity?.token && { token: identity.token.name, tokenId: identity.token.id };
       const what = audit === 'logIn' ? { from: request.ip } : change;

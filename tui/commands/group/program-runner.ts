@@ -1,5 +1,5 @@
-import { once } from 'node:events';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { type Backoff, backoffMs } from '../../client/backoff.ts';
 import type { ReceivedMessage } from '../../client/client.ts';
 import { after } from '../../client/timers.ts';

@@ -35,6 +35,15 @@ test('the program gets the payload on stdin and the message in its environment; 
     assert.is((await countsOf(rig)).acked, 2);
   }));
 
+test('a worker that has taken --count messages does not keep fetching others while its programs run', () =>
+  withCommands(async (rig) => {
+    await fill(rig, 'first', 'second');
+    const { ended, err } = work('--count', '1', '--concurrency', '2', '--', process.execPath, '-e', '');
+    assert.is(await ended, 0, err());
+    const metrics = await (await fetch(`${rig.url}/metrics`)).text();
+    assert.match(metrics, /^chasqui_messages_delivered_total [12]$/m);
+  }));
+
 test('a program works on a subscription, too, and is told the address', () =>
   withCommands(async ({ run }) => {
     await run('topic create orders');

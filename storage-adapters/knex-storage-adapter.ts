@@ -193,7 +193,10 @@ export class KnexStorageAdapter implements StorageAdapter {
     return this.#call(() => this.#dialect.read(operation) as Promise<ReadResult<Kind>>, fatalForReads);
   }
 
-  /** Runs an operation. A long one takes several transactions, and other writes may run between them. */
+  /**
+   * Runs a store write. A long one takes several transactions, and other writes may run between them. The buffers in
+   * `transfer` may be moved to a worker thread.
+   */
   #write(operation: WriteOperation, transfer: readonly ArrayBuffer[] = []): Promise<void> {
     if ('partition' in operation) checkPartition(operation.partition);
     return this.#call(async () => {

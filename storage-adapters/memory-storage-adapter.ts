@@ -271,7 +271,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     found.blocks = blocks.map((block) => savedBlock(partition, checkpoint.offset, block));
   }
 
-  /** Deletes a partition's data in one step. In memory, deleting in batches would gain nothing. */
+  /** Deletes a partition's data in one step. */
   async removePartition(partition: number): Promise<void> {
     const { record } = this.#openPartition(partition);
     this.#partitions.set(partition, emptied(afterRemoval(record)));

@@ -11,10 +11,10 @@ import type {
 import { StorageError } from './storage-adapter.ts';
 
 /**
- * The state of a partition in a store. The pure `after…` functions hold the rules for all adapters: each returns the
- * record after an operation, or throws `invalid`. The adapter keeps the new record once it has committed.
+ * A partition's metadata in a store: log offsets, epochs, checkpoints and unfinished work. The pure `after…` functions
+ * return it as it is after an operation, or throw `invalid`. Adapters keep the result once committed.
  *
- * Invariant: floor ≤ newest checkpoint ≤ end. Without a checkpoint the floor is 0.
+ * Invariant: floor (end of the pruned range) ≤ newest checkpoint ≤ log end. Without a checkpoint the floor is 0.
  */
 export interface PartitionRecord extends PartitionState {
   /** The snapshot installation or removal in progress. The partition counts as empty and takes only snapshot rows. */
@@ -24,7 +24,7 @@ export interface PartitionRecord extends PartitionState {
   readonly previousCheckpoint: number | undefined;
   /** The log offset of the one partly saved checkpoint, if any. It is always above the newest complete one. */
   readonly pendingCheckpoint: number | undefined;
-  /** Progress of a snapshot installation: the number of rows received, and the offset after the last one. */
+  /** The number of log entries received so far for the snapshot that is being installed. */
   readonly installedRows: number;
   readonly installedEnd: number;
 }
@@ -158,7 +158,7 @@ export function afterInstallRows(record: PartitionRecord, rows: readonly LogRow[
   return { ...record, installedEnd, installedRows: record.installedRows + rows.length };
 }
 
-/** The stored log entries of an incoming snapshot: a summary of the pruned range, and a count of the gapless rest. */
+/** Totals of the log entries received for a snapshot, to compare with the sender's manifest. */
 export interface InstalledRows {
   readonly retained: SnapshotManifest['retained'];
   readonly complete: number;

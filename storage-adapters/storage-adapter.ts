@@ -1,5 +1,5 @@
 /**
- * The contract between a node and its store. The memory adapter is the reference, and `conformance/` has the tests.
+ * One stored entry of a partition's log. The store's types use these words:
  *
  * - `offset`: a position in a partition's log.
  * - `end`: the offset after the last entry.
@@ -57,8 +57,8 @@ export interface IndexBlock {
   readonly group: number;
   readonly lane: number;
   /**
-   * The start of the log range that this index block covers: the previous indexed offset plus one, or 0 in the first
-   * block. Ranges of settled messages start here.
+   * The start of the log range that this index block covers: one past the previous message of the same queue or
+   * subscription, or 0 if there is none.
    */
   readonly from: number;
   readonly firstOffset: number;
@@ -79,10 +79,9 @@ export interface StorageIdentity {
   /** Counts the calls of `open`. Every write checks it, so only the process that opened the store last can write. */
   readonly bootSequence: number;
   /**
-   * A random name for each process that opened the store since `forgetOlderBoots`, oldest first. The last one is this
-   * process. It is added in the transaction that raises the boot sequence, with `withBoot`, which limits the length.
-   * The cluster recognises a restored copy by these names: a copy that was opened twice could reach the same boot
-   * sequence. Stores from older versions start with no names.
+   * A random id for each process that opened the store since `forgetOlderBoots`, oldest first, ending with this one.
+   * The cluster recognises a restored backup by them, which a start counter alone cannot ensure. `open` adds the id
+   * with `withBoot`, in the transaction that raises `bootSequence`. Stores from older versions start with none.
    */
   readonly boots: readonly string[];
   readonly partitions: readonly PartitionState[];
@@ -105,6 +104,9 @@ export interface SnapshotManifest {
   readonly retained: { readonly rows: number; readonly bytes: number; readonly checksum: number };
 }
 
+/**
+ * The contract between a node and its store. The memory adapter is the reference, and `conformance/` has the tests.
+ */
 export interface StorageAdapter {
   readonly supports: {
     readonly durable: boolean;
@@ -132,9 +134,10 @@ export interface StorageAdapter {
   readState(partition: number): Promise<PartitionState | undefined>;
 
   /**
-   * Appends all batches in one transaction; durable (fsync) when it resolves. Rejects with `full` (nothing was written) or
-   * `failed` or `doubtful` (outcome unknown: the node must stop). A batch with a leader epoch above the partition's current one raises it
-   * and, when it has entries, begins a new entry in the epoch history, in the same transaction. Calls may overlap; they commit in call order.
+   * Appends all batches in one transaction, which is durable when it resolves. Overlapping calls commit in call order.
+   * Rejects with `full` (nothing was written), or `failed` or `doubtful` (outcome unknown: the node must stop). A batch
+   * raises the partition's current epoch to its own. Entries with a higher epoch than the log's last one also add that
+   * epoch to the epoch history.
    */
   append(batches: readonly AppendBatch[]): Promise<void>;
   /**
@@ -213,7 +216,7 @@ export interface StorageAdapter {
 export interface PruneSlice {
   readonly rows: readonly number[];
   readonly blocksRemoved: readonly { readonly group: number; readonly lane: number; readonly firstOffset: number }[];
-  /** Message index blocks that pruning changed. Each replaces the stored one with its group, lane and firstOffset. */
+  /** Replacements for stored blocks of the message offset index, each with the key of the block that it replaces. */
   readonly blocksRewritten: readonly {
     readonly group: number;
     readonly lane: number;

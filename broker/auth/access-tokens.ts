@@ -10,7 +10,10 @@ export interface AccessClaims {
   readonly sessionId: string;
   /** Milliseconds since 1970, rounded down to a whole second. */
   readonly expiresAt: number;
-  /** Ties the token to the user's password. Set only when the catalog could not record the session. */
+  /**
+   * A fingerprint of the user's password hash, so that a password change ends the log-in. Set only for sessions that
+   * are not stored.
+   */
   readonly passwordMark?: string | undefined;
 }
 
@@ -51,7 +54,10 @@ export class AccessTokens {
     return { user: sub, sessionId: sid, expiresAt, passwordMark: typeof pwm === 'string' ? pwm : undefined };
   }
 
-  /** Whether a refused token could be valid once this node has caught up: its key, session or user may be new. */
+  /**
+   * Whether a refused token could be valid once this node has the latest metadata. Another node may have just created
+   * its key, session or user.
+   */
   mayBeNew(token: string): boolean {
     try {
       const isKnownKey = this.#env.catalog.fold.signingKeys().some(({ id }) => id === keyIdOf(token));
@@ -145,8 +151,9 @@ export async function ensureSigningKey({ catalog, clock, random }: AuthEnvironme
   });
 }
 
-/** The key for deriving refresh secrets. It comes from the oldest signing key, so a new signing key ends no session. */
+/** The key from which rotated refresh tokens are derived. */
 export function refreshKey(catalog: CatalogWriter): Uint8Array {
+  // The oldest signing key is used, so that a new one ends no session.
   const [oldest] = catalog.fold.signingKeys();
   if (oldest === undefined) throw noSigningKey();
   return new Uint8Array(hkdfSync('sha256', oldest.privateKey, '', 'chasqui refresh token', 32));

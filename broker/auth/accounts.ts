@@ -27,7 +27,7 @@ interface AccountDependencies {
   readonly env: AuthEnvironment;
   readonly hasher: PasswordHasher;
   readonly steadyClock: { now(): number };
-  /** Serializes changes per user, so that nothing comes between a check of the catalog and the append. */
+  /** A lock for each user name, so that no other change comes between checking a user and writing it. */
   readonly perUser: InOrder;
 }
 
@@ -99,7 +99,10 @@ export class Accounts {
     });
   }
 
-  /** Logs the name only if such a user exists, because people sometimes type their password as the name. */
+  /**
+   * Writes a rate-limited audit line for a failed log-in. It leaves out unknown user names, because people sometimes
+   * type their password as the name.
+   */
   #logFailure({ name, from }: Credentials): void {
     const { catalog, log } = this.#deps.env;
     const network = networkOf(from);
@@ -123,8 +126,8 @@ export class Accounts {
   }
 
   /**
-   * Changes a user's password or flags. `before` runs under the per-user lock, to end sessions or to throw. Its entries
-   * come first, so a change that fails halfway logs out too many sessions, never too few.
+   * Changes a user's password or flags. The callback `before` runs first, under the same lock, to end sessions or to
+   * throw. So a change that fails halfway logs out too many sessions, never too few.
    */
   async alter(
     { name }: UserRecord,

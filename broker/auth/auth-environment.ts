@@ -1,7 +1,7 @@
 import type { IEntry } from '../../proto/log-messages.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 
-/** Read and write access to the catalog. */
+/** Read and write access to the catalog: the replicated metadata log with users, sessions and grants. */
 export interface CatalogWriter {
   readonly fold: CatalogFold;
   /**

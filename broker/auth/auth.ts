@@ -21,7 +21,7 @@ export interface AlteredUser extends UserView {
   readonly endedTokens: number;
 }
 
-/** Users, sessions and tokens. Every method rejects or throws `BrokerError`. */
+/** Manages users, sessions and tokens. Methods report failures as `BrokerError`. */
 export interface Auth {
   readonly grants: Pick<Grants, 'list' | 'put' | 'remove'>;
   readonly serviceTokens: Pick<ServiceTokens, 'create' | 'list' | 'remove'>;
@@ -43,8 +43,8 @@ export interface Auth {
   /** Checks the token's signature and expiry, its session and user, and the user's rate limit. */
   verify(accessToken: string): Identity;
   /**
-   * Catches up with the catalog and verifies again. Call it after `invalid_token`: the token may come from another
-   * node.
+   * Fetches the latest cluster metadata and verifies an access token again. Call it after `invalid_token`: another node
+   * may have just issued the token.
    */
   verifyAnew(accessToken: string): Promise<Identity>;
   user(identity: Identity): UserView;

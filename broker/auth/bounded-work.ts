@@ -34,7 +34,7 @@ export class BoundedWork {
     }
   }
 
-  /** Waits for a slot. A finished job passes its slot to the first waiting job, so a new job never overtakes. */
+  /** Queues a job of caller `by` until a slot is free, first come first served. Rejects if the queue is full. */
   async #place(by: string): Promise<void> {
     const { waitingMax, waitingPerCallerMax } = this.#bounds;
     const ofOne = this.#waiting.filter((waiting) => waiting.by === by).length;

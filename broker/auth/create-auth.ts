@@ -19,7 +19,7 @@ import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { type Allowance, Throttle } from './throttle.ts';
 
-/** Entries appended at a time when a user's resources get a new owner, so that other writers do not wait for all. */
+/** Ownership changes written per batch when a user's resources go to another user. Other writes fit in between. */
 const handoverBatchSize = 200;
 
 export interface AuthOptions {
@@ -42,14 +42,17 @@ export type Credentials = ({ readonly username: string; readonly password: strin
 };
 
 /**
- * The log-in of a long-lived connection. It needs no refresh. It ends when the user is disabled, or with its credentials:
- * a changed password, the session of an access token, or an expired or deleted service token.
+ * The log-in of a long-lived connection, which needs no refresh. It ends when the user is disabled, or when the
+ * password, session or service token used to log in stops being valid.
  */
 export interface Connection {
   readonly user: string;
   /** Aborts when the log-in ends. The reason is a `BrokerError`. */
   readonly signal: AbortSignal;
-  /** Returns the identity for one call, which counts against the rate limit. Throws after the log-in has ended. */
+  /**
+   * Returns the connection's user and rights for one broker operation, and counts that operation against the user's
+   * rate limit. Throws if the connection is no longer logged in.
+   */
   identify(): Identity;
   isValid(): boolean;
   close(): void;
@@ -167,7 +170,7 @@ export class NodeAuth implements Auth {
     return this.#identify(claims);
   }
 
-  /** The error for claims whose session has ended, or undefined. */
+  /** Returns `invalid_token` with the reason if the access token's session has ended, or else undefined. */
   #refusalOf(claims: AccessClaims): BrokerError | undefined {
     const user = this.#env.catalog.fold.user(claims.user);
     if (user && this.#live.covers(claims, user)) return undefined;
@@ -263,7 +266,7 @@ export class NodeAuth implements Auth {
     return this.#sessions.removeExpired();
   }
 
-  /** Ends the open calls and connections of sessions that are gone. Call it when the catalog has changed. */
+  /** Ends the open calls and connections of revoked log-in sessions. Call it when users or sessions have changed. */
   catalogChanged(): void {
     this.#live.notifyEnded();
     for (const check of this.#connectionChecks) check();

@@ -25,7 +25,7 @@ export class Grants {
     this.#env = env;
   }
 
-  /** Users see their own grants, owners see the grants for their names, and admins see all grants. */
+  /** Lists access grants. Users see their own, owners see the grants on their resources, and admins see all. */
   list(by: Actor, username: string | undefined, { name, ...query }: ListGrants): Page<GrantView> {
     const { fold } = this.#env.catalog;
     const user = username && (fold.users.find(username)?.name ?? username);
@@ -37,7 +37,7 @@ export class Grants {
     return { items: items.map(viewOf), cursor };
   }
 
-  /** Sets the user's rights for this pattern. Replaces earlier rights. */
+  /** Grants the user named `wanted` these rights on names that match `pattern`, replacing that pattern's old grant. */
   async put(by: Actor, wanted: string, pattern: string, rights: readonly Right[]): Promise<GrantView> {
     const { catalog, clock } = this.#env;
     await catalog.catchUp();
@@ -68,8 +68,8 @@ export class Grants {
   }
 
   /**
-   * Throws unless the caller may manage grants for this name. Admins may, and so may the owner of every resource with
-   * the name, now or at the catalog offset `upTo`.
+   * Throws unless the caller may manage grants for this name: an admin, or the owner of every queue, topic and
+   * subscription of that name. Resources created after metadata offset `upTo` are ignored.
    */
   #mustBeAllowed(by: Actor, name = '', upTo?: number): void {
     const { fold } = this.#env.catalog;

@@ -10,8 +10,8 @@ export interface Identity extends Actor {
 }
 
 /**
- * An authenticated user. Its rights are read from the catalog at each use, so open long-polls, feeds and event streams
- * lose them at once. The catalog's state object is not cached either, because a snapshot can replace it.
+ * An authenticated user. Its rights are looked up in the current metadata at each use, so a revoked right also affects
+ * open long-polls and streams. No metadata is cached, because a snapshot can replace it.
  */
 export class KnownUser implements Identity {
   readonly user: string;
@@ -35,7 +35,7 @@ export class KnownUser implements Identity {
     this.token = session?.token && { id: session.id, name: session.token.name };
   }
 
-  /** Whether the caller has admin rights. Never for a service token: an admin's token gets its scope as a grant. */
+  /** Whether the caller has admin rights. Never true for a service token, even if an admin created it. */
   get admin(): boolean {
     return this.scope === undefined && this.#isAdmin;
   }

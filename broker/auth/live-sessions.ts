@@ -24,11 +24,11 @@ const unknownReason =
   'The session has ended: it was logged out, the password was changed, or the user has logged in too often since.';
 
 /**
- * Knows which sessions are valid, ends them, and notifies listeners.
+ * Knows which log-in sessions are valid, ends them, and notifies listeners.
  *
- * A recorded session is valid while the catalog has it and its user is enabled. An unrecorded session comes from a
- * log-in while the catalog could not commit. It ends when its short token expires, or when its user is disabled,
- * changes the password or logs out at this node.
+ * A recorded session is valid while the catalog (the metadata log) has it and its user is enabled. An unrecorded one
+ * belongs to a connection, or to a log-in while the catalog could not commit. It ends when its token expires, or when
+ * its user is disabled, changes the password or logs out at this node.
  */
 export class LiveSessions {
   readonly #env: AuthEnvironment;
@@ -57,7 +57,7 @@ export class LiveSessions {
     return this.#env.catalog.fold.sessions.get(sessionId)?.user === user.name;
   }
 
-  /** Removes sessions from the catalog. All entries are appended before the call returns its promise. */
+  /** Ends log-in sessions cluster-wide. The removals are submitted at once, ahead of the caller's next write. */
   async end(sessions: readonly { readonly id: string }[], reason: keyof typeof endReasons): Promise<void> {
     for (const { id } of sessions) {
       this.#reasons.set(id, endReasons[reason]);

@@ -20,9 +20,9 @@ export type DeriveKey = (password: Uint8Array, salt: Uint8Array, cost: HashCost)
 const cost: HashCost = { memoryKib: 19 * 1024, passes: 2, parallelism: 1 };
 const saltBytes = 16;
 const keyBytes = 32;
-/** Limits of the hash queue. The last job of a full queue finishes after about 1.5 s. */
+/** Concurrency and queue limits of password hashing. The last job of a full queue finishes after about 1.5 s. */
 const bounds = { atOnce: 2, waitingMax: 32, waitingPerCallerMax: 16 };
-/** The caller name that all requests to hash a new password share, so one per-caller queue limit covers them all. */
+/** The shared caller name under which new passwords queue for hashing, so together they get one caller's quota. */
 const newPasswords = 'new passwords';
 
 /** One log-in attempt. */

@@ -19,8 +19,8 @@ export interface NewServiceToken extends Grant {
 }
 
 /**
- * Tokens for programs. A service token is a session with a scope that is never refreshed. It acts as its creator until
- * it expires or is deleted. It survives a password change, but not a reset by an admin.
+ * Manages service tokens: credentials for programs, limited to a scope and never refreshed. A token acts as its creator
+ * until it expires or is deleted. It survives a password change, but not a reset by an admin.
  */
 export class ServiceTokens {
   readonly #deps: SessionDependencies;

@@ -16,7 +16,7 @@ import { isUnrecorded, type LiveSessions, passwordMarkOf, unrecordedSessionId } 
  */
 const unrecordedTokenMs = 5 * 60_000;
 const expiredPerSweep = 500;
-/** From this many log-in sessions of one user on, their last use is tracked, to evict the least recently used one. */
+/** The session count per user from which last use is tracked, to evict the least recently used session at the limit. */
 const crowded = limits.sessionsPerUserMax / 2;
 
 export interface IssuedTokens {
@@ -33,7 +33,7 @@ export interface SessionDependencies {
   readonly env: AuthEnvironment;
   readonly tokens: AccessTokens;
   readonly live: LiveSessions;
-  /** Serializes changes per user, so that nothing comes between a check of the catalog and the append. */
+  /** A lock for each user name, so that no other change comes between checking a user's sessions and writing them. */
   readonly perUser: InOrder;
 }
 
@@ -112,11 +112,9 @@ export class Sessions {
     throw invalidRefreshToken(live.whyEnded(id, session && env.catalog.fold.user(session.user)));
   }
 
-  /**
-   * Records the use of a session, so that newer log-ins do not evict it. Writes to the catalog at most once a minute,
-   * because the write invalidates the previous refresh token, which must stay valid for that long.
-   */
+  /** Marks a log-in session as recently used, so that newer log-ins do not evict it. */
   used(session: SessionRecord): void {
+    // Writes at most once per grace period, because the write invalidates the previous refresh token.
     const { catalog, clock } = this.#deps.env;
     if (session.token !== undefined || catalog.fold.sessions.countOf(session.user) < crowded) return;
     const now = clock.now();
@@ -179,7 +177,10 @@ export class Sessions {
     await Promise.all([live.end(surplus, 'surplus'), env.catalog.append({ sessionDefined: opened })]);
   }
 
-  /** A user's least recently used sessions, to end so that one more fits the limit. Passwordless ones count apart. */
+  /**
+   * Returns the user's least recently used sessions that must end to make room for a new one. `ofMachine` selects the
+   * passwordless sessions of local commands, which are counted separately.
+   */
   #surplusOf(user: string, ofMachine: boolean): SessionRecord[] {
     const sessions = this.#deps.env.catalog.fold.sessions
       .of(user)
@@ -244,7 +245,10 @@ const refusals: ReadonlySet<ErrorCode> = new Set([
   'storage_full',
 ]);
 
-/** The entry that updates a session's times. The catalog ignores it if the refresh token has rotated since. */
+/**
+ * Builds the metadata log entry that updates a session's last use and expiry. The entry has no effect if the refresh
+ * token has rotated meanwhile.
+ */
 function usedSession(
   session: SessionRecord,
   times: { readonly rotatedAt: number; readonly expiresAt?: number },
@@ -255,7 +259,7 @@ function usedSession(
 
 const invalidRefreshToken = (detail?: string) => new BrokerError('invalid_refresh_token', detail ? { detail } : {});
 
-/** Whether the catalog refused an entry, which then never takes effect. */
+/** Whether the error means that a metadata write was refused, and will certainly never take effect. */
 function isRefused(error: unknown): error is BrokerError {
   return error instanceof BrokerError && refusals.has(error.code);
 }

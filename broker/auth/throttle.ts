@@ -12,7 +12,7 @@ export interface Allowance {
   readonly detail: string;
 }
 
-/** A rate limiter by key. Unknown user names count like real ones. It keeps only the most recently used keys. */
+/** A rate limiter with a separate allowance for each key. It remembers only the most recently used keys. */
 export class Throttle {
   readonly #clock: { now(): number };
   readonly #allowance: Allowance;

@@ -1,7 +1,7 @@
 import { BrokerError } from '../core/broker-error.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
 
-/** Returns how many items a request affected, from the partition's reply. Throws a refusal as a `BrokerError`. */
+/** Returns the number in a partition's reply: an item count, or an offset. Throws a refusal as a `BrokerError`. */
 export function countOf(value: ReplyValue): number {
   if (value.type === 'done') return value.count;
   if (value.type === 'refused') {

@@ -47,7 +47,7 @@ export interface RuntimeOptions extends NodeBasics {
   readonly onFailure: (error: Error) => void;
   /** The log of events for operators. Defaults to a new one. */
   readonly events?: EventLog;
-  /** Called after each transaction of the journal, for metrics. */
+  /** Reports the duration and size of each group commit to the store, for metrics. */
   readonly onJournalWritten?: ((seconds: number, bytes: number) => void) | undefined;
 }
 
@@ -173,8 +173,9 @@ export class NodeRuntime {
     return this.#hosted.catalog;
   }
 
-  /** The cluster's id and settings. Cached, because a snapshot in progress can leave the catalog empty. */
+  /** The cluster's id and settings. */
   get cluster(): ClusterRecord {
+    // Cached, because a snapshot in progress can leave the catalog empty.
     this.#cluster ??= this.catalog.log.fold.cluster;
     return this.#cluster!;
   }
@@ -232,8 +233,8 @@ export class NodeRuntime {
   }
 
   /**
-   * Answers a query about a partition that this node leads. Rejects with `BrokerError` or `StorageError`. If the store
-   * turns out to be damaged, a cluster node gives it up. A standalone node goes on with the readable data.
+   * Answers a query about a partition that this node leads. Rejects with `BrokerError` or `StorageError`. Damage found
+   * in the store stops a cluster node. A standalone node goes on with the readable data.
    */
   async query<Q extends PartitionQuery>(runner: QueueRunner, query: Q): Promise<AnswerOf<Q>> {
     const { machine } = runner;
@@ -263,7 +264,7 @@ export class NodeRuntime {
     return this.#maintenance.pause(() => use(exportSnapshot(this.storage, partition, log)));
   }
 
-  /** Calls back once, at the next change or when the node stops. Returns a function that cancels the wait. */
+  /** Calls back once, when any partition changes or the node stops. Returns a function that cancels the wait. */
   onChange(callback: () => void): () => void {
     this.#watchers.add(callback);
     return () => this.#watchers.delete(callback);
@@ -455,7 +456,10 @@ export class NodeRuntime {
     this.feeds.closeAll();
   }
 
-  /** Records a failure before the process ends: with the coordinator, or in a checkpoint for the next start. */
+  /**
+   * Prepares for exit after a fatal error. A store that lost data is marked as failed at the coordinator. A log that
+   * contradicts the cluster is checkpointed, so that a restart keeps it.
+   */
   #recordFailure(error: unknown): Promise<void> {
     const isLoss = !this.membership.isAlone && isLossOfStore(error);
     const isQuarantine = error instanceof ReplicaTrouble && error.kind === 'quarantine';

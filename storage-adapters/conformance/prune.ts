@@ -5,7 +5,7 @@ import { assertCode, type Suite } from './suite.ts';
 
 const upTo = (count: number) => Array.from({ length: count }, (_, i) => i);
 
-/** A log of `count` entries with a checkpoint at its end. */
+/** Writes test data: a log of `count` entries with a checkpoint at its end. */
 async function prepare(adapter: StorageAdapter, partition: number, count: number): Promise<void> {
   await adapter.append([sampleBatch({ partition, from: 0, count })]);
   await adapter.completeCheckpoint(partition, count, new Uint8Array(1));

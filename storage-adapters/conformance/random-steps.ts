@@ -151,7 +151,10 @@ export const seeds: fc.Arbitrary<Seed[]> = fc.array(
   { minLength: 5, maxLength: 40 },
 );
 
-/** Installs a snapshot; one in five is not finished, one in seven does not match its manifest. */
+/**
+ * Builds a test step that installs a snapshot made from the random numbers `a`, `b` and `c`. Some are left unfinished
+ * or lack an entry on purpose.
+ */
 function installStep(partition: number, known: Known, a: number, b: number, c: number): Omit<Step, 'text'> {
   const floor = a;
   const end = floor + (b % 40);

@@ -22,9 +22,8 @@ export interface BackupOptions {
 }
 
 /**
- * Writes a snapshot of a database into a new file without free pages. A node may run on the database. The file gets its name when
- * it is complete and synced. Rejects with `StorageError`, for example when a node must start on the database meanwhile, or with
- * the reason of the signal.
+ * Writes a compact backup of the SQLite database at `path` to the new file `to`, even while a node runs on it. The file
+ * appears only when complete and synced. Rejects if aborted, or if a starting node needs the database.
  */
 export async function backUpSqlite(path: string, to: string, options: BackupOptions): Promise<void> {
   if (existsSync(to)) throw new StorageError('invalid', `There is a file at ${to} already; name another one.`);

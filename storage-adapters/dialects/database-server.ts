@@ -64,18 +64,18 @@ export interface ServerSettings {
   readonly weak: readonly string[];
 }
 
-/** The differences between database servers. Common code is in `server-dialect.ts` and `server-writer.ts`. */
+/** The SQL and the operations that differ between PostgreSQL and MySQL. */
 export abstract class DatabaseServer {
-  /** The URL without user and password, for messages. */
+  /** The database URL without user and password, for error messages. */
   readonly place: string;
-  /** SQL that begins a transaction. A write sees the latest commits. A read sees one snapshot. */
+  /** SQL that begins a write transaction, which sees the latest commits. */
   abstract readonly beginWrite: string;
   abstract readonly beginRead: string;
   /** The Knex configuration for migrations. */
   abstract readonly migrations: Knex.Config;
   /** SQL that selects the size of the database as `bytes`. */
   abstract readonly sizeQuery: string;
-  /** Whether `sizeQuery` is exact at once. MySQL updates its sizes only now and then. */
+  /** Whether the database reports an up-to-date size. MySQL updates its sizes only now and then. */
   abstract readonly knowsSize: boolean;
   protected readonly address: ServerAddress;
 

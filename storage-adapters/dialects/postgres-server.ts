@@ -33,14 +33,18 @@ class PostgresConnection extends ServerConnection {
   #isGathering = false;
   #plannedAt = performance.now();
 
-  /** `client` must be connected and in pipeline mode. `session` is the result of `sessionOf(client)`. */
+  /**
+   * Wraps a connected PostgreSQL client in pipeline mode. `place` names the database in errors, and `session` is the
+   * backend's process id.
+   */
   constructor(client: Client, place: string, session: number) {
     super(client, place, session);
     this.#client = client;
   }
 
-  /** Whether a pooler stands between node and server. Poolers give their clients ids of their own. */
+  /** Whether a connection pooler, such as PgBouncer, stands between node and database. */
   get isPooled(): boolean {
+    // Poolers give their clients ids of their own.
     return (this.#client as unknown as { processID: number }).processID !== this.session;
   }
 
@@ -102,8 +106,9 @@ class PostgresConnection extends ServerConnection {
   }
 }
 
-/** The id of the session that runs this query. It is not prepared: behind a pooler the name may already exist. */
+/** Returns the id of the PostgreSQL backend process that serves this client. */
 async function sessionOf(client: Client): Promise<number> {
+  // Not a prepared statement: behind a pooler its name may already exist.
   const { rows } = await client.query('select pg_backend_pid() as "session"');
   return rows[0].session;
 }

@@ -18,7 +18,7 @@ export interface ServerAddress {
   readonly tls: (typeof tlsModes)[number];
   /** PEM file of the certificate authority. Undefined: the authorities that Node trusts. */
   readonly authority: string | undefined;
-  /** The URL without user, password and options, for messages. */
+  /** The database URL without user, password and options, for error messages. */
   readonly place: string;
 }
 
@@ -55,7 +55,10 @@ export function parseServerAddress(scheme: string, rest: string, defaultPort: nu
   };
 }
 
-/** Chooses the TLS mode. Remote databases default to TLS, because the connection carries passwords and messages. */
+/**
+ * Returns the `given` TLS mode, or the default: none for a local database (`staysHere`), and verified TLS for a remote
+ * one, because the connection carries passwords and messages.
+ */
 function tlsMode(given: string | null, staysHere: boolean): ServerAddress['tls'] {
   if (given === null) return staysHere ? 'disable' : 'verify-full';
   const mode = tlsModes.find((known) => known === given);

@@ -52,7 +52,7 @@ const kinds: ReadonlyMap<string | number, ServerErrorKind> = new Map(
   Object.values(rows).flatMap(({ kind, postgres, mysql }) => [...postgres, ...mysql].map((code) => [code, kind])),
 );
 
-/** Advice for the operator, by PostgreSQL's SQLSTATE or MySQL's error number. */
+/** Advice to add to a PostgreSQL error message, by SQLSTATE. */
 const postgresAdvice: Readonly<Record<string, string>> = {
   '28P01': 'the URL of the store has the password, with %25 for %',
   '3D000': 'create it first',
@@ -67,9 +67,9 @@ const mysqlAdvice: Readonly<Record<number, string>> = {
 interface DriverError {
   readonly message: string;
   readonly code?: string;
-  /** Set only in errors that a PostgreSQL server sent. */
+  /** The error's severity. Its presence shows that a PostgreSQL server sent the error. */
   readonly severity?: string;
-  /** Set only in errors that a MySQL server sent. */
+  /** The error's SQLSTATE. Its presence shows that a MySQL server sent the error. */
   readonly sqlState?: string;
   readonly errno?: number;
 }
@@ -109,14 +109,16 @@ const pauseMsMax = 500;
 /** How long database calls must fail to be reported as an outage. A deadlock or one reconnect takes less. */
 const outageMs = 500;
 
-/** Retries failures that may pass. All sessions of a store share one instance, so each outage is reported once. */
+/**
+ * Retries temporary database failures. All connections of a store share one instance, so an outage is reported once.
+ */
 export class Retries {
   readonly #place: string;
   readonly #onOutage: (reason: string) => void;
-  /** Attempts that have been failing for longer than `outageMs`. */
+  /** Database calls that have been failing long enough to count as an outage, and are still being retried. */
   readonly #waiting = new Set<() => unknown>();
 
-  /** `onOutage` is called once when an outage begins. */
+  /** Sets up retries for the database named `place`. `onOutage` is called once when an outage begins. */
   constructor(place: string, onOutage: (reason: string) => void = () => {}) {
     this.#place = place;
     this.#onOutage = onOutage;

@@ -81,7 +81,10 @@ export class ServerWriter {
     await this.#retries.run(() => this.#connected());
   }
 
-  /** Runs one transaction exactly once, even when the connection breaks. */
+  /**
+   * Runs one transaction exactly once, even when the connection breaks. `make` builds its statements, which must begin
+   * with `guard`: the check that this process still owns the store.
+   */
   async #write<Result>(make: (guard: Query<void>) => Query<Result>): Promise<Result> {
     const { bootSequence } = this.#store!.identity;
     const number = this.#lastWrite + 1;
@@ -103,7 +106,7 @@ export class ServerWriter {
     return result;
   }
 
-  /** Returns the connection. Reconnects if it broke, and checks lock, settings and store. */
+  /** Returns the writer's database connection. If it broke, reconnects, retakes the lock and checks for lost writes. */
   async #connected(): Promise<ServerConnection> {
     const before = this.#connection;
     if (before !== undefined && !before.isLost) return before;

@@ -54,10 +54,11 @@ export class SqliteSession {
   }
 
   /**
-   * Removes free pages from the file, at most `pages`, and stops after a few milliseconds because writes wait meanwhile. Returns
-   * how many it removed. A page at the end that is in use is moved first, which takes longer the more free pages there are.
+   * Shrinks the SQLite file by about `pages` free pages, and returns how many it removed. It stops after a few
+   * milliseconds, because writes wait meanwhile.
    */
   releasePages(pages: number): number {
+    // A used page at the end of the file is moved first, which takes longer the more free pages there are.
     const before = this.freePages();
     const least = before - pages;
     const step = this.#connection.transaction(() => {

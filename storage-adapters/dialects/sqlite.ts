@@ -28,8 +28,8 @@ type Writer = SqliteThread<WriterCalls>;
 type Reader = SqliteThread<ReaderCalls>;
 
 /**
- * One writer thread owns every write; reader threads see each commit once it is done (write-ahead log). SQLite blocks its
- * caller, so none of it runs in the main thread.
+ * Runs a store on SQLite, with one writer thread and several reader threads. SQLite blocks its caller, so none of it
+ * runs in the main thread.
  */
 export class SqliteDialect implements Dialect {
   readonly statsKnow = { freeBytes: true, exactBytes: true };
@@ -226,10 +226,12 @@ class SqliteThread<Api extends Calls> {
 }
 
 /**
- * Makes the files readable by their owner only: they hold password hashes and signing keys, and SQLite gives its log the
- * permissions of the database. Files that exist are not opened: closing them again would drop the locks that SQLite holds.
+ * Creates the SQLite file and its lock file if missing, and returns the database's real path. Only the owner may read
+ * them, because the database holds password hashes and signing keys.
  */
 function createFiles(path: string): string {
+  // SQLite gives its log the permissions of the database. Existing files are not opened: closing them again would drop
+  // the locks that SQLite holds.
   try {
     mkdirSync(dirname(path), { recursive: true });
     for (const file of [path, `${path}.lock`]) createFile(file);
@@ -272,7 +274,7 @@ export class SparePages {
   #since = Number.NEGATIVE_INFINITY;
   #fewest = 0;
 
-  /** Records the current number of free pages. Returns how many to release, which is 0 until the period ends. */
+  /** Records the number of free SQLite pages. Once per period, returns how many to give back to the disk, else 0. */
   look(free: number, now: number): number {
     this.#fewest = Math.min(this.#fewest, free);
     if (now - this.#since < spareMs) return 0;

@@ -18,7 +18,7 @@ import {
 import { readMarks } from './partition-rows.ts';
 import { execute, inList, inLists, insertAll, type Query, select, selectFirst } from './query.ts';
 
-/** Adds queue and subscription states and index blocks to a checkpoint, replacing its earlier versions of them. */
+/** Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one again replaces it. */
 export function* insertSlice(
   partition: number,
   checkpoint: number,
@@ -133,8 +133,8 @@ function* deleteParts(partition: number, parts: readonly { group: number }[], is
 type BlockPlace = Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>;
 
 /**
- * `checkpoint_offset` as an expression, so that its index is not used. PostgreSQL plans while tables are small, and
- * would then scan all rows of a checkpoint for each group.
+ * `checkpoint_offset` as an SQL expression that cannot use the column's index. PostgreSQL would choose that index while
+ * tables are small, and later scan a whole checkpoint for each queue.
  */
 const unindexedCheckpoint = 'checkpoint_offset + 0';
 const blockKey = 'partition_id = ? and group_id = ? and lane = ? and first_offset = ?';

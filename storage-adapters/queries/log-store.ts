@@ -311,7 +311,7 @@ function* rewriteSegment(partition: number, last: number, isKept: (offset: numbe
   if (segment !== undefined) yield* insertKept(segment, isKept);
 }
 
-/** Stores the remaining entries of a deleted segment again. */
+/** Reinserts the entries of a just deleted log segment for which `isKept` is true. */
 function insertKept(segment: StoredSegment, isKept: (offset: number) => boolean): Query<void> {
   const open = new OpenSegment(segment);
   const rows: LogRow[] = [];
@@ -326,7 +326,7 @@ function segmentValues(partition: number, segment: LogSegment): SqlValue[] {
   return [partition, firstOffset, lastOffset, leaderEpoch, heads, bodies, headsChecksum(partition, segment)];
 }
 
-/** Rows deleted per transaction when a partition is emptied. One segment may hold 16 KiB or more. */
+/** Table rows deleted per transaction when a partition is emptied. The number is low because rows can be large. */
 const rowsPerSlice = 100;
 
 const tables = [

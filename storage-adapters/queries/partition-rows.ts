@@ -10,7 +10,9 @@ interface PartitionRow {
   readonly installing: number;
   readonly newestCheckpoint: number | null;
   readonly previousCheckpoint: number | null;
-  /** Checksum of the row and its epochs. A flipped bit could otherwise empty the partition or lower its epoch. */
+  /**
+   * Checksum of a partition's stored metadata. A flipped bit could otherwise empty the partition or lower its epoch.
+   */
   readonly crc: StoredChecksum;
 }
 
@@ -60,8 +62,9 @@ function marksOf(row: PartitionRow): PartitionMarks {
   };
 }
 
-/** Saves a partition's metadata if it changed. The end offset is not stored, because it follows from the log. */
+/** Saves a partition's metadata `next` if it differs from the stored version, `known`. */
 export function* savePartition(known: PartitionRecord | undefined, next: PartitionRecord): Query<void> {
+  // The end offset is not stored, because it follows from the log.
   if (known !== undefined && !hasChanged(known, next)) return;
   const values = recordValues(next);
   yield* execute(known === undefined ? insertRecord : updateRecord, recordChecksum(values, next.epochs), ...values);

@@ -5,7 +5,7 @@ import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
 import { readMarks, readState } from './partition-rows.ts';
 import { inList, inListLength, padInList, type Query, select, selectFirst } from './query.ts';
 
-/** The query for each kind of read. It takes the partition and the other fields of the operation. */
+/** Maps each kind of store read to the function that generates its SQL statements. */
 const reads = {
   state: readState,
   range: readRange,
@@ -30,7 +30,7 @@ export function performRead(operation: ReadOperation): Query<ReadResult> {
   return reads[operation.kind](operation.partition, operation as never);
 }
 
-/** `performRead` for database servers: it reads segments ahead to save round trips. */
+/** The statements of one read transaction on a database server. Log segments are prefetched to save round trips. */
 export function performReadAhead(operation: ReadOperation): Query<ReadResult> {
   const { kind, partition } = operation;
   if (kind !== 'range' && kind !== 'offsets') return performRead(operation);
@@ -155,10 +155,7 @@ const bytesAhead = 512 * 1024;
 
 type Wanted = { readonly offsets: readonly number[] } | { readonly until: number };
 
-/**
- * Prefetches the segments that a read will need, because a round trip costs more than an index lookup. `offsets` must
- * ascend. If they are close together, the whole range is read.
- */
+/** Prefetches the log segments that a read will need, to save database round trips. The wanted offsets must ascend. */
 export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   readonly #partition: number;
   readonly #columns: string;
@@ -200,8 +197,9 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     return segments;
   }
 
-  /** Fetches the next segments. A condition on `first_offset` has no index and would scan the rest of the log. */
+  /** Fetches a batch of consecutive log segments from `offset` on. */
   #fetchRange(offset: number): Query<Row[]> {
+    // A condition on `first_offset` has no index and would scan the rest of the log.
     return select<Row>(
       `select ${this.#columns} from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit ?`,
       this.#partition,
@@ -210,7 +208,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     );
   }
 
-  /** Fetches the segments of the next offsets in two steps: first their keys, then the rows. */
+  /** Fetches a batch of the log segments that hold the far-apart `offsets`, beginning at `offset`. */
   *#fetchScattered(offsets: readonly number[], offset: number): Query<Row[]> {
     const wanted = offsets.slice(offsets.indexOf(offset)).slice(0, this.#atOnce);
     const ends = yield* selectFirst<Record<string, number | null>>(

@@ -7,29 +7,29 @@ import type { Clock } from '../time/clock.ts';
 
 /** Interval at which partition leaders copy changed queue, topic and subscription definitions without being asked. */
 const catchUpMs = 1_000;
-/** How long a caller waits for this node's catalog to reach an offset. */
+/** How long a caller waits for this node's replica of the metadata log to reach an offset. */
 const catalogWaitMs = 5_000;
 
 /** The progress of one partition leader in copying definitions from the catalog. */
 interface Following {
-  /** The leader's state machine for which this progress counts. A different one means a new leader term. */
+  /** The partition leader's state machine when the copying of metadata began. A different one means a new term. */
   machine: QueueRunner['machine'];
   compared: number;
-  /** The running copy of queue, topic and subscription definitions into the partition. Only one runs at a time. */
+  /** The task that is copying queue, topic and subscription definitions into the partition. Only one runs at a time. */
   running: Promise<void> | undefined;
 }
 
 /**
- * Copies definitions of queues, topics and subscriptions from this node's catalog into the partitions that it leads. A
- * partition acts only on its own log. Definitions are copied in catalog order, and only when they are newer than the
- * log's `catalogApplied`. So a leader with a stale catalog can neither undo a change nor bring a deleted queue back.
+ * Copies definitions of queues, topics and subscriptions from the catalog (the metadata log) into the logs of the
+ * partitions that this node leads. Only changes newer than the partition's last one are copied, in order. So a leader
+ * with a stale catalog can neither undo a change nor bring a deleted queue back.
  */
 export class Definitions {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #partitions: () => number;
   readonly #clock: Clock;
   readonly #following = new WeakMap<QueueRunner, Following>();
-  /** Callers that wait for this node's catalog to advance. */
+  /** Callers that wait for this node to apply more of the metadata log. */
   readonly #waiting = new Set<() => void>();
   #catchUpAt = 0;
 
@@ -41,9 +41,8 @@ export class Definitions {
   }
 
   /**
-   * Resolves when a partition that this node leads has applied the catalog up to this offset. Rejects with
-   * `BrokerError`, such as `catalog_unavailable` when the local catalog stays behind. The definitions are then copied
-   * later.
+   * Copies definitions from the metadata log, up to offset `upTo`, into a partition that this node leads. Rejects with
+   * `BrokerError`, such as `catalog_unavailable` if this node's metadata stays behind.
    */
   async obey(runner: QueueRunner, upTo: number): Promise<void> {
     const until = this.#clock.steady() + catalogWaitMs;
@@ -67,7 +66,7 @@ export class Definitions {
     this.catchUp();
   }
 
-  /** Wakes the callers that wait for this node's catalog. */
+  /** Wakes the callers that wait for this node to apply more of the catalog (the metadata log). */
   catalogMoved(): void {
     if (this.#waiting.size === 0) return;
     const waiting = [...this.#waiting];
@@ -81,8 +80,7 @@ export class Definitions {
   }
 
   /**
-   * Returns the catalog offset up to which the partition's definitions are current. It exceeds the offset stored in the
-   * partition's log when later catalog entries needed no change.
+   * Returns the metadata log offset up to which the partition's queue, topic and subscription definitions are current.
    */
   #appliedBy(runner: QueueRunner): number {
     if (runner.machine === undefined) throw new BrokerError('partition_unavailable');
@@ -90,7 +88,7 @@ export class Definitions {
     return Math.max(compared, runner.log.fold.catalogApplied);
   }
 
-  /** Copies the next batch of metadata changes into the partition's log, or joins the running copy. */
+  /** Copies the next batch of metadata changes into the partition's log. Concurrent callers share one run. */
   #follow(runner: QueueRunner): Promise<void> {
     const following = this.#followingOf(runner);
     following.running ??= this.#copyChanges(runner, following).finally(() => {

@@ -8,9 +8,8 @@ const sealMs = 10_000;
 const lookMs = 1_000;
 
 /**
- * Reopens queues that were sealed (closed to sends) for a "delete if empty" that never finished: the deleting node may
- * die or lose the answer. The partition's leader then writes the queue's definition to the catalog again. Of that
- * definition and the removal, the first one wins and the other is void.
+ * Reopens queues that were sealed (closed to sends) for a "delete if empty" that never finished, for example because
+ * the deleting node died. It writes the queue's definition to the metadata log again, which voids a late deletion.
  */
 export class OldSeals {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;

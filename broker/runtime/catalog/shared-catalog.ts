@@ -10,7 +10,7 @@ import type { CatalogRunner } from '../partition/partition-runner.ts';
 import type { After } from '../time/clock.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
-/** How long a call waits for this node's catalog to reach an offset. */
+/** How long a call waits for this node's replica of the metadata log to reach an offset. */
 const copyWaitMs = 5_000;
 
 interface CatalogNode {

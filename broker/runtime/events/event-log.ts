@@ -36,7 +36,7 @@ export class EventLog {
   /** The sequence number of the next event in this node's event log. */
   #next = 0;
 
-  /** `write` gets each event as it happens, for the log of the node. */
+  /** Creates a node's in-memory list of operator events. `write` also gets each new event, for logging. */
   constructor(node: string, clock: Pick<Clock, 'now'>, write: (event: NodeEvent) => void = () => {}) {
     this.#node = node;
     this.#clock = clock;

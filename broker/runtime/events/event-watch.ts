@@ -22,17 +22,18 @@ export interface ClusterState {
 
 /** Interval between two checks of node and cluster for changes to report to operators. */
 const lookMs = 250;
-/** A longer gap between two health checks means that this process was frozen. Its peers drop it after about as long. */
+/**
+ * A gap between two health checks above this means that the process was frozen long enough for its peers to drop it.
+ */
 const pausedMs = 1_750;
 /**
- * After this process was frozen, store, ZooKeeper and peers all seem to have timed out. They get this long to answer
- * again.
+ * How long health checks are skipped after this process was frozen, because everything then seems to have timed out.
  */
 const graceMs = 3_000;
 
 /**
- * Finds events by comparing the state of node and cluster with the previous one. So code that notices trouble need not
- * remember to report it, nothing is reported twice, and an election is one line.
+ * Reports operator events, such as a lost peer, by comparing the state of node and cluster with the previous state. So
+ * other code need not report trouble itself, and nothing is reported twice.
  */
 export class EventWatch {
   readonly #node: string;
@@ -147,7 +148,7 @@ const processOf = (incarnation: string): string => incarnation.slice(0, incarnat
 
 export type Records = ReadonlyMap<number, VersionedRecord>;
 
-/** Changes of leaders that follow each other within this are reported as one. */
+/** How long partition leaders and replicas must stay unchanged before a change is reported to operators. */
 const settledMs = 1_000;
 /** A missing leader is reported after this time, which is longer than an election. */
 const leaderlessMs = 5_000;
@@ -243,12 +244,12 @@ export interface OwnState {
   readonly isClockOff: boolean;
   /** Partitions led here that refuse sends because too few copies answer. */
   readonly refusing: number;
-  /** Snapshots installed since the process started. `fetching` counts the running ones. */
+  /** The number of partition snapshots fetched from other nodes since the process started. */
   readonly fetched: number;
   readonly fetching: number;
 }
 
-/** Sentences about current trouble, worded as in the events that report it. */
+/** Returns a warning for each current problem of this node, such as a full disk or a wrong clock. */
 export function warningsOf(state: OwnState): string[] {
   const { isCoordinatorReachable, isDiskFull, freeBytes, isClockOff, refusing } = state;
   return [
@@ -268,9 +269,7 @@ class OwnWatch {
   readonly #store = new Condition(0);
   readonly #disk = new Condition(0);
   readonly #clock = new Condition(2_000);
-  /**
-   * Tracks whether sends are refused, to report it only if it outlasts an election and the new leader's first commit.
-   */
+  /** A debounced flag for "sends are refused". The delay keeps an ordinary election from being reported. */
   readonly #refusing = new Condition(5_000);
   readonly #fetched = new Condition(2_000);
   #fetchedBefore = 0;

@@ -8,10 +8,8 @@ import type { Clock } from '../time/clock.ts';
 import { Feed, type FeedEntry, type FeedSubject, feedEntry } from './feed.ts';
 
 /**
- * Holds the live feeds of this node, in memory only. Readers of the same queue or filter share one feed, so a message
- * costs one step per feed, however many read it. Partitions report messages only while a feed wants them. A feed that
- * nobody polls any more is closed. A node sees only the partitions that it leads: the router merges the feeds of all
- * nodes.
+ * Holds this node's live feeds: in-memory buffers of new messages that clients watch without consuming them. Readers of
+ * the same queue or filter share one feed, which closes when nobody polls it. Feeds cover only partitions led here.
  */
 export class FeedHub {
   readonly #clock: Pick<Clock, 'steady'>;

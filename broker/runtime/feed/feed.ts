@@ -19,7 +19,7 @@ export interface FeedEntry {
   readonly bytes: number;
 }
 
-/** The estimated memory of an entry's objects, on top of the message size. */
+/** The estimated memory that a buffered message needs on top of its own size. */
 const overheadBytes = 256;
 
 export function feedEntry(partition: number, offset: number, entry: IEntry): FeedEntry {
@@ -35,8 +35,8 @@ export interface FeedPage {
 }
 
 /**
- * A ring of the newest messages of one subject, shared by all its readers. Messages have positions from 0. Each reader
- * keeps its own position, so it can repeat a poll and can tell how many messages it missed.
+ * A ring buffer of the newest messages of one queue, subscription or filter, for clients that watch it live. Each
+ * reader keeps its own position, so it can repeat a poll and can tell how many messages it missed.
  */
 export class Feed {
   readonly id: string;
@@ -72,7 +72,7 @@ export class Feed {
     return this.#waiting.size;
   }
 
-  /** Adds a message and drops the oldest ones over the limits. The newest always stays, however large it is. */
+  /** Adds a message to the live feed's buffer, and drops the oldest ones over its limits. The newest always stays. */
   add(entry: FeedEntry): void {
     this.#entries.push(entry);
     this.bytes += entry.bytes;
@@ -127,5 +127,5 @@ export class Feed {
   }
 }
 
-/** Replaces a dropped entry, so that its bytes can be garbage collected. */
+/** A placeholder for a message dropped from a live feed's buffer, so that the message can be garbage collected. */
 const gone: FeedEntry = { partition: 0, offset: 0, entry: {}, bytes: 0 };

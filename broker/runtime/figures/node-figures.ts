@@ -52,7 +52,7 @@ export function refusingSends(
   const led = data.filter(({ leading }) => leading !== undefined);
   const { records = new Map(), nodes } = clusterState ?? {};
   return {
-    /** Partitions led here with too few replicas in sync. A new leader serves once enough have its first entry. */
+    /** The number of partitions led here that refuse sends because too few replicas are in sync. */
     copies: led.filter(({ isServing, lacksReplicas }) => !isServing || lacksReplicas).length,
     /** The number of partitions led here that refuse sends because a required replica is out of disk space. */
     room: led.filter(({ partition }) => lacksDiskSpace(roomFor(partition, freeBytes))).length,

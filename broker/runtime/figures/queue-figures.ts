@@ -12,7 +12,7 @@ import type { GroupPart, OldestMessage, RankedQueue } from '../queries/partition
 import { isBefore, Nearest } from '../queries/rank-queues.ts';
 import { withinTime } from '../time/clock.ts';
 
-/** The figures of one queue or subscription, or the sum of all that the caller may not see (`private`). */
+/** The metrics of one queue or subscription, or the sum over all that the caller may not see. */
 export interface QueueFigures {
   readonly kind: 'queue' | 'subscription' | 'private';
   readonly name: string;
@@ -27,7 +27,7 @@ export interface QueueFigures {
 /** How long a scrape waits for the store to read the ages of messages. */
 const timeoutMs = 1_000;
 
-/** The figures of individual queues and subscriptions, counting only the partitions that this node leads. */
+/** Collects metrics for each selected queue and subscription, counting only the partitions that this node leads. */
 export async function queueFigures(
   runtime: NodeRuntime,
   max: number,
@@ -108,8 +108,8 @@ interface Load {
 const anyone: Actor = { user: '', admin: false };
 
 /**
- * Chooses the queues and subscriptions that get metrics of their own: the `max` busiest, those with waiting messages and no
- * consumers, and those that match. One pass over all groups, in slices. `hidden` sums those that the caller may not see.
+ * Chooses the queues and subscriptions that get their own metrics: the `max` busiest, those with a backlog and no
+ * consumers, and those named by `query`. Also returns one sum over all that the caller may not see.
  */
 async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, max: number, query: QueueMetricsQuery) {
   const { now } = runtime;

@@ -22,8 +22,7 @@ export interface ClusterOptions {
 }
 
 /**
- * Interval between attempts to register while a node with another store holds this node's name. That process may be
- * dead, with a session that has not expired yet.
+ * Pause between attempts to register a node name that is taken. The holder may be dead, with a session yet to expire.
  */
 const takenAgainMs = 500;
 const takenMs = 30_000;
@@ -32,16 +31,16 @@ const takenMs = 30_000;
 export interface NodeBasics {
   readonly name: string;
   readonly storage: StorageAdapter;
-  /** Creates the coordinator. `partitions` returns the number of partitions in the catalog. */
+  /** Creates the client of the cluster coordinator. `partitions` returns the number of data partitions. */
   readonly coordinator: (name: string, identity: StorageIdentity, partitions: () => number) => Coordinator;
-  /** The connection to the other nodes. Undefined for a standalone node, which leads every partition. */
+  /** The settings and network for joining a cluster. Undefined for a standalone node. */
   readonly cluster?: ClusterOptions;
   readonly clock: Clock;
 }
 
 /**
- * Registers the node and its store. Rejects with `StorageError` (`in_use`) if the name or the store belongs to another
- * node. `isDoubtful` tells that the store got a new id, because its data may be damaged or lack acknowledged entries.
+ * Registers the node and its store with the coordinator. Rejects with `in_use` if either belongs to another node. In
+ * the result, `isDoubtful` means that the store got a new id because it may have lost data.
  */
 export async function registerNode(
   { storageId, bootSequence, boots }: StorageIdentity,
@@ -115,8 +114,8 @@ export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: C
 }
 
 /**
- * Refuses a store with data but no catalog: `storage copy` copies the catalog last. Only for a single node, which has
- * no peer to fetch it from.
+ * Throws if the store has log entries but no metadata partition, which `storage copy` copies last. Only for a single
+ * node, which has no peer to fetch the metadata from.
  */
 export function refuseUnfinishedCopy({ partitions }: StorageIdentity): void {
   const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);

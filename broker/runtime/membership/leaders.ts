@@ -41,11 +41,9 @@ export class Leaders {
     });
   }
 
-  /**
-   * Wakes the callers that wait for a partition which this node now serves. It runs at every change and very many may
-   * wait, so the others stay asleep.
-   */
+  /** Wakes the callers that wait for a partition's leader, if this node now serves that partition. */
   stirred(isServing: (partition: number) => boolean): void {
+    // This runs at every change and very many may wait, so the others stay asleep.
     for (const [partition, waiting] of this.#waiting) {
       if (isServing(partition)) for (const lookAgain of waiting) lookAgain();
     }

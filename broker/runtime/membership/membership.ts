@@ -45,7 +45,7 @@ const readAgainMs = 1_000;
 const decideMs = 100;
 /** How long a node tries to mark its failed store at the coordinator. */
 const poisonMs = 3_000;
-/** How long a starting node waits for the first peer's clock. `otherClocksMs` is the wait for all the others. */
+/** How long a starting node waits for any peer to report its time, to check its own clock. */
 const firstClockMs = 5_000;
 const otherClocksMs = 1_000;
 const clocksAgainMs = 50;
@@ -83,7 +83,7 @@ export class Membership {
   isReachable = true;
   /** This node's date differs from that of most nodes, so it must not lead. */
   isClockOff = false;
-  /** Set once the node has joined a cluster. A single node has no controller. */
+  /** Runs elections and replica placement whenever this node is the cluster controller. Undefined on a single node. */
   #controller: ControllerDriver | undefined;
   #seat: ControllerSeat | undefined;
   #isClosed = false;
@@ -193,11 +193,9 @@ export class Membership {
     }
   }
 
-  /**
-   * Reads every partition's leader and replicas from the coordinator; undefined after a timeout. An answer that was
-   * lost with a connection never arrives.
-   */
+  /** Reads every partition's leader and replicas from the coordinator; undefined after a timeout. */
   #readAll(): Promise<ReadonlyMap<number, VersionedRecord> | undefined> {
+    // An answer that was lost with a connection never arrives.
     return withinTime(this.#options.after, readAgainMs, (answer) => this.coordinator.readAll(answer));
   }
 
@@ -301,8 +299,8 @@ export class Membership {
   };
 
   /**
-   * Runs the controller and sends this node's report when they are due. `isFull`: this node's disk takes no more
-   * messages.
+   * Runs the cluster controller's timers, and sends it this node's health report when due. `isFull` means that this
+   * node's disk takes no more messages.
    */
   tick(now: number, isFull: boolean): void {
     if (now - this.#decidedAt >= decideMs) {
@@ -365,11 +363,9 @@ export class Membership {
     this.#controller.hear({ type: 'controller', seat: this.#seat }, now);
   }
 
-  /**
-   * Opens a replica once, even for concurrent callers. A second run could delete a possibly damaged replica that the
-   * first has just read.
-   */
+  /** Opens this node's replica of a partition, once. `versioned` names the partition's leader and replicas. */
   #host(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
+    // Concurrent callers share one run. A second could delete a suspect replica that the first has just read.
     const { hosted } = this.#options;
     if (hosted.runnerOf(partition) !== undefined) return Promise.resolve();
     let hosting = this.#hosting.get(partition);

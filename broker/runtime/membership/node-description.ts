@@ -7,7 +7,7 @@ export interface NodeAbout {
   /** The URL for clients; empty until the node listens. */
   readonly address: string;
   readonly version: string;
-  /** ms since 1970. */
+  /** When the node started, in ms since 1970. */
   readonly startedAt: number;
 }
 
@@ -33,7 +33,7 @@ export interface NodeDescription extends NodeAbout {
   /** The highest feature level that the node offers. Level 1 releases leave it out. */
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
-  /** The node's events, if the call asked for them. Older nodes send none. */
+  /** The node's recent operator events, such as a lost peer, if the caller asked for them. Older releases send none. */
   readonly events?: EventPage;
 }
 

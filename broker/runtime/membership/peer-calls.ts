@@ -7,7 +7,7 @@ import type { NodeDescription } from './node-description.ts';
 
 /** How long an outgoing leader gets to write its consumers' leases to the log for the next leader. */
 const handOverMs = 1_000;
-/** A node that does not describe itself within this time counts as down. */
+/** Timeout for a status request to another node. After it, that node counts as down. */
 const describeMs = 1_000;
 /** How long a call waits for a partition to get a leader. */
 const leaderWaitMs = 500;
@@ -65,7 +65,7 @@ export class PeerCalls {
     await withinTime(this.#tools.after, handOverMs, (answer) => asked.then(answer, answer));
   }
 
-  /** Asks a node for its description and its events after `events`; undefined if it does not answer in time. */
+  /** Asks a node for its status, and for its operator events after position `events`. Undefined after a timeout. */
   async describe(node: string, events?: EventPosition): Promise<NodeDescription | undefined> {
     const gone = new AbortController();
     const asked = this.ask(node, { type: 'describe', ...(events && { events }) }, gone.signal).catch(() => undefined);

@@ -37,7 +37,9 @@ export class HostedPartitions {
   readonly catalog: CatalogRunner;
   /** The data partitions, in ascending order. */
   readonly data: QueueRunner[] = [];
-  /** The counters of each partition leadership that this node has had. They are kept so that metrics never go down. */
+  /**
+   * Message counters, one set for each term as a partition's leader. Old sets are kept so that metrics never go down.
+   */
   readonly totals: QueuePartition['totals'][] = [];
   /** The number of snapshots being fetched now. */
   fetching = 0;

@@ -16,7 +16,7 @@ const replayReadLimit = { rows: 2_000, bytes: 4 * 1024 * 1024 };
 const followerReadLimit = { rows: 2_000, bytes: 256 * 1024 };
 const recentBytesMax = 256 * 1024;
 
-/** The disk I/O of one partition's log: writes through the journal, reads for followers, and replay. Keeps no positions. */
+/** The disk I/O of one partition's log: writes, reads for followers, and replay. */
 export class LogStore {
   readonly #partition: number;
   readonly #owner: JournalOwner;
@@ -29,7 +29,10 @@ export class LogStore {
   /** Log writes that are held back while a snapshot is installed. Undefined at other times. */
   #held: Write[] | undefined;
 
-  /** Sets up a partition's log I/O. `owner` is told each write's outcome, and must call `written` or `notWritten`. */
+  /**
+   * Sets up the disk I/O of a partition's log. `owner` is the partition. It is told the outcome of each write, and must
+   * pass that on to this object.
+   */
   constructor(owner: JournalOwner, tools: StoreTools) {
     this.#partition = owner.partition;
     this.#owner = owner;
@@ -85,15 +88,16 @@ export class LogStore {
     });
   }
 
-  /** Performs the writes held back during a snapshot install, at the end of `log`. They only raise the leader epoch. */
+  /** Resumes writing after a snapshot install, and performs the held-back writes. `log` is the newly installed log. */
   resume(log: PartitionLog): void {
+    // These writes only raise the leader epoch.
     const held = this.#held!;
     this.#held = undefined;
     this.#onDrained = undefined;
     for (const write of held) this.write(write, log);
   }
 
-  /** Releases recent batches that are on disk. A leader with followers keeps the newest of them. */
+  /** Frees in-memory log batches that are on disk (below `durableEnd`). The newest stay if followers may need them. */
   trimRecent(durableEnd: number, hasFollowers: boolean): void {
     const bytesMax = hasFollowers ? recentBytesMax : 0;
     while (this.#recentBytes > bytesMax && endOf(this.#recent[0]!) <= durableEnd) {
@@ -101,7 +105,7 @@ export class LogStore {
     }
   }
 
-  /** Removes the entries from `offset` on from the row cache and the recent batches. */
+  /** Removes the log entries from `offset` on from the in-memory caches. */
   evictFrom(offset: number): void {
     const kept = this.#recent.flatMap((batch) => rowsBefore(batch, offset) ?? []);
     this.clearRecent();

@@ -33,7 +33,7 @@ export class OpenRequests {
     return [...this.#requests.values()].some(({ mayWait }) => !mayWait);
   }
 
-  /** Registers a request and returns its id. */
+  /** Tracks a client request until it is answered through `resolve`. Returns the request's id. */
   add({ type }: { readonly type?: unknown }, now: number, resolve: (value: ReplyValue) => void): number {
     const mayWait = type === 'receive' || type === 'seek' || type === 'applyDefinitions';
     this.#requests.set(this.#nextId, { resolve, at: now, mayWait });

@@ -26,8 +26,8 @@ export type QueueRunner = PartitionRunner<PartitionInput, GroupFold, QueuePartit
 export type Requests<I> = I extends { readonly id: number } ? Omit<I, 'id'> : never;
 
 /**
- * Drives one partition on this node. It passes inputs to two pure machines that share one log, and performs their effects.
- * The leader's machine decides which entries to append. The replica decides who leads and when entries are committed.
+ * Drives one partition on this node. It feeds two pure state machines and performs their I/O. One handles client
+ * requests on the leader and decides which entries to append. The other replicates the entries and commits them.
  *
  * A publish takes this way: `request` → `#append` → journal and followers → `written`, `receive` → `#fold` → `#reply`.
  */
@@ -73,7 +73,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return this.#replica !== undefined;
   }
 
-  /** The replica's state as leader. It exists from the election on, so before the node serves. */
+  /** The leader's replication state. It exists from the election on, even before the node serves clients. */
   get leading(): Leading | undefined {
     return this.#replica?.leading;
   }
@@ -172,7 +172,10 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#refusal = 'partition_unavailable';
   }
 
-  /** Ends a shutdown. Requests with uncommitted entries get `outcome_unknown`, because the next leader may commit those. */
+  /**
+   * Stops the partition at shutdown, and refuses requests with `code`. Requests with uncommitted entries get
+   * `outcome_unknown` instead, because the next leader may commit them.
+   */
   retire(code: ErrorCode): void {
     const { machine } = this;
     this.machine = undefined;
@@ -400,7 +403,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#store.evictFrom(log.writeEnd);
   }
 
-  /** Removes the entries that a full disk refused from memory. */
+  /** Discards the in-memory log entries from offset `from` on, after a full disk refused to store them. */
   #drop(from: number): void {
     if (this.isServing) {
       this.#store.evictFrom(from);

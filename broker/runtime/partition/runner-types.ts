@@ -18,7 +18,7 @@ export type CommonInput =
   | ClockSet
   | { readonly type: 'tick' };
 
-/** The state machine that answers clients on a partition's leader. `now` is the date; `clockSet` reports its jumps. */
+/** The state machine that answers clients on a partition's leader. It takes inputs of type `I` and wall-clock times. */
 export interface LeaderMachine<I> {
   readonly nextDeadline: number;
   /** Starts a leader's term and returns the first effects to perform. Called once, before any input. */

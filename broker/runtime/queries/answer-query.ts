@@ -23,7 +23,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   newest: readNewest,
 };
 
-/** Answers a query from the replica's state and the leader's leases and rates. Rejects with `BrokerError`. */
+/** Answers a read-only query about a partition, such as counts or a page of messages. Rejects with `BrokerError`. */
 export async function answerQuery<Q extends PartitionQuery>(source: QuerySource, query: Q): Promise<AnswerOf<Q>> {
   return (answering[query.type] as unknown as Answering<Q>)(source, query);
 }

@@ -14,10 +14,7 @@ type Event = Omit<MessageEvent, 'at'>;
 interface Place {
   readonly group: number;
   readonly offset: number;
-  /**
-   * Whether the message has no delivery history yet. The offset ranges in a log entry cover only such messages.
-   * Messages that were returned for a retry are listed one by one.
-   */
+  /** Whether the message has no delivery history yet. Only then does an ack of an offset range apply to it. */
   readonly isInOrder: boolean;
 }
 
@@ -79,7 +76,7 @@ function revived({ due, redriven, sought }: IEntry, place: Place): Event | undef
   return names(sought, place) ? { type: 'dropped', reason: 'seek' } : undefined;
 }
 
-/** Returns a `dropped` event if a purge or a seek to the end removed the message. Their entries list no messages. */
+/** Returns a `dropped` history event if a log entry removed the message in bulk, by a purge or a seek to the end. */
 function swept(
   { purged, seekBegun }: IEntry,
   entryOffset: number,

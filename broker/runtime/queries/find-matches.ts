@@ -28,7 +28,7 @@ export async function matchesFrom(
   }
 }
 
-/** Finds up to `limit` `wanted` messages from `from` on that were never settled, returned or scheduled. */
+/** Finds the offsets of messages in a queue or subscription that were never settled, requeued or scheduled. */
 export async function waitingInOrder(
   source: QuerySource,
   group: DeliveryGroup,

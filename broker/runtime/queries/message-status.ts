@@ -102,12 +102,10 @@ async function isMatch(source: QuerySource, group: DeliveryGroup, offset: number
   return hasEndedIn(fold, group, offset, message);
 }
 
-/**
- * Whether this subscription is known to have finished with the message, for example by an ack. That is forgotten with
- * the history, even if the topic keeps the message. A backfilled subscription got only the messages that its topics
- * kept then, so nothing is known about messages that they no longer keep.
- */
+/** Whether this subscription is known to have finished with the message, for example by an ack. */
 function hasEndedIn(fold: GroupFold, group: DeliveryGroup, offset: number, { stream }: IMessage): boolean {
+  // The outcome is forgotten with the history, even if the topic keeps the message. A backfill got only the messages
+  // that the topic kept then, so nothing is known about messages that it no longer keeps.
   if (offset < fold.trimmed || offset < group.start || offset >= group.nextMatchFrom) return false;
   const keptFrom = fold.topics.get(stream ?? 0)?.trimmed ?? Number.POSITIVE_INFINITY;
   return group.definition.fill === undefined || offset >= keptFrom;
@@ -129,7 +127,7 @@ const examinedAtOnce = 2_000;
 /** The most events in a message's delivery history, per queue or subscription. The newest are kept. */
 const eventsMax = 200;
 
-/** The state of a log scan for a message's history in one queue or subscription. Events after its start are ignored. */
+/** The state of a log scan that collects a message's delivery history in one queue or subscription. */
 export interface HistorySearch {
   readonly group: number;
   /** The offset at which the scan for a message's history stops: the commit position when it began. */
@@ -137,7 +135,7 @@ export interface HistorySearch {
   /** The offset of the entry that made the message a dead letter. */
   readonly deadLetterEntry: number | undefined;
   /**
-   * In a subscription, the scan for the history of a message goes on after an ack: a seek or backfill may redeliver.
+   * Whether the message is in a subscription. Its history can then go on after an ack, because a seek may redeliver.
    */
   readonly isSubscription: boolean;
   readonly events: MessageEvent[];
@@ -161,7 +159,7 @@ function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number
   };
 }
 
-/** The offset from which the store has every log entry. After a copy or snapshot it is above the trim position. */
+/** The offset from which the log's history is complete: no later entry was pruned or left out of a snapshot. */
 const firstKept = ({ floor, fold }: QuerySource['log']): number => Math.max(floor, fold.trimmed);
 
 /**

@@ -50,7 +50,7 @@ export interface TopicSelection {
 export type PartitionQuery =
   | { readonly type: 'groups'; readonly ids: readonly number[] }
   | { readonly type: 'topics'; readonly ids: readonly number[] }
-  /** Gets a page of the sorted queue list: `before` queues before the cursor `from`, and `after` from there on. */
+  /** Gets a page of the sorted queue list around the cursor `from`. `before` and `after` count the queues per side. */
   | (Ranking & {
       readonly type: 'ranking';
       readonly from: RankPlace;
@@ -234,8 +234,8 @@ export interface Answers {
   readonly browse: PageOf<BrowsedRow>;
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };
   /**
-   * The facts needed to delete a message: its size, and the offset just after the previous message of its queue or
-   * subscription.
+   * The data needed to delete a message: its size, and the start of the offset range to mark as settled. That range
+   * begins just after the previous message of the same queue or subscription.
    */
   readonly locate: { readonly from: number; readonly size: number };
   readonly topicPage: PageOf<ReadRow>;

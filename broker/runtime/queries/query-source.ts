@@ -17,7 +17,7 @@ import type { PageLimits, PageOf } from './partition-query.ts';
 export interface QuerySource {
   readonly partition: number;
   readonly log: Pick<PartitionLog<GroupFold>, 'floor' | 'fold' | 'highWatermark'>;
-  /** Leases, waiting consumers and rates. Undefined on a follower. */
+  /** The state that only the partition's leader has: leases, waiting consumers and rates. Undefined on a follower. */
   readonly leader: Pick<QueuePartition, 'dispatcher' | 'rates' | 'totals'> | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'readBlocks' | 'readOffsets' | 'readStreams'>;
@@ -41,8 +41,9 @@ export function topicIn({ log }: QuerySource, id: number): TopicStream {
   return topic;
 }
 
-/** Creates the view of a partition that queries read. It uses getters, because a leader change replaces the objects. */
+/** Creates the view of a partition that queries read. */
 export function querySourceOf(runner: QueueRunner, runtime: Pick<QuerySource, 'storage' | 'now'>): QuerySource {
+  // Getters, because a leader change replaces the objects.
   return {
     partition: runner.partition,
     get log() {
@@ -89,8 +90,8 @@ export interface DeadLetterCause {
 }
 
 /**
- * Reads the causes of the dead letters among `offsets` from the log. One entry covers all messages that were settled
- * together, so the result may have more. If a message died twice, the later entry counts.
+ * Reads from the log why the given messages became dead letters, keyed by offset. The result may also hold other
+ * messages that were dead-lettered with them. For a message listed twice, the later cause counts.
  */
 export async function readDeadLetterCauses(
   source: QuerySource,
@@ -114,7 +115,8 @@ export interface PartialPage<Row> {
 }
 
 /**
- * Builds a page of messages by calling `addSlice`, which returns the next offset, until it is full or none are left.
+ * Builds a page of messages batch by batch, until it is full or none are left. The callback `addSlice` adds one batch
+ * and returns the next offset.
  */
 export async function buildPage<Row>(
   start: number,

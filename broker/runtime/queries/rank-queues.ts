@@ -6,8 +6,9 @@ import { consumerNames } from './partition-counts.ts';
 import type { Answers, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-/** Finds a page of the sorted queue list around a cursor in one pass. Only it is sorted, so all pages cost the same. */
+/** Returns one page of a partition's queues, sorted by a metric such as depth. */
 export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): RankedPart {
+  // Only the queues near the cursor are sorted, so all pages cost the same.
   const { order, from } = query;
   const isWanted = wantedBy(query);
   const measure = measureOf(source, query.by);

@@ -36,7 +36,9 @@ const examinedMax = 10_000;
 const sliceRows = 16;
 const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
 
-/** Reads a topic's latest messages in this partition, newest first. Rejects as `readTopicPage` does. */
+/**
+ * Reads a topic's latest messages in this partition, newest first. Rejects an unknown topic, or a bad filter or search.
+ */
 export async function readNewest(source: QuerySource, query: QueryOf<'newest'>): Promise<ReadRow[]> {
   const { topic, limit } = query;
   const isWanted = wantedBy(query, source);

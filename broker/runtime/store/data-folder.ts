@@ -33,7 +33,7 @@ async function nearest(folder: string): Promise<string> {
 /** The files in the data folder that tell local commands the running node's address and an admin session. */
 const nodeFiles = ['node.json', 'admin.token'] as const;
 
-/** Writes a file atomically, readable by its owner only. */
+/** Writes `line` to a file in the data folder `data`, atomically and readable by its owner only. */
 export async function writeNodeFile(data: string, name: (typeof nodeFiles)[number], line: string): Promise<void> {
   const temporary = join(data, `${name}.${process.pid}`);
   await writeFile(temporary, `${line}\n`, { mode: 0o600 });

@@ -6,9 +6,9 @@ import { BrokerError } from '../../core/broker-error.ts';
 /** A partition that writes through the journal. It is told the result of each write, in order. */
 export interface JournalOwner {
   readonly partition: number;
-  /** Called when the owner's oldest pending write is durable. */
+  /** Called when the partition's oldest pending write is durable. */
   written(): void;
-  /** Called when all of the owner's pending writes have failed. None of them was stored or will be. */
+  /** Called when all of the partition's pending writes have failed. None of them was stored or will be. */
   notWritten(code: ErrorCode): void;
 }
 
@@ -40,9 +40,9 @@ export class Journal {
   #failed = false;
   /** The start time of the running transaction. */
   #writingSince: number | undefined;
-  /** Bytes submitted but not yet durable. */
+  /** Bytes of log entries that were submitted for writing and are not durable yet. */
   inFlightBytes = 0;
-  /** Bytes submitted since the start. */
+  /** Bytes of log entries submitted for writing since the process started. */
   handedInBytes = 0;
 
   /** Creates the node's group-commit writer. `onWritten` receives the duration and size of each transaction. */
@@ -105,8 +105,8 @@ export class Journal {
   }
 
   /**
-   * Takes the oldest write and all others that fit. Small writes may overtake large ones of other partitions, never of
-   * their own. A truncation gets its own transaction.
+   * Takes the waiting writes for the next transaction: the oldest, and all others that fit. Small writes may overtake
+   * large ones of other partitions, never of their own. A truncation gets its own transaction.
    */
   #takeTransaction(): Item[] {
     const taken = this.#waiting.splice(0, 1);
@@ -151,10 +151,7 @@ function bytesOf(write: JournalWrite): number {
   return bytes;
 }
 
-/**
- * Refuses sends while the journal is backed up. Settlements skip this check, because they free disk space. @throws
- * BrokerError `too_many_requests`
- */
+/** Throws `too_many_requests` while too many bytes wait for the disk. Only sends are checked: acks free disk space. */
 export function requireJournalCapacity({ inFlightBytes }: { readonly inFlightBytes: number }): void {
   if (inFlightBytes <= limits.inFlightBytesMax) return;
   throw new BrokerError('too_many_requests', { detail: 'Too many bytes wait for the disk.', retryAfterMs: 250 });

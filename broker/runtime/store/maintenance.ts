@@ -14,8 +14,8 @@ export interface MaintenanceSettings {
   readonly checkpointMs: number;
   readonly history: HistoryLimits;
   /**
-   * The least number of old topic and subscription messages that must become obsolete to trigger a scan for deletable
-   * log entries.
+   * A sweep scans the log for topic messages to delete. It runs early only after topics and subscriptions have released
+   * at least this many offsets.
    */
   readonly sweepOffsets: number;
 }
@@ -28,19 +28,17 @@ export const maintenanceDefaults: MaintenanceSettings = {
 };
 
 /**
- * When disk space is low, the byte limit of retained log history is divided by this. The result still exceeds the
- * largest message.
+ * When disk space is low, the byte limit of retained log history is divided by this. With the default limit, the
+ * largest message still fits.
  */
 const shortHistory = 32;
 /** A checkpoint is also due after this many bytes, because a few large messages do not reach the entry count. */
 const checkpointBytesMax = 8 * 1024 * 1024;
 /** The longest time that obsolete log entries wait for the checkpoint that deletes them. */
 const garbageMs = 10_000;
-/**
- * Interval of the scan for topic messages that nothing needs any more, even if few became obsolete. Scans use at most
- * 1/`sweepShare` of the time.
- */
+/** The minimum pause before the next periodic scan for topic messages that can be deleted. */
 const sweepMs = 30_000;
+/** After a scan for deletable topic messages, the next periodic one waits at least this many times its duration. */
 const sweepShare = 20;
 /** The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile. */
 const finishMs = 1_000;
@@ -58,7 +56,7 @@ interface Progress {
   /** The log's total bytes at the last checkpoint. */
   checkpointBytes: number;
   checkpointAt: number;
-  /** The offset below which the log's history was last asked to be dropped. The request may not be committed yet. */
+  /** The offset in the latest request to trim the log's history. It prevents asking for the same trim twice. */
   trimRequested: number;
   /** Obsolete log entries that failed checkpoints left behind. The next checkpoint deletes them. */
   readonly unpruned: GarbageRound[];
@@ -108,8 +106,8 @@ export class Maintenance {
   }
 
   /**
-   * Sets up a log's tracking of deletable entries. Call it before replay, so that messages settled since the checkpoint
-   * are marked for deletion again.
+   * Sets up a log's tracking of deletable entries. `floor` is the offset up to which the log is compacted. Call it
+   * before replay, so that messages settled since the checkpoint are marked for deletion again.
    */
   prepare({ span, fold }: PartitionLog<Fold>, floor: number): void {
     span.sampleBytes = Math.ceil(this.#settings.history.bytes / 256);
@@ -158,8 +156,9 @@ export class Maintenance {
     });
   }
 
-  /** Runs work exclusively. Concurrent checkpoints would lose index blocks, and a snapshot needs an unchanging log. */
+  /** Runs `work` after all earlier checkpoint, pruning and snapshot jobs have ended. */
   #exclusive<T>(work: () => Promise<T>): Promise<T> {
+    // Concurrent checkpoints would lose index blocks, and a snapshot needs an unchanging log.
     const result = this.#last.then(work);
     this.#last = result.catch(() => {});
     return result;
@@ -191,11 +190,10 @@ export class Maintenance {
     return (isLong && age >= checkpointMs) || (age >= garbageMs && hasGarbage(log, progress));
   }
 
-  /**
-   * Whether the periodic scan for deletable topic messages is due: they may be few, but large. After a start their
-   * number is unknown (infinite), and the first scan follows a checkpoint instead.
-   */
+  /** Whether the periodic scan for deletable topic messages is due. */
   #isSweepDue({ log: { fold } }: MaintainedPartition, { sweepAt }: Progress): boolean {
+    // Even a few messages may be large. After a start their number is unknown (infinite), and the first scan follows a
+    // checkpoint instead.
     if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) return false;
     const { sharedEnded } = fold.garbage;
     return sharedEnded > 0 && Number.isFinite(sharedEnded) && this.#clock.steady() >= sweepAt;
@@ -251,10 +249,9 @@ export class Maintenance {
     if (groups) await this.#maybeSweep(partition, progress, groups);
   }
 
-  /**
-   * Scans old topic messages for deletion when half may be obsolete, so each is examined about twice before it goes.
-   */
+  /** Scans old topic messages and deletes the obsolete ones, if enough may have become obsolete since the last scan. */
   async #maybeSweep(partition: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
+    // The threshold grows with the rows that the last scan kept, so a row is examined only about twice.
     const { sharedEnded, sharedRows } = fold.garbage;
     if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) await this.#sweep(partition, progress, fold);
   }
@@ -303,7 +300,7 @@ export interface CheckpointPlan {
   readonly blocks: readonly IndexBlock[];
 }
 
-/** Limits of one checkpoint transaction. It should take a few milliseconds, because appends wait for it. */
+/** The most items saved in one checkpoint transaction. It must be short, because appends wait for it. */
 const sliceParts = 500;
 const sliceBytes = 512 * 1024;
 

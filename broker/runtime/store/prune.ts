@@ -41,7 +41,10 @@ export class Pruner {
     }
   }
 
-  /** Deletes the index blocks that a queue or subscription has fully consumed. `cursors` has the changed positions. */
+  /**
+   * Deletes fully consumed blocks of the message offset index. `cursors` maps the id of a queue or subscription to the
+   * first offset that it still needs.
+   */
   async deletePassedBlocks({ matches }: GroupFold, cursors: ReadonlyMap<number, number>): Promise<void> {
     for (const [group, cursor] of cursors) {
       if (matches.storedUntil(group) === 0) continue;
@@ -69,11 +72,9 @@ export class Pruner {
     }
   }
 
-  /**
-   * Deletes messages below offset `floor` that no topic or subscription needs, and returns how many remain. A topic
-   * shares one stored copy with its subscriptions. There are no reference counts: the message's address decides.
-   */
+  /** Deletes topic messages below offset `floor` that no topic or subscription needs, and returns how many remain. */
   async sweepSharedRows(fold: GroupFold, floor: number): Promise<number> {
+    // A topic shares one stored copy with its subscriptions. There are no reference counts: the address decides.
     let left = 0;
     for await (const { found } of this.#slices(0, floor)) {
       const shared = found.filter(({ stream }) => stream !== 0 && !fold.groups.has(stream));
@@ -95,8 +96,9 @@ export class Pruner {
     }
   }
 
-  /** The offsets of the log entries that can be deleted. Topic messages are read, because their address decides. */
+  /** Returns the offsets of the log entries in `found` that the partition's state (`fold`) no longer needs. */
   async #unneeded(fold: GroupFold, found: readonly Pick<LogRow, 'offset' | 'stream'>[]): Promise<number[]> {
+    // Topic messages may have to be read, because their address decides.
     const unneeded: number[] = [];
     const undecided: number[] = [];
     for (const { offset, stream } of found) {

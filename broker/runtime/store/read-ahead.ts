@@ -2,7 +2,7 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { storedMatches } from './stored-matches.ts';
 
-/** The fewest messages to prefetch once an earlier prefetch was used, however few each consumer takes. */
+/** The minimum number of messages per prefetch, once consumers have used an earlier prefetch. */
 const usefulRows = 64;
 
 type Store = Pick<StorageAdapter, 'readBlocks' | 'readOffsets'>;
@@ -32,7 +32,8 @@ export class ReadAhead {
   }
 
   /**
-   * Takes the prefetched messages for the first `offsets`, after any running read. Undefined if under half are here.
+   * Takes the messages at `offsets` from the prefetch buffer of a queue or subscription, up to the first missing one.
+   * Undefined if that gives fewer than half of them.
    */
   async take(partition: number, group: number, offsets: readonly number[]): Promise<ReadRow[] | undefined> {
     const key = keyOf(partition, group);

@@ -6,7 +6,7 @@ interface Chunk {
   readonly bytes: number;
 }
 
-/** A double-ended queue of cached log batches. `Array.shift` would move all elements, and each commit adds one. */
+/** A double-ended queue of cached log batches. Unlike `Array.shift`, taking the first one does not move the others. */
 class ChunkQueue {
   readonly #chunks: (Chunk | undefined)[] = [];
   #head = 0;
@@ -77,7 +77,7 @@ export class RowCache {
     return chunk?.entries[offset - chunk.baseOffset];
   }
 
-  /** Removes the entries from offset `from` on, after they were truncated or not stored. */
+  /** Removes the cached log batches that start at or after offset `from`, after a truncation or a failed write. */
   removeFrom(partition: number, from: number): void {
     const chunks = this.#chunks.get(partition);
     while (chunks !== undefined && chunks.size > 0 && chunks.at(chunks.size - 1)!.baseOffset >= from) {

@@ -76,8 +76,8 @@ export async function installSnapshot(
 }
 
 /**
- * Installs a snapshot and describes the resulting log, which is empty if the snapshot was incomplete. Rejects only if
- * the store fails.
+ * Installs a snapshot received from another node, and returns the new log's offsets and epochs. The log is empty if the
+ * snapshot was incomplete or the disk is full. Rejects only if the store fails.
  */
 export async function takeSnapshot(
   storage: StorageAdapter,

@@ -20,7 +20,10 @@ export class SpaceWatch {
   #measuredAt = Number.NEGATIVE_INFINITY;
   /** The total bytes submitted for writing when free disk space was last measured. */
   #measuredBytes = 0;
-  /** Whether the disk is too full for sends. It resets only at twice the threshold, since each change moves leaders. */
+  /**
+   * Whether the disk is too full for sends. It clears only when twice the required space is free, because each change
+   * moves partition leaders.
+   */
   isFull = false;
   /** The last figures that the store reported. */
   stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };

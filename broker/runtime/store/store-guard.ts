@@ -34,7 +34,7 @@ export class StoreGuard {
   #note: FoundNote | undefined;
   #cluster: string | undefined;
   #isAccepted = false;
-  /** The write of the cluster id to `store.json`. A store failure is written after it and is never overwritten. */
+  /** The pending write of the cluster id to `store.json`. Later writes to that file wait for it. */
   #served: Promise<void> | undefined;
   #failed: Promise<void> | undefined;
 
@@ -44,8 +44,8 @@ export class StoreGuard {
   }
 
   /**
-   * Checks the store before it is opened, because SQLite would turn an empty file into a new store and delete the
-   * write-ahead log beside it. Rejects with `StoreRefusal`.
+   * Rejects with `StoreRefusal` if the store failed earlier or its file was lost, unless the operator accepted that.
+   * Call it before opening: SQLite would turn an empty file into a new store and delete its write-ahead log.
    */
   async admit(): Promise<void> {
     const { data, store, accepted, isAlone, log } = this.#options;
@@ -121,10 +121,10 @@ function failureText({ failure, writtenAt }: FoundNote): string {
 }
 
 /**
- * Whether a restart cannot fix the error. An unreachable server or a read-only disk does not count: its data is intact.
- * Later calls to a failed store carry the first failure as their cause.
+ * Whether the error means that stored data may be damaged. An unreachable server or a read-only disk does not count.
  */
 function isDoubtful(error: unknown): error is StorageError {
+  // Later calls to a failed store carry the first failure as their cause.
   if (!(error instanceof StorageError)) return false;
   return error.code === 'doubtful' || error.code === 'corrupt' || isDoubtful(error.cause);
 }
@@ -169,8 +169,8 @@ export interface StoreNote {
 export interface FoundNote extends StoreNote {
   readonly writtenAt: Date;
   /**
-   * The confirmation code for `--accept-storage`. It changes with `store.json`, so a restarting service cannot accept a
-   * later failure.
+   * The code that the operator passes to `--accept-storage` to start on a suspect store. It changes with each recorded
+   * failure, so a flag left in a service file cannot accept a later one.
    */
   readonly code: string;
 }

@@ -2,11 +2,9 @@ import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/stora
 import type { MatchRun } from '../../core/group/known-matches.ts';
 import { unpackOffsets } from '../../core/group/offset-pack.ts';
 
-/** Index blocks in the first read of a queue's offsets. It is enough for a queue that has its partition to itself. */
+/** The number of index blocks read first when a queue's message offsets are looked up. Later reads take more. */
 const firstBlocks = 2;
-/**
- * A lookup of a queue's offsets stops after this many index blocks. In a shared partition each block lists only a few.
- */
+/** A lookup of a queue's message offsets stops reading once it has this many index blocks. */
 const blocksMax = 64;
 
 /**

@@ -1,13 +1,13 @@
 /** The clocks of a node. */
 export interface Clock {
-  /** The date, ms since 1970. It may be set back or ahead: compare it with dates only. */
+  /** Wall-clock time, in ms since 1970. It can jump, so do not measure durations with it. */
   now(): number;
   /**
    * Monotonic time in ms, for measuring durations. It ignores changes of the machine's clock, and is valid only in this
    * process.
    */
   steady(): number;
-  /** How far `now()` is ahead of `steady()`, ms: changes when the date is set. */
+  /** Wall-clock time minus monotonic time, in ms. It changes when the clock is set. */
   readonly setBy: number;
   /** Calls back every `intervalMs` until the returned function is called. */
   every(intervalMs: number, callback: () => void): () => void;

@@ -19,9 +19,9 @@ export class ClockError extends Error {
 
 /** Clocks count as equal up to this difference. It matters because messages become due and expire by the leader's date. */
 export const agreeMs = 2_000;
-/** A larger difference cannot be drift: the clock is set wrong. */
+/** Two nodes' clocks that differ by more than this have not just drifted: one is set wrong. */
 const wrongMs = 60_000;
-/** When all nodes follow a clock jump, they do so within this time. */
+/** How long a node's clock may disagree with the others before it counts as wrong. All adopt a shared jump sooner. */
 const togetherMs = 5_000;
 
 /**

@@ -1,9 +1,12 @@
 import { type Clock, type MachineClock, machineClock } from './clock.ts';
 import { agreeMs, isShared, type PeerClock } from './compare-clocks.ts';
 
-/** Normal jitter between the machine's date and its monotonic clock. */
+/** The node ignores a difference up to this between its own time and the system clock. */
 const jitterMs = 100;
-/** A node adopts a jump of the system clock only after this time: a wrong clock is often corrected within seconds. */
+/**
+ * How long a jump of the system clock must last before a node adopts it, unless most peers already have. A wrong clock
+ * is often corrected within seconds.
+ */
 const lastingMs = 60_000;
 
 /** The node's reaction to a jump of the machine's clock, which is `byMs` ahead of the node's date. */
@@ -19,7 +22,7 @@ export interface ClockNews {
 export class NodeClock implements Clock {
   readonly #machine: MachineClock;
   #setBy: number;
-  /** A jump of the machine's clock that the date does not follow yet. `since` is a time of `steady()`. */
+  /** A jump of the system clock that the node has not adopted yet: its size, and when it was seen in monotonic time. */
   #jump: { readonly byMs: number; readonly since: number } | undefined;
 
   constructor(machine = machineClock) {
@@ -49,8 +52,8 @@ export class NodeClock implements Clock {
   }
 
   /**
-   * Looks whether the machine's clock was set; call it once a second. The date follows a small step at once, as time servers
-   * make them. It follows a jump when most other nodes have that date already, or when it has lasted and most machines agree.
+   * Adjusts the node's time to the system clock, and reports jumps. Call it once a second. A small step is adopted at
+   * once. A jump is adopted when most peers use the new time, or when it has lasted and most system clocks agree.
    */
   follow(peers: readonly PeerClock[]): ClockNews | undefined {
     const byMs = Math.ceil(this.#machine.date() - this.#machine.steady()) - this.#setBy;

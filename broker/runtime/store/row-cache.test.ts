@@ -35,6 +35,15 @@ test('entries that were never stored are forgotten with their bytes', () => {
   assert.is(cache.get(1, 1)?.[0], 7);
 });
 
+test('a truncation in the middle of a batch leaves none of the truncated entries in the cache', () => {
+  const cache = new RowCache(10_000);
+  cache.add(1, 0, [entry(1)]);
+  cache.add(1, 1, [entry(2), entry(3)]);
+  cache.removeFrom(1, 2);
+  assert.is(cache.get(1, 2), undefined);
+  assert.is(cache.get(1, 0)?.[0], 1);
+});
+
 test('a removed chunk is not subtracted again when it is evicted', () => {
   const cache = new RowCache(400);
   for (let round = 0; round < 50; round++) {

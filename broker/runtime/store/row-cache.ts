@@ -77,10 +77,13 @@ export class RowCache {
     return chunk?.entries[offset - chunk.baseOffset];
   }
 
-  /** Removes the cached log batches that start at or after offset `from`, after a truncation or a failed write. */
+  /** Removes every cached batch that has an entry at or after `from`, after a truncation or a failed write. */
   removeFrom(partition: number, from: number): void {
     const chunks = this.#chunks.get(partition);
-    while (chunks !== undefined && chunks.size > 0 && chunks.at(chunks.size - 1)!.baseOffset >= from) {
+    while (chunks !== undefined && chunks.size > 0) {
+      // A truncation can cut a batch in two, because the next leader may have received only its first entries.
+      const { baseOffset, entries } = chunks.at(chunks.size - 1)!;
+      if (baseOffset + entries.length <= from) return;
       this.#forget(chunks.takeLast()!);
     }
   }

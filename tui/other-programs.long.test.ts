@@ -53,16 +53,16 @@ test('a payload goes to a file, the pager and the editor, and each time the scre
       await terminal.press('C-u');
       await terminal.type('echo begun; sleep 1; echo ended');
       await terminal.press('Enter');
-      await terminal.until(/begun/);
+      await terminal.until(/^begun$/m);
       await terminal.press('Enter');
       await terminal.until(/v other view/);
       // Ctrl-C is for the command, then for the question after it, and never for the screen.
       await terminal.type('|');
       await terminal.until(/Give it to a command/);
       await terminal.press('C-u');
-      await terminal.type('echo sleeps; sleep 60');
+      await terminal.type('echo sleeps; exec sleep 60');
       await terminal.press('Enter');
-      await terminal.until(/sleeps/);
+      await terminal.until(/^sleeps$/m);
       await terminal.press('C-c');
       await terminal.until(/It was stopped\. Enter goes back/);
       await terminal.press('C-c');

@@ -65,9 +65,9 @@ test('at SIGHUP a service shows a renewed certificate at once, and connections s
   withService(async ({ comeIn, renew, reload }, other) => {
     const before = await comeIn();
     assert.is(before.name, 'n1');
-    assert.match(await reload(), /"validTo":"[^"]+","msg":"certificate read again"/);
+    assert.match(await reload(), /The new certificate .* is in use\. It is valid until \w/);
     renew(other.cert, other.key);
-    assert.match(await reload(), /certificate read again/);
+    assert.match(await reload(), /certificate_renewed/);
     const after = await comeIn();
     assert.is(after.name, 'n2');
     before.socket.write('GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
@@ -79,13 +79,13 @@ test('at SIGHUP a service shows a renewed certificate at once, and connections s
 test('a certificate that is of no use is told, and the one before stays', () =>
   withService(async ({ comeIn, renew, reload }, other) => {
     renew(other.cert, undefined);
-    assert.match(await reload(), /is not that of the certificate.*the one before stays/);
+    assert.match(await reload(), /is not that of the certificate.*The old one stays in use/);
     const { name, socket } = await comeIn();
     assert.is(name, 'n1');
     socket.destroy();
     writeFileSync(other.cert, 'rubbish');
     renew(other.cert, other.key);
-    assert.match(await reload(), /TLS needs a certificate and its key.*the one before stays/);
+    assert.match(await reload(), /TLS needs a certificate and its key.*The old one stays in use/);
   }));
 
 test('a node ends cleanly with the terminal that it was started in', () =>

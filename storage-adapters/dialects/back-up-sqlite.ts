@@ -31,6 +31,7 @@ export async function backUpSqlite(path: string, to: string, options: BackupOpti
   if (!existsSync(folder))
     throw new StorageError('invalid', `There is no folder ${folder} to write to: make it first.`);
   requireDatabase(path);
+  options.signal.throwIfAborted();
   const draft = `${to}.unfinished`;
   try {
     beginDraft(draft);

@@ -56,7 +56,7 @@ export type NodeFigures = NodeRuntime['figures'];
 
 const tickMs = 50;
 /** How long a stopping node waits for its leases to be replicated. */
-const handOverMs = 1_000;
+const handOverMs = 3_000;
 /** How long a stopping node waits for its open requests to be committed. */
 const finishRequestsMs = 1_000;
 
@@ -254,7 +254,10 @@ export class NodeRuntime {
   /** Writes a partition's leases to its log, for the next leader. Resolves with their number. */
   async handOver(partition: number): Promise<number> {
     const runner = this.runner(partition);
-    return runner === undefined ? 0 : countOf(await runner.request({ type: 'handOver' }));
+    if (runner === undefined) return 0;
+    // A leader that was just elected has its predecessor's leases, but can pass them on only once it serves.
+    await this.#waitWhile(() => runner.leading !== undefined && !runner.isServing, handOverMs);
+    return countOf(await runner.request({ type: 'handOver' }));
   }
 
   /** Calls `use` with a snapshot of a partition. Pruning pauses meanwhile. */
@@ -325,7 +328,7 @@ export class NodeRuntime {
 
   /** Passes the leases of all partitions that this node leads to their next leaders. */
   async #handOverLeases(): Promise<void> {
-    const led = this.#hosted.data.filter(({ isServing }) => isServing);
+    const led = this.#hosted.data.filter(({ leading }) => leading !== undefined);
     const handedOver = Promise.allSettled(led.map(({ partition }) => this.handOver(partition)));
     await withinTime(this.after, handOverMs, (answer) => handedOver.then(answer));
   }
@@ -334,9 +337,13 @@ export class NodeRuntime {
   async #finishRequests(): Promise<void> {
     const runners = this.#hosted.all;
     for (const runner of runners) runner.refuseMore();
-    const isOwing = () => this.#state === 'stopping' && runners.some((runner) => runner.owesAnswers);
-    await withinTime<void>(this.after, finishRequestsMs, async (answer) => {
-      while (isOwing()) await new Promise<void>((resolve) => this.onChange(resolve));
+    await this.#waitWhile(() => runners.some((runner) => runner.owesAnswers), finishRequestsMs);
+  }
+
+  /** Resolves when `isPending` turns false, the node fails, or the timeout passes. */
+  #waitWhile(isPending: () => boolean, timeoutMs: number): Promise<void> {
+    return withinTime<void>(this.after, timeoutMs, async (answer) => {
+      while (!this.hasFailed && isPending()) await new Promise<void>((resolve) => this.onChange(resolve));
       answer();
     });
   }

@@ -131,7 +131,7 @@ export class HostedPartitions {
     try {
       await this.#maintenance.remove(this.runnerOf(partition)!);
       const stored = await takeSnapshot(this.#tools.storage, partition, network.snapshot(from, partition));
-      this.fetched += 1;
+      if (stored.end > 0) this.fetched += 1;
       return stored;
     } finally {
       this.fetching -= 1;

@@ -138,6 +138,10 @@ export class ClusterScenario implements ScenarioWorld {
       { pattern: 'wait until NODE is up', run: (name) => this.#wait(() => this.#node(name).isUp) },
       { pattern: 'wait until NODE is down', run: (name) => this.#wait(() => this.#node(name).isDown) },
       { pattern: 'wait until NODE serves', run: (name) => this.#wait(() => this.#servedBy(name!)) },
+      {
+        pattern: 'wait until NODE is elected',
+        run: (name) => this.#wait(() => this.#node(name).runtime?.runner(partition)?.leading !== undefined),
+      },
       { pattern: 'wait until in sync MANY', run: (names) => this.#wait(() => this.#inSync === names) },
       { pattern: 'wait until replicas MANY', run: (names) => this.#wait(() => this.#replicas === names) },
       { pattern: 'wait until NODE has pruned', run: (name) => this.#wait(() => this.#floorOf(this.#node(name)) > 0) },

@@ -110,8 +110,10 @@ async function send(edge: HttpEdge, request: SendRequest, reply: FastifyReply, t
 }
 
 /** Converts the result of sending one message for the response. `duplicate` is left out unless it is true. */
-const toResultJson = (result: SendResult) =>
-  'error' in result || result.duplicate ? result : { ...result, duplicate: undefined };
+function toResultJson(result: SendResult) {
+  if ('error' in result || result.duplicate) return result;
+  return { id: result.id, partition: result.partition, offset: result.offset, copies: result.copies };
+}
 
 /** A message of a request body. `payload` holds the bytes of its JSON text. */
 export type IncomingMessage = Omit<OutgoingJson, 'payload'> & { readonly payload?: Uint8Array };
@@ -151,7 +153,6 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
   const { payload, headers, path = '', key = '', partition, ttlMs, dedupId, sequence } = json;
   return {
     queue,
-    ...(topic !== undefined && { topic: { name: topic, path }, partition }),
     payload: payload ?? Buffer.from(json.payloadBase64 ?? '', 'base64'),
     contentType: json.contentType ?? (payload === undefined ? 'application/octet-stream' : 'application/json'),
     headers: headers === undefined ? [] : Object.entries(headers).map(([name, value]) => ({ name, value })),
@@ -160,6 +161,8 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
     ttlMs,
     dedupId,
     sequence,
+    // The spread comes last, because V8 adds all later fields one by one.
+    ...(topic !== undefined && { topic: { name: topic, path }, partition }),
   };
 }
 

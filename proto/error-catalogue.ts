@@ -28,12 +28,12 @@ export const errorCatalogue = {
   invalid_address: kind(
     400,
     2,
-    'An address has 1 to 16 levels between slashes, of printable characters without spaces and wildcards.',
+    'An address begins with a topic. It has up to 128 levels between slashes and 1,024 bytes, without +, # and control characters.',
   ),
   invalid_filter: kind(
     400,
     2,
-    'A filter has 1 to 16 levels between slashes; * or + alone stand for one level, # for any number of them.',
+    'A filter begins with a topic or a wildcard, and has up to 128 levels between slashes; * or + alone stand for one level, # for any number of them.',
   ),
   invalid_search: kind(
     400,

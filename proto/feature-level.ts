@@ -6,13 +6,17 @@ import { groupOptions, type OptionTable, topicOptions } from './options.ts';
  * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
  * Raise this number when a release adds a kind or a field, and describe the level in `docs/upgrading.md`.
  */
-export const supportedFeatureLevel = 2;
+export const supportedFeatureLevel = 3;
+
+/** The feature level that MQTT needs. It adds retained messages, automatic topics and client sessions. */
+export const mqttFeatureLevel = 3;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;
 
 /** The log format version that the cluster must have enabled before this entry may enter its metadata log. */
 export function levelNeededBy(entry: IEntry): number {
+  if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if (entry.ownerChanged) return 2;
   if (entry.groupDefined?.options) return levelOfOptions(groupOptions, entry.groupDefined.options);
   if (entry.topicDefined?.options) return levelOfOptions(topicOptions, entry.topicDefined.options);

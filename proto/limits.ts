@@ -33,7 +33,7 @@ export const limits = {
   headerBytesMax: 8 * 1024,
   keyBytesMax: 256,
   /** Levels in an address (topic and path) or a filter. */
-  addressLevelsMax: 16,
+  addressLevelsMax: 128,
   addressBytesMax: 1024,
   contentTypeLengthMax: 128,
   idempotencyKeyLengthMax: 128,
@@ -132,6 +132,13 @@ export const limits = {
   usersMax: 100_000,
   queuesMax: 100_000,
   topicsMax: 100_000,
+  /** Topics that MQTT clients created by using them, and that nobody has adopted. */
+  automaticTopicsMax: 20_000,
+  /** An empty automatic topic without subscriptions is removed this long after its last message. */
+  automaticTopicIdleMs: 24 * 3600_000,
+  /** Addresses with a retained message, per topic and partition. The next limit is for the length of these addresses. */
+  retainedMax: 1_000_000,
+  retainedIndexBytesMax: 128 * 1024 * 1024,
   subscriptionsMax: 100_000,
   topicPartitionsMax: 256,
   retentionMsDefault: 7 * 24 * 3600_000,

@@ -20,6 +20,7 @@ export type IFilledMessage = chasqui.v1.IFilledMessage;
 export type ISeekBegun = chasqui.v1.ISeekBegun;
 export type ISought = chasqui.v1.ISought;
 export type ITopicDefined = chasqui.v1.ITopicDefined;
+export type IRetainedBlock = chasqui.v1.IRetainedBlock;
 export type IDedupState = chasqui.v1.IDedupState;
 export type IProducerState = chasqui.v1.IProducerState;
 export type ILeases = chasqui.v1.ILeases;

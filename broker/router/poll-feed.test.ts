@@ -157,7 +157,7 @@ test('a filter shows what is published under the addresses it matches, whatever 
     };
     for (const runner of queueRunners)
       await runner.request({ type: 'applyDefinitions', changes: [{ type: 'defineTopic', definition }], upTo: topic });
-    assert.is(await refusalOf(poll(rig, { filter: 'news//x' })), 'invalid_filter');
+    assert.is(await refusalOf(poll(rig, { filter: 'news/#x' })), 'invalid_filter');
     const filters = ['news/*', 'news/#', '#'];
     const opened = await Promise.all(filters.map((filter) => poll(rig, { filter })));
     for (const [index, runner] of queueRunners.entries()) {

@@ -36,6 +36,10 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     key: message.key ?? '',
     address: message.address ? withoutMark(message.address) : undefined,
     payload: message.payload ?? new Uint8Array(0),
+    retain: message.retain || undefined,
+    qos: message.qos ? ((message.qos - 1) as 0 | 1 | 2) : undefined,
+    client: message.client || undefined,
+    expiresAt: message.expiresAt || undefined,
   };
 }
 

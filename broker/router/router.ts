@@ -203,6 +203,12 @@ export interface StoredMessage {
   /** The `topic/path` to which the message was published. Undefined for a message of a queue. */
   readonly address?: string | undefined;
   readonly payload: Uint8Array;
+  /** The message was published as the retained message of its address. */
+  readonly retain?: true | undefined;
+  /** The quality of service and the client id of an MQTT publisher. */
+  readonly qos?: 0 | 1 | 2 | undefined;
+  readonly client?: string | undefined;
+  readonly expiresAt?: number | undefined;
 }
 
 export interface Delivery extends StoredMessage {

@@ -4,7 +4,7 @@ import { hashText, partitionOfTopicMessage } from '../../proto/partition-hash.ts
 import { BrokerError } from '../core/broker-error.ts';
 import { may } from '../core/catalog/may.ts';
 import type { Producer, PublishMessage, PublishOutcome } from '../core/partition/partition-input.ts';
-import { markPrivate, parseAddress, topicRefusal } from '../core/routing/filter.ts';
+import { isAddress, markPrivate, topicRefusal } from '../core/routing/filter.ts';
 import { formatMessageId } from '../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../runtime/store/journal.ts';
 import { type Directory, isUnknownName } from './directory.ts';
@@ -106,7 +106,7 @@ function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: Outg
   const { key, partition: numberedFor } = message;
   const address = path === '' ? name : `${name}/${path}`;
   const topic = catalog.topics.get(name);
-  const isOpen = parseAddress(address) !== undefined && topic !== undefined && may(actor, 'send', topic);
+  const isOpen = isAddress(address) && topic !== undefined && may(actor, 'send', topic);
   const isPrivate = topic?.options.private ?? false;
   const partitions = ports.all.length;
   const partition = partitionOfTopicMessage(name, topic?.partitions ?? 1, key === '' ? path : key, partitions);

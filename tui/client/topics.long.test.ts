@@ -53,7 +53,7 @@ test('a topic is read page by page, from an offset or a time, with a filter', ()
     assert.is((await read({ filter: 'orders/us/#' })).length, 1);
     assert.is((await read({ from: all[0]!.publishedAt })).length, 251);
     assert.is((await read({ from: new Date(Date.now() + 60_000) })).length, 0);
-    assert.is((await rejection(read({ filter: 'a//b' }))).code, 'invalid_filter');
+    assert.is((await rejection(read({ filter: 'a/#b' }))).code, 'invalid_filter');
     assert.equal(await orders.purge(), { dropped: 251 });
     assert.equal(await read(), []);
     assert.is((await rejection(client.topic('nowhere').purge())).code, 'topic_not_found');

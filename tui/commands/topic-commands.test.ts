@@ -251,7 +251,7 @@ test('a topic, a filter and a subscription are watched as messages come in, and 
     assert.is((await none.ended).exitCode, 8);
     assert.is((await rig.run('topic tail none')).exitCode, 4);
     assert.is((await rig.run('sub tail none')).exitCode, 4);
-    assert.is((await rig.run('topic tail orders//x')).exitCode, 2);
+    assert.is((await rig.run('topic tail orders/#x')).exitCode, 2);
     const { accepted, ready } = await countsOf(rig);
     assert.is(ready, accepted);
   }));
@@ -283,13 +283,13 @@ test('an invalid address and an invalid filter each have their own error code', 
       return JSON.parse(err).error.code;
     };
     const deep = (levels: number) => ['orders', ...Array(levels - 1).fill('x')].join('/');
-    for (const address of ['orders/#', '#', 'orders/+/x', 'orders//x', '/x', 'orders/', '', deep(17)]) {
+    for (const address of ['orders/#', '#', 'orders/+/x', 'orders/', '', deep(129)]) {
       assert.is(await codeOf('topic', 'publish', address, '1'), 'invalid_address', address);
     }
-    for (const filter of ['orders//x', 'orders/a#', deep(17)]) {
+    for (const filter of ['orders/a#', deep(129)]) {
       assert.is(await codeOf('sub', 'create', 's', filter), 'invalid_filter', filter);
     }
-    succeeded(await run(['topic', 'publish', deep(16), '1']));
+    succeeded(await run(['topic', 'publish', deep(128), '1']));
   }));
 
 test('a subscription is moved, forwards and back, and says how much', () =>

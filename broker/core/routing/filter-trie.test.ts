@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Levels, parseAddress, parseFilter } from './filter.ts';
+import { type Levels, parseFilter } from './filter.ts';
 import { FilterTrie } from './filter-trie.ts';
 
 /** A naive reference implementation of filter matching. */
@@ -84,7 +84,7 @@ test('a filter full of wildcards does not take exponential time', () => {
   const hostile = ['#', 'a', '#', 'a', '#', 'a', '#', 'a', '#', 'a', '#', 'a', '#', 'b'];
   trie.add(hostile, 1);
   trie.add(parseFilter(Array(16).fill('#').join('/'))!, 2);
-  const address = parseAddress(Array(16).fill('a').join('/'))!;
+  const address = Array(16).fill('a').join('/').split('/');
   // Backtracking would try 2 ** 16 paths in each of the ten thousand lookups.
   for (let i = 0; i < 10_000; i++) assert.equal(trie.matches(address), [2]);
 });

@@ -1,13 +1,59 @@
 import { anyLevels, type Levels, oneLevel, withoutMark } from './filter.ts';
 
-interface TrieNode<Value> {
-  readonly literals: Map<string, TrieNode<Value>>;
-  one: TrieNode<Value> | undefined;
-  any: TrieNode<Value> | undefined;
-  /** Whether this trie node stands for the `#` wildcard, so that it also matches all further topic levels. */
-  readonly isAny: boolean;
-  /** The values, such as subscriptions, whose topic filter ends at this trie node. */
-  readonly values: Set<Value>;
+/** One level of a filter. Most nodes have one child or one value, so the map and the set are created on demand. */
+class TrieNode<Value> {
+  readonly level: string;
+  /** The last lookup step that reached this node. */
+  reachedAt = 0;
+  #children: TrieNode<Value> | Map<string, TrieNode<Value>> | undefined;
+  #value: Value | undefined;
+  #moreValues: Set<Value> | undefined;
+
+  constructor(level: string) {
+    this.level = level;
+  }
+
+  get isEmpty(): boolean {
+    return this.#children === undefined && this.#value === undefined && !this.#moreValues?.size;
+  }
+
+  child(level: string): TrieNode<Value> | undefined {
+    const children = this.#children;
+    if (children instanceof Map) return children.get(level);
+    return children?.level === level ? children : undefined;
+  }
+
+  addChild(level: string): TrieNode<Value> {
+    const child = new TrieNode<Value>(level);
+    if (this.#children instanceof TrieNode) this.#children = new Map([[this.#children.level, this.#children]]);
+    this.#children = this.#children?.set(level, child) ?? child;
+    return child;
+  }
+
+  removeChild(level: string): void {
+    if (this.#children instanceof Map && this.#children.size > 1) this.#children.delete(level);
+    else this.#children = undefined;
+  }
+
+  /** Adds a value whose filter ends here. Returns false if the node has it already. */
+  addValue(value: Value): boolean {
+    if (this.#value === value || this.#moreValues?.has(value)) return false;
+    if (this.#value === undefined) this.#value = value;
+    else this.#moreValues = (this.#moreValues ?? new Set()).add(value);
+    return true;
+  }
+
+  removeValue(value: Value): boolean {
+    if (this.#value !== value) return this.#moreValues?.delete(value) ?? false;
+    this.#value = undefined;
+    return true;
+  }
+
+  copyValuesTo(values: Value[]): void {
+    if (this.#value !== undefined) values.push(this.#value);
+    // No spread: there may be more subscriptions than a call can take arguments.
+    if (this.#moreValues !== undefined) for (const value of this.#moreValues) values.push(value);
+  }
 }
 
 /**
@@ -15,83 +61,64 @@ interface TrieNode<Value> {
  * at most levels × reached nodes, however many `#` a hostile filter has.
  */
 export class FilterTrie<Value> {
-  readonly #root = newNode<Value>(false);
+  readonly #root = new TrieNode<Value>('');
+  /** Counts the levels of all lookups, so that each level visits a node only once. */
+  #step = 0;
   size = 0;
 
   add(filter: Levels, value: Value): void {
     let node = this.#root;
-    for (const level of filter) node = childOf(node, level) ?? addChild(node, level);
-    if (node.values.has(value)) return;
-    node.values.add(value);
-    this.size += 1;
+    for (const level of filter) node = node.child(level) ?? node.addChild(level);
+    if (node.addValue(value)) this.size += 1;
   }
 
   remove(filter: Levels, value: Value): void {
-    const way: TrieNode<Value>[] = [this.#root];
+    const path = [this.#root];
     for (const level of filter) {
-      const next = childOf(way.at(-1)!, level);
+      const next = path.at(-1)!.child(level);
       if (next === undefined) return;
-      way.push(next);
+      path.push(next);
     }
-    if (!way.at(-1)!.values.delete(value)) return;
+    if (!path.at(-1)!.removeValue(value)) return;
     this.size -= 1;
-    for (let depth = filter.length; depth > 0 && isEmpty(way[depth]!); depth--) {
-      removeChild(way[depth - 1]!, filter[depth - 1]!);
+    for (let depth = filter.length; depth > 0 && path[depth]!.isEmpty; depth--) {
+      path[depth - 1]!.removeChild(filter[depth - 1]!);
     }
+  }
+
+  /** Whether a filter begins with the name of this topic. */
+  namesTopic(topic: string): boolean {
+    return this.#root.child(topic) !== undefined;
   }
 
   /** The values, such as subscriptions, of all topic filters that match the address: once per filter, unordered. */
   matches(address: Levels): Value[] {
-    let reached = new Set<TrieNode<Value>>();
+    let reached: TrieNode<Value>[] = [];
     const [first = ''] = address;
     const topic = withoutMark(first);
     const isPrivate = topic !== first;
-    reach(reached, isPrivate ? this.#root.literals.get(topic) : this.#root);
-    for (const level of isPrivate ? address.slice(1) : address) {
-      const next = new Set<TrieNode<Value>>();
+    this.#step += 1;
+    this.#reach(reached, isPrivate ? this.#root.child(topic) : this.#root);
+    for (let depth = isPrivate ? 1 : 0; depth < address.length && reached.length > 0; depth++) {
+      const next: TrieNode<Value>[] = [];
+      this.#step += 1;
       for (const node of reached) {
-        if (node.isAny) reach(next, node);
-        reach(next, node.literals.get(level));
-        reach(next, node.one);
+        if (node.level === anyLevels) this.#reach(next, node);
+        this.#reach(next, node.child(address[depth]!));
+        this.#reach(next, node.child(oneLevel));
       }
-      if (next.size === 0) return [];
       reached = next;
     }
     const values: Value[] = [];
-    // No spread: there may be more subscriptions than a call can take arguments.
-    for (const node of reached) for (const value of node.values) values.push(value);
+    for (const node of reached) node.copyValuesTo(values);
     return values;
   }
-}
 
-/** Marks a trie node as reached, and its `#` child too, because that wildcard also matches zero topic levels. */
-function reach<Value>(reached: Set<TrieNode<Value>>, node: TrieNode<Value> | undefined): void {
-  for (let next = node; next !== undefined; next = next.any) reached.add(next);
-}
-
-function newNode<Value>(isAny: boolean): TrieNode<Value> {
-  return { literals: new Map(), one: undefined, any: undefined, isAny, values: new Set() };
-}
-
-function childOf<Value>(node: TrieNode<Value>, level: string): TrieNode<Value> | undefined {
-  if (level === oneLevel) return node.one;
-  return level === anyLevels ? node.any : node.literals.get(level);
-}
-
-function addChild<Value>(node: TrieNode<Value>, level: string): TrieNode<Value> {
-  const child = newNode<Value>(level === anyLevels);
-  if (level === oneLevel) node.one = child;
-  else if (level === anyLevels) node.any = child;
-  else node.literals.set(level, child);
-  return child;
-}
-
-function removeChild<Value>(node: TrieNode<Value>, level: string): void {
-  if (level === oneLevel) node.one = undefined;
-  else if (level === anyLevels) node.any = undefined;
-  else node.literals.delete(level);
-}
-
-function isEmpty<Value>({ literals, one, any, values }: TrieNode<Value>): boolean {
-  return literals.size === 0 && one === undefined && any === undefined && values.size === 0;
+  /** Adds a trie node to `reached`, and its `#` child too, because that wildcard also matches zero topic levels. */
+  #reach(reached: TrieNode<Value>[], node: TrieNode<Value> | undefined): void {
+    for (let next = node; next !== undefined && next.reachedAt !== this.#step; next = next.child(anyLevels)) {
+      next.reachedAt = this.#step;
+      reached.push(next);
+    }
+  }
 }

@@ -1,52 +1,76 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { formatLevels, parseAddress, parseFilter, topicOfFilter } from './filter.ts';
+import { addressOfName, matchesMqttFilter, nameOfAddress } from '../../../proto/mqtt-names.ts';
+import { addressTest } from './address-test.ts';
+import { coreFilters, formatLevels, isAddress, parseFilter, topicOfFilter } from './filter.ts';
 
 const canonical = (text: string) => {
   const levels = parseFilter(text);
   return levels && formatLevels(levels);
 };
 
-test('an address has levels of anything printable', () => {
-  assert.equal(parseAddress('orders/eu/créé'), ['orders', 'eu', 'créé']);
-  assert.equal(parseAddress('__proto__/../日本'), ['__proto__', '..', '日本']);
+test('the levels of an address may be empty, or contain anything printable', () => {
+  for (const text of ['orders/eu/créé', '__proto__/../日本', 'a/', 'a//b', 'a/Living room', 'a/*', '@mqtt//a']) {
+    assert.ok(isAddress(text), text);
+  }
 });
 
-test('empty levels, spaces, control characters, lone surrogates and wildcards are no part of an address', () => {
-  for (const text of [
-    '',
-    '/',
-    'a/',
-    '/a',
-    'a//b',
-    'a b',
-    'a\tb',
-    'a\u0000',
-    'a\u009b',
-    '\ud800',
-    'a/\u200b',
-    'a/*',
-    '#',
-    'a+b',
-    'b*',
-  ]) {
-    assert.is(parseAddress(text), undefined, JSON.stringify(text));
+test('control characters, lone surrogates and wildcards are no part of an address', () => {
+  for (const text of ['', '/', '/a', 'a\tb', 'a\u0000', 'a\u009b', '\ud800', '#', 'a+b']) {
+    assert.not(isAddress(text), JSON.stringify(text));
+  }
+});
+
+test('the reserved topic takes no name that belongs to another topic or to the broker', () => {
+  for (const text of ['@mqtt', '@mqtt/', '@mqtt/home/x', '@mqtt/$SYS/x', '@mqtt/$share/g/x']) {
+    assert.not(isAddress(text), text);
   }
 });
 
 test('a wildcard is a whole level of a filter', () => {
-  assert.equal(parseFilter('orders/*/#'), ['orders', '*', '#']);
-  for (const text of ['a*', 'a/#b', '**', '##', '+a', '', 'a//#']) assert.is(parseFilter(text), undefined, text);
+  assert.equal(parseFilter('orders/*//#'), ['orders', '*', '', '#']);
+  for (const text of ['a*', 'a/#b', '**', '##', '+a', '', '/a']) assert.is(parseFilter(text), undefined, text);
+  for (const text of ['', 'a/#/b', 'a#', 'a/*+', '+a', '#/#']) assert.is(coreFilters(text), undefined, text);
 });
 
-test('addresses are limited to 16 levels and a maximum length', () => {
-  const deep = (levels: number) => Array(levels).fill('a').join('/');
-  assert.is(parseAddress(deep(16))?.length, 16);
-  assert.is(parseAddress(deep(17)), undefined);
-  assert.is(parseFilter(deep(17)), undefined);
-  assert.ok(parseAddress('ü'.repeat(limits.addressBytesMax / 2)));
-  assert.is(parseAddress(`${'ü'.repeat(limits.addressBytesMax / 2)}a`), undefined);
+test('addresses and filters are limited in levels, length and wildcards', () => {
+  const deep = (levels: number) => 'a'.padEnd(levels, '/');
+  assert.ok(isAddress(deep(128)));
+  assert.not(isAddress(deep(129)));
+  assert.is(parseFilter(deep(129)), undefined);
+  assert.ok(parseFilter('#/a/'.repeat(8)));
+  assert.is(parseFilter('#/a/'.repeat(9)), undefined);
+  assert.ok(isAddress('ü'.repeat(limits.addressBytesMax / 2)));
+  assert.not(isAddress(`${'ü'.repeat(limits.addressBytesMax / 2)}a`));
+});
+
+test('every MQTT name has an address, and the converted filters never match too little', () => {
+  const upToTwo = (levels: string[]) => levels.flatMap((a) => [a, ...levels.map((b) => `${a}/${b}`)]).filter(Boolean);
+  const levels = ['a', '', 'a b', '*', 'a*', '$x', '@mqtt', '..'];
+  for (const name of upToTwo(levels)) {
+    const address = addressOfName(name);
+    assert.ok(isAddress(address), name);
+    assert.is(nameOfAddress(address), name);
+    for (const filter of ['#', ...upToTwo([...levels, '+']).flatMap((start) => [start, `${start}/#`])]) {
+      const isReached = coreFilters(filter)!.some((one) => addressTest(one)!(address));
+      assert.ok(isReached || !matchesMqttFilter(filter, name), `${filter} for ${name}`);
+    }
+  }
+});
+
+test('MQTT filters match as the specification says', () => {
+  const matched = (filter: string) =>
+    ['a', 'a/', 'a/b', '/b', '$a/b'].filter((name) => matchesMqttFilter(filter, name));
+  assert.equal(['#', 'a/#', 'a/+', '+', '+/b', '$a/#', 'a/*'].map(matched), [
+    ['a', 'a/', 'a/b', '/b'],
+    ['a', 'a/', 'a/b'],
+    ['a/', 'a/b'],
+    ['a'],
+    ['a/b', '/b'],
+    ['$a/b'],
+    [],
+  ]);
 });
 
 test('wildcards side by side have one order and one spelling', () => {

@@ -1,4 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
+import {
+  addressOfName,
+  firstLevel,
+  nameOfAddress,
+  reservedTopic,
+  topicOfMqttFilter,
+} from '../../../proto/mqtt-names.ts';
 
 /** The topic filter wildcard for exactly one level. Users may also write `+`. */
 export const oneLevel = '*';
@@ -24,26 +31,49 @@ export function withoutMark(address: string): string {
 /** The slash-separated segments of a topic filter or address. Never empty. */
 export type Levels = readonly string[];
 
-/** A valid level of a topic address: printable characters except spaces, slashes, wildcards and lone surrogates. */
-const level = /^[^\s/*+#\p{C}]+$/u;
+/** Control characters and lone surrogates. No address or filter contains them. */
+const unprintable = /[\p{Cc}\p{Cs}]/u;
+/** The most `#` in one filter. Each one adds to the work for every level of an address. */
+const anyLevelsMax = 8;
 
-/** Splits a path or address into levels. Undefined if it has an empty level or a wildcard, or exceeds the limits. */
-export function parseAddress(text: string): Levels | undefined {
-  return parseLevels(text, (part) => level.test(part));
+/** Whether messages can be published to this address. Its levels may be empty, and contain anything but `+` and `#`. */
+export function isAddress(text: string): boolean {
+  if (!fitsLimits(text) || text.includes('+') || text.includes(anyLevels)) return false;
+  if (!text.startsWith(reservedTopic)) return true;
+  // Otherwise a message to `@mqtt/home` would reach MQTT clients as a message of the topic `home`.
+  const name = nameOfAddress(text);
+  return name !== '' && addressOfName(name) === text && !['$SYS', '$share'].includes(firstLevel(name));
 }
 
 /** Parses a filter into canonical form, in which filters that differ only in the order of adjacent wildcards are equal. */
 export function parseFilter(text: string): Levels | undefined {
-  const levels = parseLevels(
-    text,
-    (part) => part === '+' || part === oneLevel || part === anyLevels || level.test(part),
-  );
-  return levels && canonical(levels);
+  if (!fitsLimits(text)) return undefined;
+  const levels = canonical(text.split('/'));
+  if (levels.some((level) => level.length > 1 && /[*+#]/.test(level))) return undefined;
+  return levels.filter((level) => level === anyLevels).length > anyLevelsMax ? undefined : levels;
+}
+
+/**
+ * Converts an MQTT filter to one or two canonical filters, or returns undefined if it is invalid. They may match too
+ * much: a level with a literal `*` becomes a wildcard, and a leading wildcard also matches names that begin with `$`.
+ */
+export function coreFilters(mqttFilter: string): string[] | undefined {
+  const any = mqttFilter.indexOf(anyLevels);
+  if (mqttFilter === '' || (any >= 0 && any !== mqttFilter.length - 1)) return undefined;
+  const stored = topicOfMqttFilter(mqttFilter) === undefined ? mqttFilter : addressOfName(mqttFilter);
+  if (!fitsLimits(stored)) return undefined;
+  const widened = stored
+    .split('/')
+    .map((level) => (level.includes(oneLevel) && !/[+#]/.test(level) ? oneLevel : level));
+  const levels = parseFilter(formatLevels(widened));
+  if (levels === undefined) return undefined;
+  const filter = formatLevels(levels);
+  return levels[0] === oneLevel ? [filter, `${reservedTopic}/${filter}`] : [filter];
 }
 
 /** The error for an address without a topic: either the address is invalid, or the topic does not exist. */
 export function topicRefusal(address: string): 'invalid_address' | 'topic_not_found' {
-  return parseAddress(address) === undefined ? 'invalid_address' : 'topic_not_found';
+  return isAddress(address) ? 'topic_not_found' : 'invalid_address';
 }
 
 export function formatLevels(levels: Levels): string {
@@ -56,10 +86,13 @@ export function topicOfFilter(filter: Levels): string | undefined {
   return first === oneLevel || first === anyLevels ? undefined : first;
 }
 
-function parseLevels(text: string, isLevel: (part: string) => boolean): Levels | undefined {
-  if (new TextEncoder().encode(text).length > limits.addressBytesMax) return undefined;
-  const levels = text.split('/');
-  return levels.length <= limits.addressLevelsMax && levels.every(isLevel) ? levels : undefined;
+/** Whether an address or filter begins with a topic, is printable, and has neither too many bytes nor levels. */
+function fitsLimits(text: string): boolean {
+  if (text === '' || text[0] === '/' || unprintable.test(text)) return false;
+  // A short text cannot reach either limit.
+  if (text.length < limits.addressLevelsMax) return true;
+  const bytes = new TextEncoder().encode(text).length;
+  return bytes <= limits.addressBytesMax && text.split('/').length <= limits.addressLevelsMax;
 }
 
 /**

@@ -75,7 +75,7 @@ test('an invalid search is refused with the position of the error', () => {
     'x key:"open': 7,
     '"a"b': 1,
     '""': 1,
-    'address:a//b': 1,
+    'address:a/#b': 1,
     'x after:yesterday': 3,
     'header.:x': 1,
     [Array.from({ length: limits.searchTermsMax + 1 }, () => 'x').join(' ')]: 2 * limits.searchTermsMax + 1,

@@ -38,7 +38,7 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   invalid_name: post('/v1/queues', { name: '../etc' }),
   invalid_address: async ({ alice }) => {
     await alice('POST', '/v1/topics', { json: { name: 'news' } });
-    return alice('POST', '/v1/topics/news/messages', { json: { messages: [{ path: 'a//b', payload: 1 }] } });
+    return alice('POST', '/v1/topics/news/messages', { json: { messages: [{ path: 'a/#', payload: 1 }] } });
   },
   invalid_filter: ({ alice }) => alice('PUT', '/v1/subscriptions/s', { json: { filter: 'news/#x' } }),
   invalid_search: get(`${messagesOf}?search=colour:red`),

@@ -138,7 +138,7 @@ test('an invalid feed source is refused with a specific code', () =>
   withBrokerEdge(async ({ call, as }) => {
     const ann = await as('ann');
     await ann('POST', '/v1/queues', { json: { name: 'q' } });
-    const seventeen = Array(17).fill('a').join('/');
+    const tooDeep = Array(129).fill('a').join('/');
     const refused: [string, number, string][] = [
       ['', 400, 'invalid_request'],
       ['queue=q&filter=a', 400, 'invalid_request'],
@@ -152,9 +152,9 @@ test('an invalid feed source is refused with a specific code', () =>
       ['topic=t&subscription=s', 400, 'invalid_request'],
       ['queue=q&cursor=nonsense', 400, 'invalid_cursor'],
       ['filter=', 400, 'invalid_filter'],
-      ['filter=a%2F%2Fb', 400, 'invalid_filter'],
+      ['filter=%2Fb', 400, 'invalid_filter'],
       ['filter=a*', 400, 'invalid_filter'],
-      [`filter=${seventeen}`, 400, 'invalid_filter'],
+      [`filter=${tooDeep}`, 400, 'invalid_filter'],
       [`filter=${'%C3%BC'.repeat(600)}`, 400, 'invalid_filter'],
     ];
     for (const [query, status, code] of refused) {

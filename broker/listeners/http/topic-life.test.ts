@@ -353,7 +353,7 @@ test('subscribing again changes options, never the filter', () =>
 
 test('bad addresses and filters are refused by a code, one message at a time', () =>
   withTopic(async (alice) => {
-    const bad = ['a//b', '/a', 'a/', 'a/*', 'a/#', '+', 'a b', 'a\u0000', Array(16).fill('x').join('/')];
+    const bad = ['a/#', '+', 'a\u0000', Array(128).fill('x').join('/')];
     const { status, body } = await publish(
       alice,
       { path: 'good', payload: 0 },
@@ -364,7 +364,7 @@ test('bad addresses and filters are refused by a code, one message at a time', (
       body.results.slice(1).map(({ error }: { error?: { code: string } }) => error?.code),
       bad.map(() => 'invalid_address'),
     );
-    for (const filter of ['a//b', 'a/#b', '**', ' ', Array(17).fill('x').join('/')]) {
+    for (const filter of ['/b', 'a/#b', '**', Array(129).fill('x').join('/')]) {
       assert.is((await subscribe(alice, 's', filter)).body.code, 'invalid_filter', filter);
     }
     assert.is((await subscribe(alice, 's', 'nobody/#')).body.code, 'topic_not_found');

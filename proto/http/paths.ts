@@ -8,6 +8,7 @@ export const userPaths = {
   sessions: '/v1/sessions',
   refresh: '/v1/sessions/refresh',
   me: '/v1/me',
+  rights: '/v1/me/rights',
   password: '/v1/me/password',
 } as const;
 

@@ -1,6 +1,17 @@
 import { type Static, Type } from 'typebox';
+import { accessTable } from '../access-table.ts';
 import { limits } from '../limits.ts';
-import { component, exact, Instant, ListPlace, ListQuery, optionalBoolean, optionalString } from './shared.ts';
+import {
+  component,
+  exact,
+  Instant,
+  ListPlace,
+  ListQuery,
+  oneOf,
+  optionalBoolean,
+  optionalString,
+  QueueName,
+} from './shared.ts';
 
 export const Username = Type.String({ pattern: limits.usernamePattern, examples: ['ann'] });
 
@@ -72,3 +83,19 @@ export const HandoverCounts = Type.Object(
   { additionalProperties: false, examples: [{ queues: 2, topics: 0, subscriptions: 1 }] },
 );
 export type HandoverCounts = Static<typeof HandoverCounts>;
+
+export const RightsQuery = exact({
+  kind: Type.Optional(oneOf(['queue', 'subscription', 'topic'])),
+  name: Type.Optional(QueueName),
+});
+export type RightsQuery = { [Key in 'kind' | 'name']?: Static<typeof RightsQuery>[Key] | undefined };
+
+export const Rights = Type.Object(
+  {
+    actions: Type.Array(Type.String(), { description: `Some of: ${Object.keys(accessTable).join(', ')}` }),
+    owner: optionalString({ description: 'The owner of the queue, subscription or topic, if you may see it' }),
+    token: optionalString({ description: 'The name of the service token that limits your rights' }),
+  },
+  { additionalProperties: false, examples: [{ actions: ['see', 'send', 'receive'], owner: 'ann' }] },
+);
+export type Rights = Static<typeof Rights>;

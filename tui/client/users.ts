@@ -6,6 +6,8 @@ import type {
   HandoverCounts,
   ListUsersQuery,
   PasswordChange,
+  Rights,
+  RightsQuery,
   Tokens,
   User,
   UserPage,
@@ -33,6 +35,11 @@ export class Users {
   /** Returns the user whose token this client uses. */
   me(options: CallOptions = {}): Promise<User> {
     return this.#calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
+  }
+
+  /** Lists the actions that you may do to a queue, subscription or topic or, without one, to the cluster. */
+  rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
+    return this.#calls.ask({ ...options, method: 'GET', path: userPaths.rights, query, repeatable: true });
   }
 
   /**

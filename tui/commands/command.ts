@@ -1,3 +1,4 @@
+import type { Action } from '../../proto/access-table.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { type CommonValues, commonOptions, outputOptions } from './common-options.ts';
 import type { ArgumentSet, ArgumentsOf, OptionSet, ValuesOf } from './option.ts';
@@ -25,9 +26,31 @@ export interface CommandContext {
   client(): Promise<Chasqui>;
   /** Prints a sentence on stderr, unless --quiet is set. */
   note(sentence: string): void;
+  /** Asks the command's question, unless --yes is set or the screen has asked. Rejects if the answer is no. */
+  confirm(): Promise<void>;
+  /** Set if the screen runs the command. */
+  readonly screen?: { readonly values: TypedValues; readonly onProgress: ((progress: Progress) => void) | undefined };
 }
 
-/** The definition of one `chasqui NOUN VERB`. Help, parsing and completion are derived from it. */
+/** Arguments and options by key, as typed in a form. A flag is `yes` or `no`, and a list has one item per line. */
+export type TypedValues = Readonly<Record<string, string>>;
+
+export interface Progress {
+  readonly done: number;
+  readonly total: number;
+  readonly text: string;
+  /** The messages that were handled since the last report, if known. */
+  readonly ids?: readonly string[] | undefined;
+}
+
+/** A right that a command needs, and the queue, subscription or topic that it applies to. */
+export interface Need {
+  readonly action: Action;
+  readonly kind?: 'queue' | 'subscription' | 'topic';
+  readonly name?: string | undefined;
+}
+
+/** The definition of one `chasqui NOUN VERB`. Help, parsing, completion and the screen's form are derived from it. */
 export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   /** The words that invoke the command: a noun and a verb such as `queue create`, or a single word. */
   readonly name: string;
@@ -43,6 +66,16 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   readonly client: boolean;
   /** Whether SIGTERM gives exit code 0 with these options. Return false if stopping leaves requested work undone. */
   readonly stopsCleanly?: (options: ValuesOf<O>) => boolean;
+  /** The passwords that the command reads, as fields of its form. */
+  readonly passwords?: ArgumentSet;
+  /** The right to check before any question or form. A form's arguments may still be missing. */
+  needs?(args: Partial<ArgumentsOf<A>>): Need;
+  /** The question before the command. The screen always asks it, a shell only if `run` calls `context.confirm`. */
+  question?(invocation: Invocation<A, O>): string | undefined | Promise<string>;
+  /** Fetches the present values of what the command changes, to fill its form. */
+  current?(args: ArgumentsOf<A>, context: CommandContext): Promise<TypedValues>;
+  /** Sums up the results in one line for the screen. Default: the text of the only result. */
+  sentence?(rows: readonly NoInfer<Row>[]): string;
   view(options: ValuesOf<O>, common: CommonValues): View<Row>;
   /**
    * Runs the command and returns the results to print: one, none or a stream. A result with an `error` counts as
@@ -67,3 +100,15 @@ export const optionsOf = (command: AnyCommand): OptionSet => ({
 /** Splits a command's name: `queue send` → `queue` and `send`. A command of one word has no verb. */
 export const nounAndVerb = ({ name }: AnyCommand): [noun: string, verb: string | undefined] =>
   name.split(' ') as [string, string | undefined];
+
+/** Yields the results of a command's `run`, whether it returns none, one or a stream. */
+export async function* rowsOf(
+  result: Promise<unknown> | AsyncIterable<unknown>,
+): AsyncGenerator<unknown, void, undefined> {
+  if (Symbol.asyncIterator in result) {
+    yield* result;
+    return;
+  }
+  const row = await result;
+  if (row !== undefined) yield row;
+}

@@ -6,10 +6,11 @@ import {
   type OptionTable,
   type OptionValue,
   optionHelp,
+  optionHint,
 } from '../../proto/options.ts';
 import { CommandError } from './command-error.ts';
-import { choice, duration, integer, type Option, optionName, repeated, size, text } from './option.ts';
-import { parseHeaders } from './parse/headers.ts';
+import { choice, duration, type FormHints, integer, type Option, optionName, repeated, size, text } from './option.ts';
+import { headerPairs, parseHeaders } from './parse/headers.ts';
 import { safeText } from './print/safe-text.ts';
 import { bytesText, durationText, sizeText } from './print/units.ts';
 import type { Column } from './print/view.ts';
@@ -28,7 +29,27 @@ export const optionLabel = (name: string, { label }: OptionSpec): string =>
   label ?? optionName(flagKey(name)).replaceAll('-', ' ');
 
 export function flagsOf<T extends OptionTable>(table: T): Flags<T> {
-  return Object.fromEntries(Object.entries(table).map(([name, spec]) => [flagKey(name), flagOf(spec)])) as Flags<T>;
+  return Object.fromEntries(
+    Object.entries(table).map(([name, spec]) => [flagKey(name), { ...flagOf(spec), ...formHints(name, spec) }]),
+  ) as Flags<T>;
+}
+
+/** The options that a form shows at once. The others are behind "more". */
+const everyday = ['leaseMs', 'maxAttempts', 'maxLength', 'private', 'partitions', 'retentionMs', 'key', 'headers'];
+
+const formHints = (name: string, spec: OptionSpec): FormHints => ({
+  label: optionLabel(name, spec),
+  hint: optionHint(spec, (value) => typedText(spec, value)),
+  initial: typedText(spec, spec.default),
+  rare: !everyday.includes(name),
+  ...(spec.type === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
+});
+
+/** Converts a resource's options to the values of its form. */
+export function typedValues(table: OptionTable, values: Values): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(table).map(([name, spec]) => [flagKey(name), typedText(spec, values[name])]),
+  );
 }
 
 export function flagOf(spec: OptionSpec): Option<unknown> {

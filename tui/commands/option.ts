@@ -7,8 +7,26 @@ import { durationText, sizeText } from './print/units.ts';
 export const namedThings = ['queue', 'topic', 'sub', 'node', 'user', 'context'] as const;
 export type NamedThing = (typeof namedThings)[number];
 
+/** How an argument or option appears in a form on the screen. */
+export interface FormHints {
+  /** Default: the key, in words. */
+  readonly label?: string;
+  /** Default: the help text. */
+  readonly hint?: string;
+  /** The default, as a user would type it. */
+  readonly initial?: string;
+  /** Rare fields are hidden behind "more". */
+  readonly rare?: boolean;
+  readonly required?: boolean;
+  readonly multiline?: boolean;
+  /** The form has no field for it. */
+  readonly shellOnly?: boolean;
+  /** Converts the text of the field to values for the command line. @throws CommandError `usage` */
+  readonly fromForm?: (typed: string) => string[];
+}
+
 /** Defines one `--option` of a command. `V` is the type of its parsed value. */
-export interface Option<V> {
+export interface Option<V> extends FormHints {
   readonly describe: string;
   /** The name of the option's value in help, such as `file` in `--ca <file>`. An on/off flag has none. */
   readonly placeholder?: string;
@@ -34,7 +52,7 @@ export type ValuesOf<S extends OptionSet> = { readonly [K in keyof S]: S[K] exte
 type Maybe<V> = Option<V | undefined>;
 const asTyped = (typed: string): string => typed;
 
-export const flag = (describe: string, more: { short?: string } = {}): Option<boolean> => ({
+export const flag = (describe: string, more: FormHints & { short?: string } = {}): Option<boolean> => ({
   describe,
   absent: false,
   parse: () => true,
@@ -44,7 +62,7 @@ export const flag = (describe: string, more: { short?: string } = {}): Option<bo
 export const text = (
   placeholder: string,
   describe: string,
-  more: { short?: string; names?: NamedThing } = {},
+  more: FormHints & { short?: string; names?: NamedThing } = {},
 ): Maybe<string> => ({
   describe,
   placeholder,
@@ -126,7 +144,7 @@ function oneOf(choices: readonly string[]): (typed: string) => string {
 }
 
 /** A positional argument of a command. */
-export interface Argument<V> {
+export interface Argument<V> extends FormHints {
   readonly describe: string;
   readonly arity: 'one' | 'optional' | 'many' | 'any';
   readonly choices?: readonly string[];

@@ -2,72 +2,64 @@ import type { AnyCommand } from './command.ts';
 import type { GroupKind } from './group/group-kind.ts';
 
 type Load = () => Promise<AnyCommand>;
-type Verbs = Readonly<Record<string, () => Promise<(kind: GroupKind) => AnyCommand>>>;
+type Loaders = Record<string, Load>;
 
-/** Management verbs that queues and subscriptions share. */
-const managing: Verbs = {
-  info: async () => (await import('./group/manage-commands.ts')).info,
-  update: async () => (await import('./group/manage-commands.ts')).update,
-  rm: async () => (await import('./group/manage-commands.ts')).rm,
-  purge: async () => (await import('./group/manage-commands.ts')).purge,
-  pause: async () => (await import('./group/manage-commands.ts')).pause,
-  resume: async () => (await import('./group/manage-commands.ts')).resume,
-  consumers: async () => (await import('./group/manage-commands.ts')).consumers,
-};
-const receiving: Verbs = {
-  receive: async () => (await import('./group/receive.ts')).receive,
-  ack: async () => (await import('./group/settle-commands.ts')).ack,
-  nack: async () => (await import('./group/settle-commands.ts')).nack,
-  reject: async () => (await import('./group/settle-commands.ts')).reject,
-  extend: async () => (await import('./group/settle-commands.ts')).extend,
-  release: async () => (await import('./group/settle-commands.ts')).release,
-  browse: async () => (await import('./group/browse.ts')).browse,
-  delete: async () => (await import('./group/manage-commands.ts')).deleteMessages,
-  redrive: async () => (await import('./group/redrive.ts')).redrive,
-  tail: async () => (await import('./feed/tail-command.ts')).tail,
-  work: async () => (await import('./group/work.ts')).work,
-};
+/** Registers commands that a module exports under the names of their verbs. */
+function from<Verb extends string>(
+  noun: string,
+  module: () => Promise<Record<NoInfer<Verb>, AnyCommand>>,
+  ...verbs: Verb[]
+): Loaders {
+  return Object.fromEntries(verbs.map((verb) => [`${noun} ${verb}`.trim(), async () => (await module())[verb]]));
+}
 
-const kinds = {
-  queue: async () => (await import('./queue/queue-commands.ts')).queueKind,
-  sub: async () => (await import('./sub/sub-commands.ts')).subscriptionKind,
-};
+/** Returns a function that registers shared commands for one kind: queues, subscriptions or topics. */
+function sharedWith<Kind>(noun: string, kind: () => Promise<Kind>) {
+  return <Verb extends string>(
+    module: () => Promise<Record<NoInfer<Verb>, (kind: Kind) => AnyCommand>>,
+    ...verbs: Verb[]
+  ): Loaders =>
+    Object.fromEntries(verbs.map((verb) => [`${noun} ${verb}`, async () => (await module())[verb](await kind())]));
+}
 
-function groupCommands(noun: keyof typeof kinds, verbs: Verbs): Record<string, Load> {
-  return Object.fromEntries(
-    Object.entries(verbs).map(([verb, load]) => [`${noun} ${verb}`, async () => (await load())(await kinds[noun]())]),
-  );
+const resources = () => import('./resource-commands.ts');
+const queues = () => import('./queue/queue-commands.ts');
+const topics = () => import('./topic/topic-commands.ts');
+const subs = () => import('./sub/sub-commands.ts');
+const users = () => import('./user/user-commands.ts');
+const queueKind = async () => (await queues()).queueKind;
+
+function groupCommands(noun: string, kind: () => Promise<GroupKind>): Loaders {
+  const shared = sharedWith(noun, kind);
+  const manage = () => import('./group/manage-commands.ts');
+  return {
+    ...shared(resources, 'ls', 'info', 'update', 'rm'),
+    ...shared(manage, 'purge', 'pause', 'resume', 'consumers'),
+    ...shared(() => import('./group/receive.ts'), 'receive'),
+    ...shared(() => import('./group/settle-commands.ts'), 'ack', 'nack', 'reject', 'extend', 'release'),
+    ...shared(() => import('./group/browse.ts'), 'browse'),
+    [`${noun} delete`]: async () => (await manage()).deleteMessages(await kind()),
+    ...shared(() => import('./group/redrive.ts'), 'redrive'),
+    ...shared(() => import('./group/resend.ts'), 'resend'),
+    ...shared(() => import('./feed/tail-command.ts'), 'tail'),
+    ...shared(() => import('./group/work.ts'), 'work'),
+  };
 }
 
 /** All commands, in the order of the help page. They load on demand, which keeps each start of `chasqui` fast. */
-const registry: Readonly<Record<string, Load>> = {
+const registry: Readonly<Loaders> = {
   up: async () => (await import('./up/up.ts')).up,
   down: async () => (await import('./up/down.ts')).down,
   serve: async () => (await import('./serve/serve.ts')).serve,
   ui: async () => (await import('./ui/ui.ts')).ui,
-  register: async () => (await import('./session/session-commands.ts')).register,
-  login: async () => (await import('./session/session-commands.ts')).login,
-  logout: async () => (await import('./session/session-commands.ts')).logout,
-  whoami: async () => (await import('./session/session-commands.ts')).whoami,
-  'queue create': async () => (await import('./queue/queue-commands.ts')).create,
-  'queue ls': async () => (await import('./queue/queue-commands.ts')).ls,
-  ...groupCommands('queue', managing),
-  'queue send': async () => (await import('./queue/queue-commands.ts')).send,
-  ...groupCommands('queue', receiving),
-  'topic create': async () => (await import('./topic/topic-commands.ts')).create,
-  'topic ls': async () => (await import('./topic/topic-commands.ts')).ls,
-  'topic info': async () => (await import('./topic/topic-commands.ts')).info,
-  'topic update': async () => (await import('./topic/topic-commands.ts')).update,
-  'topic rm': async () => (await import('./topic/topic-commands.ts')).rm,
-  'topic purge': async () => (await import('./topic/topic-commands.ts')).purge,
-  'topic publish': async () => (await import('./topic/topic-commands.ts')).publish,
-  'topic read': async () => (await import('./topic/topic-commands.ts')).read,
-  'topic tail': async () => (await import('./topic/topic-commands.ts')).tail,
-  'sub create': async () => (await import('./sub/sub-commands.ts')).create,
-  'sub seek': async () => (await import('./sub/sub-commands.ts')).seek,
-  'sub ls': async () => (await import('./sub/sub-commands.ts')).ls,
-  ...groupCommands('sub', managing),
-  ...groupCommands('sub', receiving),
+  ...from('', () => import('./session/session-commands.ts'), 'register', 'login', 'logout', 'whoami'),
+  ...sharedWith('queue', queueKind)(resources, 'create'),
+  ...from('queue', queues, 'send'),
+  ...groupCommands('queue', queueKind),
+  ...sharedWith('topic', async () => (await topics()).topicKind)(resources, 'create', 'ls', 'info', 'update', 'rm'),
+  ...from('topic', topics, 'purge', 'publish', 'read', 'tail'),
+  ...from('sub', subs, 'create', 'seek'),
+  ...groupCommands('sub', async () => (await subs()).subscriptionKind),
   'message status': async () => (await import('./message/status.ts')).status,
   stats: async () => (await import('./stats/stats.ts')).stats,
   'cluster status': async () => (await import('./cluster/status.ts')).status,
@@ -81,24 +73,10 @@ const registry: Readonly<Record<string, Load>> = {
   'storage restore': async () => (await import('./storage/restore.ts')).restore,
   'storage renew': async () => (await import('./storage/renew.ts')).renew,
   'cert dev': async () => (await import('./cert/dev.ts')).dev,
-  'user ls': async () => (await import('./user/user-commands.ts')).ls,
-  'user disable': async () => (await import('./user/user-commands.ts')).disable,
-  'user enable': async () => (await import('./user/user-commands.ts')).enable,
-  'user handover': async () => (await import('./user/user-commands.ts')).handover,
-  'user promote': async () => (await import('./user/user-commands.ts')).promote,
-  'user demote': async () => (await import('./user/user-commands.ts')).demote,
-  'user passwd': async () => (await import('./user/user-commands.ts')).passwd,
-  'grant ls': async () => (await import('./grant/grant-commands.ts')).ls,
-  'grant add': async () => (await import('./grant/grant-commands.ts')).add,
-  'grant rm': async () => (await import('./grant/grant-commands.ts')).rm,
-  'token ls': async () => (await import('./token/token-commands.ts')).ls,
-  'token create': async () => (await import('./token/token-commands.ts')).create,
-  'token rm': async () => (await import('./token/token-commands.ts')).rm,
-  'context ls': async () => (await import('./context/context-commands.ts')).ls,
-  'context use': async () => (await import('./context/context-commands.ts')).use,
-  'context add': async () => (await import('./context/context-commands.ts')).add,
-  'context mark': async () => (await import('./context/context-commands.ts')).mark,
-  'context rm': async () => (await import('./context/context-commands.ts')).rm,
+  ...from('user', users, 'ls', 'create', 'disable', 'enable', 'handover', 'promote', 'demote', 'passwd'),
+  ...from('grant', () => import('./grant/grant-commands.ts'), 'ls', 'add', 'rm'),
+  ...from('token', () => import('./token/token-commands.ts'), 'ls', 'create', 'rm'),
+  ...from('context', () => import('./context/context-commands.ts'), 'ls', 'use', 'add', 'mark', 'rm'),
   demo: async () => (await import('./demo/demo.ts')).demo,
   completion: async () => (await import('./completion/completion.ts')).completionOf(loadCommands, nouns),
 };

@@ -1,5 +1,5 @@
 import type { Chasqui } from '../client/client.ts';
-import type { CommandContext } from './command.ts';
+import { type CommandContext, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';
 import type { Parsed } from './parse-arguments.ts';
@@ -29,6 +29,7 @@ export async function runCommand(run: Run, shell: Shell): Promise<number> {
     call: { signal: interrupts.first },
     client: () => (opened ??= openClient(run.common, shell.env, note)),
     note,
+    confirm: async () => (await import('./confirm.ts')).confirm(run.command, { ...run, context }),
   };
   const work = async (): Promise<Tally> => {
     try {
@@ -107,15 +108,6 @@ async function printRows({ command, args, options, common }: Run, context: Comma
   }
   await printer.end();
   return { done, refused, firstRefusal };
-}
-
-async function* rowsOf(result: Promise<unknown> | AsyncIterable<unknown>): AsyncGenerator<unknown, void, undefined> {
-  if (Symbol.asyncIterator in result) {
-    yield* result;
-    return;
-  }
-  const row = await result;
-  if (row !== undefined) yield row;
 }
 
 /**

@@ -11,11 +11,14 @@ export const drain = defineCommand({
   options: { undo: flag('Cancel the drain') },
   examples: ['chasqui cluster drain n2', 'chasqui cluster drain n2 --undo'],
   client: true,
+  needs: () => ({ action: 'manageNodes' }),
+  question: ({ args: { node }, options: { undo } }) =>
+    undo ? `Cancel the drain of ${node}?` : `Drain ${node}? Its leaders move at once, its copies after a minute.`,
   view: () =>
     text(({ node, draining }: { node: string; draining: boolean }) => {
       return draining
-        ? `Node ${node} drains; see chasqui cluster status --watch.`
-        : `Node ${node} takes its share again.`;
+        ? `Draining ${node}: its work moves to the other nodes.`
+        : `Drain cancelled: ${node} takes work again.`;
     }),
   async run({ args: { node }, options: { undo }, context }) {
     const client = await context.client();

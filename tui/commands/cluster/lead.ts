@@ -14,6 +14,7 @@ export const lead = defineCommand({
   options: {},
   examples: ['chasqui cluster lead 5 n2'],
   client: true,
+  needs: () => ({ action: 'manageNodes' }),
   view: () =>
     text(({ partition, leader }: { partition: number; leader: string }) => `${leader} leads partition ${partition}.`),
   async run({ args: { partition, node }, context }) {

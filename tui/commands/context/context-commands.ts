@@ -2,10 +2,10 @@ import { type ContextMark, contextColors } from '../../client/context-mark.ts';
 import { ContextStore } from '../../client/context-store.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { confirmFlag } from '../confirm.ts';
 import { hasCode } from '../connection/has-code.ts';
 import { choice, flag, many, one, text } from '../option.ts';
 import { table, text as textView } from '../print/view.ts';
-import { confirm, confirmFlag } from '../shell/confirm.ts';
 import { findContext, type ListedContext, listContexts, markContext, newContext } from './contexts.ts';
 
 export const ls = defineCommand({
@@ -57,14 +57,18 @@ interface Added {
 export const add = defineCommand({
   name: 'context add',
   summary: 'Save a connection',
-  arguments: { context: one('Name of the context'), url: many('Addresses of nodes') },
+  arguments: {
+    context: one('Name of the context'),
+    url: { ...many('Addresses of nodes'), label: 'nodes', hint: 'Such as http://10.0.0.7:7470; one is enough' },
+  },
   options: {
-    use: flag('Make it the current one'),
-    ca: text('file', 'CA certificate of the nodes, for a private CA'),
-    ifNotExists: flag('Succeed if it already exists'),
+    use: flag('Make it the current one', { shellOnly: true }),
+    ca: text('file', 'CA certificate of the nodes, for a private CA', { label: 'CA file', rare: true }),
+    ifNotExists: flag('Succeed if it already exists', { shellOnly: true }),
   },
   examples: ['chasqui context add test http://10.0.0.7:7470', 'chasqui login ana --context test'],
   client: false,
+  sentence: ([added]: readonly Added[]) => `Context ${added!.name} added.`,
   view: () =>
     textView(({ name, added }: Added) =>
       added ? `Context ${name} added. Log in with: chasqui login --context ${name}` : `Context ${name} exists already.`,
@@ -98,13 +102,18 @@ export const mark = defineCommand({
   },
   examples: ['chasqui context mark production --color red --protected yes'],
   client: false,
+  async current({ context: name }) {
+    const saved = await findContext(new ContextStore(), name);
+    return { color: saved.color ?? 'none', protected: saved.protected ? 'yes' : 'no' };
+  },
   view: () =>
     textView(({ name, color, protected: isProtected }: Marked) => {
       const how = [color ?? 'no colour', isProtected ? 'protected' : 'not protected'];
       return `Context ${name}: ${how.join(', ')}.`;
     }),
-  async run({ args: { context: name }, options }): Promise<Marked> {
-    if (options.color === undefined && options.protected === undefined) throw usageError('Say --color or --protected.');
+  async run({ args: { context: name }, options, context }): Promise<Marked> {
+    if (options.color === undefined && options.protected === undefined)
+      throw usageError(context.screen ? 'Nothing was changed.' : 'Give --color or --protected.');
     const isProtected = options.protected === undefined ? undefined : options.protected === 'yes';
     const wanted = { color: options.color, protected: isProtected };
     return { name, ...(await markContext(new ContextStore(), name, wanted)) };
@@ -115,18 +124,22 @@ export const rm = defineCommand({
   name: 'context rm',
   summary: 'Forget a saved connection',
   arguments: { context: one('Name of the context', 'context') },
-  options: { yes: confirmFlag, ifExists: flag('Succeed if it does not exist') },
+  options: { yes: confirmFlag, ifExists: flag('Succeed if it does not exist', { shellOnly: true }) },
   examples: ['chasqui context rm test --yes'],
   client: false,
+  async question({ args: { context: name } }) {
+    const { nodes } = await findContext(new ContextStore(), name);
+    return `Forget context ${name} (${nodes.join(', ')}) and its tokens?`;
+  },
   view: () =>
     textView(({ name, removed }: { readonly name: string; readonly removed: boolean }) =>
       removed ? `Context ${name} forgotten.` : `There is no context ${name}.`,
     ),
-  async run({ args: { context: name }, options: { yes, ifExists }, context }) {
+  async run({ args: { context: name }, options: { ifExists }, context }) {
     const store = new ContextStore();
     try {
-      const { nodes } = await findContext(store, name);
-      await confirm(context, yes, () => `Forget context ${name} (${nodes.join(', ')}) and its tokens?`);
+      await findContext(store, name);
+      await context.confirm();
     } catch (error) {
       if (ifExists && hasCode(error, 'context_not_found')) return { name, removed: false };
       throw error;

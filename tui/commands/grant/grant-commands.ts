@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { Grant } from '../../client/client.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand, type Need } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
@@ -49,6 +49,9 @@ export const ls = defineCommand({
   },
 });
 
+const needs = ({ pattern }: { readonly pattern?: string }): Need =>
+  pattern?.endsWith('*') ? { action: 'manageGrants' } : { action: 'share', name: pattern };
+
 export const add = defineCommand({
   name: 'grant add',
   summary: 'Give a user rights to queues, topics and subscriptions',
@@ -57,12 +60,13 @@ export const add = defineCommand({
     'The rights replace those that were granted for the same pattern before. Rights to exactly one name end when the queue, topic or subscription of that name is deleted.',
   ].join('\n'),
   arguments: {
-    username: one('Name of the user'),
+    username: one('Name of the user', 'user'),
     pattern: one('Name of a queue, topic or subscription, or a prefix followed by *'),
   },
   options: rightOptions,
   examples: ["chasqui grant add ana 'orders.*' --publish --consume", 'chasqui grant add ana bills --admin'],
   client: true,
+  needs,
   view: () => textView(({ username, pattern, rights }: Grant) => `${username} may ${rights.join(', ')}: ${pattern}.`),
   async run({ args: { username, pattern }, options, context: { client, call } }) {
     return (await client()).grants.put(username, pattern, toRights(options), call);
@@ -81,6 +85,8 @@ export const rm = defineCommand({
   options: {},
   examples: ["chasqui grant rm ana 'orders.*'"],
   client: true,
+  needs,
+  question: ({ args }) => `Remove the rights of ${args.username} to ${args.pattern}?`,
   view: () => textView(({ username, pattern }: Revoked) => `Nothing is granted to ${username} for ${pattern}.`),
   async run({ args, context: { client, call } }): Promise<Revoked> {
     await (await client()).grants.remove(args.username, args.pattern, call);

@@ -38,7 +38,7 @@ export const browse = (kind: GroupKind) =>
         { title: 'PAYLOAD', cell: payloadText },
       ]),
     async *run({ args: { name }, options: { state, search, count = countDefault }, context }) {
-      const groups = kind.groups(await context.client());
+      const groups = kind.calls(await context.client());
       const total = async () => (await groups.info(name, context.call)).counts[state ?? 'ready'];
       using progress = new SearchProgress(context, total);
       const isMore = yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {

@@ -1,25 +1,71 @@
+import { groupOptions } from '../../../proto/options.ts';
 import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/groups.ts';
-import type { Argument, OptionSet } from '../option.ts';
+import { flag } from '../option.ts';
+import { optionColumns, optionDetails } from '../option-flags.ts';
+import { bytesText, countText, durationText, rateText } from '../print/units.ts';
+import { type Column, details, table } from '../print/view.ts';
+import type { ResourceKind } from '../resource-commands.ts';
 
 export type GroupView = Queue | Subscription;
 
 /** Describes queues or subscriptions, so that a command that both have, such as `purge`, is defined only once. */
-export interface GroupKind {
-  /** The command word for this resource type, as in `chasqui sub ls`. */
+export interface GroupKind extends ResourceKind<GroupView> {
   readonly noun: 'queue' | 'sub';
-  /** The resource type as it is written inside a sentence of help or output. */
   readonly word: 'queue' | 'subscription';
-  /** The resource type, capitalised for the start of a sentence of help or output. */
-  readonly Word: 'Queue' | 'Subscription';
-  readonly notFound: 'queue_not_found' | 'subscription_not_found';
-  readonly argument: Argument<string>;
-  /** A sample queue or subscription name for the examples in the help. */
-  readonly example: string;
-  /** Options of the `rm` command that only queues or only subscriptions have. */
-  readonly rmOptions: OptionSet;
-  groups(client: Chasqui): Groups<GroupView>;
+  calls(client: Chasqui): Groups<GroupView> & ReturnType<ResourceKind<GroupView>['calls']>;
   group(client: Chasqui, name: string): QueueClient | SubscriptionClient;
-  /** Formats a queue or subscription for the `info` command. */
-  details(view: GroupView): string;
+}
+
+export const oldest = flag('Add the age of the oldest message; the node may have to read it from disk');
+
+export const waitingIn = ({ counts }: GroupView): number => counts.ready + counts.leased + counts.scheduled;
+export const groupContent = (view: GroupView): string => countText(waitingIn(view) + view.counts.dead, 'message');
+
+export const countColumn = (state: keyof GroupView['counts']): Column<GroupView> => ({
+  title: state.toUpperCase(),
+  align: 'right',
+  cell: ({ counts }) => String(counts[state]),
+});
+
+/** The output of `ls`. `own` are the columns that differ between queues and subscriptions. */
+export function groupTable<View extends GroupView>(empty: string, own: readonly Column<View>[]): GroupKind['table'] {
+  return (options) =>
+    table<View>(empty, [
+      { title: 'NAME', cell: ({ name }) => name },
+      { title: 'OWNER', cell: ({ owner }) => owner },
+      ...own,
+      countColumn('dead'),
+      { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
+      { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
+      { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
+      ...optionColumns(groupOptions),
+      ...(options.oldest ? [{ title: 'OLDEST', align: 'right', cell: ageText } as const] : []),
+    ]);
+}
+
+function ageText({ oldestAt }: GroupView): string {
+  if (oldestAt === undefined) return '';
+  return durationText(Math.max(0, Math.floor((Date.now() - Date.parse(oldestAt)) / 1000)) * 1000);
+}
+
+const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
+
+/** The output of `info`. `own` are the lines that differ between queues and subscriptions. */
+export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]): string {
+  return details([
+    ['name', view.name],
+    ['owner', view.owner],
+    ['created', view.createdAt],
+    ...own,
+    ...optionDetails(groupOptions, view.options),
+    ['paused', view.paused ? 'yes' : undefined],
+    ...states.map((state) => [state, view.counts[state]] as const),
+    ['size', bytesText(view.bytes)],
+    ['oldest', view.oldestAt],
+    ['in', `${rateText(view.rates.inPerSecond)}/s`],
+    ['out', `${rateText(view.rates.outPerSecond)}/s`],
+    ['consumers', view.consumers],
+    ['pending', view.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
+  ]);
 }

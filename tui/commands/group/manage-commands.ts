@@ -1,80 +1,13 @@
-import { groupOptions } from '../../../proto/options.ts';
 import type { Consumer, ErrorCode, PurgeResult } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { confirmFlag } from '../confirm.ts';
 import { hasCode } from '../connection/has-code.ts';
-import { choice, flag, many } from '../option.ts';
-import { flagsOf, optionSummary, readFlags } from '../option-flags.ts';
+import { choice, many } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { countText } from '../print/units.ts';
 import { table, text } from '../print/view.ts';
-import { confirm, confirmFlag } from '../shell/confirm.ts';
-import type { GroupKind, GroupView } from './group-kind.ts';
-
-export const info = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} info`,
-    summary: `Show a ${kind.word}: options, counts, rates`,
-    arguments: { name: kind.argument },
-    options: {},
-    examples: [
-      `chasqui ${kind.noun} info ${kind.example}`,
-      `chasqui ${kind.noun} info ${kind.example} --json | jq '.counts.ready'`,
-    ],
-    client: true,
-    view: () => text(kind.details),
-    run: async ({ args, context }) => kind.groups(await context.client()).info(args.name, context.call),
-  });
-
-export const update = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} update`,
-    summary: `Change options of a ${kind.word}`,
-    arguments: { name: kind.argument },
-    options: flagsOf(groupOptions),
-    examples: [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
-    client: true,
-    view: () =>
-      text(({ name, options }: GroupView) => `${kind.Word} ${name}: ${optionSummary(groupOptions, options)}.`),
-    async run({ args, options, context }) {
-      const patch = readFlags(groupOptions, options);
-      if (Object.keys(patch).length === 0) throw usageError('Name an option to change, such as --lease or --ttl.');
-      return kind.groups(await context.client()).update(args.name, patch, context.call);
-    },
-  });
-
-export const rm = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} rm`,
-    summary: `Delete a ${kind.word} with its messages`,
-    arguments: { name: kind.argument },
-    options: {
-      yes: confirmFlag,
-      ifExists: flag('Succeed if it does not exist'),
-      ...kind.rmOptions,
-    },
-    examples: [`chasqui ${kind.noun} rm ${kind.example}`, `chasqui ${kind.noun} rm ${kind.example} --yes --if-exists`],
-    client: true,
-    view: () =>
-      text(({ name, deleted }: { readonly name: string; readonly deleted: boolean }) =>
-        deleted ? `${kind.Word} ${name} deleted.` : `There is no ${kind.word} ${name}.`,
-      ),
-    async run({ args: { name }, options: { yes, ifExists, ...more }, context }) {
-      const groups = kind.groups(await context.client());
-      try {
-        await confirm(context, yes, async () => {
-          const { counts } = await groups.info(name, context.call);
-          const held = counts.ready + counts.leased + counts.scheduled + counts.dead;
-          return `Delete ${kind.word} ${name} with ${countText(held, 'message')}?`;
-        });
-        await groups.remove(name, { ...context.call, ...more });
-        return { name, deleted: true };
-      } catch (error) {
-        if (ifExists && hasCode(error, kind.notFound)) return { name, deleted: false };
-        throw error;
-      }
-    },
-  });
+import { right } from '../resource-commands.ts';
+import { type GroupKind, waitingIn } from './group-kind.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;
 
@@ -85,67 +18,52 @@ export const purge = (kind: GroupKind) =>
     details:
       'Waiting messages are those that are ready, leased or scheduled; dead letters are kept unless --scope says so.',
     arguments: { name: kind.argument },
-    options: { yes: confirmFlag, scope: choice('which', scopes, 'Messages to delete; default waiting') },
+    options: {
+      yes: confirmFlag,
+      scope: { ...choice('which', scopes, 'Messages to delete; default waiting'), initial: 'waiting' },
+    },
     examples: [
       `chasqui ${kind.noun} purge ${kind.example}`,
       `chasqui ${kind.noun} purge ${kind.example} --scope dead --yes`,
     ],
     client: true,
+    needs: right(kind, 'purge'),
+    async question({ args: { name }, options: { scope = 'waiting' }, context }) {
+      const view = await kind.calls(await context.client()).info(name, context.call);
+      const count = (scope === 'dead' ? 0 : waitingIn(view)) + (scope === 'waiting' ? 0 : view.counts.dead);
+      return `Delete ${countText(count, scope === 'dead' ? 'dead letter' : 'message')} of ${kind.word} ${name}?`;
+    },
     view: () =>
       text(
         ({ name, dropped }: PurgeResult & { readonly name: string }) =>
-          `${countText(dropped, 'message')} of ${kind.word} ${name} dropped.`,
+          `${countText(dropped, 'message')} of ${kind.word} ${name} deleted.`,
       ),
-    async run({ args: { name }, options: { yes, scope = 'waiting' }, context }) {
-      const groups = kind.groups(await context.client());
-      await confirm(context, yes, async () => {
-        const { counts } = await groups.info(name, context.call);
-        const waiting = counts.ready + counts.leased + counts.scheduled;
-        const count = { waiting, dead: counts.dead, all: waiting + counts.dead }[scope];
-        return `Drop ${countText(count, 'message')} of ${kind.word} ${name}?`;
-      });
+    async run({ args: { name }, options: { scope = 'waiting' }, context }) {
+      const groups = kind.calls(await context.client());
+      await context.confirm();
       return { name, scope, ...(await groups.purge(name, { scope }, context.call)) };
     },
   });
 
-export const pause = (kind: GroupKind) =>
+const pauseCommand = (verb: 'pause' | 'resume', summary: string, done: string) => (kind: GroupKind) =>
   defineCommand({
-    name: `${kind.noun} pause`,
-    summary: `Pause delivery from a ${kind.word}`,
-    details: 'Sending and settling still work. Consumers wait.',
+    name: `${kind.noun} ${verb}`,
+    summary: `${summary} ${kind.word}`,
+    details: 'During a pause, sending and settling still work. Consumers wait.',
     arguments: { name: kind.argument },
     options: {},
-    examples: [`chasqui ${kind.noun} pause ${kind.example}`],
+    examples: [`chasqui ${kind.noun} ${verb} ${kind.example}`],
     client: true,
-    view: () => pausedView(kind),
-    async run({ args: { name }, context }): Promise<Paused> {
-      await kind.groups(await context.client()).pause(name, context.call);
-      return { name, paused: true };
+    needs: right(kind, 'pause'),
+    view: () => text(({ name }: { readonly name: string }) => `${kind.Word} ${name} ${done}.`),
+    async run({ args: { name }, context }) {
+      await kind.calls(await context.client())[verb](name, context.call);
+      return { name, paused: verb === 'pause' };
     },
   });
 
-export const resume = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} resume`,
-    summary: `Resume delivery from a paused ${kind.word}`,
-    arguments: { name: kind.argument },
-    options: {},
-    examples: [`chasqui ${kind.noun} resume ${kind.example}`],
-    client: true,
-    view: () => pausedView(kind),
-    async run({ args: { name }, context }): Promise<Paused> {
-      await kind.groups(await context.client()).resume(name, context.call);
-      return { name, paused: false };
-    },
-  });
-
-interface Paused {
-  readonly name: string;
-  readonly paused: boolean;
-}
-
-const pausedView = ({ Word }: GroupKind) =>
-  text(({ name, paused }: Paused) => `${Word} ${name} ${paused ? 'is paused' : 'delivers messages'}.`);
+export const pause = pauseCommand('pause', 'Pause delivery from a', 'is paused');
+export const resume = pauseCommand('resume', 'Resume delivery from a paused', 'delivers messages');
 
 export const consumers = (kind: GroupKind) =>
   defineCommand({
@@ -164,7 +82,7 @@ export const consumers = (kind: GroupKind) =>
         { title: 'LEASE UNTIL', cell: ({ leaseUntil }) => leaseUntil ?? '' },
       ]),
     async *run({ args, context }) {
-      yield* await kind.groups(await context.client()).consumers(args.name, context.call);
+      yield* await kind.calls(await context.client()).consumers(args.name, context.call);
     },
   });
 
@@ -177,17 +95,23 @@ export const deleteMessages = (kind: GroupKind) =>
     options: { yes: confirmFlag },
     examples: [`chasqui ${kind.noun} delete ${kind.example} 7-1234 --yes`],
     client: true,
-    view: () => text(({ id }: { readonly id: string }) => `Message ${id} dropped.`),
-    async *run({ args: { name, id: ids }, options: { yes }, context }) {
-      const { messages } = kind.groups(await context.client());
-      await confirm(context, yes, () => `Drop ${countText(ids.length, 'message')} of ${kind.word} ${name}?`);
-      for (const id of ids) {
+    needs: right(kind, 'deleteMessage'),
+    question: ({ args: { name, id } }) =>
+      `Delete ${id.length === 1 ? `message ${id[0]}` : `${id.length} messages`} of ${kind.word} ${name}?`,
+    sentence: (rows: readonly { readonly id: string }[]) =>
+      `${rows.length === 1 ? `Message ${rows[0]!.id}` : `${rows.length} messages`} deleted.`,
+    view: () => text(({ id }: { readonly id: string }) => `Message ${id} deleted.`),
+    async *run({ args: { name, id: ids }, context }) {
+      const { messages } = kind.calls(await context.client());
+      await context.confirm();
+      for (const [index, id] of ids.entries()) {
         try {
           await messages.remove(name, id, context.call);
           yield { id, deleted: true };
         } catch (error) {
           yield { id, error: refusalOfItem(error) };
         }
+        context.screen?.onProgress?.({ done: index + 1, total: ids.length, text: 'Deleting', ids: [id] });
       }
     },
   });

@@ -52,7 +52,7 @@ export const receive = (kind: GroupKind) =>
       const { follow, ack, lease, consumer } = options;
       const count = options.count ?? (follow ? Number.POSITIVE_INFINITY : 1);
       const waitMs = options.timeout ?? (follow ? Number.POSITIVE_INFINITY : waitMsDefault);
-      const groups = kind.groups(await context.client());
+      const groups = kind.calls(await context.client());
       const { messages } = groups;
       const inbox = new RetryingInbox(messages, name, { ...defined({ leaseMs: lease, consumer }), waitMs, context });
       const acker = await OutputAcker.open(groups, name, { context, ack, lease });

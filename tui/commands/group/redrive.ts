@@ -7,11 +7,13 @@ import { any, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
+import { right } from '../resource-commands.ts';
 import { searchOption } from '../search-option.ts';
 import type { GroupKind } from './group-kind.ts';
 
 const rate: Option<number | undefined> = {
   describe: 'Rate limit, such as 100/s or 30/m; default none. Ctrl-C stops and leaves the rest as dead letters',
+  hint: 'Such as 100/s or 30/m; empty for no limit',
   placeholder: 'rate',
   absent: undefined,
   parse: (typed) => {
@@ -33,6 +35,12 @@ export const redrive = (kind: GroupKind) =>
       `chasqui ${kind.noun} redrive ${kind.example} --search 'timeout after:2h' --rate 100/s`,
     ],
     client: true,
+    needs: right(kind, 'redrive'),
+    async question({ args: { name, id: ids }, options: { search }, context }) {
+      if (search !== undefined) return `Redrive the dead letters of ${name} that match ${search}?`;
+      const count = ids.length || (await kind.calls(await context.client()).info(name, context.call)).counts.dead;
+      return `Redrive ${countText(count, 'dead letter')} of ${name}?`;
+    },
     view: () =>
       text(
         ({ name, redriven }: RedriveResult & { readonly name: string }) =>
@@ -41,13 +49,14 @@ export const redrive = (kind: GroupKind) =>
     async run({ args: { name, id: ids }, options: { rate: perSecond, search }, context }) {
       if (search !== undefined && ids.length > 0) throw usageError('Name dead letters or search for them, not both.');
       const client = await context.client();
-      if (perSecond !== undefined || search !== undefined) {
+      // The screen's list may be out of date, so its ids go the way that skips letters that are gone.
+      if (perSecond !== undefined || search !== undefined || (context.screen && ids.length > 1)) {
         const named = ids.length > 0 ? ids : undefined;
         const { signal } = context;
         const steps = kind.group(client, name).redriveAtRate({ ids: named, search, perSecond, signal });
-        return { name, redriven: await followRedrive(steps, context) };
+        return { name, redriven: await followRedrive(steps, ids, context) };
       }
-      const { messages } = kind.groups(client);
+      const { messages } = kind.calls(client);
       if (ids.length === 0) return { name, ...(await messages.redrive(name, undefined, context.call)) };
       let redriven = 0;
       for (let start = 0; start < ids.length; start += limits.settleMax) {
@@ -58,17 +67,25 @@ export const redrive = (kind: GroupKind) =>
     },
   });
 
-/** Shows the progress of a redrive. On an interrupt, prints the count so far and throws. */
-async function followRedrive(steps: AsyncIterable<RedriveStep>, context: CommandContext): Promise<number> {
-  const { signal } = context;
-  using progress = new ProgressLine(context);
-  let redriven = 0;
-  for await (const step of steps) {
-    redriven = step.redriven;
-    progress.show(step.looked, step.total, `${countText(redriven, 'dead letter')} ready again`);
+/** Shows the progress of a redrive. On an interrupt or an error, prints the count so far and throws. */
+async function followRedrive(
+  steps: AsyncIterable<RedriveStep>,
+  ids: readonly string[],
+  context: CommandContext,
+): Promise<number> {
+  let [redriven, looked] = [0, 0];
+  const soFar = () => `${countText(redriven, 'dead letter')} ready again`;
+  try {
+    using progress = new ProgressLine(context);
+    for await (const step of steps) {
+      redriven = step.redriven;
+      progress.show(step.looked, step.total, soFar(), ids.slice(looked, step.looked));
+      looked = step.looked;
+    }
+    context.signal.throwIfAborted();
+    return redriven;
+  } catch (error) {
+    if (redriven > 0 || context.signal.aborted) context.note(`${soFar()}; the others are as they were.`);
+    throw error;
   }
-  if (!signal.aborted) return redriven;
-  progress.clear();
-  context.note(`${countText(redriven, 'dead letter')} ready again; the others are as they were.`);
-  throw signal.reason;
 }

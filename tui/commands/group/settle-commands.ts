@@ -4,98 +4,87 @@ import { limits } from '../../../proto/limits.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../client/client.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { type Argument, duration, many, text } from '../option.ts';
+import { duration, many, type OptionSet, text, type ValuesOf } from '../option.ts';
 import { decodePieces } from '../parse/decode-text.ts';
 import { defined } from '../parse/defined.ts';
 import { countText, durationText } from '../print/units.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
 
-export const ack = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} ack`,
-    summary: 'Settle messages as done',
-    arguments: { name: kind.argument, lease: leasesArgument(kind) },
-    options: {},
-    examples: [
-      `chasqui ${kind.noun} ack ${kind.example} LEASE`,
-      `chasqui ${kind.noun} receive ${kind.example} --count 10 | chasqui ${kind.noun} ack ${kind.example} -`,
-    ],
-    client: true,
-    view: settledView,
-    run: ({ args: { name, lease: leases }, context }) =>
-      settleLeases(context, { kind, name, leases }, (batch) => ({ ack: batch })),
-  });
+interface SettleVerb<O extends OptionSet> {
+  readonly summary: string;
+  readonly details?: string;
+  /** The start of the result sentence, before the number of messages. */
+  readonly done: string;
+  readonly options: O;
+  /** Options for the example in the help. */
+  readonly example?: string;
+  /** The fields to send with each lease. Without them, the request lists plain leases. */
+  readonly fields?: (options: ValuesOf<O>) => object;
+}
 
-export const nack = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} nack`,
-    summary: 'Give messages back to be tried again',
-    details: 'After the last attempt the message goes to the dead letters.',
-    arguments: { name: kind.argument, lease: leasesArgument(kind) },
-    options: {
-      delay: duration('Deliver them again only after this time'),
-      error: text('text', 'Error text to store with the message'),
-    },
-    examples: [`chasqui ${kind.noun} nack ${kind.example} LEASE --delay 30s --error "no stock"`],
-    client: true,
-    view: settledView,
-    run({ args: { name, lease: leases }, options: { delay, error }, context }) {
-      const more = defined({ delayMs: delay, error });
-      return settleLeases(context, { kind, name, leases }, (batch) => ({
-        nack: batch.map((lease) => ({ lease, ...more })),
-      }));
-    },
-  });
+const settleCommand =
+  <O extends OptionSet>(verb: keyof SettleRequest, { done, example = '', fields, ...help }: SettleVerb<O>) =>
+  (kind: GroupKind) =>
+    defineCommand({
+      ...help,
+      name: `${kind.noun} ${verb}`,
+      arguments: {
+        name: kind.argument,
+        lease: many(`Leases that ${kind.noun} receive printed; - reads them from stdin`),
+      },
+      examples: [
+        `chasqui ${kind.noun} ${verb} ${kind.example} LEASE ${example}`.trim(),
+        `chasqui ${kind.noun} receive ${kind.example} --count 10 | chasqui ${kind.noun} ${verb} ${kind.example} -`,
+      ],
+      client: true,
+      view: settledView,
+      sentence(rows) {
+        const dead = verb === 'nack' ? rows.filter(({ outcome }) => outcome === 'dead').length : 0;
+        const last = dead === 0 ? '' : ` No attempts left: ${countText(dead, 'new dead letter')}.`;
+        return `${done} ${countText(rows.length, 'message')}.${last}`;
+      },
+      run: ({ args: { name, lease: leases }, options, context }) =>
+        settleLeases(context, { kind, name, leases }, (batch) => ({
+          [verb]: fields ? batch.map((lease) => ({ lease, ...fields(options) })) : batch,
+        })),
+    });
 
-export const reject = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} reject`,
-    summary: 'Move messages to the dead letters',
-    arguments: { name: kind.argument, lease: leasesArgument(kind) },
-    options: { reason: text('text', 'Reason to store with the message') },
-    examples: [`chasqui ${kind.noun} reject ${kind.example} LEASE --reason "unknown customer"`],
-    client: true,
-    view: settledView,
-    run({ args: { name, lease: leases }, options, context }) {
-      const more = defined({ reason: options.reason });
-      return settleLeases(context, { kind, name, leases }, (batch) => ({
-        reject: batch.map((lease) => ({ lease, ...more })),
-      }));
-    },
-  });
+export const ack = settleCommand('ack', { summary: 'Settle messages as done', done: 'Acked', options: {} });
 
-export const extend = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} extend`,
-    summary: 'Extend leases',
-    arguments: { name: kind.argument, lease: leasesArgument(kind) },
-    options: { by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`) },
-    examples: [`chasqui ${kind.noun} extend ${kind.example} LEASE --by 5m`],
-    client: true,
-    view: settledView,
-    run({ args: { name, lease: leases }, options: { by: leaseMs = limits.leaseMsDefault }, context }) {
-      return settleLeases(context, { kind, name, leases }, (batch) => ({
-        extend: batch.map((lease) => ({ lease, leaseMs })),
-      }));
-    },
-  });
+export const nack = settleCommand('nack', {
+  summary: 'Give messages back to be tried again',
+  details: 'After the last attempt the message goes to the dead letters.',
+  done: 'Nacked',
+  options: {
+    delay: duration('Deliver them again only after this time'),
+    error: text('text', 'Error text to store with the message'),
+  },
+  example: '--delay 30s --error "no stock"',
+  fields: ({ delay, error }) => defined({ delayMs: delay, error }),
+});
 
-export const release = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} release`,
-    summary: 'Give messages back unhandled: no attempt is counted',
-    arguments: { name: kind.argument, lease: leasesArgument(kind) },
-    options: {},
-    examples: [`chasqui ${kind.noun} release ${kind.example} LEASE`],
-    client: true,
-    view: settledView,
-    run: ({ args: { name, lease: leases }, context }) =>
-      settleLeases(context, { kind, name, leases }, (batch) => ({ release: batch })),
-  });
+export const reject = settleCommand('reject', {
+  summary: 'Move messages to the dead letters',
+  done: 'Rejected',
+  options: { reason: text('text', 'Reason to store with the message') },
+  example: '--reason "unknown customer"',
+  fields: defined,
+});
 
-const leasesArgument = ({ noun }: GroupKind): Argument<readonly string[]> =>
-  many(`Leases that ${noun} receive printed; - reads them from stdin`);
+export const extend = settleCommand('extend', {
+  summary: 'Extend leases',
+  done: 'Extended the lease of',
+  options: { by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`) },
+  example: '--by 5m',
+  fields: ({ by = limits.leaseMsDefault }) => ({ leaseMs: by }),
+});
+
+export const release = settleCommand('release', {
+  summary: 'Give messages back unhandled: no attempt is counted',
+  done: 'Released',
+  options: {},
+});
 
 type SettledLease = { readonly lease: string } & (Settled | SettleRefused);
 
@@ -114,7 +103,7 @@ async function* settleLeases(
   { kind, name, leases }: { readonly kind: GroupKind; readonly name: string; readonly leases: readonly string[] },
   requestOf: (leases: string[]) => SettleRequest,
 ): AsyncGenerator<SettledLease, void, undefined> {
-  const { messages } = kind.groups(await client());
+  const { messages } = kind.calls(await client());
   const settle = async (batch: string[]): Promise<SettledLease[]> => {
     const { results, repeated } = await messages.settle(name, requestOf(batch), call);
     return results.map((result, index) => ({ ...explain(result, repeated), lease: batch[index]! }));

@@ -48,7 +48,7 @@ export function utf8Of(bytes: Uint8Array): string | undefined {
   }
 }
 
-function isJson(text: string): boolean {
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

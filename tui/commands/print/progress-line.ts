@@ -4,7 +4,7 @@ import { safeText } from './safe-text.ts';
 const barCells = 24;
 const betweenMs = 100;
 
-/** A progress bar on one line of stderr. It is shown only on a terminal. */
+/** A progress bar on one line of stderr. It is shown only on a terminal. The screen draws its own. */
 export class ProgressLine implements Disposable {
   readonly #context: CommandContext;
   #shownAt = Number.NEGATIVE_INFINITY;
@@ -14,8 +14,9 @@ export class ProgressLine implements Disposable {
     this.#context = context;
   }
 
-  show(done: number, of: number, detail: string): void {
-    const { shell, common } = this.#context;
+  show(done: number, of: number, detail: string, ids?: readonly string[]): void {
+    const { shell, common, screen } = this.#context;
+    screen?.onProgress?.({ done, total: of, text: detail, ids });
     const now = performance.now();
     if (!shell.terminal.stderr || common.quiet || now - this.#shownAt < betweenMs) return;
     this.#shownAt = now;

@@ -5,15 +5,13 @@ import { CommandError, usageError } from '../command-error.ts';
 import { contextOf, saveSession } from '../connection/context-of.ts';
 import { hasCode } from '../connection/has-code.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
-import { flag, one, optional, text } from '../option.ts';
+import { one, optional, text } from '../option.ts';
 import { shellLine } from '../print/shell-line.ts';
 import { details, text as textView } from '../print/view.ts';
-import { passwordReader } from '../shell/read-password.ts';
+import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 import { canAsk } from '../shell/shell.ts';
 import { localContextFor, saveLocalContext } from '../up/local-context.ts';
 import { findLocalNode } from '../up/local-node.ts';
-
-const passwordStdin = flag('Read the password from stdin instead of asking');
 
 export const register = defineCommand({
   name: 'register',
@@ -23,6 +21,8 @@ export const register = defineCommand({
   options: { passwordStdin },
   examples: ['chasqui register ana', 'chasqui register ci --password-stdin < password-file'],
   client: true,
+  passwords: { password: newPassword },
+  sentence: ([user]: readonly User[]) => `User ${user!.username} registered.`,
   view: (_options, { url, context }) =>
     textView(({ username }: User) => {
       const where = [
@@ -62,10 +62,12 @@ export const login = defineCommand({
     'The context is the one that --context names, or the current one; with --url alone it is named after the address. It becomes the current one.',
     'With --data you log in as admin without a password. This needs read access to the data folder of the node. The context is local, or local-2 and so on where that name belongs to another node; --context names another one.',
   ].join('\n'),
-  arguments: { username: optional('Name of the user') },
+  arguments: { username: { ...optional('Name of the user'), required: true } },
   options: {
     passwordStdin,
-    data: text('folder', 'Use the session that a node on this machine keeps in its data folder (serve --local-admin)'),
+    data: text('folder', 'Use the session that a node on this machine keeps in its data folder (serve --local-admin)', {
+      shellOnly: true,
+    }),
   },
   examples: [
     'chasqui login ana',
@@ -74,6 +76,7 @@ export const login = defineCommand({
     'chasqui login ci --password-stdin < password-file',
   ],
   client: true,
+  passwords: { password: one('Password of the user') },
   view: () =>
     textView(
       ({ username, context, nodes }: LoggedIn) =>
@@ -93,7 +96,9 @@ export async function logInAs(username: string, password: string, context: Comma
   const { shell, common, call, note } = context;
   const { name, context: saved } = await contextOf(common, shell.env, new ContextStore());
   await using client = await openAnonymousClient(saved, common, note);
-  await saveSession(client, { name, context: saved }, { username, password }, { ...call, makeCurrent: true });
+  // A login on the screen must not redirect the user's shells.
+  const makeCurrent = context.screen === undefined;
+  await saveSession(client, { name, context: saved }, { username, password }, { ...call, makeCurrent });
   return { username, context: name, nodes: await learnNodes(name, context) };
 }
 

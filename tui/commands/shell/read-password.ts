@@ -1,10 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
+import { flag, one } from '../option.ts';
 import { decodeText } from '../parse/decode-text.ts';
 import { canAsk } from './shell.ts';
 
-/** Reads passwords from a hidden prompt or from stdin. Arguments are never used, because other users can see them. */
+/** Reads passwords from a hidden prompt, stdin or a form. Arguments are never used, because other users can see them. */
 export interface PasswordReader {
   /**
    * Reads one password from a hidden prompt or from the next line of stdin.
@@ -20,7 +21,18 @@ export interface PasswordReader {
   readNew(question: string): Promise<string>;
 }
 
+export const passwordStdin = flag('Read the password from stdin instead of asking', { shellOnly: true });
+export const newPassword = one(`At least ${limits.passwordBytesMin} characters`);
+
 export function passwordReader(context: CommandContext, fromStdin: boolean): PasswordReader {
+  if (context.screen !== undefined) {
+    const { password = '', currentPassword } = context.screen.values;
+    return {
+      read: async () => currentPassword ?? password,
+      readOptional: async () => currentPassword,
+      readNew: async () => password,
+    };
+  }
   return fromStdin ? fromLines(context) : fromPrompt(context);
 }
 

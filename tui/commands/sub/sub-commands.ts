@@ -1,58 +1,29 @@
-import { limits } from '../../../proto/limits.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { confirmFlag } from '../confirm.ts';
 import { hasCode } from '../connection/has-code.ts';
-import { pageByPage } from '../connection/page-by-page.ts';
-import type { GroupKind } from '../group/group-kind.ts';
-import { namesOptions } from '../names-options.ts';
-import { flag, integer, one, text as textOption } from '../option.ts';
-import { flagsOf, optionColumns, optionDetails, readFlags } from '../option-flags.ts';
+import {
+  countColumn,
+  type GroupKind,
+  groupContent,
+  groupDetails,
+  groupTable,
+  oldest,
+  waitingIn,
+} from '../group/group-kind.ts';
+import { flag, one } from '../option.ts';
+import { flagsOf, readFlags } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
-import { bytesText, countText, rateText } from '../print/units.ts';
-import { details, table, text } from '../print/view.ts';
-import { oldest, withOldest } from '../queue/oldest.ts';
-import { countFields } from '../queue/queue-view.ts';
-import { confirm, confirmFlag } from '../shell/confirm.ts';
+import { countText } from '../print/units.ts';
+import { text } from '../print/view.ts';
+import { right } from '../resource-commands.ts';
 import { startOption } from './start.ts';
 
-const subscriptionTable = table<Subscription>('There are no subscriptions.', [
-  { title: 'NAME', cell: ({ name }) => name },
-  { title: 'OWNER', cell: ({ owner }) => owner },
-  { title: 'FILTER', cell: ({ filter }) => filter },
-  { title: 'READY', align: 'right', cell: ({ counts }) => String(counts.ready) },
-  { title: 'LEASED', align: 'right', cell: ({ counts }) => String(counts.leased) },
-  { title: 'DEAD', align: 'right', cell: ({ counts }) => String(counts.dead) },
-  { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
-  { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
-  { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
-  ...optionColumns(groupOptions),
-]);
-
-/** The output of `sub info`. */
-function subscriptionDetails(subscription: Subscription): string {
-  const { rates } = subscription;
-  return details([
-    ['name', subscription.name],
-    ['filter', subscription.filter],
-    ['start', startText(subscription.start)],
-    ['filling', subscription.filling ? 'yes, earlier messages are still being added' : undefined],
-    ['seeking', subscription.seeking ? 'yes, a seek is still running' : undefined],
-    ['owner', subscription.owner],
-    ['created', subscription.createdAt],
-    ['partitions', subscription.partitions.join(' ')],
-    ...optionDetails(groupOptions, subscription.options),
-    ['paused', subscription.paused ? 'yes' : undefined],
-    ...countFields(subscription.counts),
-    ['size', bytesText(subscription.bytes)],
-    ['oldest', subscription.oldestAt],
-    ['in', `${rateText(rates.inPerSecond)}/s`],
-    ['out', `${rateText(rates.outPerSecond)}/s`],
-    ['consumers', subscription.consumers],
-    ['pending', subscription.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
-  ]);
-}
+const groupFlags = flagsOf(groupOptions);
+/** A subscription cannot refuse a publish, so its forms offer no choice of overflow. */
+const flags = { ...groupFlags, overflow: { ...groupFlags.overflow, shellOnly: true } };
 
 function startText(start: SubscriptionStart): string {
   if (typeof start === 'string') return start;
@@ -66,13 +37,27 @@ export const subscriptionKind: GroupKind = {
   noun: 'sub',
   word: 'subscription',
   Word: 'Subscription',
-  notFound: 'subscription_not_found',
   argument: one('Name of the subscription', 'sub'),
   example: 'eu-orders',
-  rmOptions: {},
-  groups: (client) => client.subscriptions,
+  ls: { options: { oldest } },
+  update: { table: groupOptions, options: flags },
+  rm: {},
+  calls: (client) => client.subscriptions,
   group: (client, name) => client.subscription(name),
-  details: subscriptionDetails,
+  table: groupTable<Subscription>('There are no subscriptions.', [
+    { title: 'FILTER', cell: ({ filter }) => filter },
+    countColumn('ready'),
+    countColumn('leased'),
+  ]),
+  details: (view: Subscription) =>
+    groupDetails(view, [
+      ['filter', view.filter],
+      ['start', startText(view.start)],
+      ['filling', view.filling ? 'yes, earlier messages are still being added' : undefined],
+      ['seeking', view.seeking ? 'yes, a seek is still running' : undefined],
+      ['partitions', view.partitions.join(' ')],
+    ]),
+  content: groupContent,
 };
 
 export const create = defineCommand({
@@ -83,11 +68,14 @@ export const create = defineCommand({
     'A filter that begins with a wildcard leaves out private topics, for admins too. A subscription to a private topic is private.',
     'Filter and start never change. If the subscription exists with the same filter and start, its options are updated.',
   ].join('\n'),
-  arguments: { name: one('Name of the subscription'), filter: one('Addresses to match') },
+  arguments: {
+    name: one('Name of the subscription'),
+    filter: { ...one('Addresses to match'), hint: 'Such as orders/#; * is one level, # any number' },
+  },
   options: {
-    start: startOption,
-    ...flagsOf(groupOptions),
-    ifNotExists: flag('Succeed when it exists already, whatever its filter'),
+    start: { ...startOption, initial: 'latest' },
+    ...flags,
+    ifNotExists: flag('Succeed when it exists already, whatever its filter', { shellOnly: true }),
   },
   examples: [
     "chasqui sub create eu-orders 'orders/eu/#'",
@@ -119,28 +107,6 @@ function subscribedText({ name, filter, filling }: Subscription): string {
   return `Subscription ${name} gets ${filter}.${more}`;
 }
 
-export const ls = defineCommand({
-  name: 'sub ls',
-  summary: 'List subscriptions with their filter, depth and rates',
-  arguments: {},
-  options: {
-    ...namesOptions,
-    owner: textOption('user', 'Only subscriptions of this user; me for your own'),
-    oldest,
-    count: integer('Show at most this many'),
-  },
-  examples: ['chasqui sub ls', "chasqui sub ls --owner me --json | jq -r '.filter'"],
-  client: true,
-  view: (options) => withOldest(subscriptionTable, options),
-  async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
-    const { subscriptions } = await client();
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
-      const { subscriptions: rows, cursor } = await subscriptions.list({ ...defined(query), ...page }, call);
-      return { rows, cursor };
-    });
-  },
-});
-
 type Sought = SeekResult & { readonly name: string };
 
 export const seek = defineCommand({
@@ -154,6 +120,7 @@ export const seek = defineCommand({
   options: {
     to: {
       ...startOption,
+      required: true,
       describe:
         'Where: latest, earliest for all retained messages, a time, 2h for two hours ago, or partition:offset,…',
     },
@@ -165,15 +132,16 @@ export const seek = defineCommand({
     'chasqui sub seek audit --to latest --yes',
   ],
   client: true,
+  needs: right(subscriptionKind, 'seek'),
+  async question({ args: { name }, context: { client, call } }) {
+    const waiting = waitingIn(await (await client()).subscriptions.info(name, call));
+    return `Move subscription ${name}, with ${countText(waiting, 'message')} waiting?`;
+  },
   view: () => text(soughtText),
-  async run({ args: { name }, options: { to, yes }, context }): Promise<Sought> {
+  async run({ args: { name }, options: { to }, context }): Promise<Sought> {
     if (to === undefined) throw usageError('Give the position with --to: latest, earliest, a time or offsets.');
     const { subscriptions } = await context.client();
-    await confirm(context, yes, async () => {
-      const { counts } = await subscriptions.info(name, context.call);
-      const waiting = countText(counts.ready + counts.leased + counts.scheduled, 'message');
-      return `Move subscription ${name}, with ${waiting} waiting?`;
-    });
+    await context.confirm();
     return { name, ...(await subscriptions.seek(name, to, context.call)) };
   },
 });

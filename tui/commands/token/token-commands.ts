@@ -43,13 +43,15 @@ export const create = defineCommand({
   arguments: { name: one('Name of the token') },
   options: {
     ...tokenOptions,
-    raw: flag('Write only the token, also in a pipe'),
+    raw: flag('Write only the token, also in a pipe', { shellOnly: true }),
   },
   examples: [
     "chasqui token create shop --for 'orders.*' --publish",
     'export CHASQUI_TOKEN=$(chasqui token create worker --consume --expires 7d --raw)',
   ],
   client: true,
+  needs: () => ({ action: 'manageTokens' }),
+  sentence: ([token]: readonly NewServiceToken[]) => `Token ${token!.name} created. It is shown only once.`,
   view: ({ raw }): View<NewServiceToken> =>
     raw ? plain(({ token }) => `${token}\n`) : textView(({ token }: NewServiceToken) => token),
   async run({ args: { name }, options, context: { client, call } }) {
@@ -65,6 +67,11 @@ export const rm = defineCommand({
   options: {},
   examples: ['chasqui token rm mS2dQ0s6R1yqgIhJtQm9aQ'],
   client: true,
+  needs: () => ({ action: 'manageTokens' }),
+  async question({ args: { id }, context: { client, call } }) {
+    const token = (await (await client()).tokens.list(call)).find((one) => one.id === id);
+    return `Revoke token ${token?.name ?? id}? Programs that use it lose access at once.`;
+  },
   view: () => textView(({ id }: { readonly id: string }) => `Token ${id} is revoked.`),
   async run({ args: { id }, context: { client, call } }) {
     await (await client()).tokens.remove(id, call);

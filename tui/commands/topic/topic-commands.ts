@@ -1,25 +1,23 @@
-import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { changeableTopicOptions, newTopicOptions, topicOptions } from '../../../proto/options.ts';
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
-import { CommandError, usageError } from '../command-error.ts';
-import { hasCode } from '../connection/has-code.ts';
+import { usageError } from '../command-error.ts';
+import { confirmFlag } from '../confirm.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { tailCommand } from '../feed/tail-command.ts';
-import { sendOptions } from '../message/send-options.ts';
+import { parseAddress, payloadArgument, sendOptions } from '../message/send-options.ts';
 import { receiptView, sendPayloads } from '../message/send-payloads.ts';
-import { namesOptions } from '../names-options.ts';
-import { type Argument, flag, integer, type Option, one, optional, text as textOption } from '../option.ts';
-import { flagsOf, optionColumns, optionDetails, optionSummary, readFlags } from '../option-flags.ts';
+import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
+import { optionColumns, optionDetails } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { instantOf, unixTime } from '../parse/instant.ts';
 import { SearchProgress } from '../print/search-progress.ts';
 import { bytesText, countText, rateText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
+import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
 import { searchOption } from '../search-option.ts';
-import { confirm, confirmFlag } from '../shell/confirm.ts';
 
 const topicArgument: Argument<string> = one('Name of the topic', 'topic');
 
@@ -48,144 +46,47 @@ function topicDetails(topic: Topic): string {
   ]);
 }
 
-const topicName = new RegExp(limits.namePattern);
-
-/**
- * Splits a publish address: `orders/eu/created` is the topic `orders` and the path `eu/created`.
- * @throws CommandError `invalid_address`
- */
-function parseAddress(typed: string): { readonly topic: string; readonly path?: string } {
-  const slash = typed.indexOf('/');
-  const topic = slash < 0 ? typed : typed.slice(0, slash);
-  if (!topicName.test(topic) || slash === typed.length - 1) {
-    const detail = `${JSON.stringify(typed)} is not a valid address.`;
-    throw new CommandError('invalid_address', `${errorCatalogue.invalid_address.sentence} ${detail}`);
-  }
-  return slash < 0 ? { topic } : { topic, path: typed.slice(slash + 1) };
-}
-
-export const create = defineCommand({
-  name: 'topic create',
-  summary: 'Create a topic',
-  arguments: { topic: one('Name of the topic') },
-  options: {
-    ...flagsOf(newTopicOptions),
-    ifNotExists: flag('Succeed when it exists already, whatever its options'),
+export const topicKind: ResourceKind<Topic> & Creatable = {
+  noun: 'topic',
+  word: 'topic',
+  Word: 'Topic',
+  argument: topicArgument,
+  example: 'orders',
+  create: {
+    table: newTopicOptions,
+    examples: ['chasqui topic create orders', 'chasqui topic create readings --partitions 8 --retention 1d'],
   },
-  examples: ['chasqui topic create orders', 'chasqui topic create readings --partitions 8 --retention 1d'],
-  client: true,
-  view: () =>
-    text(
-      (topic: Topic & { readonly created: boolean }) =>
-        `Topic ${topic.name} ${topic.created ? 'created' : 'exists already'}.`,
-    ),
-  async run({ args, options, context }) {
-    const { topics } = await context.client();
-    try {
-      const wanted = { name: args.topic, ...readFlags(newTopicOptions, options) };
-      return { ...(await topics.create(wanted, context.call)), created: true };
-    } catch (error) {
-      if (!options.ifNotExists || !hasCode(error, 'topic_exists')) throw error;
-      return { ...(await topics.info(args.topic, context.call)), created: false };
-    }
-  },
-});
-
-export const ls = defineCommand({
-  name: 'topic ls',
-  summary: 'List topics with their size and rates',
-  arguments: {},
-  options: {
-    ...namesOptions,
-    owner: textOption('user', 'Only topics of this user; me for your own'),
-    count: integer('Show at most this many'),
-  },
-  examples: ['chasqui topic ls', "chasqui topic ls --json | jq -r '.name'"],
-  client: true,
-  view: () => topicTable,
-  async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
-    const { topics } = await client();
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
-      const { topics: rows, cursor } = await topics.list({ ...defined(query), ...page }, call);
-      return { rows, cursor };
-    });
-  },
-});
-
-export const info = defineCommand({
-  name: 'topic info',
-  summary: 'Show a topic: options, partitions, size',
-  arguments: { topic: topicArgument },
-  options: {},
-  examples: ['chasqui topic info orders', "chasqui topic info orders --json | jq '.accepted'"],
-  client: true,
-  view: () => text(topicDetails),
-  run: async ({ args, context }) => (await context.client()).topics.info(args.topic, context.call),
-});
-
-export const update = defineCommand({
-  name: 'topic update',
-  summary: 'Change options of a topic',
-  arguments: { topic: topicArgument },
-  options: flagsOf(changeableTopicOptions),
-  examples: ['chasqui topic update orders --retention 30d'],
-  client: true,
-  view: () => text(({ name, options }: Topic) => `Topic ${name}: ${optionSummary(topicOptions, options)}.`),
-  async run({ args, options, context }) {
-    const patch = readFlags(changeableTopicOptions, options);
-    if (Object.keys(patch).length === 0) throw usageError('Name an option to change, such as --retention.');
-    return (await context.client()).topics.update(args.topic, patch, context.call);
-  },
-});
-
-export const rm = defineCommand({
-  name: 'topic rm',
-  summary: 'Delete a topic and its messages',
-  details: 'Refused while a subscription names this topic in its filter. Delete the subscription first.',
-  arguments: { topic: topicArgument },
-  options: { yes: confirmFlag, ifExists: flag('Succeed if the topic does not exist') },
-  examples: ['chasqui topic rm orders', 'chasqui topic rm orders --yes --if-exists'],
-  client: true,
-  view: () =>
-    text(({ name, deleted }: { readonly name: string; readonly deleted: boolean }) =>
-      deleted ? `Topic ${name} deleted.` : `There is no topic ${name}.`,
-    ),
-  async run({ args: { topic: name }, options: { yes, ifExists }, context }) {
-    const { topics } = await context.client();
-    try {
-      await confirm(context, yes, async () => {
-        const { bytes } = await topics.info(name, context.call);
-        return `Delete topic ${name} with ${bytesText(bytes)} of messages?`;
-      });
-      await topics.remove(name, context.call);
-      return { name, deleted: true };
-    } catch (error) {
-      if (ifExists && hasCode(error, 'topic_not_found')) return { name, deleted: false };
-      throw error;
-    }
-  },
-});
+  ls: {},
+  update: { table: changeableTopicOptions, examples: ['chasqui topic update orders --retention 30d'] },
+  rm: { details: 'Refused while a subscription names this topic in its filter. Delete the subscription first.' },
+  calls: (client) => client.topics,
+  table: () => topicTable,
+  details: topicDetails,
+  content: ({ bytes }) => `${bytesText(bytes)} of messages`,
+};
 
 export const purge = defineCommand({
   name: 'topic purge',
-  summary: 'Drop the messages that a topic keeps',
+  summary: 'Delete the messages that a topic keeps',
   details:
     'They cannot be read any more. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
   arguments: { topic: topicArgument },
   options: { yes: confirmFlag },
   examples: ['chasqui topic purge orders', 'chasqui topic purge orders --yes'],
   client: true,
+  needs: right(topicKind, 'purge'),
+  async question({ args: { topic }, context: { client, call } }) {
+    const { kept } = await (await client()).topics.info(topic, call);
+    return `Delete ${countText(kept, 'message')} of topic ${topic}?`;
+  },
   view: () =>
     text(
       ({ name, dropped }: PurgeResult & { readonly name: string }) =>
-        `${countText(dropped, 'message')} of topic ${name} dropped.`,
+        `${countText(dropped, 'message')} of topic ${name} deleted.`,
     ),
-  async run({ args: { topic: name }, options: { yes }, context }) {
+  async run({ args: { topic: name }, context }) {
     const { topics } = await context.client();
-    await confirm(context, yes, async () => {
-      const { kept } = await topics.info(name, context.call);
-      return `Drop ${countText(kept, 'message')} of topic ${name}?`;
-    });
+    await context.confirm();
     return { name, ...(await topics.purge(name, context.call)) };
   },
 });
@@ -197,7 +98,7 @@ export const publish = defineCommand({
     'The address is the topic and, after slashes, the path that filters match. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is JSON, and so is the hash 6063e25: for ids and hashes use --raw. A retry after a lost answer creates no duplicate.',
   arguments: {
     address: one('Topic and path, like orders/eu/created', 'topic'),
-    payload: optional('The payload; - reads it from stdin'),
+    payload: payloadArgument,
   },
   options: sendOptions,
   examples: [
@@ -205,6 +106,7 @@ export const publish = defineCommand({
     'chasqui topic publish readings/hall --lines - < readings.ndjson',
   ],
   client: true,
+  needs: ({ address }) => ({ action: 'send', kind: 'topic', name: address?.split('/')[0] }),
   view: () => receiptView('Published'),
   run: ({ args: { address, payload }, options, context }) =>
     sendPayloads(context, parseAddress(address), payload, options),

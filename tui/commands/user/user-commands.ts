@@ -8,7 +8,7 @@ import { flag, integer, one, optional } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { countText } from '../print/units.ts';
 import { type TableView, table, text } from '../print/view.ts';
-import { passwordReader } from '../shell/read-password.ts';
+import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 
 const userTable: TableView<User> = table('There are no users.', [
   { title: 'NAME', cell: ({ username }) => username },
@@ -33,16 +33,32 @@ export const ls = defineCommand({
   },
 });
 
+export const create = defineCommand({
+  name: 'user create',
+  summary: 'Create an account for somebody else',
+  arguments: { username: one('Name of the user') },
+  options: { passwordStdin },
+  passwords: { password: newPassword },
+  examples: ['chasqui user create ana'],
+  client: true,
+  view: () => text(({ username }: User) => `User ${username} created.`),
+  async run({ args: { username }, options, context }) {
+    const password = await passwordReader(context, options.passwordStdin).readNew('Password');
+    return (await context.client()).users.register({ username, password }, context.call);
+  },
+});
+
 interface UserChange {
   readonly verb: string;
   readonly summary: string;
   readonly details?: string;
   readonly patch: UserPatch;
+  readonly question?: (username: string) => string;
   readonly done: string | ((user: AlteredUser) => string);
 }
 
 /** Defines a command that applies a fixed change to a user. */
-const patchCommand = ({ verb, patch, done, ...help }: UserChange): AnyCommand =>
+const patchCommand = ({ verb, patch, done, question, ...help }: UserChange): AnyCommand =>
   defineCommand({
     name: `user ${verb}`,
     ...help,
@@ -50,6 +66,8 @@ const patchCommand = ({ verb, patch, done, ...help }: UserChange): AnyCommand =>
     options: {},
     examples: [`chasqui user ${verb} ana`],
     client: true,
+    needs: () => ({ action: 'manageUsers' }),
+    question: ({ args }) => question?.(args.username),
     view: () => text((user: AlteredUser) => `${user.username} ${typeof done === 'string' ? done : done(user)}.`),
     async run({ args: { username }, context: { client, call } }) {
       return (await client()).users.update(username, patch, call);
@@ -62,6 +80,7 @@ export const disable = patchCommand({
   details:
     'The sessions and tokens of the user end at once, and messages that the user holds are ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
   patch: { disabled: true },
+  question: (name) => `Disable ${name}? All their sessions and tokens end.`,
   done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} have ended`,
 });
 
@@ -84,6 +103,7 @@ export const handover = defineCommand({
   options: {},
   examples: ['chasqui user handover ana bob', "chasqui user handover ana bob 'bills*'"],
   client: true,
+  needs: () => ({ action: 'manageUsers' }),
   view: () =>
     text(
       ({ queues, topics, subscriptions }: HandoverCounts) =>
@@ -98,6 +118,7 @@ export const promote = patchCommand({
   verb: 'promote',
   summary: 'Make a user an admin; for admins',
   patch: { admin: true },
+  question: (name) => `Make ${name} an admin?`,
   done: 'is an admin',
 });
 
@@ -105,6 +126,7 @@ export const demote = patchCommand({
   verb: 'demote',
   summary: 'Make an admin an ordinary user; for admins',
   patch: { admin: false },
+  question: (name) => `Take the admin role from ${name}?`,
   done: 'is not an admin',
 });
 
@@ -127,10 +149,15 @@ export const passwd = defineCommand({
   options: {
     passwordStdin: flag(
       'Read the current and the new password from stdin, a line each; for another user only the new one',
+      { shellOnly: true },
     ),
   },
   examples: ['chasqui user passwd', 'chasqui user passwd ana'],
   client: true,
+  passwords: {
+    currentPassword: optional('Only for your own password; an admin needs none'),
+    password: { ...newPassword, label: 'new password' },
+  },
   view: () =>
     text(({ username, keptTokens, endedTokens = 0 }: Changed) =>
       keptTokens === undefined

@@ -1,0 +1,44 @@
+import { type AccessRule, accessTable } from '../../proto/access-table.ts';
+import type { AnyCommand, CommandContext, Invocation, Need } from './command.ts';
+import { CommandError } from './command-error.ts';
+import { type ArgumentSet, flag, type OptionSet } from './option.ts';
+import { safeText } from './print/safe-text.ts';
+import { canAsk } from './shell/shell.ts';
+
+export const confirmFlag = flag('Do not ask; needed without a terminal', { short: 'y', shellOnly: true });
+
+/**
+ * Asks a command's question at a terminal, and requires --yes elsewhere. A user without the right is not asked.
+ * @throws CommandError `not_confirmed`, `forbidden`
+ */
+export async function confirm(command: AnyCommand, invocation: Invocation<ArgumentSet, OptionSet>): Promise<void> {
+  const { args, options, context } = invocation;
+  if (options.yes) return;
+  if (!canAsk(context.shell)) throw new CommandError('not_confirmed', 'Without a terminal, this needs --yes.');
+  const question = (await command.question?.(invocation)) ?? `${command.summary}?`;
+  if (command.needs) await mustBeAllowed(command.needs(args), context);
+  const answer = await context.shell.ask(`${safeText(question)} [y/N] `, context.signal);
+  if (!/^y(es)?$/i.test(answer?.trim() ?? '')) throw new CommandError('not_confirmed', 'Nothing was changed.');
+}
+
+export async function mustBeAllowed(need: Need, context: CommandContext): Promise<void> {
+  const refusal = await refusalOf(need, context);
+  if (refusal !== undefined) throw new CommandError('forbidden', refusal);
+}
+
+const rightsTimeoutMs = 1_000;
+
+/** Says why the user lacks a right. Undefined also if the node cannot tell: the call itself is always checked. */
+export async function refusalOf({ action, kind, name }: Need, context: CommandContext): Promise<string | undefined> {
+  const { who, right }: AccessRule = accessTable[action];
+  // A form may not have its name yet.
+  if (!name && (kind !== undefined || who === 'owner')) return undefined;
+  const { users } = await context.client();
+  const call = { ...context.call, timeoutMs: rightsTimeoutMs };
+  const rights = await users.rights({ kind, name }, call).catch(() => undefined);
+  if (rights === undefined || rights.actions.includes(action)) return undefined;
+  if (rights.token !== undefined) return `The token ${rights.token} may not do this. Log in as a user.`;
+  if (who === 'admin') return 'Only an admin may do this.';
+  if (right === undefined) return `Only the owner of ${name} or an admin may do this.`;
+  return `You lack the ${right} right to ${name}. Ask ${rights.owner ?? 'its owner'} or an admin.`;
+}

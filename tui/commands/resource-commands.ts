@@ -1,0 +1,197 @@
+// The commands that queues, subscriptions and topics share.
+import type { Action } from '../../proto/access-table.ts';
+import { limits } from '../../proto/limits.ts';
+import type { OptionTable } from '../../proto/options.ts';
+import type { CallOptions, Chasqui } from '../client/client.ts';
+import { defineCommand, type Need } from './command.ts';
+import { usageError } from './command-error.ts';
+import { confirmFlag } from './confirm.ts';
+import { hasCode } from './connection/has-code.ts';
+import { pageByPage } from './connection/page-by-page.ts';
+import { namesOptions } from './names-options.ts';
+import { type Argument, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
+import { flagsOf, optionSummary, readFlags, typedValues } from './option-flags.ts';
+import { defined } from './parse/defined.ts';
+import { type TableView, text } from './print/view.ts';
+
+interface Resource {
+  readonly name: string;
+  readonly options: Readonly<Record<string, unknown>>;
+}
+
+/** The part of a shared command that differs between queues, subscriptions and topics. */
+interface Variant {
+  readonly details?: string;
+  readonly options?: OptionSet;
+  readonly examples?: readonly string[];
+}
+
+/** Describes queues, subscriptions or topics, so that a command that they share is defined only once. */
+export interface ResourceKind<View extends Resource = Resource> {
+  /** The command word, as in `chasqui sub ls`. */
+  readonly noun: 'queue' | 'sub' | 'topic';
+  /** The word inside a sentence, and at its start. */
+  readonly word: 'queue' | 'subscription' | 'topic';
+  readonly Word: string;
+  readonly argument: Argument<string>;
+  /** A name for the examples in the help. */
+  readonly example: string;
+  readonly ls: Variant;
+  readonly rm: Variant;
+  readonly update: Variant & { readonly table: OptionTable };
+  calls(client: Chasqui): {
+    list(query: object, call: CallOptions): Promise<{ readonly cursor?: string | undefined }>;
+    info(name: string, call: CallOptions): Promise<View>;
+    update(name: string, patch: object, call: CallOptions): Promise<View>;
+    remove(name: string, call: CallOptions): Promise<void>;
+  };
+  /** The output of `ls` with these options. */
+  table(options: Readonly<Record<string, unknown>>): TableView<never>;
+  /** The output of `info`. */
+  details(view: View): string;
+  /** Describes the messages that `rm` would delete. */
+  content(view: View): string;
+}
+
+/** A kind that is created from a name and options alone. */
+export interface Creatable {
+  readonly word: 'queue' | 'topic';
+  readonly create: { readonly table: OptionTable; readonly examples: readonly string[] };
+}
+
+type Named = Readonly<Record<string, unknown>>;
+
+const nameArgument = ({ noun, argument }: ResourceKind) => ({ [noun === 'topic' ? 'topic' : 'name']: argument });
+const nameIn = (args: Named): string => (args.topic ?? args.name) as string;
+
+/** Declares that a command needs a right to the queue, subscription or topic that it names. */
+export const right =
+  ({ word }: ResourceKind, action: Action) =>
+  (args: Named): Need => ({ action, kind: word, name: nameIn(args) });
+
+export const create = ({ word, Word, create: { table, examples } }: ResourceKind & Creatable) =>
+  defineCommand({
+    name: `${word} create`,
+    summary: `Create a ${word}`,
+    arguments: { [word]: { ...one(`Name of the ${word}`), label: 'name' } },
+    options: {
+      ...flagsOf(table),
+      ifNotExists: flag('Succeed if it already exists, whatever its options', { shellOnly: true }),
+    },
+    examples,
+    client: true,
+    view: () =>
+      text(
+        ({ name, created }: Resource & { created: boolean }) =>
+          `${Word} ${name} ${created ? 'created' : 'exists already'}.`,
+      ),
+    async run({ args, options, context: { client, call } }) {
+      const name = args[word]!;
+      const calls = (await client())[`${word}s`];
+      try {
+        return { ...(await calls.create({ name, ...readFlags(table, options) }, call)), created: true };
+      } catch (error) {
+        if (!options.ifNotExists || !hasCode(error, `${word}_exists`)) throw error;
+        return { ...(await calls.info(name, call)), created: false };
+      }
+    },
+  });
+
+export const ls = (kind: ResourceKind) =>
+  defineCommand({
+    name: `${kind.noun} ls`,
+    summary: `List ${kind.word}s with their counts and rates`,
+    arguments: {},
+    options: {
+      ...namesOptions,
+      owner: textOption('user', `Only ${kind.word}s of this user; me for your own`),
+      ...kind.ls.options,
+      count: integer('Maximum number to list'),
+    },
+    examples: [
+      `chasqui ${kind.noun} ls`,
+      ...(kind.ls.examples ?? []),
+      `chasqui ${kind.noun} ls --json | jq -r '.name'`,
+    ],
+    client: true,
+    view: kind.table,
+    async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
+      const calls = kind.calls(await client());
+      yield* pageByPage(count, limits.pageLimitMax, async (page) => {
+        const answer = await calls.list({ ...defined(query), ...page }, call);
+        return { rows: (answer as Named)[`${kind.word}s`] as never[], cursor: answer.cursor };
+      });
+    },
+  });
+
+export const info = (kind: ResourceKind) =>
+  defineCommand({
+    name: `${kind.noun} info`,
+    summary: `Show a ${kind.word}: options, counts, rates`,
+    arguments: nameArgument(kind),
+    options: {},
+    examples: [
+      `chasqui ${kind.noun} info ${kind.example}`,
+      `chasqui ${kind.noun} info ${kind.example} --json | jq '.bytes'`,
+    ],
+    client: true,
+    view: () => text(kind.details),
+    run: async ({ args, context }) => kind.calls(await context.client()).info(nameIn(args), context.call),
+  });
+
+export const update = (kind: ResourceKind) =>
+  defineCommand({
+    name: `${kind.noun} update`,
+    summary: `Change options of a ${kind.word}`,
+    arguments: nameArgument(kind),
+    options: kind.update.options ?? flagsOf(kind.update.table),
+    examples: kind.update.examples ?? [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
+    client: true,
+    needs: right(kind, 'alter'),
+    current: async (args, { client, call }) =>
+      typedValues(kind.update.table, (await kind.calls(await client()).info(nameIn(args), call)).options),
+    view: () =>
+      text(({ name, options }: Resource) => `${kind.Word} ${name}: ${optionSummary(kind.update.table, options)}.`),
+    async run({ args, options, context }) {
+      const patch = readFlags(kind.update.table, options);
+      if (Object.keys(patch).length === 0)
+        throw usageError(context.screen ? 'No option was changed.' : 'Name an option to change, such as --ttl.');
+      return kind.calls(await context.client()).update(nameIn(args), patch, context.call);
+    },
+  });
+
+export const rm = (kind: ResourceKind) =>
+  defineCommand({
+    ...kind.rm,
+    name: `${kind.noun} rm`,
+    summary: `Delete a ${kind.word} with its messages`,
+    arguments: nameArgument(kind),
+    options: {
+      yes: confirmFlag,
+      ifExists: flag('Succeed if it does not exist', { shellOnly: true }),
+      ...kind.rm.options,
+    },
+    examples: [`chasqui ${kind.noun} rm ${kind.example}`, `chasqui ${kind.noun} rm ${kind.example} --yes --if-exists`],
+    client: true,
+    needs: right(kind, 'delete'),
+    async question({ args, context: { client, call } }) {
+      const view = await kind.calls(await client()).info(nameIn(args), call);
+      return `Delete ${kind.word} ${view.name} with ${kind.content(view)}?`;
+    },
+    view: () =>
+      text(({ name, deleted }: { readonly name: string; readonly deleted: boolean }) =>
+        deleted ? `${kind.Word} ${name} deleted.` : `There is no ${kind.word} ${name}.`,
+      ),
+    async run({ args, options: { yes: _, ifExists, ...more }, context }) {
+      const name = nameIn(args);
+      const calls = kind.calls(await context.client());
+      try {
+        await context.confirm();
+        await calls.remove(name, { ...context.call, ...more });
+        return { name, deleted: true };
+      } catch (error) {
+        if (ifExists && hasCode(error, `${kind.word}_not_found`)) return { name, deleted: false };
+        throw error;
+      }
+    },
+  });

@@ -1,0 +1,236 @@
+// Lets the screen run a command: its arguments and options become a form, and its results a sentence.
+import { Readable } from 'node:stream';
+import type { Chasqui } from '../client/client.ts';
+import { type AnyCommand, type CommandContext, type Progress, rowsOf, type TypedValues } from './command.ts';
+import { CommandError } from './command-error.ts';
+import { refusalOf } from './confirm.ts';
+import { type Argument, type NamedThing, type Option, optionName } from './option.ts';
+import { describeError, describeRefusal } from './print/describe-error.ts';
+import { isRefused } from './print/report-error.ts';
+import { shellLine } from './print/shell-line.ts';
+import type { Shell } from './shell/shell.ts';
+
+export type { Progress };
+export type Values = TypedValues;
+
+export interface Field {
+  readonly name: string;
+  readonly label: string;
+  readonly hint: string;
+  readonly kind: 'text' | 'secret' | 'multiline' | 'choice';
+  readonly choices?: readonly string[] | undefined;
+  /** The default, as a user would type it. */
+  readonly initial: string;
+  readonly required: boolean;
+  readonly rare: boolean;
+  readonly names?: NamedThing | undefined;
+}
+
+/** A wrong value in one field of a form. */
+export class FieldError extends Error {
+  readonly field: string;
+
+  constructor(field: string, sentence: string) {
+    super(sentence);
+    this.field = field;
+  }
+}
+
+export interface RunOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** The saved connection to log in or register at. With `url`, a login saves it under this name. */
+  readonly context?: string | undefined;
+  readonly url?: string | undefined;
+}
+
+export interface Outcome {
+  readonly sentence: string;
+  /** The results that `--json` would print. */
+  readonly rows: readonly unknown[];
+  /** False if the call was stopped, or failed for some of its items. */
+  readonly complete: boolean;
+}
+
+/** Verbs about saved connections and logins need no client. */
+type Client = Chasqui | undefined;
+type Parsed = Record<'args' | 'options', Record<string, unknown>>;
+
+/** A verb with checked values, ready to run. */
+export interface Call {
+  /** The shell command that does the same. It never contains a password. */
+  readonly shellText: string;
+  /** The question to ask first, if any. */
+  question(client: Client): Promise<string | undefined>;
+  /** Runs the verb without asking. Rejects if nothing was done. */
+  run(client: Client, options?: RunOptions): Promise<Outcome>;
+}
+
+/** A command as the screen uses it. Its texts may contain what users wrote, and are not escaped. */
+export class Verb {
+  readonly name: string;
+  readonly summary: string;
+  readonly fields: readonly Field[];
+  /** Whether the verb deletes data. These are the commands that need `--yes` in a script. */
+  readonly destroys: boolean;
+  readonly #command: AnyCommand;
+
+  constructor(command: AnyCommand) {
+    this.#command = command;
+    this.name = command.name;
+    this.summary = command.summary;
+    this.destroys = 'yes' in command.options;
+    const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(([, one]) => !one.shellOnly);
+    this.fields = [
+      ...inputs.map((entry) => fieldOf(...entry)),
+      ...Object.entries(command.passwords ?? {}).map((entry): Field => ({ ...fieldOf(...entry), kind: 'secret' })),
+    ];
+  }
+
+  /** Says why the user may not run the verb. `values` must name its queue, topic or subscription. */
+  async refusal(client: Client, values: Values): Promise<string | undefined> {
+    const need = this.#command.needs?.(values);
+    return need && refusalOf(need, screenContext(client, values));
+  }
+
+  /** The values that a form starts with: the defaults, then `values`, then the present state of what it changes. */
+  async current(client: Client, values: Values): Promise<Values> {
+    const defaults = Object.fromEntries(this.fields.map(({ name, initial }) => [name, initial]));
+    return { ...defaults, ...values, ...(await this.#command.current?.(values, screenContext(client, values))) };
+  }
+
+  /** Checks a form. Values that still equal `current` are not sent, so another user's change stays. @throws FieldError */
+  prepare(values: Values, current: Values = {}): Call {
+    const command = this.#command;
+    const given = new Map<string, string>();
+    for (const { name, label, initial, required } of this.fields) {
+      const typed = values[name];
+      if (required && !typed?.trim()) throw new FieldError(name, `${label} is missing.`);
+      const isUnchanged = command.current ? typed === (current[name] ?? '') : typed === initial || typed === '';
+      if (typed !== undefined && (required || !isUnchanged)) given.set(name, typed);
+    }
+    const { shellText, ...parsed } = parseForm(command, given);
+    return {
+      shellText,
+      question: async (client) => command.question?.({ ...parsed, context: screenContext(client, values) }),
+      run: (client, options) => runOnScreen(command, parsed, screenContext(client, values, options)),
+    };
+  }
+}
+
+type Input = Argument<unknown> | Option<unknown>;
+
+const isFlag = (input: Input): boolean => !('arity' in input) && input.placeholder === undefined;
+const isList = (input: Input): boolean =>
+  'arity' in input ? input.arity === 'many' || input.arity === 'any' : input.repeatable === true;
+
+function fieldOf(name: string, input: Input): Field {
+  const { label = optionName(name).replaceAll('-', ' '), hint = input.describe, rare = false, names } = input;
+  const choices = isFlag(input) ? ['no', 'yes'] : input.choices;
+  return {
+    name,
+    label: label[0]!.toUpperCase() + label.slice(1),
+    hint,
+    kind: choices ? 'choice' : input.multiline || isList(input) ? 'multiline' : 'text',
+    choices,
+    initial: input.initial ?? (isFlag(input) ? 'no' : ''),
+    required: input.required ?? ('arity' in input && (input.arity === 'one' || input.arity === 'many')),
+    rare,
+    names,
+  };
+}
+
+/** Parses the fields as the command line would, and writes that command line. */
+function parseForm(command: AnyCommand, given: ReadonlyMap<string, string>): Parsed & { shellText: string } {
+  const parsed: Parsed = { args: {}, options: {} };
+  const positional: string[] = [];
+  const flags: string[] = [];
+  for (const [name, argument] of Object.entries(command.arguments)) {
+    const { words, value } = parseField(name, argument, given.get(name));
+    parsed.args[name] = value;
+    positional.push(...words);
+  }
+  for (const [name, option] of Object.entries(command.options)) {
+    const { words, value } = parseField(name, option, given.get(name));
+    const flag = `--${optionName(name)}`;
+    parsed.options[name] = value ?? option.absent;
+    flags.push(...words.flatMap((word) => (isFlag(option) ? [flag] : [flag, word])));
+  }
+  const looksLikeOption = positional.some((word) => /^-./s.test(word));
+  const words = looksLikeOption ? [...flags, '--', ...positional] : [...positional, ...flags];
+  const stdin = parsed.args.payload === '-' ? 'printf - | ' : '';
+  return { ...parsed, shellText: `${stdin}chasqui ${command.name} ${shellLine(words)}`.trim() };
+}
+
+function parseField(name: string, input: Input, typed: string | undefined) {
+  const parse = 'arity' in input ? (input.check ?? String) : input.parse;
+  try {
+    const words = typed === undefined ? [] : wordsOf(input, typed);
+    const values = words.map((word) => parse(word));
+    return { words, value: isList(input) ? values : values[0] };
+  } catch (error) {
+    throw new FieldError(name, (error as Error).message);
+  }
+}
+
+function wordsOf(input: Input, typed: string): string[] {
+  if (input.fromForm) return input.fromForm(typed);
+  if (isFlag(input)) return typed === 'yes' ? [typed] : [];
+  if (isList(input)) return typed.trim().split(/[\s,]+/);
+  return [input.multiline ? typed : typed.trim()];
+}
+
+async function runOnScreen(command: AnyCommand, parsed: Parsed, base: CommandContext): Promise<Outcome> {
+  const notes: string[] = [];
+  const rows: unknown[] = [];
+  const context = { ...base, note: (sentence: string) => void notes.push(sentence) };
+  let isFinished = false;
+  try {
+    for await (const row of rowsOf(command.run({ ...parsed, context }))) rows.push(row);
+    isFinished = true;
+  } catch (error) {
+    if (!context.signal.aborted && rows.length + notes.length === 0) throw error;
+    notes.push(context.signal.aborted ? 'Stopped.' : `Then it failed: ${describeError(error).message}`);
+  }
+  const done = rows.filter((row) => !isRefused(row));
+  const refused = rows.find(isRefused);
+  if (refused !== undefined) {
+    const { code, message } = describeRefusal(refused.error.code, refused.error.detail);
+    if (done.length === 0) throw new CommandError(code as CommandError['code'], message);
+    notes.push(`${rows.length - done.length} of ${rows.length} failed: ${message}`);
+  }
+  const view = command.view(parsed.options, context.common);
+  if (done.length > 0 && view.kind === 'text') notes.unshift(command.sentence?.(done) ?? view.show(done[0]));
+  return { sentence: notes.join(' '), rows, complete: isFinished && refused === undefined };
+}
+
+function screenContext(client: Client, values: Values, options: RunOptions = {}): CommandContext {
+  const { signal = new AbortController().signal, onProgress, context, url } = options;
+  return {
+    shell: silentShell(),
+    common: { json: false, quiet: true, context, url, ca: undefined, token: undefined, timeout: undefined },
+    signal,
+    forced: signal,
+    call: { signal },
+    screen: { values, onProgress },
+    client: async () => client ?? Promise.reject(new CommandError('not_logged_in', 'Log in first.')),
+    note: () => {},
+    confirm: async () => {},
+  };
+}
+
+/** A shell that leaves the terminal to the screen. */
+const silentShell = (): Shell => ({
+  env: {},
+  // A command reads stdin for the payload `-`. In a form, that payload is meant literally.
+  stdin: Readable.from(['-']),
+  terminal: { stdin: false, stdout: false, stderr: false, foreground: false, columns: 80, styled: false },
+  pipeBytes: 0,
+  written: () => 0,
+  writeOut: async () => {},
+  writeError: () => {},
+  ask: async () => undefined,
+  askSecret: async () => undefined,
+  onInterrupt: () => () => {},
+  onReload: () => () => {},
+});

@@ -1,0 +1,47 @@
+import { drain } from './cluster/drain.ts';
+import { lead } from './cluster/lead.ts';
+import type { AnyCommand } from './command.ts';
+import * as context from './context/context-commands.ts';
+import * as grant from './grant/grant-commands.ts';
+import { deleteMessages, pause, purge, resume } from './group/manage-commands.ts';
+import { redrive } from './group/redrive.ts';
+import { resend } from './group/resend.ts';
+import { ack, extend, nack, reject, release } from './group/settle-commands.ts';
+import { queueKind, send } from './queue/queue-commands.ts';
+import { create, rm, update } from './resource-commands.ts';
+import { login, register } from './session/session-commands.ts';
+import * as sub from './sub/sub-commands.ts';
+import * as token from './token/token-commands.ts';
+import * as topic from './topic/topic-commands.ts';
+import * as user from './user/user-commands.ts';
+import { Verb } from './verb.ts';
+
+/** Turns commands into verbs. `prefix` is their noun and a space. */
+function verbsOf<Prefix extends string, Name extends string>(prefix: Prefix, commands: Record<Name, AnyCommand>) {
+  const entries = Object.entries<AnyCommand>(commands).map(([name, command]) => [prefix + name, new Verb(command)]);
+  return Object.fromEntries(entries) as Record<`${Prefix}${Name}`, Verb>;
+}
+
+function commandsOf<Kind, Name extends string>(kind: Kind, shared: Record<Name, (kind: NoInfer<Kind>) => AnyCommand>) {
+  const entries = (Object.keys(shared) as Name[]).map((name) => [name, shared[name](kind)]);
+  return Object.fromEntries(entries) as Record<Name, AnyCommand>;
+}
+
+const settling = { ack, nack, reject, extend, release };
+const ofGroups = { update, rm, purge, pause, resume, delete: deleteMessages, redrive, resend, ...settling };
+
+/** The commands that the screen can run, by name. */
+export const verbs = {
+  ...verbsOf('queue ', { ...commandsOf(queueKind, { create, ...ofGroups }), send }),
+  ...verbsOf('sub ', { ...commandsOf(sub.subscriptionKind, ofGroups), create: sub.create, seek: sub.seek }),
+  ...verbsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
+  ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish }),
+  ...verbsOf('user ', user),
+  ...verbsOf('grant ', { add: grant.add, rm: grant.rm }),
+  ...verbsOf('token ', { create: token.create, rm: token.rm }),
+  ...verbsOf('context ', context),
+  ...verbsOf('cluster ', { drain, lead }),
+  ...verbsOf('', { login, register }),
+};
+
+export type VerbName = keyof typeof verbs;

@@ -72,17 +72,12 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
     case 'publish':
       return { partition, publish: toPublish(input) };
     case 'receive':
-      return { partition, receive: withoutUndefined(input) };
+      return { partition, receive: { ...input, leaseMs: input.leaseMs ?? null, token: input.token ?? null } };
     case 'settle':
       return { partition, settle: { group: input.group, items: input.items.map(toItem), by: input.by } };
     default:
       return { partition, other: encodePlain(input) };
   }
-}
-
-/** Copies a receive request without undefined fields, because the protobuf encoder treats each own property as set. */
-function withoutUndefined({ leaseMs, token, ...rest }: InputOf<'receive'>): IReceive {
-  return { ...rest, ...(leaseMs === undefined ? {} : { leaseMs }), ...(token === undefined ? {} : { token }) };
 }
 
 function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
@@ -98,8 +93,7 @@ function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
 }
 
 function toItem({ claim, action }: SettleItem): ISettleItem {
-  const { kind } = action;
-  return { ...(claim !== undefined && { claim }), [kind]: action };
+  return { claim: claim ?? null, [action.kind]: action };
 }
 
 /** Decodes a call from another node. Throws `Malformed` if the bytes are invalid. */
@@ -114,7 +108,7 @@ function toCall(call: ICallRequest): PeerCall {
     const asked = recordOf<PartitionQuery>(decodePlain(query.query ?? new Uint8Array()));
     return { type: 'query', partition: numberOf(query.partition), query: asked };
   }
-  if (report) return { type: 'report', report: toNodeReport(decodePlain(report)) };
+  if (report) return { type: 'report', report: checked<NodeReport>(decodePlain(report), reportFields) };
   if (appendToCatalog) return { type: 'appendToCatalog', entry: Entry.decode(appendToCatalog) };
   if (catalogEnd) return { type: 'catalogEnd' };
   if (obey) return { type: 'obey', ...scalarsOf(obey) };
@@ -240,21 +234,16 @@ function toPlainInput(value: unknown): Input {
   if (typeof type !== 'string' || !Object.hasOwn(requests, type)) {
     throw new Malformed('Unknown kind of request.');
   }
-  checkFields(value, requests[type as PlainInput['type']]);
-  return value as Input;
-}
-
-/** Validates the health report that a node sent to the controller. Throws `Malformed` if it is invalid. */
-function toNodeReport(value: unknown): NodeReport {
-  checkFields(value, reportFields);
-  return value as NodeReport;
+  return checked<Input>(value, requests[type as PlainInput['type']]);
 }
 
 const fieldOf = (value: unknown, name: string): unknown => (value as Readonly<Record<string, unknown>> | null)?.[name];
 
-function checkFields(value: unknown, fields: Readonly<Record<string, Check>>): void {
+/** Returns a value from another node after validating each of its `fields`. Throws `Malformed` if one is invalid. */
+function checked<T>(value: unknown, fields: Readonly<Record<string, Check>>): T {
   const wrong = Object.entries(fields).find(([name, fits]) => !fits(fieldOf(value, name)));
   if (wrong !== undefined) throw new Malformed(`The field ${wrong[0]} is invalid.`);
+  return value as T;
 }
 
 type Grants = Extract<TravellingReply, { type: 'received' }>['grants'];
@@ -276,13 +265,11 @@ export function toCallError({ code, detail, retryAfterMs }: BrokerError): ICallE
 function toReply(reply: TravellingReply): ICallAnswer {
   switch (reply.type) {
     case 'published':
-      return {
-        published: { outcomes: reply.outcomes.map((outcome) => unlessRefused(outcome)), copies: reply.copies },
-      };
+      return { published: { outcomes: reply.outcomes.map(unlessRefused), copies: reply.copies } };
     case 'received':
       return { received: { grants: reply.grants.map(toGrant) } };
     case 'settled':
-      return { settled: { outcomes: reply.outcomes.map((outcome) => unlessRefused(outcome)) } };
+      return { settled: { outcomes: reply.outcomes.map(unlessRefused) } };
     default:
       return { plain: encodePlain(reply) };
   }

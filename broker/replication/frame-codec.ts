@@ -3,7 +3,7 @@ import { encodeReusing } from '../../proto/encode-entries.ts';
 import { Frame, type IHeartbeat, type IPartitionMessage, type IRowBatch } from '../../proto/peer-messages.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import { decoded, Malformed, numberOf, numbersOf, scalarsOf } from './malformed.ts';
+import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
 
 /** The content of a heartbeat between nodes: the sender's clocks and free disk space. */
 export interface Vitals {
@@ -13,12 +13,6 @@ export interface Vitals {
   readonly machineClock: number;
   /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
-}
-
-export interface DecodedFrame {
-  readonly messages: readonly { readonly partition: number; readonly message: PeerMessage }[];
-  readonly heartbeat: Vitals | undefined;
-  readonly part: { readonly bytes: Uint8Array; readonly isLast: boolean } | undefined;
 }
 
 /** Encodes a replication message as a frame. Concatenated frames decode as one frame with all their messages. */
@@ -34,14 +28,18 @@ export function encodeHeartbeat({ clock, machineClock, freeBytes }: Vitals): Uin
 
 /** Splits a long frame into frames that carry at most `bytesMax` of it each. */
 export function* encodeParts(frame: Uint8Array, bytesMax: number): Generator<Uint8Array> {
-  for (let from = 0; from < frame.length; from += bytesMax) {
-    const bytes = frame.subarray(from, from + bytesMax);
-    yield Frame.encode({ part: { bytes, isLast: from + bytesMax >= frame.length } }).finish();
+  for (const part of partsOf(frame, bytesMax)) yield Frame.encode({ part }).finish();
+}
+
+/** Splits bytes into parts of at most `bytesMax`, without copying. `PartJoiner` reassembles them. */
+export function* partsOf(whole: Uint8Array, bytesMax: number) {
+  for (let from = 0; from < whole.length; from += bytesMax) {
+    yield { bytes: whole.subarray(from, from + bytesMax), isLast: from + bytesMax >= whole.length };
   }
 }
 
 /** Decodes a frame of the replication stream, or throws `Malformed`. Its log entries share memory with `bytes`. */
-export function decodeFrame(bytes: Uint8Array): DecodedFrame {
+export function decodeFrame(bytes: Uint8Array) {
   return decoded(() => {
     const reader = protobuf.Reader.create(bytes);
     reader.discardUnknown = true;
@@ -65,7 +63,7 @@ function toVitals(heartbeat: IHeartbeat): Vitals {
 /** Reassembles a message that was sent in parts. */
 export class PartJoiner {
   readonly #bytesMax: number;
-  #parts: Uint8Array[] = [];
+  readonly #parts: Uint8Array[] = [];
   #bytes = 0;
 
   constructor(bytesMax: number) {
@@ -82,11 +80,9 @@ export class PartJoiner {
       throw new Malformed(`A message sent in parts is longer than ${this.#bytesMax} bytes.`);
     this.#parts.push(part);
     if (!isLast) return undefined;
-    const parts = this.#parts;
-    const bytes = this.#bytes;
-    this.#parts = [];
+    const parts = this.#parts.splice(0);
     this.#bytes = 0;
-    return parts.length === 1 ? parts[0] : Buffer.concat(parts, bytes);
+    return parts.length === 1 ? parts[0] : Buffer.concat(parts);
   }
 }
 
@@ -123,5 +119,5 @@ function toRowBatch(batch: IRowBatch): RowBatch {
   if (streams?.length !== rows.length || crcs?.length !== rows.length) {
     throw new Malformed('The columns of a batch are not equally long.');
   }
-  return { ...scalarsOf(batch), streams: numbersOf(streams), entries: rows, crcs };
+  return { ...scalarsOf(batch), streams: streams.map(numberOf), entries: rows, crcs };
 }

@@ -12,13 +12,7 @@ import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
 import type { LinkTools } from './outgoing-calls.ts';
-import {
-  formatPeerAddress,
-  isUnspecified,
-  type PeerAddress,
-  PeerNetworkError,
-  parsePeerAddress,
-} from './peer-address.ts';
+import { formatPeerAddress, PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { PeerCredentials, type PeerTls } from './peer-credentials.ts';
 import { PeerRefusal } from './peer-identity.ts';
 import { PeerLink } from './peer-link.ts';
@@ -72,11 +66,15 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const credentials = new PeerCredentials(node, tls, insecure);
     credentials.allow(wanted.host);
     if (advertise !== undefined) parsePeerAddress(advertise);
-    else checkReachable(wanted);
+    else if (wanted.host === '0.0.0.0' || wanted.host === '::') {
+      // A wildcard host cannot be advertised. Port 0 is fine: the real port is advertised.
+      const text = `Other nodes cannot connect to ${wanted.host}: give this node's address with --peer-advertise.`;
+      throw new PeerNetworkError('bad_address', text);
+    }
     const vitals = () => ({ clock: clock.now(), machineClock: clock.machineNow(), freeBytes: freeBytes?.() });
     const tools = { settings, clock, vitals, after: options.after };
-    const server = new PeerServer(tools);
-    const port = await server.listen(wanted, credentials);
+    const server = new PeerServer(tools, credentials);
+    const port = await server.listen(wanted);
     const listening = formatPeerAddress({ ...wanted, port });
     const address = advertise ?? listening;
     const identity = { node, address, clusterId: options.clusterId, isSecure: credentials.isSecure };
@@ -98,7 +96,9 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   open(end: PeerEnd): void {
     this.#end = end;
-    this.#server.open(this.#tools.identity, end, {
+    this.#server.open({
+      identity: this.#tools.identity,
+      end,
       opened: (from, address, begin) => this.#accept(from, address, begin),
       refused: (refusal) => this.#refused(refusal),
       failed: (from, error) => this.#log.error({ err: error, peer: from }, 'failed to answer a call of another node'),
@@ -192,16 +192,6 @@ export class GrpcPeerNetwork implements PeerNetwork {
     this.#refusals.add(key);
     this.#log.error({ reason }, message);
   }
-}
-
-/** Throws if the host is a wildcard such as 0.0.0.0, which other nodes cannot connect to. */
-function checkReachable({ host }: PeerAddress): void {
-  // Port 0 is fine: the real port is advertised.
-  if (!isUnspecified(host)) return;
-  throw new PeerNetworkError(
-    'bad_address',
-    `Other nodes cannot connect to ${host}: give this node's address with --peer-advertise.`,
-  );
 }
 
 // biome-ignore lint/correctness/useYield: it breaks off at once.

@@ -33,11 +33,6 @@ export function scalarsOf<Message extends object>(message: Message): Scalars<Mes
   return scalars as Scalars<Message>;
 }
 
-export function numbersOf(values: readonly number[] | null | undefined): readonly number[] {
-  for (const value of values ?? []) numberOf(value);
-  return values ?? [];
-}
-
 /** Runs a decoder and turns any error into `Malformed`. */
 export function decoded<T>(decode: () => T): T {
   try {

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import {
   Client,
   type ClientReadableStream,
@@ -15,7 +16,7 @@ import type { NodeClock } from '../runtime/time/node-clock.ts';
 import { decodeAnswer, encodeCall } from './call-codec.ts';
 import { PartJoiner } from './frame-codec.ts';
 import { decoded, Malformed } from './malformed.ts';
-import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
+import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { introduce, type PeerIdentity, type PeerRefusal, refusalIn } from './peer-identity.ts';
 import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
@@ -60,10 +61,7 @@ class PeerChannel {
     return client?.getChannel().getConnectivityState(false) === connectivityState.READY ? client : undefined;
   }
 
-  /**
-   * Connects to another node, or rejects with `PeerUnreachable`. Rejects with `PeerNetworkError` if its address needs
-   * TLS and no certificates are configured.
-   */
+  /** Connects to another node, or rejects with `PeerUnreachable`. */
   connect(): Promise<Client> {
     this.#connecting ??= this.#connect().finally(() => {
       this.#connecting = undefined;
@@ -85,7 +83,11 @@ class PeerChannel {
   async #connect(): Promise<Client> {
     const { settings, credentials, clock } = this.#tools;
     const { node, address } = this.#target;
-    credentials.allow(parsePeerAddress(address).host);
+    try {
+      credentials.allow(parsePeerAddress(address).host);
+    } catch (cause) {
+      throw new PeerUnreachable(node, false, cause);
+    }
     if (this.#isClosed || performance.now() - this.#failedAt < againMs) throw new PeerUnreachable(node, false);
     this.discard();
     const client = new Client(address, credentials.channelTo(node), clientOptions(settings));
@@ -155,7 +157,11 @@ export class OutgoingCalls {
     // A stopping node sends its answers before it ends the stream, but on another connection, so they may still come.
     this.#isSilent = isSilent;
     this.#channel.discard();
-    this.#cancelSoon();
+    const left = [...this.#underWay];
+    if (left.length === 0) return;
+    this.#tools.after(this.#tools.settings.partingMs, () => {
+      for (const call of left) call.cancel();
+    });
   }
 
   /** Allows calls again after the peer has reconnected. */
@@ -166,15 +172,7 @@ export class OutgoingCalls {
   /** Closes the connection to the peer for good. Unanswered calls fail after a short grace period. */
   close(): void {
     this.#channel.close();
-    this.#cancelSoon();
-  }
-
-  #cancelSoon(): void {
-    const left = [...this.#underWay];
-    if (left.length === 0) return;
-    this.#tools.after(this.#tools.settings.partingMs, () => {
-      for (const call of left) call.cancel();
-    });
+    this.abandon(this.#isSilent);
   }
 
   async #call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerAnswer> {
@@ -186,16 +184,8 @@ export class OutgoingCalls {
     // Calls for clients fail at once. The client retries, and another node may lead by then.
     const isForClient = call.type === 'request' || call.type === 'query';
     if (this.#isSilent && isForClient) throw new PeerUnreachable(this.#target.node, false);
-    const client = this.#channel.connected ?? (await this.#connect());
-    const answer = await this.#ask(client, bytes, deadlineOf(call, this.#tools), signal);
-    return this.#valueOf(answer);
-  }
-
-  /** Connects to the peer. A failure here means that the call was certainly not received. */
-  #connect(): Promise<Client> {
-    return this.#channel.connect().catch((cause: unknown) => {
-      throw cause instanceof PeerNetworkError ? new PeerUnreachable(this.#target.node, false, cause) : cause;
-    });
+    const client = this.#channel.connected ?? (await this.#channel.connect());
+    return this.#valueOf(await this.#ask(client, bytes, deadlineOf(call, this.#tools), signal));
   }
 
   #ask(client: Client, bytes: Buffer, deadline: number, signal: AbortSignal | undefined): Promise<Buffer> {
@@ -277,8 +267,7 @@ export async function* fetchSnapshot(
 ): AsyncGenerator<SnapshotChunk> {
   const { node } = target;
   const channel = new PeerChannel(target, tools);
-  const close = () => channel.close();
-  abandoned.addEventListener('abort', close, { once: true });
+  using _closing = addAbortListener(abandoned, () => channel.close());
   try {
     if (abandoned.aborted) throw new PeerUnreachable(node, false);
     const client = await channel.connect();
@@ -290,7 +279,6 @@ export async function* fetchSnapshot(
     if (error instanceof PeerUnreachable || error instanceof BrokerError) throw error;
     throw new PeerUnreachable(node, true, error);
   } finally {
-    abandoned.removeEventListener('abort', close);
     channel.close();
   }
 }
@@ -300,7 +288,7 @@ type Call = ClientReadableStream<Buffer>;
 async function* chunksOf(call: Call, abandoned: AbortSignal, tools: LinkTools): AsyncGenerator<SnapshotChunk> {
   const { after, settings } = tools;
   const cancel = () => call.cancel();
-  abandoned.addEventListener('abort', cancel, { once: true });
+  using _cancelling = addAbortListener(abandoned, cancel);
   // The iterator misses an error that arrives together with the last buffered data.
   const { promise: over, resolve, reject } = Promise.withResolvers<void>();
   over.catch(() => {});
@@ -321,7 +309,6 @@ async function* chunksOf(call: Call, abandoned: AbortSignal, tools: LinkTools): 
     }
     await over;
   } finally {
-    abandoned.removeEventListener('abort', cancel);
     call.cancel();
   }
 }

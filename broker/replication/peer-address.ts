@@ -26,11 +26,6 @@ export function isLoopback(host: string): boolean {
   return isIPv6(host) ? host === '::1' : host === 'localhost';
 }
 
-/** Whether the host is a wildcard: a server can listen on it, but no peer can connect to it. */
-export function isUnspecified(host: string): boolean {
-  return host === '0.0.0.0' || host === '::';
-}
-
 type Reason = 'bad_address' | 'cleartext' | 'bad_certificate' | 'address_in_use' | 'address_unavailable';
 
 /** Why a node cannot take part in the network of a cluster, as one sentence for the operator. */

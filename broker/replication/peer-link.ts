@@ -5,7 +5,7 @@ import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { fetchSnapshot, type LinkTools, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
 import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { checkWelcome, introduce, PeerRefusal, refusalIn } from './peer-identity.ts';
-import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
+import { clientOptions, peerService, raw } from './peer-service.ts';
 import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
 
 export interface LinkOwner {
@@ -163,8 +163,7 @@ function openStream(
       return end(error);
     }
     opened((owner) => {
-      const write = (bytes: Uint8Array, taken: () => void) => void call.write(asBuffer(bytes), taken);
-      stream = new PeerStream({ write, close: () => end() }, owner, tools);
+      stream = new PeerStream({ write: call.write.bind(call), close: () => end() }, owner, tools);
       return stream;
     });
   });

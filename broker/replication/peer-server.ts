@@ -1,5 +1,6 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import {
-  Metadata,
   Server,
   type ServerDuplexStream,
   type ServerReadableStream,
@@ -11,19 +12,20 @@ import {
 import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { decodeCall, encodeAnswer, encodeError } from './call-codec.ts';
-import { ConnectionGate } from './connection-gate.ts';
-import { decoded, Malformed } from './malformed.ts';
+import { partsOf } from './frame-codec.ts';
+import { Malformed } from './malformed.ts';
 import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { type Caller, identify, introduce, type PeerIdentity, PeerRefusal, toStatus } from './peer-identity.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
-import { type BeginStream, PeerStream, type StreamOwner, type StreamTools } from './peer-stream.ts';
+import { type BeginStream, PeerStream, type StreamTools } from './peer-stream.ts';
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {
+  readonly identity: PeerIdentity;
+  readonly end: PeerEnd;
   /** Accepts a peer's replication stream by calling `begin`, or throws `PeerRefusal`. */
   opened(from: string, address: string, begin: BeginStream): void;
   /** Called when this node has refused another node's call, for example for a wrong certificate. */
@@ -42,13 +44,19 @@ export class PeerServer {
   readonly #tools: PeerServerTools;
   /** The unanswered incoming calls of each peer, kept to limit their number and to abort them. */
   readonly #calls = new Map<string, Set<AbortController>>();
-  readonly #snapshots = new Map<string, number>();
-  #identity: PeerIdentity | undefined;
+  /** The running snapshot transfers, each with the name of the node that receives it. */
+  readonly #snapshots = new Map<SnapshotCall, string>();
+  /**
+   * Accepts TCP connections for the gRPC server, to limit their number and to close the ones that make no call in time.
+   * gRPC does neither, so a client without a certificate could use up the node's file descriptors.
+   */
+  readonly #tcp = createServer({ noDelay: true });
+  /** Accepted connections that have made no gRPC call yet, by remote address. A timer closes each. */
+  readonly #unused = new Map<string, { readonly socket: Socket; readonly stopTimer: () => void }>();
   #owner: PeerServerOwner | undefined;
-  #end: PeerEnd | undefined;
-  #gate: ConnectionGate | undefined;
+  #isClosed = false;
 
-  constructor(tools: PeerServerTools) {
+  constructor(tools: PeerServerTools, credentials: PeerCredentials) {
     this.#tools = tools;
     this.#server = new Server(serverOptions(tools.settings));
     raiseWindow(this.#server);
@@ -56,19 +64,31 @@ export class PeerServer {
       exchange: (call: ServerDuplexStream<Buffer, Buffer>) => this.#exchange(call),
       ask: (call: ServerUnaryCall<Buffer, Buffer>, answer: sendUnaryData<Buffer>) =>
         this.#answer(call, call.request, answer, (abort) => call.on('cancelled', abort)),
-      askWhileWanted: (call: ServerReadableStream<Buffer, Buffer>, answer: sendUnaryData<Buffer>) =>
-        this.#askWhileWanted(call, answer),
+      askWhileWanted: (call: ServerReadableStream<Buffer, Buffer>, answer: sendUnaryData<Buffer>) => {
+        call.on('error', () => {});
+        call.once('data', (bytes: Buffer) => {
+          this.#answer(call, bytes, answer, (abort) => call.on('cancelled', abort).on('end', abort));
+        });
+      },
       snapshot: (call: SnapshotCall) => void this.#snapshot(call),
+    });
+    const connections = this.#server.createConnectionInjector(credentials.server);
+    this.#tcp.maxConnections = tools.settings.connectionsMax;
+    // Accepting fails when file descriptors run out. The peer retries.
+    this.#tcp.on('error', () => {});
+    this.#tcp.on('connection', (socket) => {
+      const peer = `${socket.remoteAddress}:${socket.remotePort}`;
+      this.#unused.set(peer, { socket, stopTimer: tools.after(tools.settings.introductionMs, () => socket.destroy()) });
+      socket.once('close', () => this.#markUsed(peer));
+      connections.injectConnection(socket);
     });
   }
 
   /** Starts listening for other nodes, and resolves with the bound TCP port. Rejects with `PeerNetworkError`. */
-  async listen(address: PeerAddress, credentials: PeerCredentials): Promise<number> {
-    const { settings, after } = this.#tools;
-    const connections = this.#server.createConnectionInjector(credentials.server);
-    this.#gate = new ConnectionGate(settings, after, (socket) => connections.injectConnection(socket));
+  async listen(address: PeerAddress): Promise<number> {
     try {
-      return await this.#gate.listen(address);
+      await once(this.#tcp.listen(address), 'listening');
+      return (this.#tcp.address() as AddressInfo).port;
     } catch (cause) {
       const isTaken = (cause as NodeJS.ErrnoException).code === 'EADDRINUSE';
       const why = isTaken ? 'another process listens there' : (cause as Error).message;
@@ -78,10 +98,8 @@ export class PeerServer {
     }
   }
 
-  open(identity: PeerIdentity, end: PeerEnd, owner: PeerServerOwner): void {
-    this.#identity = identity;
+  open(owner: PeerServerOwner): void {
     this.#owner = owner;
-    this.#end = end;
   }
 
   /** Aborts the open calls of a peer whose connection is lost. */
@@ -92,8 +110,9 @@ export class PeerServer {
   /** Stops the gRPC server: refuses new calls, briefly lets finished answers go out, then closes all connections. */
   async close(): Promise<void> {
     for (const from of this.#calls.keys()) this.abandon(from);
-    this.#end = undefined;
-    this.#gate?.close();
+    this.#isClosed = true;
+    this.#tcp.close();
+    for (const { socket } of this.#unused.values()) socket.destroy();
     const { after, settings } = this.#tools;
     const { promise, resolve } = Promise.withResolvers<void>();
     const stopTimer = after(settings.partingMs, resolve);
@@ -102,72 +121,61 @@ export class PeerServer {
     this.#server.forceShutdown();
   }
 
-  /** Authenticates the calling node and runs `work`. A `PeerRefusal` is reported and rethrown. */
-  #admit<T>(caller: Caller, work: (from: string, address: string) => T): T {
-    if (this.#gate?.hasUnused) this.#gate.markUsed(caller.getPeer());
-    const identity = this.#identity;
-    if (identity === undefined || this.#end === undefined) {
-      throw new PeerRefusal('not_ready', 'The node is not ready yet, or does not run any more.');
-    }
-    try {
-      const { from, address } = identify(caller, identity);
-      return work(from, address);
-    } catch (error) {
-      if (error instanceof PeerRefusal) this.#owner!.refused(error);
-      throw error;
-    }
+  /** Cancels the timer that closes a new connection unless a gRPC call arrives. `peer` is its remote `address:port`. */
+  #markUsed(peer: string): void {
+    // With TLS, a call proves that the client has a certificate.
+    this.#unused.get(peer)?.stopTimer();
+    this.#unused.delete(peer);
+  }
+
+  /** Authenticates the calling node, and returns its name and address. Throws `PeerRefusal`. */
+  #admit(caller: Caller): ReturnType<typeof identify> {
+    if (this.#unused.size > 0) this.#markUsed(caller.getPeer());
+    if (this.#owner !== undefined && !this.#isClosed) return identify(caller, this.#owner.identity);
+    throw new PeerRefusal('not_ready', 'The node is not ready yet, or does not run any more.');
+  }
+
+  /** Returns the gRPC status that ends a failed call. A `PeerRefusal` is also reported for this node's log. */
+  #refuse(error: unknown) {
+    if (!(error instanceof PeerRefusal)) return { code: status.INTERNAL, details: (error as Error).message };
+    this.#owner?.refused(error);
+    return toStatus(error);
   }
 
   #exchange(call: ServerDuplexStream<Buffer, Buffer>): void {
     // An `error` event without a listener would end the process.
     call.on('error', () => {});
+    const close = () => {
+      if (!call.cancelled) call.emit('error', { code: status.ABORTED, details: 'The stream is over.' });
+    };
     try {
-      this.#admit(call, (from, address) => {
-        this.#owner!.opened(from, address, (owner) => {
-          call.sendMetadata(introduce(this.#identity!, from));
-          return this.#streamOn(call, owner);
-        });
+      const { from, address } = this.#admit(call);
+      this.#owner!.opened(from, address, (owner) => {
+        call.sendMetadata(introduce(this.#owner!.identity, from));
+        const stream = new PeerStream({ write: call.write.bind(call), close }, owner, this.#tools);
+        call.on('data', (bytes: Buffer) => stream.take(bytes));
+        call.on('end', () => stream.end('broken', 'The other node ended it.'));
+        call.on('cancelled', () => stream.end('broken', 'The connection is lost.'));
+        return stream;
       });
     } catch (error) {
-      call.emit('error', statusOf(error));
+      call.emit('error', this.#refuse(error));
     }
-  }
-
-  #streamOn(call: ServerDuplexStream<Buffer, Buffer>, owner: StreamOwner): PeerStream {
-    const wire = {
-      write: (bytes: Uint8Array, taken: () => void) => void call.write(asBuffer(bytes), taken),
-      close: () => {
-        if (!call.cancelled) call.emit('error', { code: status.ABORTED, details: 'The stream is over.' });
-      },
-    };
-    const stream = new PeerStream(wire, owner, this.#tools);
-    call.on('data', (bytes: Buffer) => stream.take(bytes));
-    call.on('end', () => stream.end('broken', 'The other node ended it.'));
-    call.on('cancelled', () => stream.end('broken', 'The connection is lost.'));
-    return stream;
-  }
-
-  #askWhileWanted(call: ServerReadableStream<Buffer, Buffer>, answer: sendUnaryData<Buffer>): void {
-    call.on('error', () => {});
-    call.once('data', (bytes: Buffer) => {
-      this.#answer(call, bytes, answer, (abort) => call.on('cancelled', abort).on('end', abort));
-    });
   }
 
   #answer(caller: Caller, bytes: Buffer, answer: sendUnaryData<Buffer>, onEnd: (abort: () => void) => void): void {
     try {
-      this.#admit(caller, (from) => {
-        const controller = new AbortController();
-        const open = this.#openCallsOf(from).add(controller);
-        this.#encodedAnswer(from, bytes, controller.signal)
-          .finally(() => open.delete(controller))
-          .then((encoded) => answer(null, asBuffer(encoded)));
-        onEnd(() => {
-          if (open.has(controller)) controller.abort();
-        });
+      const { from } = this.#admit(caller);
+      const controller = new AbortController();
+      const open = this.#openCallsOf(from).add(controller);
+      this.#encodedAnswer(from, bytes, controller.signal)
+        .finally(() => open.delete(controller))
+        .then((encoded) => answer(null, asBuffer(encoded)));
+      onEnd(() => {
+        if (open.has(controller)) controller.abort();
       });
     } catch (error) {
-      answer(statusOf(error));
+      answer(this.#refuse(error));
     }
   }
 
@@ -188,85 +196,61 @@ export class PeerServer {
   async #encodedAnswer(from: string, bytes: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     try {
       const call = decodeCall(bytes);
-      const encoded = encodeAnswer(await this.#end!.answer(from, call, signal), call.type === 'request');
-      return encoded.length <= this.#tools.settings.callBytesMax ? encoded : encodeError(tooLarge(encoded.length));
+      const encoded = encodeAnswer(await this.#owner!.end.answer(from, call, signal), call.type === 'request');
+      if (encoded.length <= this.#tools.settings.callBytesMax) return encoded;
+      const detail = `The answer of the other node is too large: ${encoded.length} bytes.`;
+      return encodeError(new BrokerError('limit_reached', { detail }));
     } catch (error) {
-      if (error instanceof BrokerError) return encodeError(error);
-      this.#owner!.failed(from, error);
-      const detail =
-        error instanceof Malformed ? `The call cannot be read: ${error.message}` : 'The node that was asked failed.';
-      return encodeError(new BrokerError('internal', { detail }));
+      return encodeError(this.#errorFor(from, error, 'The node that was asked failed.'));
     }
+  }
+
+  /** Returns the error to send to node `from`. An unexpected error is logged here, and sent as `internal`. */
+  #errorFor(from: string, error: unknown, text: string): BrokerError {
+    if (error instanceof BrokerError) return error;
+    this.#owner!.failed(from, error);
+    const detail = error instanceof Malformed ? `The call cannot be read: ${error.message}` : text;
+    return new BrokerError('internal', { detail });
   }
 
   async #snapshot(call: SnapshotCall): Promise<void> {
     call.on('error', () => {});
     try {
-      await this.#admit(call, (from) => this.#sendSnapshot(call, from));
+      const { from } = this.#admit(call);
+      const { snapshotsPerPeerMax } = this.#tools.settings;
+      if ([...this.#snapshots.values()].filter((node) => node === from).length >= snapshotsPerPeerMax) {
+        throw new PeerRefusal('too_many_calls', `Node ${from} reads ${snapshotsPerPeerMax} snapshots already.`);
+      }
+      this.#snapshots.set(call, from);
+      await this.#sendSnapshot(call, from, SnapshotRequest.decode(call.request).partition);
     } catch (error) {
-      call.emit('error', statusOf(error));
-    }
-  }
-
-  async #sendSnapshot(call: SnapshotCall, from: string): Promise<void> {
-    const { snapshotsPerPeerMax, pieceBytesMax } = this.#tools.settings;
-    const underWay = this.#snapshots.get(from) ?? 0;
-    if (underWay >= snapshotsPerPeerMax) {
-      throw new PeerRefusal('too_many_calls', `Node ${from} reads ${snapshotsPerPeerMax} snapshots already.`);
-    }
-    this.#snapshots.set(from, underWay + 1);
-    try {
-      const { partition } = decoded(() => SnapshotRequest.decode(call.request));
-      await sendSnapshot(call, this.#end!.snapshot(partition), pieceBytesMax, (error) => {
-        this.#owner!.failed(from, error);
-        return new BrokerError('internal', { detail: 'The node that sends the snapshot failed.' });
-      });
+      call.emit('error', this.#refuse(error));
     } finally {
-      const left = this.#snapshots.get(from)! - 1;
-      if (left === 0) this.#snapshots.delete(from);
-      else this.#snapshots.set(from, left);
+      this.#snapshots.delete(call);
     }
   }
-}
 
-function statusOf(error: unknown): ReturnType<typeof toStatus> {
-  if (error instanceof PeerRefusal) return toStatus(error);
-  const details = error instanceof Error ? error.message : String(error);
-  return { code: status.INTERNAL, details, metadata: new Metadata() };
+  /** Streams a partition's snapshot to another node, with backpressure. Stops when that node cancels. */
+  async #sendSnapshot(call: SnapshotCall, from: string, partition: number): Promise<void> {
+    const gone = new Promise<void>((resolve) => call.once('cancelled', () => resolve()));
+    const drained = () => new Promise((resolve) => call.once('drain', resolve));
+    const send = async (piece: Uint8Array) => {
+      for (const part of partsOf(piece, this.#tools.settings.pieceBytesMax)) {
+        if (call.cancelled) return;
+        if (!call.write(asBuffer(Part.encode(part).finish()))) await Promise.race([drained(), gone]);
+      }
+    };
+    const chunks = this.#owner!.end.snapshot(partition);
+    try {
+      for await (const chunk of chunks) {
+        for (const piece of encodeChunk(chunk)) await send(piece);
+        if (call.cancelled) return;
+      }
+    } catch (error) {
+      await send(encodeGivenUp(this.#errorFor(from, error, 'The node that sends the snapshot failed.')));
+    }
+    call.end();
+  }
 }
 
 type SnapshotCall = ServerWritableStream<Buffer, Buffer>;
-
-/** Streams a partition's snapshot to another node, with backpressure. Stops when that node cancels. */
-async function sendSnapshot(
-  call: SnapshotCall,
-  chunks: AsyncIterable<SnapshotChunk>,
-  partBytesMax: number,
-  failed: (error: unknown) => BrokerError,
-): Promise<void> {
-  const gone = new Promise<void>((resolve) => call.once('cancelled', () => resolve()));
-  const send = async (piece: Uint8Array) => {
-    for (let from = 0; from < piece.length && !call.cancelled; from += partBytesMax) {
-      const bytes = piece.subarray(from, from + partBytesMax);
-      const part = Part.encode({ bytes, isLast: from + partBytesMax >= piece.length }).finish();
-      if (!call.write(asBuffer(part))) await Promise.race([drained(call), gone]);
-    }
-  };
-  try {
-    for await (const chunk of chunks) {
-      for (const piece of encodeChunk(chunk)) await send(piece);
-      if (call.cancelled) return;
-    }
-  } catch (error) {
-    await send(encodeGivenUp(error instanceof BrokerError ? error : failed(error)));
-  }
-  call.end();
-}
-
-function drained(call: SnapshotCall): Promise<void> {
-  return new Promise((resolve) => call.once('drain', resolve));
-}
-
-function tooLarge(bytes: number): BrokerError {
-  return new BrokerError('limit_reached', { detail: `The answer of the other node is too large: ${bytes} bytes.` });
-}

@@ -2,6 +2,7 @@ import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import { decodeFrame, encodeHeartbeat, encodeMessage, encodeParts, PartJoiner, type Vitals } from './frame-codec.ts';
 import { Malformed } from './malformed.ts';
+import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
 export type StreamEnd =
@@ -20,7 +21,8 @@ export type StreamEnd =
 
 /** The gRPC call that carries a replication stream, on the client or the server side. */
 export interface StreamWire {
-  readonly write: WriteBytes;
+  /** Hands bytes to the connection, which calls `taken` when it has accepted them. */
+  write(bytes: Buffer, taken: () => void): void;
   /** Ends the gRPC call that carries the replication stream, and drops unsent data. */
   close(): void;
 }
@@ -42,12 +44,14 @@ export interface StreamTools {
   readonly vitals: () => Vitals;
 }
 
-/** An open replication stream between two nodes: ordered messages and heartbeats. */
+/**
+ * An open replication stream between two nodes: ordered messages and heartbeats. It joins small frames and splits long
+ * ones. Heartbeats overtake queued frames.
+ */
 export class PeerStream {
   readonly #wire: StreamWire;
   readonly #owner: StreamOwner;
   readonly #tools: StreamTools;
-  readonly #outbox: StreamOutbox;
   readonly #joiner: PartJoiner;
   readonly #stopHeartbeats: () => void;
   /**
@@ -56,32 +60,45 @@ export class PeerStream {
    */
   #missed = 0;
   #isOver = false;
+  /** The frames that wait to be sent to the peer. */
+  #frames: Uint8Array[] = [];
+  #waitingBytes = 0;
+  /** The unsent parts of a replication frame that was too long to send at once. */
+  #parts: Iterator<Uint8Array> | undefined;
+  /** The heartbeat that waits to be sent to the peer. A newer one replaces it. */
+  #heartbeat: Uint8Array | undefined;
+  /** Bytes that were handed to the connection, and that it has not accepted yet. */
+  #writtenBytes = 0;
 
   constructor(wire: StreamWire, owner: StreamOwner, tools: StreamTools) {
     const { settings, clock } = tools;
     this.#wire = wire;
     this.#owner = owner;
     this.#tools = tools;
-    this.#outbox = new StreamOutbox(wire.write, settings);
     this.#joiner = new PartJoiner(settings.messageBytesMax);
     this.#stopHeartbeats = clock.every(settings.heartbeatMs, () => this.#beat());
     this.#sayAlive();
   }
 
+  /** Bytes that wait to be sent to the peer, apart from the rest of one frame that is being sent in parts. */
   get bufferedBytes(): number {
-    return this.#outbox.bufferedBytes;
+    return this.#waitingBytes + this.#writtenBytes;
   }
 
+  /** Queues a replication message for the peer. Queued messages are sent together in a microtask. */
   send(partition: number, message: PeerMessage): void {
     if (this.#isOver) return;
-    if (this.#outbox.bufferedBytes > this.#tools.settings.bufferedBytesMax) {
+    const bytes = this.bufferedBytes;
+    if (bytes > this.#tools.settings.bufferedBytesMax) {
       // The sender is in the middle of a step, so it is notified asynchronously.
-      const bytes = this.#outbox.bufferedBytes;
       this.#close();
       queueMicrotask(() => this.#owner.over('overfull', `${bytes} bytes wait to be sent.`));
       return;
     }
-    this.#outbox.add(encodeMessage(partition, message));
+    const frame = encodeMessage(partition, message);
+    if (this.#frames.length === 0) queueMicrotask(() => this.#flush());
+    this.#frames.push(frame);
+    this.#waitingBytes += frame.length;
   }
 
   /** Handles a frame from the peer, which also proves that it is alive. An invalid frame ends the stream. */
@@ -101,10 +118,12 @@ export class PeerStream {
     this.#owner.over(end, detail);
   }
 
+  /** Stops sending to the peer and drops unsent frames. That is safe: both nodes learn that their stream has ended. */
   #close(): void {
     this.#isOver = true;
     this.#stopHeartbeats();
-    this.#outbox.close();
+    this.#frames = [];
+    this.#parts = undefined;
     this.#wire.close();
   }
 
@@ -117,7 +136,8 @@ export class PeerStream {
   }
 
   #sayAlive(): void {
-    this.#outbox.setHeartbeat(encodeHeartbeat(this.#tools.vitals()));
+    this.#heartbeat = encodeHeartbeat(this.#tools.vitals());
+    this.#flush();
   }
 
   #takeFrame(bytes: Uint8Array): void {
@@ -131,100 +151,34 @@ export class PeerStream {
     const whole = part && this.#joiner.add(part.bytes, part.isLast);
     if (whole !== undefined) this.#takeFrame(whole);
   }
-}
-
-/** Hands bytes to a connection; calls back when it has taken them. */
-type WriteBytes = (bytes: Uint8Array, taken: () => void) => void;
-
-/** The send queue of a replication stream. It joins small frames and splits long ones; heartbeats go first. */
-class StreamOutbox {
-  readonly #write: WriteBytes;
-  readonly #limits: PeerSettings;
-  #frames: Uint8Array[] = [];
-  #waitingBytes = 0;
-  /** The unsent parts of a replication frame that was too long to send at once, and their total size. */
-  #parts: { readonly left: Iterator<Uint8Array>; bytes: number } | undefined;
-  #heartbeat: Uint8Array | undefined;
-  #writtenBytes = 0;
-  #isClosed = false;
-
-  constructor(write: WriteBytes, limits: PeerSettings) {
-    this.#write = write;
-    this.#limits = limits;
-  }
-
-  /** Bytes that the connection has not accepted yet. */
-  get bufferedBytes(): number {
-    return this.#waitingBytes + this.#writtenBytes;
-  }
-
-  /** Adds a frame to the send queue for a peer. Queued frames are sent together in a microtask. */
-  add(frame: Uint8Array): void {
-    if (this.#frames.length === 0) queueMicrotask(() => this.#flush());
-    this.#frames.push(frame);
-    this.#waitingBytes += frame.length;
-  }
-
-  /** Queues a heartbeat, replacing one that is still waiting. */
-  setHeartbeat(frame: Uint8Array): void {
-    this.#heartbeat = frame;
-    this.#flush();
-  }
-
-  /** Stops sending to the peer and drops unsent frames. That is safe: both nodes learn that their stream has ended. */
-  close(): void {
-    this.#isClosed = true;
-    this.#frames = [];
-    this.#parts = undefined;
-    this.#heartbeat = undefined;
-    this.#waitingBytes = 0;
-  }
 
   #flush(): void {
-    while (!this.#isClosed && this.#writtenBytes < this.#limits.writtenBytesMax) {
-      const next = this.#next();
+    while (!this.#isOver && this.#writtenBytes < this.#tools.settings.writtenBytesMax) {
+      const next: Uint8Array | undefined = this.#heartbeat ?? this.#parts?.next().value ?? this.#nextFrame();
+      this.#heartbeat = undefined;
       if (next === undefined) return;
       this.#writtenBytes += next.length;
-      this.#write(next, () => {
+      this.#wire.write(asBuffer(next), () => {
         this.#writtenBytes -= next.length;
         this.#flush();
       });
     }
   }
 
-  #next(): Uint8Array | undefined {
-    const heartbeat = this.#heartbeat;
-    this.#heartbeat = undefined;
-    return heartbeat ?? this.#nextPart() ?? this.#nextFrame();
-  }
-
-  #nextPart(): Uint8Array | undefined {
-    const parts = this.#parts;
-    if (parts === undefined) return undefined;
-    const next = parts.left.next();
-    // `#waitingBytes` never included the few bytes of framing around each part.
-    const bytes = next.done ? parts.bytes : Math.min(parts.bytes, this.#limits.pieceBytesMax);
-    parts.bytes -= bytes;
-    this.#waitingBytes -= bytes;
-    if (next.done) this.#parts = undefined;
-    return next.done ? undefined : next.value;
-  }
-
+  /** Takes the next bytes from the send queue: several short frames joined, or the first part of a long frame. */
   #nextFrame(): Uint8Array | undefined {
     const first = this.#frames[0];
     if (first === undefined) return undefined;
-    if (first.length > this.#limits.pieceBytesMax) {
-      this.#frames.shift();
-      this.#parts = { left: encodeParts(first, this.#limits.pieceBytesMax), bytes: first.length };
-      return this.#nextPart();
-    }
+    const { pieceBytesMax } = this.#tools.settings;
     let count = 1;
     let bytes = first.length;
-    while (count < this.#frames.length && bytes + this.#frames[count]!.length <= this.#limits.pieceBytesMax) {
+    while (count < this.#frames.length && bytes + this.#frames[count]!.length <= pieceBytesMax) {
       bytes += this.#frames[count++]!.length;
     }
     const together = this.#frames.splice(0, count);
     this.#waitingBytes -= bytes;
-    return count === 1 ? first : Buffer.concat(together, bytes);
+    if (bytes <= pieceBytesMax) return count === 1 ? first : Buffer.concat(together, bytes);
+    this.#parts = encodeParts(first, pieceBytesMax);
+    return this.#parts.next().value;
   }
 }

@@ -54,18 +54,16 @@ function writeObject(writer: protobuf.Writer, value: object, depth: number): voi
   const within = depth + 1;
   if (value instanceof Uint8Array) {
     writer.uint32(tag.bytes).bytes(value);
-  } else if (Array.isArray(value)) {
-    writer.uint32(tag.array).uint32(value.length);
-    for (const item of value) write(writer, item, within);
+  } else if (Array.isArray(value) || value instanceof Set) {
+    const items = [...value];
+    writer.uint32(value instanceof Set ? tag.set : tag.array).uint32(items.length);
+    for (const item of items) write(writer, item, within);
   } else if (value instanceof Map) {
     writer.uint32(tag.map).uint32(value.size);
     for (const [key, held] of value) {
       write(writer, key, within);
       write(writer, held, within);
     }
-  } else if (value instanceof Set) {
-    writer.uint32(tag.set).uint32(value.size);
-    for (const item of value) write(writer, item, within);
   } else writeRecord(writer, value, within);
 }
 
@@ -89,7 +87,7 @@ function cannotTravel(what: string): BrokerError {
 
 function read(reader: protobuf.Reader, depth: number): unknown {
   if (depth > depthMax) throw new Malformed('Plain data is nested too deeply.');
-  const within = depth + 1;
+  const item = () => read(reader, depth + 1);
   switch (reader.uint32()) {
     case tag.undefined:
       return undefined;
@@ -108,42 +106,29 @@ function read(reader: protobuf.Reader, depth: number): unknown {
     case tag.bytes:
       return reader.bytes();
     case tag.array:
-      return readItems(reader, within);
+      return readList(reader, item);
     case tag.object:
-      return readRecord(reader, within);
+      return Object.fromEntries(readList(reader, () => [readName(reader), item()]));
     case tag.map:
-      return readMap(reader, within);
+      return new Map(readList(reader, () => [item(), item()] as const));
     case tag.set:
-      return new Set(readItems(reader, within));
+      return new Set(readList(reader, item));
     default:
       throw new Malformed('Unknown kind of plain data.');
   }
 }
 
-/** Decodes a length-prefixed list from another node. `within` is the nesting depth of its items. */
-function readItems(reader: protobuf.Reader, within: number): unknown[] {
+/** Decodes a length-prefixed list from another node, by calling `readItem` once for each item. */
+function readList<T>(reader: protobuf.Reader, readItem: () => T): T[] {
   // The count comes from the peer, so no memory is allocated for it in advance.
-  const items: unknown[] = [];
-  for (let left = reader.uint32(); left > 0; left--) items.push(read(reader, within));
+  const items: T[] = [];
+  for (let left = reader.uint32(); left > 0; left--) items.push(readItem());
   return items;
 }
 
-function readMap(reader: protobuf.Reader, within: number): Map<unknown, unknown> {
-  const map = new Map<unknown, unknown>();
-  for (let left = reader.uint32(); left > 0; left--) {
-    const key = read(reader, within);
-    map.set(key, read(reader, within));
-  }
-  return map;
-}
-
-function readRecord(reader: protobuf.Reader, within: number): Record<string, unknown> {
-  const record: Record<string, unknown> = {};
-  for (let left = reader.uint32(); left > 0; left--) {
-    const key = reader.string();
-    // A plain assignment to this name would set the prototype.
-    if (key === '__proto__') throw new Malformed('No field has the name __proto__.');
-    record[key] = read(reader, within);
-  }
-  return record;
+function readName(reader: protobuf.Reader): string {
+  const name = reader.string();
+  // Code that copies this field by assignment would set a prototype.
+  if (name === '__proto__') throw new Malformed('No field has the name __proto__.');
+  return name;
 }

@@ -15,7 +15,7 @@ import type {
 export interface ControllerDriverOptions {
   readonly coordinator: Coordinator;
   readonly cluster: ClusterRecord;
-  readonly settings?: ControllerSettings;
+  readonly settings?: ControllerSettings | undefined;
   /** Asks a partition's outgoing leader to log its consumers' leases. Calls `goOn` when done, or after a timeout. */
   readonly handOver?: (decision: Decision, goOn: () => void) => void;
   readonly decided?: (decision: Decision) => void;

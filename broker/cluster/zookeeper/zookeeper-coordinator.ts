@@ -3,14 +3,15 @@ import type { PartitionRecord, VersionedRecord } from '../../core/replica/partit
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, Coordinator, CoordinatorEvent, OnOutcome, RegistrationOutcome } from '../coordinator.ts';
-import { clusterChanges, proposalChanges, writeChange } from './cluster-changes.ts';
-import { readRecords, versionedRecord } from './cluster-reads.ts';
-import { MemberSession } from './member-session.ts';
+import { clusterChanges, nothing, proposalChanges, seatChanges, seatRemoval, writeChange } from './cluster-changes.ts';
+import { readNodes, readOrAwait, readRecords, registeredNodes, versionedRecord } from './cluster-reads.ts';
+import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
-import { inOrder, ZooKeeperUnreachable } from './znode.ts';
-import { decodeCluster } from './znode-contents.ts';
+import { Watched } from './watched.ts';
+import { inOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
+import { decodeCluster, decodeSeat } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
-import type { ZooKeeperSession } from './zookeeper-session.ts';
+import { type SessionNews, ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface ZooKeeperOptions extends ZooKeeperPlace {
   readonly node: string;
@@ -23,13 +24,38 @@ export interface ZooKeeperOptions extends ZooKeeperPlace {
 
 /** Default ZooKeeper session timeout, far above the longest pause of the event loop. */
 const sessionTimeoutMs = 10_000;
+/** Interval at which all watched znodes are read again. This only guards against bugs in ZooKeeper or its client. */
+const reconcileMs = 30_000;
 
-/** The cluster coordinator on ZooKeeper. Reads may be stale, so only conditional writes guarantee consistency. */
+/**
+ * The cluster coordinator on ZooKeeper. Reads may be stale, so only conditional writes guarantee consistency.
+ *
+ * It keeps this process registered across ZooKeeper sessions. In a new session it registers again before it emits other
+ * events. It watches nodes, controller, placement and partition records, and emits an event when one has changed.
+ */
 export class ZooKeeperCoordinator implements Coordinator {
   readonly #options: ZooKeeperOptions;
   readonly #paths: ZnodePaths;
+  readonly #registration: NodeRegistration;
+  /** The listener for coordinator events. Undefined before `open` and after `close`. */
   #hear: ((event: CoordinatorEvent) => void) | undefined;
-  #member: MemberSession | undefined;
+  /** The ZooKeeper watches, by subject: for example the node list or one partition. */
+  readonly #watches = new Map<string, Watched>();
+  /** The last reported value of each ZooKeeper watch, so that an unchanged value causes no second event. */
+  readonly #told = new Map<string, string | number>();
+  /** The current ZooKeeper session. `open` starts the first one. */
+  #session!: ZooKeeperSession;
+  #sessionNumber = 1;
+  #registered: OwnRegistration | undefined;
+  /** The id under which this process is registered in the current ZooKeeper session. */
+  #incarnation: string | undefined;
+  /** Counts ZooKeeper session state changes, so that code can notice a disconnect that happened during an `await`. */
+  #stateChanges = 0;
+  #isReady = false;
+  #isToldReachable = false;
+  /** Callbacks that resume calls to ZooKeeper when it is connected again. */
+  readonly #waiting = new Set<() => void>();
+  #reconcileTimer: NodeJS.Timeout | undefined;
   /** Each partition's leader and replicas as last seen, to detect whether a proposed change moves replicas. */
   readonly #known = new Map<number, VersionedRecord>();
 
@@ -38,34 +64,52 @@ export class ZooKeeperCoordinator implements Coordinator {
     assert(options.secret !== '', 'there is no secret for ZooKeeper');
     this.#options = options;
     this.#paths = znodePaths(options.path);
+    this.#registration = new NodeRegistration(this.#paths, options.node);
   }
 
   open(hear: (event: CoordinatorEvent) => void): void {
-    assert(this.#member === undefined, 'the coordinator is opened twice');
+    assert(this.#session === undefined, 'the coordinator is opened twice');
     this.#hear = hear;
-    const { servers, node, secret, sessionTimeoutMs: timeoutMs = sessionTimeoutMs } = this.#options;
-    const session = { servers, secret, timeoutMs };
-    this.#member = new MemberSession({ paths: this.#paths, node, session, tell: this.#told, onFailure: this.#failed });
+    this.#session = this.#newSession();
+    this.#watches.set('nodes', new Watched((changed) => this.#readNodes(changed), this.#failed));
+    this.#watches.set('controller', new Watched((changed) => this.#readSeat(changed), this.#failed));
+    this.#watches.set('placement', new Watched((changed) => this.#readPlacement(changed), this.#failed));
+    this.#reconcileTimer = setInterval(() => {
+      if (this.#isReady) this.#refreshWatches();
+    }, reconcileMs);
   }
 
   close(): void {
     this.#hear = undefined;
-    this.#member?.close();
+    this.#stateChanges += 1;
+    clearInterval(this.#reconcileTimer);
+    this.#session?.close();
   }
 
   register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void {
-    this.#answer(this.#opened.register({ store, address }), answer);
+    const own = { store, address };
+    // An answer always belongs to the current session, because an ended session rejects all its open requests.
+    const registered = this.#retry(async (session) => {
+      const outcome = await this.#registration.register(session, own, this.#incarnationOf(own));
+      if (outcome.type === 'registered') {
+        this.#registered = own;
+        this.#incarnation = outcome.incarnation;
+        this.#refreshWatches();
+      }
+      return outcome;
+    });
+    this.#answer(registered, answer);
   }
 
   poison(storageId: string, answer: () => void): void {
-    const poisoned = this.#opened.retry((session) => this.#opened.registration.poison(session, storageId));
+    const poisoned = this.#retry((session) => this.#registration.poison(session, storageId));
     this.#answer(poisoned, answer);
   }
 
   setDraining(node: string, isDraining: boolean, answer: OnOutcome): void {
     this.#attempt(async (session) => {
       if (!isSegment(node)) return 'refused';
-      await this.#opened.registration.setDraining(session, node, isDraining);
+      await this.#registration.setDraining(session, node, isDraining);
       return 'done';
     }, answer);
   }
@@ -86,7 +130,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void {
     const path = this.#paths.cluster;
-    const read = this.#opened.retry(async (session) => {
+    const read = this.#retry(async (session) => {
       const znode = await this.#readCurrent(session, path);
       return znode && decodeCluster(path, znode.data);
     });
@@ -98,23 +142,28 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   replaceController(controllerEpoch: number): void {
-    this.#opened.replaceController(controllerEpoch).catch(this.#failed);
+    if (this.#incarnation === undefined) return;
+    const seat = { node: this.#options.node, incarnation: this.#incarnation, controllerEpoch: controllerEpoch + 1 };
+    const changes = [...seatRemoval(this.#paths, controllerEpoch), ...seatChanges(this.#paths, seat)];
+    this.#session.change(changes).catch(this.#failed);
   }
 
   watch(partition: number): void {
-    this.#opened.watch(partition);
+    if (this.#watches.has(`record ${partition}`)) return;
+    const watched = new Watched((changed) => this.#readRecord(partition, changed), this.#failed);
+    this.#watches.set(`record ${partition}`, watched);
+    watched.refresh();
   }
 
   read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
     const path = this.#paths.partition(partition);
-    const { session } = this.#opened;
-    const read = isCurrent ? this.#readCurrent(session, path) : session.read(path);
+    const read = isCurrent ? this.#readCurrent(this.#session, path) : this.#session.read(path);
     const versioned = read.then((znode) => znode && this.#learn(partition, versionedRecord(path, znode)));
     this.#answer(versioned, answer);
   }
 
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
-    const read = readRecords(this.#opened.session, this.#paths).then((records) => {
+    const read = readRecords(this.#session, this.#paths).then((records) => {
       for (const [partition, versioned] of records) this.#learn(partition, versioned);
       return records;
     });
@@ -143,9 +192,141 @@ export class ZooKeeperCoordinator implements Coordinator {
     );
   }
 
-  get #opened(): MemberSession {
-    assert(this.#member !== undefined, 'the coordinator is asked before it is opened');
-    return this.#member;
+  /** Runs `work` once ZooKeeper is connected, and runs it again whenever a lost connection makes it fail. */
+  async #retry<T>(work: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
+    for (;;) {
+      if (!this.#isReady) await new Promise<void>((resolve) => this.#waiting.add(resolve));
+      try {
+        return await work(this.#session);
+      } catch (error) {
+        if (!(error instanceof ZooKeeperUnreachable)) throw error;
+      }
+    }
+  }
+
+  #refreshWatches(): void {
+    for (const watched of this.#watches.values()) watched.refresh();
+  }
+
+  async #readNodes(changed: () => void): Promise<void> {
+    const own = this.#incarnation;
+    const readings = await readNodes(this.#session, this.#paths, changed);
+    const nodes = registeredNodes(readings);
+    this.#tellIfNew('nodes', JSON.stringify([...nodes]), { type: 'nodes', nodes });
+    // A read that began before this process registered proves nothing.
+    if (own === undefined || own !== this.#incarnation || readings.get(this.#options.node)?.live.has(own)) return;
+    // Another process replaced the registration, or an operator deleted it. Registering again in a new session shows
+    // whether this process may continue.
+    this.#session.close();
+    this.#heard('expired');
+  }
+
+  /**
+   * Reads from ZooKeeper which node is the controller, and tries to become it if there is none. `changed` is called
+   * when the controller changes.
+   */
+  async #readSeat(changed: () => void): Promise<void> {
+    const paths = this.#paths;
+    const { node } = this.#options;
+    const znode = await readOrAwait(this.#session, paths.seat, changed);
+    const seat = znode && decodeSeat(paths.seat, znode.data);
+    this.#tellIfNew('controller', JSON.stringify(seat ?? null), { type: 'controller', seat });
+    const incarnation = this.#incarnation;
+    if (seat !== undefined || incarnation === undefined) return;
+    const epoch = await this.#session.read(paths.controllerEpoch);
+    if (epoch === undefined) return;
+    await this.#session.change(seatChanges(paths, { node, incarnation, controllerEpoch: epoch.version + 1 }));
+  }
+
+  async #readPlacement(changed: () => void): Promise<void> {
+    const znode = await readOrAwait(this.#session, this.#paths.placement, changed);
+    if (znode !== undefined) this.#tellIfNew('placement', znode.version, { type: 'placement' });
+  }
+
+  async #readRecord(partition: number, changed: () => void): Promise<void> {
+    const path = this.#paths.partition(partition);
+    const znode = await readOrAwait(this.#session, path, changed);
+    if (znode === undefined) return;
+    const versioned = this.#learn(partition, versionedRecord(path, znode));
+    this.#tellIfNew(`record ${partition}`, versioned.version, { type: 'record', partition, versioned });
+  }
+
+  #tellIfNew(subject: string, value: string | number, event: CoordinatorEvent): void {
+    if (this.#told.get(subject) === value) return;
+    this.#told.set(subject, value);
+    this.#tell(event);
+  }
+
+  #incarnationOf({ store }: OwnRegistration): string {
+    return `${store.storageId}-${store.bootSequence}-${this.#sessionNumber}`;
+  }
+
+  #newSession(): ZooKeeperSession {
+    const { servers, secret, sessionTimeoutMs: timeoutMs = sessionTimeoutMs } = this.#options;
+    const hear = (news: SessionNews) => {
+      if (session === this.#session && this.#hear !== undefined) this.#heard(news);
+    };
+    const session = new ZooKeeperSession({ servers, secret, timeoutMs, heartbeatPath: this.#paths.base, hear });
+    return session;
+  }
+
+  #heard(news: SessionNews): void {
+    this.#stateChanges += 1;
+    this.#isReady = false;
+    if (news === 'reachable') {
+      this.#becomeReady(this.#stateChanges).catch(this.#failed);
+      return;
+    }
+    if (news === 'expired') {
+      this.#tell({ type: 'session', state: 'expired' });
+      this.#incarnation = undefined;
+      this.#sessionNumber += 1;
+      this.#session = this.#newSession();
+    } else if (this.#isToldReachable) this.#tell({ type: 'session', state: 'suspended' });
+    this.#isToldReachable = false;
+  }
+
+  /**
+   * Sets up a new ZooKeeper connection: creates missing znodes, registers this node again if needed, and resumes calls
+   * and watches. Gives up if the count of session state changes no longer equals `change`.
+   */
+  async #becomeReady(change: number): Promise<void> {
+    const session = this.#session;
+    await this.#prepare(session);
+    const registered = this.#registered;
+    if (registered !== undefined && this.#incarnation === undefined) {
+      const incarnation = this.#incarnationOf(registered);
+      const reason = await this.#registration.registerAgain(session, registered, incarnation);
+      if (change !== this.#stateChanges) return;
+      if (reason !== undefined) {
+        this.#tell({ type: 'superseded', reason });
+        return;
+      }
+      this.#incarnation = incarnation;
+      this.#tell({ type: 'registered', incarnation });
+    }
+    if (change !== this.#stateChanges) return;
+    this.#isReady = true;
+    this.#isToldReachable = true;
+    this.#tell({ type: 'session', state: 'reachable' });
+    for (const wake of this.#waiting) wake();
+    this.#waiting.clear();
+    // After a reconnect, all events are emitted again, also for unchanged values.
+    this.#told.clear();
+    this.#refreshWatches();
+  }
+
+  /** Creates the znodes that every cluster needs. Other nodes may do so at the same time. */
+  async #prepare(session: ZooKeeperSession): Promise<void> {
+    const { folders, controllerEpoch, placement } = this.#paths;
+    // Later reads must be at least as new as this connection.
+    await session.catchUp();
+    for (const path of [...folders, controllerEpoch, placement]) {
+      if (await session.exists(path)) continue;
+      const outcome = await session.change([writeChange(path, nothing)]);
+      const isThere = outcome === 'done' || (await session.exists(path));
+      if (!isThere) throw new ZooKeeperRefusal(`the znode ${path} cannot be made`);
+    }
   }
 
   /** Reads a znode, including every write that ZooKeeper committed before this call. */
@@ -157,7 +338,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   /** Tries a write once. The outcome is `unknown` if ZooKeeper does not answer. */
   #attempt(change: (session: ZooKeeperSession) => Promise<ProposalOutcome>, answer: OnOutcome): void {
-    const outcome = change(this.#opened.session).catch((error: unknown): ProposalOutcome => {
+    const outcome = change(this.#session).catch((error: unknown): ProposalOutcome => {
       this.#failed(error);
       return 'unknown';
     });
@@ -170,10 +351,9 @@ export class ZooKeeperCoordinator implements Coordinator {
     result.then((value) => this.#later(() => answer(value)), this.#failed);
   }
 
-  readonly #told = (event: CoordinatorEvent): void => {
-    if (event.type === 'record') this.#learn(event.partition, event.versioned);
+  #tell(event: CoordinatorEvent): void {
     this.#later(() => this.#hear?.(event));
-  };
+  }
 
   #learn(partition: number, versioned: VersionedRecord): VersionedRecord {
     this.#known.set(partition, versioned);

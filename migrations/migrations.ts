@@ -168,16 +168,3 @@ export const tablesOfStore = [
   'index_blocks',
   'boots',
 ] as const;
-
-/** Gives the migrations to Knex. Its own loader would store file names, which differ between .ts and .js. */
-export function migrationSource(all: readonly Migration[]): Knex.MigrationSource<Migration> {
-  return {
-    getMigrations: async () => [...all],
-    getMigrationName: ({ name }) => name,
-    getMigration: async ({ up }) => ({ up, down: refuseDown }),
-  };
-}
-
-async function refuseDown(): Promise<void> {
-  throw new Error('migrations go forward only');
-}

@@ -74,7 +74,10 @@ export class KnexStorageAdapter implements StorageAdapter {
     if (this.#phase === 'opening') await this.#transition;
     if (this.#phase === 'open') {
       this.#phase = 'closing';
-      this.#transition = this.#closeWhenIdle();
+      this.#transition = Promise.allSettled(this.#calls).then(async () => {
+        await this.#dialect.close();
+        this.#phase = 'closed';
+      });
     }
     await this.#transition;
   }
@@ -219,11 +222,5 @@ export class KnexStorageAdapter implements StorageAdapter {
     } finally {
       this.#calls.delete(call);
     }
-  }
-
-  async #closeWhenIdle(): Promise<void> {
-    await Promise.allSettled(this.#calls);
-    await this.#dialect.close();
-    this.#phase = 'closed';
   }
 }

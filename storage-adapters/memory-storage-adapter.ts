@@ -144,11 +144,8 @@ export class MemoryStorageAdapter implements StorageAdapter {
     checkLimit(limit);
     const rows = this.#readable(partition);
     const at = (offset: number) => rows[indexOf(rows, offset)];
-    return bounded(
-      partition,
-      offsets.flatMap((offset) => (at(offset)?.offset === offset ? at(offset)! : [])),
-      limit,
-    );
+    const found = offsets.flatMap((offset) => (at(offset)?.offset === offset ? at(offset)! : []));
+    return bounded(partition, found, limit);
   }
 
   async readStreams(
@@ -307,7 +304,8 @@ export class MemoryStorageAdapter implements StorageAdapter {
     const flipped = (stored: Uint8Array): Uint8Array => {
       if (stored.length === 0 || !Buffer.from(stored).equals(bytes)) return stored;
       count += 1;
-      return withFlippedBit(stored);
+      const middle = stored.length >> 1;
+      return copyOf(stored).with(middle, stored[middle]! ^ 4);
     };
     for (const found of this.#partitions.values()) {
       found.rows = found.rows.map((row) => ({ ...row, bytes: flipped(row.bytes) }));
@@ -439,12 +437,6 @@ function savedPart(partition: number, checkpoint: number, part: CheckpointPart):
 function savedBlock(partition: number, checkpoint: number, block: IndexBlock): SavedBlock {
   const copy = { ...block, offsets: copyOf(block.offsets) };
   return { checkpoint, block: copy, crc: blockChecksum(partition, block) };
-}
-
-function withFlippedBit(bytes: Uint8Array): Uint8Array {
-  const flipped = copyOf(bytes);
-  flipped[flipped.length >> 1]! ^= 4;
-  return flipped;
 }
 
 /** Copies bytes. `slice` will not do, because on a Buffer it shares the memory. */

@@ -1,5 +1,5 @@
 import type { Knex } from 'knex';
-import { databaseKind, type Migration, migrationSource, migrations, tablesOfStore } from '../migrations/migrations.ts';
+import { databaseKind, type Migration, migrations, tablesOfStore } from '../migrations/migrations.ts';
 import { StorageError } from './storage-adapter.ts';
 
 /**
@@ -7,7 +7,13 @@ import { StorageError } from './storage-adapter.ts';
  * so an existing migration lock was left by a dead process.
  */
 export async function migrateStore(knex: Knex, known: readonly Migration[] = migrations): Promise<void> {
-  const config = { migrationSource: migrationSource(known) };
+  // Knex's own loader would store file names, which differ between .ts and .js.
+  const migrationSource: Knex.MigrationSource<Migration> = {
+    getMigrations: async () => [...known],
+    getMigrationName: ({ name }) => name,
+    getMigration: async ({ up }) => ({ up, down: () => Promise.reject(new Error('migrations go forward only')) }),
+  };
+  const config = { migrationSource };
   if (await knex.schema.hasTable('knex_migrations')) {
     isUpToDate(await knex('knex_migrations').select('name'), known); // Throws for a newer schema.
     await knex.migrate.forceFreeMigrationsLock(config);

@@ -8,7 +8,8 @@ import { SqliteDialect } from './dialects/sqlite.ts';
 import { requireDatabase } from './dialects/sqlite-connection.ts';
 import { KnexStorageAdapter } from './knex-storage-adapter.ts';
 import { MemoryStorageAdapter } from './memory-storage-adapter.ts';
-import { type StorageAdapter, StorageError } from './storage-adapter.ts';
+import { invalid } from './partition-rules.ts';
+import type { StorageAdapter } from './storage-adapter.ts';
 
 type Create = (rest: string, options: StorageOptions) => StorageAdapter;
 
@@ -31,10 +32,7 @@ export function openStorage(url: string, options: StorageOptions = {}): StorageA
   if (create === undefined) {
     const known = Object.keys(schemes).join(', ');
     // Name only the scheme: the URL may contain a password.
-    throw new StorageError(
-      'invalid',
-      `there is no store of the kind "${scheme}"; a store begins with one of ${known} or needs --plugin`,
-    );
+    throw invalid(`there is no store of the kind "${scheme}"; a store begins with one of ${known} or needs --plugin`);
   }
   return create(url.slice(scheme.length), options);
 }
@@ -47,15 +45,15 @@ export function addStoreKind(scheme: string, create: (url: string) => StorageAda
 export const isKnownStore = (url: string): boolean => Object.keys(schemes).some((scheme) => url.startsWith(scheme));
 
 function openMemory(rest: string): StorageAdapter {
-  if (rest !== '') throw new StorageError('invalid', `"memory:" takes nothing after it, not "${rest}"`);
+  if (rest !== '') throw invalid(`"memory:" takes nothing after it, not "${rest}"`);
   return new MemoryStorageAdapter();
 }
 
 function openSqlite(path: string, { mustExist = false }: StorageOptions): StorageAdapter {
   if (path === '' || path.endsWith('/') || path.includes('\0')) {
-    throw new StorageError('invalid', `"sqlite:" needs the path of a file after it, not "${path}"`);
+    throw invalid(`"sqlite:" needs the path of a file after it, not "${path}"`);
   }
-  if (path === ':memory:') throw new StorageError('invalid', 'for a store in memory say "memory:"');
+  if (path === ':memory:') throw invalid('for a store in memory say "memory:"');
   if (mustExist) requireDatabase(path);
   return new KnexStorageAdapter(new SqliteDialect(path));
 }

@@ -85,6 +85,19 @@ export abstract class DatabaseServer {
   }
 
   abstract connect(): Promise<ServerConnection>;
+
+  /** Opens a database connection and runs `check` on it. Drops the connection if the check rejects. */
+  async connectChecked(check: (connection: ServerConnection) => Promise<unknown>): Promise<ServerConnection> {
+    const connection = await this.connect();
+    try {
+      await check(connection);
+      return connection;
+    } catch (error) {
+      connection.destroy();
+      throw error;
+    }
+  }
+
   /**
    * Rejects with a StorageError if a connection pooler shares the database session with other clients. The session's
    * lock would then not keep other nodes out.

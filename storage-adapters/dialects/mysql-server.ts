@@ -141,7 +141,15 @@ export class MysqlServer extends DatabaseServer {
       [],
     );
     const reported = rows[0] as unknown as Reported;
-    this.#refuseUnfit(reported);
+    const { version, readOnly, packetBytes } = reported;
+    const [major = 0, minor = 0] = version.split('.').map(Number.parseFloat);
+    const isMariadb = version.includes('MariaDB');
+    const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
+    if (isOld) throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
+    if (!isOff(readOnly)) throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
+    if (packetBytes < packetBytesMin) {
+      throw this.unfit(`has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`);
+    }
     return durabilityOf(reported);
   }
 
@@ -153,17 +161,6 @@ export class MysqlServer extends DatabaseServer {
   async endSession(connection: ServerConnection, session: number): Promise<void> {
     const { rows } = await connection.run(`select is_used_lock(${lockName}) as "holder"`, []);
     if (rows[0]?.holder === session) await connection.command(`kill ${session}`);
-  }
-
-  #refuseUnfit({ version, readOnly, packetBytes }: Reported): void {
-    const [major = 0, minor = 0] = version.split('.').map(Number.parseFloat);
-    const isMariadb = version.includes('MariaDB');
-    const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
-    if (isOld) throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
-    if (!isOff(readOnly)) throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
-    if (packetBytes < packetBytesMin) {
-      throw this.unfit(`has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`);
-    }
   }
 
   #config(): ConnectionOptions {

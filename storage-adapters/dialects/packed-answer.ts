@@ -21,7 +21,11 @@ export function packAnswer(kind: ReadKind, answer: ReadResult): unknown {
 
 export function unpackAnswer(kind: ReadKind, value: unknown): ReadResult {
   if (returnsRows(kind)) return unpackRows(value as PackedRows);
-  return kind === 'streams' ? unpackStreams(value as Float64Array) : (value as ReadResult);
+  if (kind !== 'streams') return value as ReadResult;
+  const numbers = value as Float64Array;
+  const places: StreamPlace[] = [];
+  for (let at = 0; at < numbers.length; at += 2) places.push({ offset: numbers[at]!, stream: numbers[at + 1]! });
+  return places;
 }
 
 /** The buffers in a worker's read result that can be transferred to the main thread without copying. */
@@ -65,10 +69,4 @@ function unpackRows({ numbers, bytes }: PackedRows): LogRow[] {
     });
   }
   return rows;
-}
-
-function unpackStreams(numbers: Float64Array): StreamPlace[] {
-  const places: StreamPlace[] = [];
-  for (let at = 0; at < numbers.length; at += 2) places.push({ offset: numbers[at]!, stream: numbers[at + 1]! });
-  return places;
 }

@@ -69,7 +69,7 @@ class PostgresConnection extends ServerConnection {
   }
 
   async run(sql: string, values: readonly SqlValue[]): Promise<Outcome> {
-    const { name, text } = this.#prepare(sql);
+    const { name, text } = this.#prepared.get(sql) ?? this.#prepare(sql);
     this.#gather();
     if (performance.now() - this.#plannedAt > planAgainMs) {
       this.#plannedAt = performance.now();
@@ -96,12 +96,9 @@ class PostgresConnection extends ServerConnection {
   }
 
   #prepare(sql: string): { readonly name: string; readonly text: string } {
-    let prepared = this.#prepared.get(sql);
-    if (prepared === undefined) {
-      let place = 0;
-      prepared = { name: `q${this.#prepared.size}`, text: sql.replaceAll('?', () => `$${++place}`) };
-      this.#prepared.set(sql, prepared);
-    }
+    let place = 0;
+    const prepared = { name: `q${this.#prepared.size}`, text: sql.replaceAll('?', () => `$${++place}`) };
+    this.#prepared.set(sql, prepared);
     return prepared;
   }
 }

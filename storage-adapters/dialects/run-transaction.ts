@@ -6,44 +6,18 @@ const rowsMax = 64;
 /** The most bytes in one `insert`, unless a single row is larger. Servers limit the packet size. */
 const insertBytesMax = 1024 * 1024;
 
-interface Transaction<Result> {
-  readonly begin: string;
-  readonly query: Query<Result>;
-  /** Called just before the commit. From then on a failure leaves the outcome unknown. */
-  readonly onCommit?: (result: Result) => void;
-}
-
-/**
- * Runs a query and commits it. Statements that return no rows are pipelined, so a journal batch takes one round trip
- * for each select and one for the commit.
- */
-export async function runTransaction<Result>(
-  connection: ServerConnection,
-  { begin, query, onCommit }: Transaction<Result>,
-): Promise<Result> {
+/** Runs a query on a database server and commits it. `begin` is the SQL that begins the transaction. */
+export async function runTransaction<T>(connection: ServerConnection, begin: string, query: Query<T>): Promise<T> {
   const result = await runUncommitted(connection, begin, query);
-  onCommit?.(result);
   await connection.command('commit');
   return result;
 }
 
-/** Runs a read-only query. Resolves with its result without waiting for the commit. */
-export async function runRead<Result>(
-  connection: ServerConnection,
-  begin: string,
-  query: Query<Result>,
-): Promise<Result> {
-  const result = await runUncommitted(connection, begin, query);
-  connection.command('commit').catch(() => connection.destroy());
-  return result;
-}
-
-/** Begins a transaction and runs the query in it. Rolls back on failure. */
-async function runUncommitted<Result>(
-  connection: ServerConnection,
-  begin: string,
-  query: Query<Result>,
-): Promise<Result> {
+/**
+ * Begins a transaction and runs the query in it. Rolls back on failure. Statements that return no rows are pipelined,
+ * so a journal batch takes one round trip for each select and one for the commit.
+ */
+export async function runUncommitted<T>(connection: ServerConnection, begin: string, query: Query<T>): Promise<T> {
   const sent: Promise<unknown>[] = [];
   const send = (call: Promise<unknown>) => {
     call.catch(() => {}); // Awaited below.
@@ -51,9 +25,16 @@ async function runUncommitted<Result>(
   };
   try {
     send(connection.command(begin));
-    const result = await runQuery(connection, query, send);
+    let step = query.next([]);
+    while (!step.done) {
+      let rows: SqlRow[] = [];
+      if ('into' in step.value) for (const part of insertions(step.value)) send(connection.run(part.sql, part.values));
+      else if (step.value.returnsRows) ({ rows } = await connection.run(step.value.sql, step.value.values));
+      else send(change(connection, step.value));
+      step = query.next(rows);
+    }
     await Promise.all(sent);
-    return result;
+    return step.value;
   } catch (error) {
     const outcomes = await Promise.allSettled(sent);
     if (!connection.isLost) await connection.command('rollback').catch(() => connection.destroy());
@@ -62,29 +43,13 @@ async function runUncommitted<Result>(
   }
 }
 
-async function runQuery<Result>(
-  connection: ServerConnection,
-  query: Query<Result>,
-  send: (call: Promise<unknown>) => void,
-): Promise<Result> {
-  let step = query.next([]);
-  while (!step.done) {
-    let rows: SqlRow[] = [];
-    if ('into' in step.value) for (const part of insertions(step.value)) send(connection.run(part.sql, part.values));
-    else if (step.value.returnsRows) ({ rows } = await connection.run(step.value.sql, step.value.values));
-    else send(change(connection, step.value));
-    step = query.next(rows);
-  }
-  return step.value;
-}
-
 async function change(connection: ServerConnection, { sql, values, unlessChanged }: Statement): Promise<void> {
   const { changed } = await connection.run(sql, values);
   if (changed === 0 && unlessChanged !== undefined) throw unlessChanged();
 }
 
 /** Groups the rows into as few `insert` statements as the limits allow. */
-export function* insertions({ into, rows }: Insertion): Generator<{ sql: string; values: SqlValue[] }> {
+function* insertions({ into, rows }: Insertion): Generator<{ sql: string; values: SqlValue[] }> {
   const place = `(${rows[0]!.map(() => '?').join(', ')})`;
   for (let at = 0; at < rows.length; ) {
     const count = countThatFits(rows, at);

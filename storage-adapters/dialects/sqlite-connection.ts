@@ -38,15 +38,11 @@ function emptyLog(connection: Connection): void {
   connection.pragma('busy_timeout = 500');
   for (let attempt = 0; attempt < 20; attempt++) {
     if (copyLog(connection) !== 'busy') return;
-    signalStart(connection.name);
+    // Touching the lock file asks a running backup to end.
+    const now = new Date();
+    utimesSync(`${connection.name}.lock`, now, now);
   }
   throw new StorageError('in_use', `${connection.name} is read by another program; end that first`);
-}
-
-/** Asks a running backup to end, because a node must start: changes the time of the lock file. */
-function signalStart(path: string): void {
-  const now = new Date();
-  utimesSync(`${path}.lock`, now, now);
 }
 
 /** The lock file's modification time. A starting node touches the file to ask a running backup to stop. */

@@ -89,9 +89,10 @@ export class SqliteSession {
     return this.#attempt(() => {
       this.#prepare(begin).run();
       try {
-        const result = this.#run(query);
+        let step = query.next([]);
+        while (!step.done) step = query.next(this.#execute(step.value));
         this.#prepare('commit').run();
-        return result;
+        return step.value;
       } catch (error) {
         // A full disk or an I/O error has already rolled back.
         if (this.#connection.inTransaction) this.#prepare('rollback').run();
@@ -100,15 +101,11 @@ export class SqliteSession {
     });
   }
 
-  #run<Result>(query: Query<Result>): Result {
-    let step = query.next([]);
-    while (!step.done) step = query.next(this.#execute(step.value));
-    return step.value;
-  }
-
   #execute(statement: Statement | Insertion): SqlRow[] {
     if ('into' in statement) {
-      this.#insert(statement);
+      const { into, rows } = statement;
+      const prepared = this.#prepare(`insert into ${into} values (${rows[0]!.map(() => '?').join(', ')})`);
+      for (const row of rows) prepared.run(row as SqlValue[]);
       return [];
     }
     const { sql, values, returnsRows, unlessChanged } = statement;
@@ -117,11 +114,6 @@ export class SqliteSession {
     const { changes } = prepared.run(values as SqlValue[]);
     if (changes === 0 && unlessChanged !== undefined) throw unlessChanged();
     return [];
-  }
-
-  #insert({ into, rows }: Insertion): void {
-    const prepared = this.#prepare(`insert into ${into} values (${rows[0]!.map(() => '?').join(', ')})`);
-    for (const row of rows) prepared.run(row as SqlValue[]);
   }
 
   #prepare(sql: string): Prepared<unknown[], SqlRow> {

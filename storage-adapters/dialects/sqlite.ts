@@ -76,7 +76,7 @@ export class SqliteDialect implements Dialect {
     // Close the writer last: it holds the lock, and the last connection copies the log into the database.
     await Promise.all(this.#readers.map((reader) => reader.call('close', []).catch(quietly)));
     await this.#writer?.call('close', []).catch(quietly);
-    await Promise.all([...this.#readers, this.#writer].map((worker) => worker?.terminate()));
+    await Promise.all([...this.#readers, this.#writer].map((thread) => thread?.worker.terminate()));
     this.#readers = [];
     this.#writer = undefined;
   }
@@ -101,15 +101,13 @@ export class SqliteDialect implements Dialect {
 
   async stats(): Promise<StorageStats> {
     try {
-      const sizes = await Promise.all(
-        [this.#path, `${this.#path}-wal`].map((file) => stat(file).then(({ size }) => size)),
-      );
+      const [file, wal] = await Promise.all([stat(this.#path), stat(`${this.#path}-wal`)]);
       const { bavail, bsize } = await statfs(this.#path);
       const freePages = await this.#idlestReader().call('freePages', []);
       const freeBytes = bavail * bsize + freePages * pageSize;
       const spare = this.#sparePages.look(freePages, performance.now());
       if (spare > 0) this.#releasing ??= this.#releasePages(spare);
-      return { bytes: sizes[0]! + sizes[1]!, freeBytes, durability: this.#durability };
+      return { bytes: file.size + wal.size, freeBytes, durability: this.#durability };
     } catch (error) {
       throw sqliteError(error, this.#path);
     }
@@ -177,26 +175,25 @@ export class SqliteDialect implements Dialect {
 
   #idlestReader(): Reader {
     if (this.#failure !== undefined) throw this.#failure;
-    const [first, ...others] = this.#readers;
-    if (first === undefined) throw new StorageError('closed', 'the store is not open');
-    return others.reduce((idlest, reader) => (reader.waiting < idlest.waiting ? reader : idlest), first);
+    if (this.#readers.length === 0) throw new StorageError('closed', 'the store is not open');
+    return this.#readers.reduce((idlest, reader) => (reader.waiting < idlest.waiting ? reader : idlest));
   }
 }
 
 /** A worker thread that runs `sqlite-worker.ts`. It answers calls in the order they were made. */
 class SqliteThread<Api extends Calls> {
-  readonly #worker: Worker;
+  readonly worker: Worker;
   readonly #pending: ((answer: Answer) => void)[] = [];
   #ended = false;
 
   constructor(role: 'writer' | 'reader') {
     const program = new URL(`./sqlite-worker${extname(import.meta.filename)}`, import.meta.url);
     // Tools such as `top` show the thread under this name.
-    this.#worker = new Worker(program, { workerData: role, name: `sqlite-${role}` });
-    this.#worker.on('message', (answer: Answer) => this.#pending.shift()?.(answer));
-    this.#worker.on('messageerror', (error) => this.#end(`the storage thread failed: ${String(error)}`));
-    this.#worker.on('error', (error) => this.#end(`the storage thread failed: ${String(error)}`));
-    this.#worker.on('exit', () => this.#end('the storage thread has ended'));
+    this.worker = new Worker(program, { workerData: role, name: `sqlite-${role}` });
+    this.worker.on('message', (answer: Answer) => this.#pending.shift()?.(answer));
+    this.worker.on('messageerror', (error) => this.#end(`the storage thread failed: ${String(error)}`));
+    this.worker.on('error', (error) => this.#end(`the storage thread failed: ${String(error)}`));
+    this.worker.on('exit', () => this.#end('the storage thread has ended'));
   }
 
   /** The number of calls that the worker thread has not answered yet. */
@@ -207,16 +204,12 @@ class SqliteThread<Api extends Calls> {
   call<Name extends keyof Api>(name: Name, args: Parameters<Api[Name]>, transfer: readonly ArrayBuffer[] = []) {
     return new Promise<ReturnType<Api[Name]>>((resolve, reject) => {
       if (this.#ended) throw new StorageError('failed', 'the storage thread has ended');
-      this.#worker.postMessage([name, args], transfer);
+      this.worker.postMessage([name, args], transfer);
       this.#pending.push((answer) => {
         if ('value' in answer) resolve(answer.value as ReturnType<Api[Name]>);
         else reject(new StorageError(answer.code, answer.message));
       });
     });
-  }
-
-  async terminate(): Promise<void> {
-    await this.#worker.terminate();
   }
 
   #end(message: string): void {

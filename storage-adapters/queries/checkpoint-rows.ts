@@ -18,6 +18,9 @@ import {
 import { readMarks } from './partition-rows.ts';
 import { execute, inList, inLists, insertAll, type Query, select, selectFirst } from './query.ts';
 
+/** The SQL condition for the rows of one checkpoint. Its values are the partition and the checkpoint's offset. */
+const checkpointKey = 'partition_id = ? and checkpoint_offset = ?';
+
 /** Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one again replaces it. */
 export function* insertSlice(
   partition: number,
@@ -35,13 +38,8 @@ export function* insertSlice(
 }
 
 export function insertHeader(partition: number, checkpoint: number, header: Uint8Array): Query<void> {
-  return execute(
-    'insert into checkpoints (partition_id, checkpoint_offset, header, crc) values (?, ?, ?, ?)',
-    partition,
-    checkpoint,
-    header,
-    headerChecksum({ partition, checkpoint }, header),
-  );
+  const row = [partition, checkpoint, header, headerChecksum({ partition, checkpoint }, header)];
+  return insertAll('checkpoints (partition_id, checkpoint_offset, header, crc)', [row]);
 }
 
 /** Deletes the data of checkpoints that were never completed, apart from the one at offset `except`. */
@@ -60,22 +58,12 @@ export function* deleteIncomplete(record: PartitionRecord, except: number | unde
 export function* deleteSuperseded({ partition, newestCheckpoint, previousCheckpoint }: PartitionRecord): Query<void> {
   if (newestCheckpoint !== undefined) yield* deleteReplacedBlocks(partition, newestCheckpoint);
   if (previousCheckpoint === undefined) return;
-  yield* execute(
-    'delete from checkpoints where partition_id = ? and checkpoint_offset < ?',
-    partition,
-    previousCheckpoint,
-  );
-  const groups = yield* select<{ group: number }>(
-    'select group_id as "group" from checkpoint_parts where partition_id = ? and checkpoint_offset = ?',
-    partition,
-    previousCheckpoint,
-  );
+  const key = [partition, previousCheckpoint];
+  yield* execute('delete from checkpoints where partition_id = ? and checkpoint_offset < ?', ...key);
+  const parts = `from checkpoint_parts where ${checkpointKey}`;
+  const groups = yield* select<{ group: number }>(`select group_id as "group" ${parts}`, ...key);
   yield* deleteParts(partition, groups, '<', previousCheckpoint);
-  yield* execute(
-    'delete from checkpoint_parts where partition_id = ? and checkpoint_offset = ? and state is null',
-    partition,
-    previousCheckpoint,
-  );
+  yield* execute(`delete ${parts} and state is null`, ...key);
 }
 
 export function* loadCheckpoint(
@@ -85,11 +73,8 @@ export function* loadCheckpoint(
   const marks = yield* readMarks(partition);
   const offset = which === 'newest' ? marks?.newestCheckpoint : marks?.previousCheckpoint;
   if (offset === undefined) return undefined;
-  const found = yield* selectFirst<{ header: Uint8Array; crc: StoredChecksum }>(
-    'select header, crc from checkpoints where partition_id = ? and checkpoint_offset = ?',
-    partition,
-    offset,
-  );
+  const sql = `select header, crc from checkpoints where ${checkpointKey}`;
+  const found = yield* selectFirst<{ header: Uint8Array; crc: StoredChecksum }>(sql, partition, offset);
   if (found === undefined) {
     throw new StorageError('corrupt', `the checkpoint at ${offset} of partition ${partition} is missing`);
   }
@@ -154,12 +139,8 @@ function* insertBlocks(partition: number, checkpoint: number, blocks: readonly I
 
 /** Deletes older versions of the message index blocks that this completed checkpoint wrote. */
 function* deleteReplacedBlocks(partition: number, checkpoint: number): Query<void> {
-  const blocks = yield* select<BlockPlace>(
-    `select group_id as "group", lane as "lane", first_offset as "firstOffset" from index_blocks
-      where partition_id = ? and checkpoint_offset = ?`,
-    partition,
-    checkpoint,
-  );
+  const sql = `select group_id as "group", lane, first_offset as "firstOffset" from index_blocks where ${checkpointKey}`;
+  const blocks = yield* select<BlockPlace>(sql, partition, checkpoint);
   yield* deleteBlocks(partition, blocks, '<', checkpoint);
 }
 

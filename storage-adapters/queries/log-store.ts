@@ -85,18 +85,14 @@ export class LogStore {
   *dropUnfinished(guard = guardBootSequence(this.#node.bootSequence)): Query<Written | undefined> {
     yield* guard;
     for (const record of this.#records.values()) {
-      if (record.unfinished !== undefined) return yield* emptySlice(record);
+      if (record.unfinished === undefined) continue;
+      const { record: next } = yield* removeSlice(record);
+      yield* savePartition(record, next);
+      return { records: [next] };
     }
     for (const record of this.#records.values()) yield* deleteIncomplete(record, undefined);
     return undefined;
   }
-}
-
-function* emptySlice(record: PartitionRecord): Query<Written> {
-  if (yield* deleteSliceOfAll(record.partition)) return { records: [] };
-  const emptied = afterRemoval(record);
-  yield* savePartition(record, emptied);
-  return { records: [emptied] };
 }
 
 /** A request to change the store. It is plain data, because it may go to another thread. */
@@ -107,15 +103,12 @@ export type WriteOperation =
   | OnPartition<'saveCheckpointSlice', { offset: number; parts: readonly CheckpointPart[]; blocks: Blocks }>
   | OnPartition<'completeCheckpoint', { offset: number; header: Uint8Array }>
   | OnPartition<'prune', { slice: PruneSlice }>
-  | OnPartition<'beginInstall', object>
-  | OnPartition<'continueInstall', object>
+  | OnPartition<'beginInstall' | 'continueInstall' | 'removePartition' | 'continueRemoval', object>
   | OnPartition<'installRows', { rows: readonly LogRow[] }>
   | OnPartition<
       'finishInstall',
       { manifest: SnapshotManifest; checkpoint: Checkpoint; blocks: Blocks; found: InstalledRows }
-    >
-  | OnPartition<'removePartition', object>
-  | OnPartition<'continueRemoval', object>;
+    >;
 
 type NodeOperation =
   | { readonly kind: 'renewStorageId'; readonly storageId: string }
@@ -253,7 +246,8 @@ const deletedBytesMax = 2 * 1024 * 1024;
 function* deleteRows(partition: number, offsets: readonly number[]): Query<number> {
   const doomed = new Set(offsets);
   const ahead = new SegmentsAhead<StoredHeads>(partition, { offsets }, headColumns);
-  let whole: SegmentRun | undefined;
+  /** The last offsets of the adjacent segments that are empty now, and not deleted yet. */
+  const emptied: number[] = [];
   let at = 0;
   let bytes = 0;
   while (at < offsets.length && bytes < deletedBytesMax) {
@@ -267,16 +261,14 @@ function* deleteRows(partition: number, offsets: readonly number[]): Query<numbe
     const found = countIn(open, doomed);
     bytes += bytesIn(open);
     while (at < offsets.length && offsets[at]! <= lastOffset) at += 1;
-    if (found === open.count && whole?.last === firstOffset - 1) {
-      whole = { first: whole.first, last: lastOffset };
-    } else if (found === open.count) {
-      yield* deleteSegments(partition, whole);
-      whole = { first: lastOffset, last: lastOffset };
+    if (found === open.count) {
+      if (emptied.at(-1) !== firstOffset - 1) yield* deleteSegments(partition, emptied.splice(0));
+      emptied.push(lastOffset);
     } else if (found > 0) {
       yield* rewriteSegment(partition, lastOffset, (offset) => !doomed.has(offset));
     }
   }
-  yield* deleteSegments(partition, whole);
+  yield* deleteSegments(partition, emptied);
   return at;
 }
 
@@ -292,22 +284,15 @@ function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
   return count;
 }
 
-/** A run of adjacent segments, given by the `last_offset` of its first and its last segment. */
-interface SegmentRun {
-  readonly first: number;
-  readonly last: number;
-}
-
-function* deleteSegments(partition: number, neighbours: SegmentRun | undefined): Query<void> {
-  if (neighbours === undefined) return;
-  const { first, last } = neighbours;
+/** Deletes adjacent log segments, given by their ascending last offsets. */
+function* deleteSegments(partition: number, lastOffsets: readonly number[]): Query<void> {
   const sql = 'delete from log_segments where partition_id = ? and last_offset between ? and ?';
-  yield* execute(sql, partition, first, last);
+  if (lastOffsets.length > 0) yield* execute(sql, partition, lastOffsets[0]!, lastOffsets.at(-1)!);
 }
 
 function* rewriteSegment(partition: number, last: number, isKept: (offset: number) => boolean): Query<void> {
   const segment = yield* selectSegment(partition, last);
-  yield* deleteSegments(partition, { first: last, last });
+  yield* deleteSegments(partition, [last]);
   if (segment !== undefined) yield* insertKept(segment, isKept);
 }
 

@@ -7,24 +7,13 @@ export type NodeIdentity = Omit<StorageIdentity, 'partitions'>;
 
 /** Records that a process opened the store, and increments the start counter. The first start sets the storage id. */
 export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdentity> {
-  const node = yield* raiseBootSequence(newStorageId);
-  return { ...node, boots: yield* addBoot(node.bootSequence, boot) };
-}
-
-function* raiseBootSequence(newStorageId: string): Query<NodeRow> {
   const found = yield* selectFirst<NodeRow>(
     'select storage_id as "storageId", boot_sequence as "bootSequence" from node where id = 1',
   );
-  if (found === undefined) {
-    yield* execute('insert into node (id, storage_id, boot_sequence) values (1, ?, 1)', newStorageId);
-    return { storageId: newStorageId, bootSequence: 1 };
-  }
-  const bootSequence = found.bootSequence + 1;
-  yield* execute('update node set boot_sequence = ? where id = 1', bootSequence);
-  return { storageId: found.storageId, bootSequence };
-}
-
-function* addBoot(bootSequence: number, boot: string): Query<readonly string[]> {
+  const storageId = found?.storageId ?? newStorageId;
+  const bootSequence = (found?.bootSequence ?? 0) + 1;
+  if (found) yield* execute('update node set boot_sequence = ? where id = 1', bootSequence);
+  else yield* execute('insert into node (id, storage_id, boot_sequence) values (1, ?, 1)', storageId);
   const rows = yield* select<{ name: string }>('select name from boots order by boot_sequence');
   const before = rows.map(({ name }) => name);
   const boots = withBoot(before, boot);
@@ -33,7 +22,7 @@ function* addBoot(bootSequence: number, boot: string): Query<readonly string[]> 
     if (!kept.has(name)) yield* execute('delete from boots where name = ?', name);
   }
   yield* execute('insert into boots (boot_sequence, name) values (?, ?)', bootSequence, boot);
-  return boots;
+  return { storageId, bootSequence, boots };
 }
 
 /** Deletes all recorded process starts but the newest. That is this process, because no older one can write. */

@@ -1,7 +1,7 @@
 import { emptyPartition, type PartitionRecord, partitionStates } from '../partition-rules.ts';
 import { rowChecksum, type StoredChecksum } from '../row-checksum.ts';
 import { type PartitionState, StorageError } from '../storage-adapter.ts';
-import { execute, type Query, select, selectFirst } from './query.ts';
+import { execute, insertAll, type Query, select, selectFirst } from './query.ts';
 
 interface PartitionRow {
   readonly partition: number;
@@ -74,7 +74,11 @@ export function* savePartition(known: PartitionRecord | undefined, next: Partiti
 function* readRecord(row: PartitionRow): Query<PartitionRecord> {
   const { partition, floor, currentEpoch } = row;
   const empty = emptyPartition(partition);
-  const epochs = yield* readEpochs(partition);
+  const epochs = yield* select<PartitionState['epochs'][number]>(
+    `select leader_epoch as "leaderEpoch", start_offset as "startOffset" from epochs
+      where partition_id = ? order by leader_epoch`,
+    partition,
+  );
   const marks = [floor, currentEpoch, row.installing, row.newestCheckpoint, row.previousCheckpoint, partition];
   if (row.crc !== null && recordChecksum(marks, epochs) !== row.crc) throw damaged(partition);
   const unfinished = unfinishedStates[row.installing];
@@ -83,14 +87,6 @@ function* readRecord(row: PartitionRow): Query<PartitionRecord> {
   const record = { ...empty, ...marksOf(row), currentEpoch, epochs, end };
   if (row.installing !== 0 || !isPossible(record)) throw damaged(partition);
   return record;
-}
-
-function readEpochs(partition: number): Query<PartitionState['epochs']> {
-  return select<PartitionState['epochs'][number]>(
-    `select leader_epoch as "leaderEpoch", start_offset as "startOffset" from epochs
-      where partition_id = ? order by leader_epoch`,
-    partition,
-  );
 }
 
 function damaged(partition: number): StorageError {
@@ -143,13 +139,7 @@ function* saveEpochs(known: PartitionRecord['epochs'], { partition, epochs }: Pa
     yield* execute('delete from epochs where partition_id = ? and leader_epoch = ?', partition, leaderEpoch);
   }
   const stored = new Set(known.map(({ leaderEpoch }) => leaderEpoch));
-  for (const { leaderEpoch, startOffset } of epochs) {
-    if (stored.has(leaderEpoch)) continue;
-    yield* execute(
-      'insert into epochs (partition_id, leader_epoch, start_offset) values (?, ?, ?)',
-      partition,
-      leaderEpoch,
-      startOffset,
-    );
-  }
+  const added = epochs.filter(({ leaderEpoch }) => !stored.has(leaderEpoch));
+  const rows = added.map(({ leaderEpoch, startOffset }) => [partition, leaderEpoch, startOffset]);
+  yield* insertAll('epochs (partition_id, leader_epoch, start_offset)', rows);
 }

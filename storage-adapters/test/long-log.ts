@@ -142,7 +142,7 @@ async function runWatched<Result>(
     assert.ok(read < rowsMax, `${read} rows were read: ${what}`);
     return result;
   };
-  return runTransaction(connection, { begin, query: watched() });
+  return runTransaction(connection, begin, watched());
 }
 
 /** Runs a query, and fails if the plan of a statement scans a table that may be large, or sorts. */

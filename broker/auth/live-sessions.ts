@@ -103,7 +103,10 @@ export class LiveSessions {
 }
 
 export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + randomText;
-/** Whether a log-in session was opened without being stored. Ids of stored sessions are base64url and hold no dot. */
+/**
+ * Whether this is the id of a log-in session that the catalog does not store, for example because it took no writes at
+ * log-in. Such ids begin with `unrecorded.`. Ids of stored sessions cannot: they are base64url, which has no dot.
+ */
 export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecordedPrefix);
 
 /** A short hash that changes with the password and reveals nothing about it. */

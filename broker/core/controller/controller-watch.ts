@@ -1,3 +1,5 @@
+import { isCutOff } from './suspicion.ts';
+
 /** A controller that is unreachable for this long may be replaced. Each attempt in a row doubles the wait. */
 const patienceMs = 500;
 const patienceMsMax = 60_000;
@@ -25,7 +27,7 @@ export class ControllerWatch {
    */
   shouldReplace(controller: string, others: readonly string[], now: number): boolean {
     const lostAt = this.#lost.get(controller);
-    if (lostAt === undefined || this.#isCutOff(others)) return false;
+    if (lostAt === undefined || isCutOff(others, this.#lost)) return false;
     // Without backoff, the halves of a split network would take turns.
     if (now - this.#triedAt > 2 * patienceMsMax) this.#triesInARow = 0;
     const pauseMs = Math.min(patienceMs * 2 ** this.#triesInARow, patienceMsMax);
@@ -33,11 +35,5 @@ export class ControllerWatch {
     this.#triedAt = now;
     this.#triesInARow += 1;
     return true;
-  }
-
-  /** Whether this node reaches less than half of the other nodes. Always false in a cluster of two. */
-  #isCutOff(others: readonly string[]): boolean {
-    const lost = others.filter((node) => this.#lost.has(node));
-    return others.length > 1 && lost.length * 2 > others.length;
   }
 }

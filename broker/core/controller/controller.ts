@@ -54,18 +54,16 @@ export class Controller {
 
   nodesRead(nodes: ControllerView['nodes'], now: number): void {
     for (const node of this.#nodes.keys()) if (!nodes.has(node)) this.#known.lastSeen.set(node, now);
-    for (const [node, { incarnation }] of nodes) {
+    for (const [node, { incarnation, isDraining }] of nodes) {
+      this.#known.lastSeen.delete(node);
+      if (!isDraining) this.#known.drainingSince.delete(node);
+      else if (!this.#known.drainingSince.has(node)) this.#known.drainingSince.set(node, now);
       if (this.#nodes.get(node)?.incarnation === incarnation) continue;
       // The report of the node's earlier process is void: the disk may have been replaced by an older copy.
       this.#known.reports.delete(node);
       this.#known.liveSince.set(node, now);
     }
     this.#nodes = nodes;
-    for (const node of nodes.keys()) this.#known.lastSeen.delete(node);
-    for (const [node, { isDraining }] of nodes) {
-      if (!isDraining) this.#known.drainingSince.delete(node);
-      else if (!this.#known.drainingSince.has(node)) this.#known.drainingSince.set(node, now);
-    }
   }
 
   reported(node: string, report: NodeReport): void {

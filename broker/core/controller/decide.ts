@@ -1,7 +1,7 @@
 import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { ControllerView, Decision, DecisionReason } from './controller-view.ts';
-import { electLeader, isElectionEarly, type LiveNodes, type LogReport, leadBy } from './elect-leader.ts';
+import { candidatesOf, electLeader, type LiveNodes, type LogReport, leadBy, needsLeader } from './elect-leader.ts';
 import { beginMove, endMove } from './move-replicas.ts';
 import { placeReplicas } from './place-replicas.ts';
 import { nodesAsSeen } from './suspicion.ts';
@@ -47,20 +47,13 @@ function newPartitions(view: ControllerView): Decision[] {
   const nodes = usableNodes(view);
   const missing = Array.from({ length: partitions + 1 }, (_, id) => id).filter((id) => !view.records.has(id));
   if (missing.length === 0 || nodes.length < minInSync) return [];
-  const known = [...view.records].map(([id, { record }]): [number, readonly string[]] => [id, placedOf(record)]);
-  const placed = placeReplicas({ nodes, copies, partitions: new Map([...known, ...missing.map(empty)]) });
-  return missing.map((partition) =>
-    decisionOf(partition, 'birth', firstRecord(view, partition, placed.get(partition)!)),
-  );
+  const current = new Map([...view.records].map(([id, { record }]) => [id, placedOf(record)]));
+  for (const id of missing) current.set(id, []);
+  const placed = placeReplicas({ nodes, copies, partitions: current });
+  return missing.map((id) => decisionOf(id, 'birth', firstRecord(view, id, placed.get(id)!)));
 }
 
-const empty = (id: number): [number, readonly string[]] => [id, []];
-
-function firstRecord(
-  { nodes, cluster, nonce }: ControllerView,
-  partition: number,
-  replicas: readonly string[],
-): Proposal {
+function firstRecord({ nodes, cluster, nonce }: ControllerView, partition: number, replicas: string[]): Proposal {
   const alive = replicas.map((node) => ({ node, incarnation: nodes.get(node)!.incarnation }));
   const record: PartitionRecord = {
     leader: replicas[0],
@@ -90,13 +83,19 @@ function election(view: ControllerView, { partition, versioned, nodes, nonce }: 
   return decisionOf(partition, 'drain', proposal, leader);
 }
 
-/** Whether a leader election should wait for replicas to report their log ends, after a node or controller start. */
+/**
+ * Whether a leader election must wait for more replicas to report their log ends, after a node or the controller has
+ * started (docs/replication.md, rule 6).
+ */
 function mustWaitForReports(view: ControllerView, { partition, versioned, nodes }: PartitionState, now: number) {
-  const { reports, liveSince, settings } = view;
-  return isElectionEarly(versioned, nodes, {
-    hasReported: (node) => reports.get(node)?.logs.has(partition) ?? false,
-    isNew: (node) => now - liveSince.get(node)! < settings.logsWithinMs,
-  });
+  const { record } = versioned;
+  if (record.inSync.length === 1 || !needsLeader(record, nodes)) return false;
+  const candidates = candidatesOf(record, nodes).map(({ node }) => node);
+  const hasReported = (node: string) => view.reports.get(node)?.logs.has(partition);
+  const isNew = (node: string) => now - view.liveSince.get(node)! < view.settings.logsWithinMs;
+  // A candidate may have a rolled-back disk that looks sound to the coordinator. Fewer than `minInSync` disks may be
+  // lost, so the longest of that many logs has every committed entry.
+  return candidates.filter(hasReported).length < record.minInSync && candidates.some(isNew);
 }
 
 function logsOf({ reports }: ControllerView, partition: number): ReadonlyMap<string, LogReport> {

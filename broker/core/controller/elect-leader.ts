@@ -51,20 +51,7 @@ export function electLeader(
   return leadBy(sound, { node, incarnation }, nonce);
 }
 
-/** Whether a leader election must wait for more replicas to report their log ends (docs/replication.md, rule 6). */
-export function isElectionEarly(
-  { record }: VersionedRecord,
-  nodes: LiveNodes,
-  { hasReported, isNew }: Readonly<Record<'hasReported' | 'isNew', (node: string) => boolean>>,
-): boolean {
-  if (record.inSync.length === 1 || !needsLeader(record, nodes)) return false;
-  const candidates = candidatesOf(record, nodes).map(({ node }) => node);
-  // A candidate may have a rolled-back disk that looks sound to the coordinator. Fewer than `minInSync` disks may be
-  // lost, so the longest of that many logs has every committed entry.
-  return candidates.filter(hasReported).length < record.minInSync && candidates.some(isNew);
-}
-
-function needsLeader(record: PartitionRecord, nodes: LiveNodes): boolean {
+export function needsLeader(record: PartitionRecord, nodes: LiveNodes): boolean {
   const { leader, inSync } = record;
   if (leader === undefined || isGone(record, nodes)) return true;
   const { isSuspected, isDraining } = nodes.get(leader)!;
@@ -77,12 +64,14 @@ function isGone({ leader, leaderIncarnation }: PartitionRecord, nodes: LiveNodes
 }
 
 /** Returns the in-sync replicas that may lead. A draining node is included only when no other can. */
-function candidatesOf({ inSync }: PartitionRecord, nodes: LiveNodes): Member[] {
+export function candidatesOf({ inSync }: PartitionRecord, nodes: LiveNodes): Member[] {
   const electable = inSync.filter((member) => isElectable(member, nodes));
-  if (electable.length > 0) return electable;
-  return inSync.filter(
-    ({ node, storageId }) => nodes.get(node)?.storageId === storageId && !nodes.get(node)!.isSuspected,
-  );
+  return electable.length > 0 ? electable : inSync.filter((member) => isHealthy(member, nodes));
+}
+
+/** Whether a replica's node is registered with the same store, and is not suspected of failure. */
+export function isHealthy({ node, storageId }: Member, nodes: LiveNodes): boolean {
+  return nodes.get(node)?.storageId === storageId && !nodes.get(node)!.isSuspected;
 }
 
 function isElectable({ node, storageId }: Member, nodes: LiveNodes): boolean {
@@ -92,11 +81,7 @@ function isElectable({ node, storageId }: Member, nodes: LiveNodes): boolean {
 
 /** Returns the in-sync set without failed members, but keeps at least `minInSync`. */
 function soundMembers({ inSync, minInSync }: PartitionRecord, nodes: LiveNodes, leader: Member): Member[] {
-  const isLive = (member: Member) => {
-    const live = nodes.get(member.node);
-    return member === leader || (live?.storageId === member.storageId && !live.isSuspected);
-  };
-  const live = inSync.filter(isLive);
+  const live = inSync.filter((member) => member === leader || isHealthy(member, nodes));
   const gone = inSync.filter((member) => !live.includes(member));
   return [...live, ...gone.slice(0, Math.max(0, minInSync - live.length))];
 }

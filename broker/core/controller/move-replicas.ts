@@ -1,6 +1,6 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
-import type { LiveNode, LiveNodes } from './elect-leader.ts';
+import { isHealthy, type LiveNodes, leadBy } from './elect-leader.ts';
 
 /** Proposes reassigning a partition to the `target` nodes. The old replicas stay until the new ones are in sync. */
 export function beginMove({ version, record }: VersionedRecord, target: readonly string[], nonce: string): Proposal {
@@ -19,19 +19,12 @@ export function beginMove({ version, record }: VersionedRecord, target: readonly
 export function endMove({ version, record }: VersionedRecord, nodes: LiveNodes, nonce: string): Proposal | undefined {
   const { target, inSync, minInSync } = record;
   if (target === undefined) return undefined;
-  const staying = inSync.filter(({ node, storageId }) => target.includes(node) && isThere(nodes.get(node), storageId));
+  const staying = inSync.filter((member) => target.includes(member.node) && isHealthy(member, nodes));
   if (staying.length < target.length || staying.length < minInSync) return undefined;
   const moved = { ...record, inSync: staying, replicas: [...target], target: undefined, nonce };
   // Each remaining replica must still be alive with its store when the old ones are removed.
   const alive = staying.map(({ node }) => ({ node, incarnation: nodes.get(node)!.incarnation }));
   if (record.leader !== undefined && target.includes(record.leader)) return { version, record: moved, alive };
-  const leader = target.find((node) => isFit(nodes.get(node)!)) ?? target[0]!;
-  const { incarnation } = nodes.get(leader)!;
-  const led = { leader, leaderIncarnation: incarnation, leaderEpoch: record.leaderEpoch + 1 };
-  return { version, record: { ...moved, ...led }, alive };
+  const node = target.find((name) => !nodes.get(name)!.isDraining) ?? target[0]!;
+  return { ...leadBy({ version, record: moved }, { node, incarnation: nodes.get(node)!.incarnation }, nonce), alive };
 }
-
-const isThere = (live: LiveNode | undefined, storageId: string): boolean =>
-  live?.storageId === storageId && !live.isSuspected;
-
-const isFit = ({ isDraining, isSuspected }: LiveNode): boolean => !isDraining && !isSuspected;

@@ -26,16 +26,14 @@ export function placeReplicas({ nodes, copies, partitions, leadership }: Placeme
     placed.set(id, kept);
     for (const node of kept) loads.set(node, loads.get(node)! + 1);
   }
-  for (const id of ids) fill(placed.get(id)!, wanted, loads);
+  for (const replicas of placed.values()) {
+    while (replicas.length < wanted) replicas.push(takeSpare(replicas, loads)!);
+  }
   level(placed, loads);
   const changedAt = (id: number) => leadership?.get(id)?.at ?? 0;
   const settledFirst = ids.toSorted((a, b) => changedAt(a) - changedAt(b)).map((id) => placed.get(id)!);
   preferLeaders(settledFirst, sorted);
   return placed;
-}
-
-function fill(replicas: string[], wanted: number, loads: Map<string, number>): void {
-  while (replicas.length < wanted) replicas.push(takeSpare(replicas, loads)!);
 }
 
 /** Picks the least loaded node that is not among `replicas`, and counts the new replica in `loads`. */
@@ -49,10 +47,10 @@ export function takeSpare(replicas: readonly string[], loads: Map<string, number
 
 /** Evens out the number of replicas per node (`loads`) by moving replicas from the fullest node to the emptiest. */
 function level(placed: ReadonlyMap<number, string[]>, loads: Map<string, number>): void {
-  for (;;) {
-    const from = heaviest([...loads.keys()], loads);
-    if (from === undefined) return;
-    const to = lightest([...loads.keys()], loads);
+  const nodes = [...loads.keys()];
+  while (nodes.length > 1) {
+    const from = nodes.reduce((fullest, node) => (loads.get(node)! > loads.get(fullest)! ? node : fullest));
+    const to = lightest(nodes, loads);
     if (loads.get(from)! - loads.get(to)! <= 1) return;
     const movable = [...placed.values()].find((replicas) => replicas.includes(from) && !replicas.includes(to));
     if (movable === undefined) return;
@@ -85,9 +83,4 @@ function preferLeaders(placed: readonly string[][], nodes: readonly string[]): v
 
 function lightest(nodes: readonly string[], loads: ReadonlyMap<string, number>): string {
   return nodes.reduce((best, node) => (loads.get(node)! < loads.get(best)! ? node : best));
-}
-
-function heaviest(nodes: readonly string[], loads: ReadonlyMap<string, number>): string | undefined {
-  if (nodes.length === 0) return undefined;
-  return nodes.reduce((best, node) => (loads.get(node)! > loads.get(best)! ? node : best));
 }

@@ -12,7 +12,8 @@ const longestBackoffMs = 60_000;
  */
 export function nodesAsSeen(view: ControllerView, partition: number, record: PartitionRecord, now: number): LiveNodes {
   const reports = isCalm(view, partition, now) ? reportsOfMembers(view, record, now) : [];
-  const witnesses = reports.filter(([node]) => isConnected(view, node));
+  const peersOf = (node: string) => [...view.nodes.keys()].filter((other) => other !== node);
+  const witnesses = reports.filter(([node, { unreachable }]) => !isCutOff(peersOf(node), unreachable));
   const asSeen = ([node, live]: [string, Omit<LiveNode, 'isSuspected'>]): [string, LiveNode] => {
     const others = witnesses.filter(([from]) => from !== node);
     const isUnreachable = others.length > 0 && others.every(([, { unreachable }]) => unreachable.has(node));
@@ -44,9 +45,7 @@ function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now
   });
 }
 
-/** Whether a node reaches at least half of the other nodes. Always true in a cluster of two. */
-function isConnected({ nodes, reports }: ControllerView, node: string): boolean {
-  const others = [...nodes.keys()].filter((other) => other !== node);
-  const unreachable = others.filter((other) => reports.get(node)!.unreachable.has(other));
-  return others.length < 2 || unreachable.length * 2 <= others.length;
+/** Whether a node reaches less than half of its `peers`, the other nodes. Always false in a cluster of two. */
+export function isCutOff(peers: readonly string[], unreachable: { has(node: string): boolean }): boolean {
+  return peers.length > 1 && peers.filter((peer) => unreachable.has(peer)).length * 2 > peers.length;
 }

@@ -56,11 +56,13 @@ function repaired(
   now: number,
 ): readonly string[] {
   const replicas = [...placedOf(record)];
-  const isUrgent = liveMembers(view, record) < record.minInSync && replicas.some((node) => isMissed(view, node, now));
+  const live = record.inSync.filter(({ node, storageId }) => view.nodes.get(node)?.storageId === storageId);
+  const isUrgent = live.length < record.minInSync && replicas.some((node) => isMissed(view, node, now));
+  const mustGo = (node: string) => isLost(view, node, isUrgent, now);
   for (const [place, node] of replicas.entries()) {
-    if (isLost(view, node, isUrgent, now)) replicas[place] = takeSpare(replicas, loads) ?? node;
+    if (mustGo(node)) replicas[place] = takeSpare(replicas, loads) ?? node;
   }
-  const lost = replicas.filter((node) => isLost(view, node, isUrgent, now));
+  const lost = replicas.filter(mustGo);
   for (const node of lost.slice(0, Math.max(0, replicas.length - view.cluster.copies))) {
     replicas.splice(replicas.indexOf(node), 1);
   }
@@ -69,27 +71,12 @@ function repaired(
     if (other === undefined) break;
     replicas.push(other);
   }
-  return record.target === undefined ? replicas : reachable(view, record, replicas, isUrgent, now);
-}
-
-/** Removes failed nodes from the target replicas of a partition's reassignment, so that it can finish. */
-function reachable(
-  view: ControllerView,
-  { inSync, minInSync }: PartitionRecord,
-  wanted: readonly string[],
-  isUrgent: boolean,
-  now: number,
-): readonly string[] {
-  const kept = wanted.filter((node) => view.nodes.has(node) || !isLost(view, node, isUrgent, now));
-  for (const { node, storageId } of inSync) {
-    if (kept.length >= minInSync) break;
-    if (view.nodes.get(node)?.storageId === storageId && !kept.includes(node)) kept.push(node);
-  }
-  return kept.length >= minInSync ? kept : wanted;
-}
-
-function liveMembers({ nodes }: ControllerView, { inSync }: PartitionRecord): number {
-  return inSync.filter(({ node, storageId }) => nodes.get(node)?.storageId === storageId).length;
+  if (record.target === undefined) return replicas;
+  // A reassignment can finish only if its target has no failed node. Live in-sync replicas fill the gaps.
+  const kept = replicas.filter((node) => view.nodes.has(node) || !mustGo(node));
+  const spare = live.map(({ node }) => node).filter((node) => !kept.includes(node));
+  kept.push(...spare.slice(0, Math.max(0, record.minInSync - kept.length)));
+  return kept.length >= record.minInSync ? kept : replicas;
 }
 
 /**
@@ -97,8 +84,9 @@ function liveMembers({ nodes }: ControllerView, { inSync }: PartitionRecord): nu
  * replicas) any downtime is enough: a single new replica would leave no margin for another failure.
  */
 function isLost(view: ControllerView, node: string, isUrgent: boolean, now: number): boolean {
-  if (view.nodes.has(node)) return isLeaving(view, node, now);
-  return isUrgent || goneFor(view, node, now) >= view.settings.reReplicateAfterMs;
+  const live = view.nodes.get(node);
+  if (live === undefined) return isUrgent || goneFor(view, node, now) >= view.settings.reReplicateAfterMs;
+  return live.isDraining && now - (view.drainingSince.get(node) ?? now) >= view.settings.drainReplicasAfterMs;
 }
 
 /** Whether a node has been down long enough to be replaced in a partition with too few live replicas. */
@@ -108,11 +96,6 @@ function isMissed(view: ControllerView, node: string, now: number): boolean {
 
 function goneFor({ lastSeen }: ControllerView, node: string, now: number): number {
   return now - (lastSeen.get(node) ?? now);
-}
-
-function isLeaving({ nodes, drainingSince, settings }: ControllerView, node: string, now: number): boolean {
-  if (nodes.get(node)?.isDraining !== true) return false;
-  return now - (drainingSince.get(node) ?? now) >= settings.drainReplicasAfterMs;
 }
 
 /** Whether the cluster may rebalance: every replica is on a usable node, and is in sync or being moved. */

@@ -63,7 +63,10 @@ export class ConfirmRounds {
     this.#context.emit({ type: 'checkVersion', check: this.#round, version });
   }
 
-  /** Answers all waiting leadership checks with "not the leader" when the leader steps down. */
+  /**
+   * Fails every open request to confirm that this node still leads the partition. Called when it stops leading, so that
+   * the receives that wait for the confirmation deliver no messages.
+   */
   refuseAll(): void {
     for (const { id } of this.#requests) this.#context.emit({ type: 'confirmed', id, isLeader: false });
     this.#requests = [];

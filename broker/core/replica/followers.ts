@@ -102,7 +102,7 @@ export class Followers {
     const peer = this.#peers.get(to);
     if (peer === undefined) return;
     // A pending truncation can leave old entries in the store. The next heartbeat reads again.
-    if (!batches.every((batch) => this.#isOwn(batch))) return;
+    if (!batches.every((batch) => this.#matchesLeaderLog(batch))) return;
     if (peer.next === from && batches[0]?.baseOffset === from && !peer.isGone) this.#send(peer, batches);
     // The next entry was pruned meanwhile. The follower will time out, say hello, and get `tooFarBehind`.
     else if (peer.next === from) return;
@@ -191,8 +191,11 @@ export class Followers {
     return !isGone && isDone && now - told.at < settings.restingMs;
   }
 
-  /** Whether a batch belongs to this log. The same epoch at the same offset means the same entry. */
-  #isOwn(batch: RowBatch): boolean {
+  /**
+   * Whether entries read from the store are part of the leader's current log, and not leftovers that await truncation.
+   * Comparing leader epochs is enough: two entries with the same epoch and offset are identical.
+   */
+  #matchesLeaderLog(batch: RowBatch): boolean {
     return this.#context.log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, endOf(batch));
   }
 

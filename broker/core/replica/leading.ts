@@ -13,7 +13,7 @@ export class Leading {
   /** The first offset of this epoch. All entries that earlier leaders committed are below it. */
   startOffset: number;
   readonly #context: ReplicaContext;
-  readonly #confirms: ConfirmRounds;
+  readonly confirms: ConfirmRounds;
   /** The last time at which the commit position rose or nothing waited for a commit. */
   #progressAt: number;
   #isCoordinatorReachable = true;
@@ -26,7 +26,7 @@ export class Leading {
     this.followers = new Followers(context);
     this.startOffset = context.log.writeEnd;
     this.#progressAt = context.now;
-    this.#confirms = new ConfirmRounds(context, () => this.#others());
+    this.confirms = new ConfirmRounds(context, () => this.#others());
   }
 
   /** Whether clients may be answered: the first entry of this epoch is committed (docs/replication.md, rule 9). */
@@ -77,20 +77,15 @@ export class Leading {
     if (message.type === 'acked') {
       this.followers.acked(peer, message);
       this.advance();
-    } else this.#confirms.confirmed(message.round, peer);
+    } else this.confirms.confirmed(message.round, peer);
   }
 
   disconnected(node: string): void {
     if (this.followers.disconnected(node)) this.#changeInSync();
   }
 
-  confirm(id: number): void {
-    if (this.isServing) this.#confirms.request(id);
-    else this.#context.emit({ type: 'confirmed', id, isLeader: false });
-  }
-
   versionChecked(check: number, isCurrent: boolean): void {
-    this.#confirms.versionChecked(check, isCurrent);
+    this.confirms.versionChecked(check, isCurrent);
     if (!isCurrent) this.#context.emit({ type: 'readRecord' });
   }
 
@@ -116,7 +111,7 @@ export class Leading {
 
   tick(): void {
     const { now, log } = this.#context;
-    this.#confirms.tick(this.view.version, this.#isCoordinatorReachable);
+    this.confirms.tick(this.view.version, this.#isCoordinatorReachable);
     if (log.writeEnd === this.startOffset) this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
     this.#changeInSync();
     if (log.writeEnd === log.committed) this.#progressAt = now;
@@ -139,7 +134,7 @@ export class Leading {
     const mustAnnounce = this.#context.self.announcesCommits || !this.isServing;
     this.#context.commit(committed);
     if (hasRisen && mustAnnounce) this.followers.announce();
-    this.#confirms.committed();
+    this.confirms.committed();
   }
 
   /** Reports that a failed write discarded the leader's newest log entries. The replica stays leader. */
@@ -148,10 +143,6 @@ export class Leading {
     // If the epoch's first entry was dropped, the next tick appends it again.
     this.startOffset = Math.min(this.startOffset, log.writeEnd);
     this.#context.emit({ type: 'dropped', from: log.writeEnd });
-  }
-
-  stop(): void {
-    this.#confirms.refuseAll();
   }
 
   #durableEndOf(member: Member): number {

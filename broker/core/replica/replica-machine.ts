@@ -105,8 +105,8 @@ export class ReplicaMachine {
         this.#following.installed(input.log);
         return;
       case 'confirm':
-        if (this.leading === undefined) this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
-        else this.leading.confirm(input.id);
+        if (this.leading?.isServing) this.leading.confirms.request(input.id);
+        else this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
         return;
       case 'tick':
         this.#retryEpoch();
@@ -122,11 +122,12 @@ export class ReplicaMachine {
 
   #record(versioned: VersionedRecord, isCurrent: boolean): void {
     const { version, record } = versioned;
-    if (
-      this.#seen !== undefined &&
-      (version < this.#seen.version || record.leaderEpoch < this.#seen.record.leaderEpoch)
-    ) {
-      this.#recordWentBack(version, isCurrent);
+    const seen = this.#seen;
+    if (seen !== undefined && (version < seen.version || record.leaderEpoch < seen.record.leaderEpoch)) {
+      // An older record may come from a stale read. If a current read is still older, the replica stops
+      // (docs/replication.md, rule 4).
+      const reason = `the coordinator went back from version ${seen.version} to ${version}`;
+      this.#context.emit(isCurrent ? { type: 'quarantine', reason } : { type: 'readRecord' });
       return;
     }
     this.#seen = versioned;
@@ -142,19 +143,6 @@ export class ReplicaMachine {
     else this.#following.follow(record);
   }
 
-  /**
-   * Handles a partition assignment older than one seen before: reads it again from the coordinator, and stops the
-   * replica if it is still older (docs/replication.md, rule 4).
-   */
-  #recordWentBack(version: number, isCurrent: boolean): void {
-    if (!isCurrent) {
-      this.#context.emit({ type: 'readRecord' });
-      return;
-    }
-    const reason = `the coordinator went back from version ${this.#seen!.version} to ${version}`;
-    this.#context.emit({ type: 'quarantine', reason });
-  }
-
   #lead(versioned: VersionedRecord): void {
     this.#following.stop();
     const { leaderEpoch } = versioned.record;
@@ -168,7 +156,7 @@ export class ReplicaMachine {
 
   #stepDown(): void {
     if (this.leading === undefined) return;
-    this.leading.stop();
+    this.leading.confirms.refuseAll();
     this.leading = undefined;
     this.#context.emit({ type: 'stepDown' });
   }

@@ -1,6 +1,6 @@
 import { firstFeatureLevel } from '../../../proto/feature-level.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
-import { type PartitionState, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
+import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { ControllerDriver } from '../../cluster/controller-driver.ts';
 import type {
   ClusterRecord,
@@ -353,10 +353,8 @@ export class Membership {
     const handOver = ({ partition, handsOver }: Decision, goOn: () => void) => {
       this.calls.handOver(handsOver!, partition).then(goOn);
     };
-    this.#controller = new ControllerDriver({
-      ...{ coordinator: this.coordinator, cluster, handOver },
-      ...(options?.controller && { settings: options.controller }),
-    });
+    const settings = options?.controller;
+    this.#controller = new ControllerDriver({ coordinator: this.coordinator, cluster, handOver, settings });
     const now = clock.steady();
     this.#controller.registered(this.#incarnation, now);
     this.#controller.hear({ type: 'nodes', nodes: this.#nodes }, now);
@@ -377,8 +375,11 @@ export class Membership {
   }
 
   async #hostFirst(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
-    const { hosted, name } = this.#options;
-    const state = await this.#stateOf(partition, versioned);
+    const { hosted, name, storage } = this.#options;
+    // A possibly damaged replica is deleted if another in-sync node has the data. The only copy is always kept.
+    const isElsewhere = versioned?.record.inSync.some(({ node }) => node !== name);
+    if (this.#isDoubtful && isElsewhere) await storage.removePartition(partition);
+    const state = await storage.readState(partition);
     const identity: ReplicaIdentity = {
       node: name,
       storageId: this.#storageId,
@@ -400,17 +401,6 @@ export class Membership {
     return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (answer) =>
       this.coordinator.read(partition, true, answer),
     );
-  }
-
-  /**
-   * Reads a replica's stored state. A possibly damaged replica is deleted first if another in-sync node has the data.
-   * The only copy is always kept.
-   */
-  async #stateOf(partition: number, versioned: VersionedRecord | undefined): Promise<PartitionState | undefined> {
-    const { storage, name } = this.#options;
-    const isElsewhere = versioned?.record.inSync.some(({ node }) => node !== name);
-    if (this.#isDoubtful && isElsewhere) await storage.removePartition(partition);
-    return storage.readState(partition);
   }
 
   #onEvent(event: CoordinatorEvent): void {

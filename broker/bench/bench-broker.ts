@@ -10,6 +10,7 @@ import type { NodeSettings } from '../main.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
 import type { NodeRequest } from './bench-node.ts';
+import { createQueues } from './create-queues.ts';
 import type { Scale } from './question.ts';
 
 const program = join(import.meta.dirname, `bench-node${extname(import.meta.filename)}`);
@@ -89,6 +90,9 @@ export async function openSession(nodes: readonly string[], ca?: string) {
 
 export type BenchBroker = Awaited<ReturnType<typeof startBroker>>;
 
+/** The queue that every benchmarked broker has from its start. */
+export const queue = 'orders';
+
 /** Starts one process for each of `nodes`, and a client. Disposing of the result ends them and removes their data. */
 export async function startBroker({ profileFolder }: Scale, nodes: readonly Partial<NodeSettings>[] = [{}]) {
   await using stack = new AsyncDisposableStack();
@@ -102,6 +106,7 @@ export async function startBroker({ profileFolder }: Scale, nodes: readonly Part
   const session = await openSession(processes.map(({ url }) => url));
   const { storage } = await inSync(stack.use(session.client));
   const durability = { store: storage.kind, ...storage.durability };
+  await createQueues(session.client, [queue]);
   const { url } = processes[0]!;
   return Object.assign(stack.move(), session, { url, processes, folder, profileFolder, durability });
 }

@@ -3,13 +3,11 @@ import { request } from 'undici';
 import { queuePaths } from '../../proto/http/paths.ts';
 import { connect } from '../../tui/client/client.ts';
 import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
-import { type BenchBroker, inSync, startCluster, withBenchZooKeeper } from './bench-broker.ts';
+import { type BenchBroker, inSync, queue, startCluster, withBenchZooKeeper } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './measure.ts';
 import type { Finding, Question, Scale } from './question.ts';
 import { compareTraffic } from './traffic.ts';
-
-const queue = 'orders';
 
 export const copies: Question = {
   name: 'copies',
@@ -17,7 +15,6 @@ export const copies: Question = {
   answer: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
-      await createQueues(cluster.client, [queue]);
       const { send, receive, single, rows } = await compareTraffic([{ ...cluster, title: '3 nodes' }], queue, scale);
       const findings: Finding[] = [
         { what: 'send', value: send[0]!.perSecond, unit: '/s', atLeast: 22_000 },
@@ -35,7 +32,6 @@ export const forward: Question = {
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
       const { client, token, processes } = cluster;
-      await createQueues(client, [queue]);
       const { partition } = await client.queues.info(queue);
       const { leader } = (await client.cluster()).partitions.find((each) => each.partition === partition)!;
       const through = async (title: string, leads: boolean) => {

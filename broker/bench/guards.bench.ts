@@ -4,13 +4,12 @@ import { Pool } from 'undici';
 import { clusterPaths, queuePaths } from '../../proto/http/paths.ts';
 import type { NodeSettings } from '../main.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
-import { type BenchBroker, nodeSettings, openSession, startBroker } from './bench-broker.ts';
+import { type BenchBroker, nodeSettings, openSession, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { type Done, measure, median, sumTimes } from './measure.ts';
 import type { Answer, Finding, Question, Row, Scale } from './question.ts';
 import { textPayload } from './traffic.ts';
 
-const queue = 'guarded';
 const many = 500;
 const single = 10;
 /** A rate limit so high that calls are counted but never refused. */
@@ -21,7 +20,6 @@ const turnsPerSecond = 50;
 interface Guarded {
   readonly name: string;
   readonly call: (path: string, body: string) => Promise<unknown>;
-  readonly close: () => Promise<void>;
 }
 
 type Work = (guarded: Guarded) => Promise<Done>;
@@ -60,7 +58,6 @@ async function answer(scale: Scale): Promise<Answer> {
     rows.push(...measured.map((each) => median(each, cpuOf)));
     findings.push(...compared(kinds, measured, what));
   }
-  for (const { close } of kinds) await close();
   const read = await measure(node, 'the metrics are read', () => readMetrics(node.url, turns));
   // Converts µs per read to % of a core at one read per second.
   findings.push({
@@ -80,31 +77,28 @@ async function startKinds(node: BenchBroker): Promise<readonly Guarded[]> {
     'a limit for each user': { rateLimit },
     TLS: { tls, listen: ['https://127.0.0.1:0'] },
   };
-  await createQueues(node.client, [queue]);
-  const kinds = [connected('in the clear', node.url, node.token)];
+  const kinds = [connected(node, 'in the clear', node.url, node.token)];
   for (const [name, options] of Object.entries(others)) {
     const ca = options.tls && readFileSync(made.ca, 'utf8');
     const url = await node.processes[0]!.ask('startBeside', nodeSettings(join(folder, name), options));
     const { client, token } = await openSession([url], ca);
     await createQueues(client, [queue]);
     await client.close();
-    kinds.push(connected(name, url, token, ca));
+    kinds.push(connected(node, name, url, token, ca));
   }
   return kinds;
 }
 
-function connected(name: string, url: string, token: string, ca?: string): Guarded {
+function connected(node: BenchBroker, name: string, url: string, token: string, ca?: string): Guarded {
   const pool = new Pool(url, { connections: 1, connect: ca === undefined ? {} : { ca } });
+  node.defer(() => pool.close());
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-  return {
-    name,
-    close: () => pool.close(),
-    async call(path, body) {
-      const answered = await pool.request({ method: 'POST', path, headers, body });
-      if (answered.statusCode >= 300) throw new Error(`${path}: ${answered.statusCode} ${await answered.body.text()}`);
-      return answered.body.json();
-    },
+  const call = async (path: string, body: string) => {
+    const answered = await pool.request({ method: 'POST', path, headers, body });
+    if (answered.statusCode >= 300) throw new Error(`${path}: ${answered.statusCode} ${await answered.body.text()}`);
+    return answered.body.json();
   };
+  return { name, call };
 }
 
 /** Measures each node turn by turn, in alternating order. An extra tenth of the turns warms up first. */

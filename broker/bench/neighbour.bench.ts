@@ -127,13 +127,9 @@ async function deleteAndWaitForSpace(node: BenchBroker): Promise<void> {
 
 /** Size of the data file without its free pages. */
 function usedBytes({ folder }: BenchBroker): number {
-  const database = new DatabaseSync(join(folder, 'chasqui.db'), { readOnly: true });
-  try {
-    const read = (name: string) => Number(database.prepare(`pragma ${name}`).get()![name]);
-    return (read('page_count') - read('freelist_count')) * read('page_size');
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(join(folder, 'chasqui.db'), { readOnly: true });
+  const read = (name: string) => Number(database.prepare(`pragma ${name}`).get()![name]);
+  return (read('page_count') - read('freelist_count')) * read('page_size');
 }
 
 async function fill(batches: number, sendBatch: () => Promise<void>): Promise<void> {

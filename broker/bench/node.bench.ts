@@ -1,12 +1,10 @@
 import { withMariadb } from '../test/rig/with-mysql.ts';
 import { withPostgres } from '../test/rig/with-postgres.ts';
-import { startBroker } from './bench-broker.ts';
+import { queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { measure } from './measure.ts';
 import type { Finding, Question, Row } from './question.ts';
 import { compareTraffic, drain, inFlight, max, messagesPerSecond, type SendPlan, sendMany } from './traffic.ts';
-
-const queue = 'one';
 
 export const send: Question = {
   name: 'send',
@@ -18,7 +16,7 @@ export const send: Question = {
       measure(node, work, () => sendMany(node.client, { queues: [queue], inFlight, seconds, ...plan }));
     const many = Array.from({ length: queues }, (_, index) => `many-${index}`);
     note(`creating ${queues} queues`);
-    await createQueues(node.client, [queue, ...many]);
+    await createQueues(node.client, many);
     note('sending');
     await sendMany(node.client, { queues: [queue], inFlight, messages: warmUp });
     const toOne = await sends('send to one queue', {});
@@ -39,7 +37,6 @@ export const receive: Question = {
   asks: `Receive and ack a backlog: ${max} per call`,
   async answer(scale) {
     await using node = await startBroker(scale);
-    await createQueues(node.client, [queue]);
     const receives = async (work: string, messages: number, consumers: number) => {
       scale.note(work);
       await sendMany(node.client, { queues: [queue], inFlight: 2_000, messages });
@@ -64,7 +61,6 @@ export const stores: Question = {
     const durability: Record<string, string> = {};
     const measureStore = async (title: string, settings: { store?: string }) => {
       await using node = await startBroker(scale, [settings]);
-      await createQueues(node.client, [queue]);
       const measured = await compareTraffic([{ ...node, title }], queue, { ...scale, rounds: 1 });
       rows.push(...measured.rows);
       findings.push({ what: `send, ${title}`, value: measured.send[0]!.perSecond, unit: '/s', atLeast: 25_000 });

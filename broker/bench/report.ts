@@ -37,10 +37,6 @@ export function reportConditions(
   ].join('\n');
 }
 
-function meetsAim({ value, atLeast, atMost }: Finding): boolean {
-  return value >= (atLeast ?? Number.NEGATIVE_INFINITY) && value <= (atMost ?? Number.POSITIVE_INFINITY);
-}
-
 function table(rows: readonly Row[]): string[] {
   const cells = [columns.map(([title]) => title), ...rows.map((row) => columns.map(([, cell]) => cell(row)))];
   const widths = columns.map((_, at) => Math.max(...cells.map((line) => line[at]!.length)));
@@ -49,12 +45,12 @@ function table(rows: readonly Row[]): string[] {
   );
 }
 
-function findingLine(finding: Finding): string {
-  const { what, value, unit, atLeast, atMost } = finding;
+function findingLine({ what, value, unit, atLeast, atMost }: Finding): string {
   const figure = unit === '/s' ? `${whole(value)}/s` : `${short(value)} ${unit}`;
   if (atLeast === undefined && atMost === undefined) return `  ${what}: ${figure}`;
   const aim = atLeast === undefined ? `≤ ${atMost!.toLocaleString('en')}` : `≥ ${atLeast.toLocaleString('en')}`;
-  return `  ${what}: ${figure} (aim ${aim}: ${meetsAim(finding) ? 'met' : 'missed'})`;
+  const isMet = value >= (atLeast ?? value) && value <= (atMost ?? value);
+  return `  ${what}: ${figure} (aim ${aim}: ${isMet ? 'met' : 'missed'})`;
 }
 
 function whole(value: number): string {

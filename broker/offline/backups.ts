@@ -2,7 +2,7 @@ import { chownSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialects/back-up-sqlite.ts';
 import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
-import { StorageError } from '../../storage-adapters/storage-adapter.ts';
+import { invalid } from '../../storage-adapters/partition-rules.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
 import { forgetStore } from '../runtime/store/store-guard.ts';
 
@@ -12,9 +12,7 @@ import { forgetStore } from '../runtime/store/store-guard.ts';
  */
 export async function backUpStore(store: string, to: string, options: BackupOptions): Promise<number> {
   const [, file] = /^sqlite:(.*)$/.exec(store) ?? [];
-  if (file === undefined) {
-    throw new StorageError('invalid', 'The store is in a database server: back it up with pg_dump or mariadb-dump.');
-  }
+  if (file === undefined) throw invalid('The store is in a database server: back it up with pg_dump or mariadb-dump.');
   await backUpSqlite(file, to, options);
   return statSync(to).size;
 }
@@ -42,10 +40,7 @@ export async function restoreStore(
   { data, now, ...options }: RestoreOptions,
 ): Promise<RestoredStore> {
   if (!store.startsWith('sqlite:')) {
-    throw new StorageError(
-      'invalid',
-      'The store is in a database server: copy the backup there with chasqui storage copy.',
-    );
+    throw invalid('The store is in a database server: copy the backup there with chasqui storage copy.');
   }
   const path = resolve(store.slice('sqlite:'.length));
   await prepareDataFolder(dirname(path));

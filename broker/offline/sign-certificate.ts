@@ -1,4 +1,4 @@
-import { createHash, createPublicKey, type KeyObject, randomBytes, sign } from 'node:crypto';
+import { createHash, createPublicKey, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as x509 from '@peculiar/asn1-x509';
@@ -33,12 +33,10 @@ export function signCertificate(request: CertificateRequest): string {
     subjectPublicKeyInfo: keyInfo(request.publicKey),
     extensions: new x509.Extensions(extensionsOf(request)),
   });
-  const signatureValue = toArrayBuffer(
-    sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), request.issuerKey),
-  );
+  const signed = Buffer.from(AsnConvert.serialize(tbsCertificate));
+  const signatureValue = toArrayBuffer(sign('sha256', signed, request.issuerKey));
   const certificate = new x509.Certificate({ tbsCertificate, signatureAlgorithm: algorithm, signatureValue });
-  const base64 = Buffer.from(AsnConvert.serialize(certificate)).toString('base64');
-  return `-----BEGIN CERTIFICATE-----\n${base64.replace(/.{64}(?=.)/g, '$&\n')}\n-----END CERTIFICATE-----\n`;
+  return new X509Certificate(Buffer.from(AsnConvert.serialize(certificate))).toString();
 }
 
 /** A random serial number. DER requires it to be positive and without leading zeros. */
@@ -50,12 +48,9 @@ function serialNumber(): ArrayBuffer {
 
 function extensionsOf({ uri, hosts, publicKey, issuerKey }: CertificateRequest): x509.Extension[] {
   const isAuthority = uri === undefined;
-  const usage = isAuthority
-    ? x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign
-    : x509.KeyUsageFlags.digitalSignature;
-  const constraints = isAuthority
-    ? new x509.BasicConstraints({ cA: true, pathLenConstraint: 0 })
-    : new x509.BasicConstraints({ cA: false });
+  const { keyCertSign, cRLSign, digitalSignature } = x509.KeyUsageFlags;
+  const usage = isAuthority ? keyCertSign | cRLSign : digitalSignature;
+  const constraints = new x509.BasicConstraints(isAuthority ? { cA: true, pathLenConstraint: 0 } : { cA: false });
   const issuer = new x509.KeyIdentifier(keyIdentifier(createPublicKey(issuerKey)));
   const common = [
     extension(x509.id_ce_basicConstraints, constraints, true),

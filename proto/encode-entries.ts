@@ -60,3 +60,12 @@ export function encodeEach<T>(
   }, allocate);
   return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
 }
+
+/** The id of the queue or topic of an encoded message, or 0 for another entry. Much cheaper than decoding the entry. */
+export function streamOfEntry(bytes: Uint8Array): number {
+  const reader = protobuf.Reader.create(bytes);
+  // Fields are written in the order of their numbers: `timestamp` (1), `message` (3), and in that `stream` (1).
+  if (bytes[0] === 1 << 3) reader.skip(1).skip();
+  if (reader.uint32() >>> 3 !== 3) return 0;
+  return Number(reader.skip().skip(1).uint64());
+}

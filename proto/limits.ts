@@ -3,6 +3,8 @@ export const limits = {
   nameLengthMax: 128,
   /** The pattern of valid names. It excludes `.` and `..`, because URL parsers treat them as path steps. */
   namePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._-]{1,128}$',
+  /** The pattern of the names of existing topics: a valid name, or the reserved topic of MQTT. */
+  topicPattern: '^(?!\\.{1,2}$)(?:[A-Za-z0-9._-]{1,128}|@mqtt)$',
   /** The pattern for the target of a permission grant: a name, or a prefix followed by `*`. */
   grantPattern: '^(?!\\.{1,2}$)[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]$',
   usernameLengthMax: 64,
@@ -132,8 +134,8 @@ export const limits = {
   usersMax: 100_000,
   queuesMax: 100_000,
   topicsMax: 100_000,
-  /** Topics that MQTT clients created by using them, and that nobody has adopted. */
-  automaticTopicsMax: 20_000,
+  /** No topic is created automatically once the cluster has this many topics. The rest of `topicsMax` is for people. */
+  automaticTopicsMax: 50_000,
   /** An empty automatic topic without subscriptions is removed this long after its last message. */
   automaticTopicIdleMs: 24 * 3600_000,
   /** Addresses with a retained message, per topic and partition. The next limit is for the length of these addresses. */

@@ -141,6 +141,7 @@ export class Directory {
     this.mustServe();
     checkName(name);
     mayCreate(actor, name);
+    if (kind === 'topic' && this.catalog.topics.get(name)?.automatic) return;
     if (this.records(kind).get(name)) throw new BrokerError(`${kind}_exists`);
     const limit = `${kind}sMax` as const;
     if (this.records(kind).size < limits[limit]) return;

@@ -155,6 +155,7 @@ export class MessageBatch {
     this.#report(index, 'sequence', integerFault(message.sequence, 0, Number.MAX_SAFE_INTEGER));
     this.#report(index, 'partition', integerFault(message.partition, 1, limits.partitionsMax));
     this.#report(index, 'queue', destinationFault(message));
+    if (message.retain !== undefined) this.#report(index, 'retain', retainFault(message));
     if (this.issues.length === before && !isParsed) this.#report(index, 'payload', payloadFault(payload, contentType));
     if (this.issues.length > before) return;
     // The partition refuses an oversized message on its own, because that message must use up its sequence number.
@@ -245,6 +246,25 @@ function integerFault(value: number | undefined, min: number, max: number): Faul
 
 function dueFault(dueAt: number, now: number): Fault {
   return integerFault(dueAt, 0, now + limits.delayMsMax) && 'is no instant within the next 366 days';
+}
+
+function retainFault({ retain, topic, key, dueAt }: Message): Fault {
+  if (typeof retain !== 'boolean') return 'is not true or false';
+  if (retain && topic === undefined) return 'goes with a topic';
+  // A key would choose the partition, and the address would have a retained message in each.
+  if (retain && key !== '') return 'does not go with a key';
+  return retain && dueAt > 0 ? 'does not go with a delay' : undefined;
+}
+
+/** Describes the first invalid field of a single message, for a protocol that refuses messages one by one. */
+export function contentFault(message: Pick<Message, 'payload' | 'contentType' | 'headers' | 'dedupId'>): Fault {
+  const named = (field: string, fault: Fault) => fault && `${field} ${fault}.`;
+  return (
+    named('contentType', contentTypeFault(message.contentType)) ??
+    named('headers', headersFault(message.headers)) ??
+    named('dedupId', idFault(message.dedupId, limits.dedupIdLengthMax)) ??
+    named('payload', payloadFault(message.payload, message.contentType))
+  );
 }
 
 function destinationFault({ queue, topic }: Message): Fault {

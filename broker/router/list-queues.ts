@@ -3,11 +3,11 @@ import { isShownTo } from '../core/catalog/allowed.ts';
 import type { QueueRecord } from '../core/catalog/catalog-record.ts';
 import type { QueryOf, RankedPart, RankedQueue, Ranking, RankPlace } from '../runtime/queries/partition-query.ts';
 import { isBefore, Nearest } from '../runtime/queries/rank-queues.ts';
+import { waitFor } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor, parseNumberCursor } from './cursor.ts';
 import type { Directory } from './directory.ts';
 import { pageOfNames } from './page-of-names.ts';
 import { type PartitionPorts, plainActor } from './partition-ports.ts';
-import { waitFor } from './poll-feed.ts';
 import type { Actor, ListMeasure, ListPage, ListQueues, QueueView, StatsQuery, StatsView } from './router.ts';
 import { queueViews, sumFields } from './views.ts';
 

@@ -1,4 +1,6 @@
+import { mqttFeatureLevel } from '../../proto/feature-level.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
+import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
 import { mustBeAllowed } from '../core/catalog/may.ts';
@@ -10,6 +12,7 @@ import { type EventSources, gatherEvents } from './gather-events.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
 import { checkSend } from './input-checks.ts';
 import { listQueues, statistics } from './list-queues.ts';
+import { MqttTopics } from './mqtt-topics.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
 import { feedName, mustReadFeed, pollFeed } from './poll-feed.ts';
 import { messageStatus } from './read-messages.ts';
@@ -19,6 +22,7 @@ import { RoutedTopics } from './routed-topics.ts';
 import type * as api from './router.ts';
 import type { Actor } from './router.ts';
 import { sendMessages } from './send-messages.ts';
+import { AutomaticTopics } from './topics/automatic-topics.ts';
 import { queueView, queueViews } from './views.ts';
 
 /** The router of one node. It passes each call to the leaders of the partitions involved, on this node or another. */
@@ -26,6 +30,8 @@ export class NodeRouter implements api.Router {
   readonly #runtime: NodeRuntime;
   readonly #directory: Directory;
   readonly #storageKind: string;
+  readonly #automatic: AutomaticTopics;
+  readonly mqttTopics: MqttTopics;
   readonly queues: api.GroupCalls;
   readonly subscriptions: api.SubscriptionCalls;
   readonly topics: api.TopicCalls;
@@ -35,8 +41,10 @@ export class NodeRouter implements api.Router {
     this.#runtime = runtime;
     this.#directory = new Directory(runtime);
     this.#storageKind = storageKind;
+    this.#automatic = new AutomaticTopics(this.#directory);
+    this.mqttTopics = new MqttTopics(this.#directory, this.#automatic);
     this.queues = new RoutedGroups(this.#directory, 'queue');
-    this.subscriptions = new RoutedSubscriptions(this.#directory);
+    this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.topics = new RoutedTopics(this.#directory);
     runtime.answerFeed = ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal);
   }
@@ -76,7 +84,12 @@ export class NodeRouter implements api.Router {
 
   async send(actor: Actor, messages: readonly api.OutgoingMessage[], identity: api.SendIdentity = {}) {
     this.#directory.mustServe();
-    return sendMessages(this.#directory, actor, checkSend(messages, identity, this.#runtime.now), identity);
+    const checked = checkSend(messages, identity, this.#runtime.now);
+    if (!this.mqttTopics.isEnabled && checked.some(({ retain }) => retain)) {
+      await this.#runtime.featureLevel.ensure(mqttFeatureLevel);
+    }
+    if (checked.some(({ topic }) => topic?.name === reservedTopic)) await this.#automatic.ensureReserved(actor, 'send');
+    return sendMessages(this.#directory, actor, checked, identity);
   }
 
   async messageStatus(actor: Actor, id: string, { history = false } = {}): Promise<api.MessageStatus> {

@@ -38,10 +38,10 @@ export class PartitionPort {
     return runner.request(input, (id) => onStart(() => runner.tell({ type: 'cancelReceive', id, group })));
   }
 
-  async query<Q extends PartitionQuery>(query: Q): Promise<AnswerOf<Q>> {
+  async query<Q extends PartitionQuery>(query: Q, signal?: AbortSignal): Promise<AnswerOf<Q>> {
     const runner = this.#ledHere();
-    if (runner !== undefined) return this.#runtime.query(runner, query);
-    return (await this.#ask({ type: 'query', partition: this.partition, query })) as AnswerOf<Q>;
+    if (runner !== undefined) return this.#runtime.query(runner, query, signal);
+    return (await this.#ask({ type: 'query', partition: this.partition, query }, signal)) as AnswerOf<Q>;
   }
 
   /**

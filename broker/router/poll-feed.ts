@@ -4,7 +4,7 @@ import { allowed, mayReadAll } from '../core/catalog/allowed.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { Feed, FeedEntry, FeedSubject } from '../runtime/feed/feed.ts';
 import type { FeedHub } from '../runtime/feed/feed-hub.ts';
-import type { After } from '../runtime/time/clock.ts';
+import { waitFor } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import type { Directory } from './directory.ts';
 import { storedMessage } from './read-messages.ts';
@@ -130,25 +130,4 @@ function parseFeedCursor(cursor: string): { readonly id: string; readonly positi
   const [, id = '', digits = ''] = /^([0-9a-f-]{36})\.(\d{1,15})$/.exec(parseCursor('f', cursor)) ?? [];
   if (id === '') throw new BrokerError('invalid_cursor');
   return { id, position: Number(digits) };
-}
-
-/** Waits for a notification, a timeout or an abort signal, whichever comes first, and then unsubscribes. */
-export function waitFor(
-  after: After,
-  waitMs: number,
-  signal: AbortSignal,
-  listen: (callback: () => void) => () => void,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const end = () => {
-      stopTimer();
-      stop();
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const stopTimer = after(waitMs, end);
-    const stop = listen(end);
-    signal.addEventListener('abort', end, { once: true });
-    if (signal.aborted) end();
-  });
 }

@@ -44,7 +44,7 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
 }
 
 /** Decodes a message from a row of the log. */
-function messageOfRow(partition: number, { offset, bytes }: ReadRow): StoredMessage {
+export function messageOfRow(partition: number, { offset, bytes }: ReadRow): StoredMessage {
   return storedMessage(partition, offset, Entry.decode(bytes));
 }
 
@@ -77,7 +77,7 @@ function browsed(partition: number, row: BrowsedRow, state: BrowseState): Browse
 const cursorKind = 't';
 
 /**
- * Reads a page of a topic's retained messages, partition by partition. With `query.order` set to `newest`, it returns
+ * Reads a page of a topic's messages, partition by partition. With `query.order` set to `newest`, it returns
  * the latest messages of all partitions in a single page.
  */
 export async function readTopic(target: Target<TopicRecord>, query: ReadTopic): Promise<SearchedPage<TopicMessage>> {

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
+import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed, isShownTo, mayReadAll, privateTopicOf, withTopicPrivacy } from '../core/catalog/allowed.ts';
 import type { SubscriptionStart as LoggedStart } from '../core/catalog/catalog-record.ts';
@@ -11,16 +12,19 @@ import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { type GroupPatch, optionsUpdate, RoutedGroups, toGroupOptions } from './routed-groups.ts';
 import type * as api from './router.ts';
 import type { Actor, SubscriptionStart } from './router.ts';
+import type { AutomaticTopics } from './topics/automatic-topics.ts';
 import { subscriptionViews, sumFields } from './views.ts';
 
 const kind = 'subscription';
 
 export class RoutedSubscriptions extends RoutedGroups implements api.SubscriptionCalls {
   readonly #directory: Directory;
+  readonly #automatic: AutomaticTopics;
 
-  constructor(directory: Directory) {
+  constructor(directory: Directory, automatic: AutomaticTopics) {
     super(directory, kind);
     this.#directory = directory;
+    this.#automatic = automatic;
   }
 
   async put(actor: Actor, name: string, reading: Parameters<api.SubscriptionCalls['put']>[2], options: GroupPatch) {
@@ -82,6 +86,7 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
   async #create(actor: Actor, name: string, filter: string, from: LoggedStart | undefined, patch: GroupPatch) {
     const directory = this.#directory;
     directory.mustBeCreatable(actor, kind, name);
+    if (topicOfFilter(filter.split('/')) === reservedTopic) await this.#automatic.ensureReserved(actor, 'browse');
     await directory.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
     const options = toGroupOptions(kind, this.#inheritPrivacy(filter, patch));
     const start = from && { start: { ...from, offsets: [...from.offsets] } };

@@ -2,12 +2,15 @@ import { CreateTopic, TopicOptionsPatch } from '../../proto/http/topics.ts';
 import { newTopicOptions, withDefaults } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { isShownTo } from '../core/catalog/allowed.ts';
+import type { TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Directory } from './directory.ts';
 import { checkFields } from './input-checks.ts';
 import { pageOfNames } from './page-of-names.ts';
 import { readTopic } from './read-messages.ts';
 import type * as api from './router.ts';
 import type { Actor } from './router.ts';
+import { topicUpdate } from './topics/automatic-topics.ts';
+import { readRetained } from './topics/read-retained.ts';
 import { topicView, topicViews } from './views.ts';
 
 export class RoutedTopics implements api.TopicCalls {
@@ -22,12 +25,11 @@ export class RoutedTopics implements api.TopicCalls {
     await directory.retryIfOutdated(() => directory.mustBeCreatable(actor, 'topic', name));
     checkFields(CreateTopic, { ...given, name });
     const { partitions, ...options } = withDefaults(newTopicOptions, given);
-    const { cluster, now } = directory.runtime;
+    const { cluster } = directory.runtime;
     if (partitions > cluster.partitions) {
       throw new BrokerError('invalid_request', { detail: `The cluster has ${cluster.partitions} partitions.` });
     }
-    const topicDefined = { name, owner: actor.user, createdAt: now, partitions, options };
-    const record = await directory.create('topic', name, { topicDefined });
+    const record = await this.#createOrAdopt(actor.user, name, partitions, options);
     return (await directory.viewCreated(record, topicViews)) ?? topicView(directory.ports, record, []);
   }
 
@@ -43,11 +45,9 @@ export class RoutedTopics implements api.TopicCalls {
   }
 
   async update(actor: Actor, name: string, patch: Partial<Omit<api.TopicOptions, 'private'>>): Promise<api.TopicView> {
-    const record = await this.#directory.alter(actor, 'alter', 'topic', name, (before) => {
-      const { id, owner, createdAt, partitions } = before;
-      const options = { ...before.options, ...checkFields(TopicOptionsPatch, patch) };
-      return { topicDefined: { id, name, owner, createdAt, partitions, options } };
-    });
+    const record = await this.#directory.alter(actor, 'alter', 'topic', name, (before) =>
+      topicUpdate(before, actor.user, { ...before.options, ...checkFields(TopicOptionsPatch, patch) }),
+    );
     return (await topicViews(this.#directory.ports, [record]))[0]!;
   }
 
@@ -70,6 +70,42 @@ export class RoutedTopics implements api.TopicCalls {
 
   read(actor: Actor, name: string, query: api.ReadTopic): Promise<api.SearchedPage<api.TopicMessage>> {
     return this.#directory.use(actor, 'browse', 'topic', name, (target) => readTopic(target, query));
+  }
+
+  latest(actor: Actor, query: api.ReadRetained): Promise<api.Page<api.TopicMessage>> {
+    return readRetained(this.#directory, actor, query);
+  }
+
+  /** Creates a topic, or adopts the automatic topic of this name. MQTT clients may create that at any moment. */
+  async #createOrAdopt(
+    owner: string,
+    name: string,
+    partitions: number,
+    options: api.TopicOptions,
+  ): Promise<TopicRecord> {
+    const directory = this.#directory;
+    for (let attempt = 0; attempt < 3; attempt++) {
+      const existing = directory.catalog.topics.get(name);
+      if (existing !== undefined && !existing.automatic) break;
+      if (existing !== undefined && partitions > 1) await this.#removeUnused(existing);
+      const topicDefined = { name, owner, createdAt: directory.runtime.now, partitions, options };
+      const entry = existing && partitions === 1 ? topicUpdate(existing, owner, options) : { topicDefined };
+      const offset = await directory.append(entry);
+      const record = directory.catalog.topics.get(name);
+      if (record?.id === offset || record?.catalogOffset === offset) return record;
+    }
+    throw new BrokerError('topic_exists');
+  }
+
+  /** Removes an automatic topic to make way for one with more partitions. Throws if it has messages or subscriptions. */
+  async #removeUnused(topic: TopicRecord): Promise<void> {
+    const { runtime, ports } = this.#directory;
+    await this.#directory.propagate(topic);
+    if (await runtime.unusedTopics.remove(topic, { request: (input) => ports.ofRecord(topic)[0]!.request(input) }))
+      return;
+    const detail =
+      'MQTT clients already use it with one partition, and that number cannot change. Create it with one partition, or let an admin delete it first.';
+    throw new BrokerError('topic_exists', { detail });
   }
 
   /** Throws if a subscription names the topic. Deleting the topic would destroy that subscriber's messages. */

@@ -67,8 +67,10 @@ export interface TopicView {
   readonly options: TopicOptions;
   /** The number of messages ever published to the topic. */
   readonly accepted: number;
-  /** The number of retained messages. */
+  /** The number of messages within the retention. */
   readonly kept: number;
+  readonly retained?: number;
+  readonly automatic?: true;
   readonly bytes: number;
   readonly inPerSecond: number;
   readonly pending: boolean;
@@ -88,6 +90,8 @@ export interface ReadTopic {
   readonly limit: number;
   readonly cursor?: string;
 }
+
+export type ReadRetained = Pick<ReadTopic, 'limit' | 'cursor'> & { readonly filter: string };
 
 export interface TopicMessage extends StoredMessage {
   readonly offset: number;
@@ -166,6 +170,8 @@ export interface OutgoingMessage {
   readonly dedupId?: string | undefined;
   /** The sequence number, counted from 0 per producer and partition. Only with `producerId`. */
   readonly sequence: number | undefined;
+  /** Keeps a topic's message as the latest value of its address. An empty payload clears the address. */
+  readonly retain?: boolean | undefined;
 }
 
 export interface SendIdentity {
@@ -443,10 +449,12 @@ export interface TopicCalls {
   list(actor: Actor, query: ListNames): Promise<ListPage<TopicView>>;
   update(actor: Actor, name: string, options: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView>;
   delete(actor: Actor, name: string): Promise<void>;
-  /** Drops a topic's retained messages, once no subscription is replaying them. Subscriptions keep their backlogs. */
+  /** Drops all messages of a topic, once no subscription is replaying them. Subscriptions keep their backlogs. */
   purge(actor: Actor, name: string): Promise<{ dropped: number }>;
-  /** Reads a topic's retained messages, in order within each partition. */
+  /** Reads a topic's messages, in order within each partition. */
   read(actor: Actor, name: string, query: ReadTopic): Promise<SearchedPage<TopicMessage>>;
+  /** Reads the retained message of each address that matches the filter. An empty page may still have a cursor. */
+  latest(actor: Actor, query: ReadRetained): Promise<Page<TopicMessage>>;
 }
 
 /**

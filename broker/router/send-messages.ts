@@ -174,10 +174,10 @@ function batchFor(
 
 function toEntry(message: OutgoingMessage, { stream, address: plain, isPrivate }: Route, user: string): IMessage {
   const address = isPrivate ? markPrivate(plain) : plain;
-  const { payload, contentType, key, dueAt, dedupId = null } = message;
+  const { payload, contentType, key, dueAt, dedupId = null, retain = null } = message;
   const headers = message.headers as { name: string; value: string }[];
   const keyHash = key === '' ? 0 : hashText(key);
-  return { stream, payload, contentType, headers, key, keyHash, dueAt, dedupId, publishedBy: user, address };
+  return { stream, payload, contentType, headers, key, keyHash, dueAt, dedupId, publishedBy: user, address, retain };
 }
 
 /**
@@ -203,7 +203,7 @@ function fingerprintOf(messages: readonly OutgoingMessage[]): number {
   return crc;
 }
 
-function resultOf(partition: number, outcome: PublishOutcome, copies: number): SendResult {
+export function resultOf(partition: number, outcome: PublishOutcome, copies: number): SendResult {
   if ('refused' in outcome) {
     const isTemporary = outcome.refused === 'storage_full' || outcome.refused === 'not_enough_replicas';
     return refusal(outcome.refused, outcome.detail, isTemporary ? 1_000 : undefined);

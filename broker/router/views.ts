@@ -99,7 +99,9 @@ export function topicView(ports: PartitionPorts, record: TopicRecord, parts: rea
   const partitions = ports.ofRecord(record).map(({ partition }) => partition);
   const totals = sumFields(parts, ['accepted', 'kept', 'bytes', 'inPerSecond']);
   const pending = isPending(record, parts, partitions.length);
-  return { name, id, owner, createdAt, options, ...totals, partitions, pending };
+  const retained = parts.reduce((sum, part) => sum + (part.retained ?? 0), 0);
+  const ifSet = { ...(retained > 0 && { retained }), ...(record.automatic && { automatic: record.automatic }) };
+  return { name, id, owner, createdAt, options, ...totals, ...ifSet, partitions, pending };
 }
 
 function groupView(record: GroupRecord, parts: readonly GroupPart[], partitionCount: number): GroupView {

@@ -13,6 +13,7 @@ import { FeatureLevel } from './catalog/feature-level.ts';
 import { LostRights } from './catalog/lost-rights.ts';
 import { OldSeals } from './catalog/old-seals.ts';
 import { SharedCatalog } from './catalog/shared-catalog.ts';
+import { UnusedTopics } from './catalog/unused-topics.ts';
 import { countOf } from './count-of.ts';
 import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
@@ -66,6 +67,7 @@ export class NodeRuntime {
   readonly featureLevel: FeatureLevel;
   readonly sharedCatalog: SharedCatalog = new SharedCatalog(this);
   readonly lostRights = new LostRights(this);
+  readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
   readonly feeds: FeedHub;
   /** Answers another node's read of a live feed. Set by the router, which checks the reader's rights. */
   answerFeed: (call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal) => Promise<object> = () =>
@@ -236,11 +238,11 @@ export class NodeRuntime {
    * Answers a query about a partition that this node leads. Rejects with `BrokerError` or `StorageError`. Damage found
    * in the store stops a cluster node. A standalone node goes on with the readable data.
    */
-  async query<Q extends PartitionQuery>(runner: QueueRunner, query: Q): Promise<AnswerOf<Q>> {
+  async query<Q extends PartitionQuery>(runner: QueueRunner, query: Q, signal?: AbortSignal): Promise<AnswerOf<Q>> {
     const { machine } = runner;
     const { isAlone } = this.membership;
     try {
-      const answer = await answerQuery(querySourceOf(runner, this), query);
+      const answer = await answerQuery(querySourceOf(runner, this, signal), query);
       if (runner.machine === machine) return answer;
     } catch (error) {
       const isClosed = error instanceof StorageError && error.code === 'closed';
@@ -414,6 +416,7 @@ export class NodeRuntime {
     this.definitions.tick(steadyNow);
     this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
     this.#oldSeals.tick(steadyNow, this.now);
+    this.unusedTopics.tick(steadyNow);
     this.feeds.tick();
   }
 

@@ -56,7 +56,8 @@ function mustStillReadTopic(catalog: Catalog, actor: Actor, { filter, owner }: G
  * subscription of the name (created up to catalog offset `upTo`), and to a private topic that the subscription reads.
  */
 export function mayShare(catalog: CatalogFold, actor: Actor, name: string, upTo = Number.POSITIVE_INFINITY): boolean {
-  const records = catalog.named(name).filter(({ id }) => id <= upTo);
+  // An automatic topic has no owner who would have to agree.
+  const records = catalog.named(name).filter(({ id, owner }) => id <= upTo && owner !== '');
   const topics = records.map((record) =>
     record.kind === 'subscription' ? privateTopicOf(catalog, record.filter) : undefined,
   );

@@ -221,9 +221,10 @@ export class CatalogFold implements Fold {
     this.#recent.add({ offset, id: group.id, removedBy: by ?? '' });
   }
 
-  #removeTopic(offset: number, { id, by }: NonNullable<IEntry['topicRemoved']>): void {
+  #removeTopic(offset: number, removed: NonNullable<IEntry['topicRemoved']>): void {
+    const { id, by } = removed;
     const topic = this.topicById(id ?? 0);
-    if (topic === undefined || this.subscriptionOf(topic.name) !== undefined) return;
+    if (topic === undefined || !isAsExpected(topic, removed) || this.subscriptionOf(topic.name) !== undefined) return;
     this.#remove(topic);
     this.#recent.add({ offset, id: topic.id, removedBy: by ?? '' });
   }
@@ -232,8 +233,11 @@ export class CatalogFold implements Fold {
     const topic = topicOf(definition, definition.id || offset, offset);
     const existing = this.topics.get(topic.name);
     if (existing === undefined && topic.id === offset) this.#define(topic);
-    else if (existing?.id === topic.id) {
-      const { owner, createdAt, partitions } = existing;
+    else if (existing?.id === topic.id && isAsExpected(existing, definition)) {
+      const { createdAt, partitions, automatic } = existing;
+      // The user who adopts an automatic topic may make it private.
+      if (automatic) this.rightsMark = {};
+      const { owner } = automatic ? topic : existing;
       this.#define({ ...topic, owner, createdAt, partitions });
     }
   }
@@ -328,8 +332,11 @@ function mayTakeRights({ userDefined, sessionRemoved, grantDefined, groupDefined
   return Boolean(userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged);
 }
 
-/** Whether a queue or subscription still has the version that a conditional change expects. True if unconditional. */
-function isAsExpected({ catalogOffset }: GroupRecord, { ifDefinedAt }: { ifDefinedAt?: number | null }): boolean {
+/** Whether a definition still has the version that a conditional change expects. True if unconditional. */
+function isAsExpected(
+  { catalogOffset }: GroupRecord | TopicRecord,
+  { ifDefinedAt }: { ifDefinedAt?: number | null },
+): boolean {
   return !ifDefinedAt || ifDefinedAt === catalogOffset;
 }
 

@@ -32,6 +32,8 @@ export interface TopicRecord extends Identity {
   readonly options: TopicOptions;
   /** Number of partitions that hold the topic's messages. It never changes. */
   readonly partitions: number;
+  /** The topic was created by its first use. It has no owner until somebody adopts it. */
+  readonly automatic?: true;
 }
 
 export interface UserRecord {
@@ -137,6 +139,7 @@ export function topicOf(definition: Definition<'topicDefined'>, id: number, cata
     ...identityOf(definition, id, catalogOffset),
     options: decodeOptions(topicOptions, definition.options),
     partitions: definition.partitions ?? 1,
+    ...(definition.automatic && { automatic: true }),
   };
 }
 

@@ -9,6 +9,8 @@ export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): re
   // user names and ended grants also read uncommitted entries, because writers at other nodes can race.
   const { userDefined, groupRemoved, topicRemoved } = entry;
   if (userDefined && !userDefined.id) return refuseTakenName(log, userDefined.name ?? '') ?? [];
+  // An unused automatic topic comes back with its next message, so its grants stay.
+  if (topicRemoved?.ifDefinedAt) return [];
   if (groupRemoved || topicRemoved) return endedGrants(log, entry);
   return refuseSharedName(log.fold, entry.groupDefined ?? entry.topicDefined) ?? [];
 }
@@ -21,8 +23,8 @@ function refuseSharedName(fold: CatalogFold, definition: IEntry['groupDefined'] 
   const { id, name = '', options } = definition ?? {};
   if (!options?.private || !name || fold.grants.withKey(name).length === 0) return undefined;
   const existing = id ? (fold.groupById(id) ?? fold.topicById(id)) : undefined;
-  const owner = existing?.owner ?? definition?.owner;
-  const other = fold.named(name).find((record) => record.owner !== owner);
+  const owner = existing?.owner || definition?.owner;
+  const other = fold.named(name).find((record) => record.owner !== owner && record.owner !== '');
   if (other === undefined || existing?.options.private) return undefined;
   const detail = `${other.owner} has a ${other.kind} with this name, and people have rights to it. They would apply here too: choose another name.`;
   return { refused: 'forbidden', detail } as const;

@@ -23,6 +23,7 @@ import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { decodeGroupState, encodeGroupState } from './group-state.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { ProducerTable } from './producer-table.ts';
+import { RetainedIndex } from './retained-index.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
 
 /**
@@ -50,6 +51,10 @@ export class GroupFold implements Fold {
   readonly oneShots = new ProducerTable(limits.oneShotKeysMax);
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   readonly garbage = new Garbage();
+  readonly retained = new RetainedIndex({
+    changed: (part) => this.#dirty.add(part),
+    released: (offset) => this.garbage.sharedRangeEnded(offset, offset + 1),
+  });
   /** The index of which log offsets belong to each queue, subscription and topic. */
   readonly matches = new KnownMatches();
   /** The partition has applied all its catalog changes up to and including this catalog offset. */
@@ -82,7 +87,7 @@ export class GroupFold implements Fold {
     else if (seekBegun || sought) this.#seek(offset, entry);
     else if (topicDefined) this.#defineTopic(topicDefined);
     else if (topicRemoved) this.#remove(topicRemoved);
-    else if (topicTrimmed) this.#trimTopic(topicTrimmed.topic ?? 0, topicTrimmed.below ?? 0);
+    else if (topicTrimmed) this.#trimTopic(topicTrimmed, entry.timestamp ?? 0);
     else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
     else if (entry.leases) this.#handOver(entry.leases);
     else if (entry.epochStart) this.#takeOverLeases();
@@ -122,6 +127,7 @@ export class GroupFold implements Fold {
     const topic = this.topics.get(stream);
     if (topic !== undefined && offset >= topic.trimmed) return true;
     if (!this.sharesRows || address === '') return false;
+    if (address !== undefined && this.retained.get(stream, address)?.offset === offset) return true;
     return address === undefined ? undefined : this.subscriptionsOf(address).some((group) => group.isRetained(offset));
   }
 
@@ -177,7 +183,11 @@ export class GroupFold implements Fold {
     this.oneShots.restore(state.oneShots);
     this.dedup.restore(state.dedup);
     for (const part of parts) {
-      const { topic, group } = PartState.decode(part.state);
+      const { topic, group, retained } = PartState.decode(part.state);
+      if (retained) {
+        this.retained.restore(part.group, retained);
+        continue;
+      }
       const decoded = topic ? TopicStream.decode(topic) : decodeGroupState(group ?? new Uint8Array(), this.#observerOf);
       if ('topic' in decoded) this.topics.set(decoded.topic.id, decoded.topic);
       else this.#add(decoded.group);
@@ -187,7 +197,9 @@ export class GroupFold implements Fold {
 
   hash(): number {
     let hash = hashBytes(this.header());
-    for (const id of [...this.groups.keys(), ...this.topics.keys()].sort((a, b) => a - b)) {
+    for (const id of [...this.groups.keys(), ...this.topics.keys(), ...this.retained.parts.keys()].sort(
+      (a, b) => a - b,
+    )) {
       const state = this.#encodePart(id, 0)!;
       // The key and length are included, so that moving bytes from one part to another changes the hash.
       hash = hashBytes(state, hashNumber(state.length, hashNumber(id, hash)));
@@ -198,6 +210,8 @@ export class GroupFold implements Fold {
   #encodePart(id: number, storedUntil: number): Uint8Array | undefined {
     const group = this.groups.get(id);
     if (group !== undefined) return PartState.encode({ group: encodeGroupState(group, storedUntil) }).finish();
+    const retained = this.retained.parts.get(id);
+    if (retained !== undefined) return PartState.encode({ retained }).finish();
     const topic = this.topics.get(id);
     return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
   }
@@ -217,6 +231,7 @@ export class GroupFold implements Fold {
       table.record(message.producer, message.sequence ?? 0, offset, message.fingerprint ?? 0);
     }
     if (message.dedupId) this.recordDedupId(this.dedup, offset, message, timestamp);
+    if (message.retain && message.address) this.retained.retain(offset, message);
     const size = messageSize(message);
     this.reached = message.address
       ? this.#acceptInTopic(offset, message, size, timestamp)
@@ -300,6 +315,12 @@ export class GroupFold implements Fold {
   }
 
   #seal(sealed: IGroupSealed, timestamp: number): void {
+    const topic = this.topics.get(sealed.group ?? 0);
+    if (topic !== undefined) {
+      topic.isSealed ||= topic.definition.catalogOffset === sealed.definedAt;
+      this.#dirty.add(topic.id);
+      return;
+    }
     const group = this.#group(sealed.group);
     group.sealWith({ definedAt: sealed.definedAt ?? 0, at: timestamp });
     this.#classify(group);
@@ -345,11 +366,15 @@ export class GroupFold implements Fold {
     this.#dirty.add(definition.id);
   }
 
-  #trimTopic(id: number, below: number): void {
+  #trimTopic(trimmed: NonNullable<IEntry['topicTrimmed']>, timestamp: number): void {
+    const id = trimmed.topic ?? 0;
+    const below = trimmed.below ?? 0;
     const topic = this.topics.get(id);
     assert(topic !== undefined, `topic ${id} is trimmed, which this partition does not have`);
     this.garbage.sharedRangeEnded(topic.trimmed, below);
     topic.trim(below);
+    if (trimmed.clearsRetained) this.retained.clear(id);
+    else this.retained.expire(id, timestamp);
     this.#dirty.add(id);
   }
 
@@ -369,6 +394,7 @@ export class GroupFold implements Fold {
     this.garbage.removed({ group: id, hasRows: group?.isSubscription === false });
     (group ? this.groups : this.topics).delete(id);
     this.matches.remove(id);
+    this.retained.clear(id);
     this.#dirty.add(id);
   }
 

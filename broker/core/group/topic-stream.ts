@@ -24,7 +24,7 @@ export function encodeTopicDefinition(definition: TopicDefinition): ITopicDefine
 /** A topic's retention limit is divided into this many trim points. It may keep one step too much, never too little. */
 const samples = 64;
 
-/** The retained messages of one topic in one partition. Part of the replicated state. */
+/** The readable messages of one topic in one partition. Part of the replicated state. */
 export class TopicStream {
   /** The topic's name and settings. Change them only with `define`. */
   definition!: TopicDefinition;
@@ -34,6 +34,8 @@ export class TopicStream {
   nextMatchFrom = 0;
   /** Messages below this offset can no longer be read from the topic. */
   trimmed = 0;
+  /** The topic accepts no messages, because its removal is under way. A newer definition ends this. */
+  isSealed = false;
   readonly #span = new HistorySpan();
   #newestAt = 0;
 
@@ -43,6 +45,7 @@ export class TopicStream {
 
   define(definition: TopicDefinition): void {
     this.definition = definition;
+    this.isSealed = false;
     this.#span.sampleBytes = Math.ceil(definition.retentionBytes / samples);
     this.#span.sampleMs = Math.ceil(definition.retentionMs / samples);
   }
@@ -51,11 +54,16 @@ export class TopicStream {
     return this.definition.id;
   }
 
+  /** When the topic got its last message, or was created if it never got one. */
+  get usedAt(): number {
+    return Math.max(this.#newestAt, this.definition.createdAt);
+  }
+
   get hasMessages(): boolean {
     return this.nextMatchFrom > this.trimmed;
   }
 
-  /** The number of retained messages. */
+  /** The number of messages within the retention. */
   get kept(): number {
     return this.#span.count;
   }
@@ -100,6 +108,7 @@ export class TopicStream {
       spanCounts: this.#span.samples.map(({ count }) => count),
       spanTimes: this.#span.samples.map(({ at }) => at),
       storedUntil,
+      sealed: this.isSealed || null,
     }).finish();
   }
 
@@ -110,6 +119,7 @@ export class TopicStream {
     topic.acceptedBytes = state.acceptedBytes;
     topic.nextMatchFrom = state.nextMatchFrom;
     topic.trimmed = state.trimmed;
+    topic.isSealed = state.sealed;
     topic.#newestAt = state.newestAt;
     const read = state.spanOffsets.map((offset, i) => ({
       offset,

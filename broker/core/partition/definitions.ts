@@ -74,6 +74,16 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
   else answerAt(appendSeal(leader, group, definedAt));
 }
 
+/** Closes an empty automatic topic to new messages before its removal, as `sealQueue` does for a queue. */
+export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
+  const { fold, log, removing } = leader;
+  const hasMessages = fold.topics.get(group)!.hasMessages || fold.retained.count(group) > 0;
+  if (removing.has(group)) leader.refuse(id, 'topic_not_found');
+  else if (hasMessages || log.suffix().some(({ entry }) => entry.message?.stream === group)) {
+    leader.refuse(id, 'topic_in_use');
+  } else leader.answerWhenCommitted(id, appendSeal(leader, group, definedAt), () => 0);
+}
+
 /** Whether a queue has messages or dead letters. Uncommitted ones count, because their senders may get a receipt. */
 function holdsMessages({ fold, log }: LeaderState, id: number): boolean {
   const { live, dead } = fold.groups.get(id)!;

@@ -15,6 +15,12 @@ const tooManyUncommitted: Refused = {
   detail: 'Too many bytes are waiting for replication.',
 };
 
+const tooManyRetained: Refused = {
+  refused: 'limit_reached',
+  detail:
+    'The topic cannot retain more addresses (retainedMax, retainedIndexBytesMax). Clear some with an empty retained message.',
+};
+
 /** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
 
@@ -85,7 +91,8 @@ export class Publishing {
 
   #absenceOf(id: number, kind: 'topic' | 'queue'): Refused | undefined {
     const { fold, removing } = this.#leader;
-    if (this.#leader.isSealed(id)) return { refused: 'partition_unavailable', detail: 'The queue is being deleted.' };
+    const isSealed = this.#leader.isSealed(id) || fold.topics.get(id)?.isSealed;
+    if (isSealed) return { refused: 'partition_unavailable', detail: `The ${kind} is being deleted.` };
     const isHere = (kind === 'topic' ? fold.topics : fold.groups).has(id);
     if (isHere && !removing.has(id)) return undefined;
     if (isHere || fold.hasRemoved(id)) return { refused: `${kind}_not_found` };
@@ -199,6 +206,7 @@ export class Publishing {
     if (this.isDiskFull) return { refused: 'storage_full' };
     const storage = this.#storageRefusal;
     if (storage !== undefined && this.#leader.now < storage.until) return { refused: storage.code };
+    if (message.retain && !this.#leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
     return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
   }
 

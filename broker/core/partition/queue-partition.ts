@@ -12,7 +12,7 @@ import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { applyDefinitions, sealQueue } from './definitions.ts';
+import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
 import { GroupOperations } from './group-operations.ts';
@@ -165,7 +165,7 @@ export class QueuePartition {
     endLeases: (input) => endLeases(this.#leader, input),
     handOver: (input) => this.#handOver.begin(input),
     applyDefinitions: (input) => applyDefinitions(this.#leader, input),
-    seal: (input) => sealQueue(this.#leader, input),
+    seal: (input) => (this.#leader.fold.topics.has(input.group) ? sealTopic : sealQueue)(this.#leader, input),
     purgeTopic: (input) => this.#topics.purge(input),
     purge: (input) => this.#operations.operate(input),
     redrive: (input) => this.#operations.operate(input),

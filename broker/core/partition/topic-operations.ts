@@ -24,7 +24,7 @@ export class TopicOperations {
     this.#trimAt += byMs;
   }
 
-  /** Drops all of the topic's messages, including uncommitted ones. */
+  /** Drops all of the topic's messages, including uncommitted and retained ones. */
   purge(input: InputOf<'purgeTopic'>): void {
     const { fold, removing } = this.#leader;
     const topic = fold.topics.get(input.topic);
@@ -40,7 +40,9 @@ export class TopicOperations {
     for (const input of this.#leader.deferred.topicPurges.splice(0)) this.purge(input);
     if (this.#isLogBeingRead) return;
     for (const topic of this.#leader.fold.topics.values()) {
-      const below = topic.trimBelow(this.#leader.now);
+      // Each trim also drops the retained messages that have expired.
+      const hasExpired = this.#leader.fold.retained.nextExpiry(topic.id) <= this.#leader.now;
+      const below = topic.trimBelow(this.#leader.now) ?? (hasExpired ? topic.trimmed : undefined);
       if (below === undefined || this.#trimming.has(topic.id) || this.#leader.removing.has(topic.id)) continue;
       this.#append(topic.id, below, '');
     }
@@ -55,14 +57,18 @@ export class TopicOperations {
     const coming = this.#leader.log.suffix().filter(({ entry }) => entry.message?.stream === topic.id);
     const last = coming.at(-1)?.offset;
     const below = last === undefined ? topic.nextMatchFrom : last + 1;
-    const count = topic.kept + coming.length;
-    if (below <= topic.trimmed) this.#leader.done(id, 0);
-    else this.#leader.answerWhenCommitted(id, this.#append(topic.id, below, by), () => count);
+    const { retained } = this.#leader.fold;
+    const count = topic.kept + coming.length + retained.countBelow(topic.id, topic.trimmed);
+    const clearsRetained = retained.count(topic.id) > 0 || coming.some(({ entry }) => entry.message!.retain);
+    if (below <= topic.trimmed && !clearsRetained) this.#leader.done(id, 0);
+    else this.#leader.answerWhenCommitted(id, this.#append(topic.id, below, by, clearsRetained), () => count);
   }
 
   /** Appends the log entry that drops a topic's messages below an offset, and returns its offset. `by` is the user. */
-  #append(topic: number, below: number, by: string): number {
-    const offset = this.#leader.append({ topicTrimmed: { topic, below, by } });
+  #append(topic: number, below: number, by: string, clearsRetained = false): number {
+    const offset = this.#leader.append({
+      topicTrimmed: { topic, below, by, ...(clearsRetained && { clearsRetained }) },
+    });
     // A topic has one uncommitted trim at most, because a later trim must not name a lower offset.
     this.#trimming.add(topic);
     this.#leader.pending.add(offset, () => this.#trimming.delete(topic));

@@ -86,11 +86,6 @@ export class FilterTrie<Value> {
     }
   }
 
-  /** Whether a filter begins with the name of this topic. */
-  namesTopic(topic: string): boolean {
-    return this.#root.child(topic) !== undefined;
-  }
-
   /** The values, such as subscriptions, of all topic filters that match the address: once per filter, unordered. */
   matches(address: Levels): Value[] {
     let reached: TrieNode<Value>[] = [];

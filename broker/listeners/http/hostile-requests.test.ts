@@ -95,6 +95,7 @@ const easyRouter: EdgeScript['router'] = {
     update: async () => topic,
     delete: async () => {},
     purge: async () => ({ dropped: 0 }),
+    latest: async () => ({ items: [], cursor: undefined }),
     read: async () => ({ items: [], looked: undefined, cursor: undefined }),
   },
   send: async (_actor, messages) =>

@@ -21,7 +21,7 @@ interface AnsweringNode {
   readonly description: NodeDescription;
   readonly inFlightBytes: number;
   runner(partition: number): QueueRunner | undefined;
-  query(runner: QueueRunner, query: PartitionQuery): Promise<PeerAnswer>;
+  query(runner: QueueRunner, query: PartitionQuery, signal: AbortSignal): Promise<PeerAnswer>;
   answerFeed(call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal): Promise<object>;
   handOver(partition: number): Promise<number>;
 }
@@ -39,7 +39,7 @@ export async function answerPeer(
       if (call.input.type === 'publish') requireJournalCapacity(runtime);
       return request(ledHere(runtime, call.partition), call.input, signal);
     case 'query':
-      return runtime.query(ledHere(runtime, call.partition), call.query);
+      return runtime.query(ledHere(runtime, call.partition), call.query, signal);
     case 'appendToCatalog':
       return countOf(await runtime.catalog.request({ type: 'append', entry: call.entry }));
     case 'catalogEnd':

@@ -91,6 +91,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return this.#requests.owesAnswers;
   }
 
+  /** The encoded entry at this offset, if the cache of recent entries has it. */
+  cached(offset: number): Uint8Array | undefined {
+    return this.#tools.cache.get(this.partition, offset);
+  }
+
   /** Loads the newest checkpoint and starts the replica. Later entries are replayed once they are known to be committed. */
   async recover(state: PartitionState | undefined, identity: ReplicaIdentity): Promise<void> {
     const { floor = 0, end = 0, currentEpoch = 0, epochs = [] } = state ?? {};

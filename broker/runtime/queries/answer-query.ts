@@ -1,9 +1,11 @@
 import { browseGroup } from './browse-group.ts';
+import { readLive } from './live-pages.ts';
 import { locateMessage, messageStatus } from './message-status.ts';
 import { consumersOf, groupParts, oldestMessages, partitionTotals, topicParts } from './partition-counts.ts';
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { measureQueue, rankQueues } from './rank-queues.ts';
+import { readRetained } from './retained-pages.ts';
 import { readNewest, readTopicPage } from './topic-pages.ts';
 
 type Answering<Q extends PartitionQuery> = (source: QuerySource, query: Q) => AnswerOf<Q> | Promise<AnswerOf<Q>>;
@@ -21,6 +23,8 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   locate: locateMessage,
   topicPage: readTopicPage,
   newest: readNewest,
+  retained: readRetained,
+  live: readLive,
 };
 
 /** Answers a read-only query about a partition, such as counts or a page of messages. Rejects with `BrokerError`. */

@@ -59,7 +59,9 @@ export function topicParts({ log, leader, now }: QuerySource, { ids }: QueryOf<'
     if (stream === undefined) return [];
     const { definition, accepted, kept, keptBytes } = stream;
     const inPerSecond = leader?.rates(id, now).inPerSecond ?? 0;
-    return [{ id, catalogOffset: definition.catalogOffset, accepted, kept, bytes: keptBytes, inPerSecond }];
+    const retained = log.fold.retained.count(id);
+    const { catalogOffset } = definition;
+    return [{ id, catalogOffset, accepted, kept, bytes: keptBytes, inPerSecond, ...(retained > 0 && { retained }) }];
   });
 }
 

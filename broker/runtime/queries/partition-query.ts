@@ -77,8 +77,23 @@ export type PartitionQuery =
   | { readonly type: 'status'; readonly offset: number; readonly history: boolean }
   /** Gets the offset range and size that are needed to delete one message from a queue or subscription. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
-  /** Lists a page of a topic's retained messages, from offset `from` on. */
+  /** Lists a page of a topic's messages, from offset `from` on. */
   | (TopicSelection & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
+  /** Lists a page of retained messages, topic by topic. In the first topic it starts at the address `from`. */
+  | {
+      readonly type: 'retained';
+      readonly topics: readonly number[];
+      readonly filter: string;
+      readonly from: string;
+      readonly limit: number;
+    }
+  /** Reads the messages of the named topics, or of all topics, from the log. Without `from` it starts at the end. */
+  | {
+      readonly type: 'live';
+      readonly topics: ReadonlySet<string> | undefined;
+      readonly from: number | undefined;
+      readonly waitMs: number;
+    }
   /** Lists the latest messages of a topic, newest first. */
   | (TopicSelection & { readonly type: 'newest'; readonly limit: number });
 
@@ -136,6 +151,8 @@ export interface TopicPart {
   readonly catalogOffset: number;
   readonly accepted: number;
   readonly kept: number;
+  /** The number of addresses with a retained message. Absent if there is none. */
+  readonly retained?: number;
   readonly bytes: number;
   readonly inPerSecond: number;
 }
@@ -240,6 +257,19 @@ export interface Answers {
   readonly locate: { readonly from: number; readonly size: number };
   readonly topicPage: PageOf<ReadRow>;
   readonly newest: readonly ReadRow[];
+  readonly retained: {
+    readonly rows: readonly ReadRow[];
+    /** Where the next page starts. Undefined at the end. */
+    readonly next: { readonly topic: number; readonly address: string } | undefined;
+  };
+  readonly live: {
+    readonly rows: readonly ReadRow[];
+    /** The offset at which to continue. It equals `end` once all committed messages are read. */
+    readonly next: number;
+    readonly end: number;
+    /** The topics whose retention dropped messages before they were read, and an upper bound of their number. */
+    readonly missed?: { readonly topics: readonly string[]; readonly atMost: number };
+  };
 }
 
 export type AnswerOf<Q extends PartitionQuery> = Answers[Q['type']];

@@ -11,6 +11,7 @@ import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { SearchedMessage } from '../../core/search/parse-search.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
+import { type After, waitFor } from '../time/clock.ts';
 import type { PageLimits, PageOf } from './partition-query.ts';
 
 /** The partition state that queries read. It can change during an await, so read its properties again afterwards. */
@@ -20,9 +21,20 @@ export interface QuerySource {
   /** The state that only the partition's leader has: leases, waiting consumers and rates. Undefined on a follower. */
   readonly leader: Pick<QueuePartition, 'dispatcher' | 'rates' | 'totals'> | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
-  readonly storage: Pick<StorageAdapter, 'readBlocks' | 'readOffsets' | 'readStreams'>;
+  readonly storage: Pick<StorageAdapter, 'read' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
   readonly now: number;
+  /** The encoded entry at this offset, if it is still in memory. */
+  cached(offset: number): Uint8Array | undefined;
+  /** Waits until `isDone` holds after a change, the leadership ends, the caller cancels, or the time is up. */
+  waitUntil(isDone: () => boolean, waitMs: number): Promise<void>;
 }
+
+interface QueriedNode extends Pick<QuerySource, 'storage' | 'now'> {
+  readonly after: After;
+  onChange(callback: () => void): () => void;
+}
+
+const neverAborted = new AbortController().signal;
 
 /**
  * Gets the delivery state of a queue or subscription. Throws `queue_not_found` for either, because a partition treats
@@ -42,7 +54,11 @@ export function topicIn({ log }: QuerySource, id: number): TopicStream {
 }
 
 /** Creates the view of a partition that queries read. */
-export function querySourceOf(runner: QueueRunner, runtime: Pick<QuerySource, 'storage' | 'now'>): QuerySource {
+export function querySourceOf(
+  runner: QueueRunner,
+  runtime: QueriedNode,
+  signal: AbortSignal = neverAborted,
+): QuerySource {
   // Getters, because a leader change replaces the objects.
   return {
     partition: runner.partition,
@@ -57,6 +73,13 @@ export function querySourceOf(runner: QueueRunner, runtime: Pick<QuerySource, 's
     get now() {
       return runtime.now;
     },
+    cached: (offset) => runner.cached(offset),
+    waitUntil: (isDone, waitMs) =>
+      waitFor(runtime.after, waitMs, signal, (end) => {
+        const { machine } = runner;
+        const check = () => (runner.machine !== machine || isDone() ? end() : runtime.onChange(check));
+        return runtime.onChange(check);
+      }),
   };
 }
 

@@ -1,0 +1,292 @@
+import { limits } from '../../../proto/limits.ts';
+import type { IMessage, IRetainedBlock } from '../../../proto/log-messages.ts';
+import { withoutMark } from '../routing/filter.ts';
+
+/** The retained message of one address. */
+export interface Retained {
+  readonly address: string;
+  readonly offset: number;
+  /** When the message expires, in ms since 1970, or 0 for never. */
+  readonly expiresAt: number;
+}
+
+interface IndexObserver {
+  /** The next checkpoint must write or delete this part. */
+  changed(part: number): void;
+  /** The message at this offset is no longer retained. */
+  released(offset: number): void;
+}
+
+const never = Number.POSITIVE_INFINITY;
+/** A block with more addresses is split in two. This is part of the stored format: all replicas must split alike. */
+const blockAddressesMax = 256;
+/** A block's checkpoint key is this plus the offset of the message that created it. Ids of groups and topics are lower. */
+const firstPart = 2 ** 52;
+
+/** A sorted range of addresses, packed into one string. A map would take five times the memory. */
+class Block {
+  readonly part: number;
+  readonly topic: number;
+  /** The beginning that all addresses share. */
+  prefix: string;
+  /** The addresses without the prefix, each followed by a line feed. */
+  addresses: string;
+  offsets: number[];
+  /** One expiry time per address. Empty if no message expires. */
+  expiries: number[];
+  /** No message of the block expires before this time. */
+  nextExpiry: number;
+
+  constructor(part: number, { topic, prefix, addresses, offsets, expiries }: IRetainedBlock) {
+    this.part = part;
+    this.topic = topic ?? 0;
+    this.prefix = prefix ?? '';
+    this.addresses = addresses ?? '';
+    this.offsets = offsets?.slice() ?? [];
+    this.expiries = expiries?.slice() ?? [];
+    this.nextExpiry = earliest(this.expiries);
+  }
+
+  get first(): string {
+    return this.prefix + this.addresses.slice(0, this.addresses.indexOf('\n'));
+  }
+
+  /** The length of all addresses together. */
+  get length(): number {
+    return this.addresses.length + (this.prefix.length - 1) * this.offsets.length;
+  }
+
+  get(address: string): Retained | undefined {
+    if (!address.startsWith(this.prefix)) return undefined;
+    const { index, start, end } = this.#locate(address);
+    return start === end ? undefined : this.#at(index, address);
+  }
+
+  /** Sets the message of an address, or with `undefined` removes it. Returns the offset of the previous message. */
+  set(address: string, retained: Retained | undefined): number | undefined {
+    if (!address.startsWith(this.prefix)) this.pack(this.unpack(), commonPrefix(this.prefix, address));
+    const { index, start, end } = this.#locate(address);
+    const previous = start === end ? undefined : this.offsets[index];
+    if (retained?.expiresAt && this.expiries.length === 0) this.expiries = this.offsets.map(() => 0);
+    if (retained?.expiresAt || this.expiries.length > 0) {
+      this.expiries = withValue(this.expiries, index, start !== end, retained?.expiresAt);
+      this.nextExpiry = Math.min(this.nextExpiry, retained?.expiresAt || never);
+    }
+    this.offsets = withValue(this.offsets, index, start !== end, retained?.offset);
+    if (retained === undefined || previous === undefined) {
+      const line = retained ? `${address.slice(this.prefix.length)}\n` : '';
+      this.addresses = this.addresses.slice(0, start) + line + this.addresses.slice(end);
+    }
+    return previous;
+  }
+
+  unpack(): Retained[] {
+    return this.addresses.split('\n', this.offsets.length).map((rest, index) => this.#at(index, this.prefix + rest));
+  }
+
+  /** Replaces the block's contents with a sorted list. */
+  pack(all: readonly Retained[], prefix = commonPrefix(all[0]?.address ?? '', all.at(-1)?.address ?? '')): void {
+    this.prefix = prefix;
+    this.addresses = all.map(({ address }) => `${address.slice(prefix.length)}\n`).join('');
+    this.offsets = all.map(({ offset }) => offset);
+    this.expiries = all.some(({ expiresAt }) => expiresAt > 0) ? all.map(({ expiresAt }) => expiresAt) : [];
+    this.nextExpiry = earliest(this.expiries);
+  }
+
+  #at(index: number, address: string): Retained {
+    return { address, offset: this.offsets[index]!, expiresAt: this.expiries[index] ?? 0 };
+  }
+
+  /** Finds the line of an address by binary search. For a missing address, the range is empty and marks its place. */
+  #locate(address: string): { index: number; start: number; end: number } {
+    const { addresses } = this;
+    const rest = address.slice(this.prefix.length);
+    let start = 0;
+    for (let high = addresses.length; start < high; ) {
+      const middle = (start + high) >>> 1;
+      const line = middle === 0 ? 0 : addresses.lastIndexOf('\n', middle - 1) + 1;
+      const lineEnd = addresses.indexOf('\n', line);
+      if (addresses.slice(line, lineEnd) < rest) start = lineEnd + 1;
+      else high = line;
+    }
+    let index = 0;
+    for (let at = 0; at < start; at = addresses.indexOf('\n', at) + 1) index += 1;
+    return { index, start, end: addresses.startsWith(`${rest}\n`, start) ? start + rest.length + 1 : start };
+  }
+}
+
+const earliest = (expiries: readonly number[]): number => Math.min(...expiries.filter((at) => at > 0));
+
+/** Replaces, inserts or removes one value. A change of length makes a copy, which has no spare capacity. */
+function withValue(values: number[], index: number, isPresent: boolean, value: number | undefined): number[] {
+  if (value === undefined) return values.toSpliced(index, Number(isPresent));
+  if (!isPresent) return values.toSpliced(index, 0, value);
+  values[index] = value;
+  return values;
+}
+
+function commonPrefix(a: string, b: string): string {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length += 1;
+  const prefix = a.slice(0, length);
+  // Half of a surrogate pair cannot be stored.
+  return prefix.isWellFormed() ? prefix : prefix.slice(0, -1);
+}
+
+/** The retained messages of one topic. */
+interface TopicIndex {
+  /** The blocks in the order of their addresses. None is empty. */
+  readonly blocks: Block[];
+  count: number;
+  /** The length of all addresses together. */
+  length: number;
+  nextExpiry: number;
+}
+
+/**
+ * Maps each address of a partition's topics to its retained message. Part of the replicated state. Each block is a
+ * checkpoint part of its own, so a publish rewrites only one block.
+ */
+export class RetainedIndex {
+  readonly #observer: IndexObserver;
+  readonly #topics = new Map<number, TopicIndex>();
+  readonly #blocks = new Map<number, Block>();
+
+  constructor(observer: IndexObserver) {
+    this.#observer = observer;
+  }
+
+  /** The blocks by their checkpoint key. */
+  get parts(): ReadonlyMap<number, IRetainedBlock> {
+    return this.#blocks;
+  }
+
+  count(topic: number): number {
+    return this.#topics.get(topic)?.count ?? 0;
+  }
+
+  countBelow(topic: number, below: number): number {
+    const blocks = this.#topics.get(topic)?.blocks ?? [];
+    return blocks.reduce((count, { offsets }) => count + offsets.filter((offset) => offset < below).length, 0);
+  }
+
+  /** No retained message of the topic expires before this time. */
+  nextExpiry(topic: number): number {
+    return this.#topics.get(topic)?.nextExpiry ?? never;
+  }
+
+  get(topic: number, loggedAddress: string): Retained | undefined {
+    const address = withoutMark(loggedAddress);
+    const blocks = this.#topics.get(topic)?.blocks;
+    return blocks?.[placeOf(blocks, address)]?.get(address);
+  }
+
+  /** Iterates over a topic's retained messages in the order of their addresses, starting at `first`. */
+  *from(topic: number, first: string): Generator<Retained> {
+    const blocks = this.#topics.get(topic)?.blocks ?? [];
+    for (let place = placeOf(blocks, first); place < blocks.length; place++) {
+      yield* blocks[place]!.unpack().filter(({ address }) => address >= first);
+    }
+  }
+
+  /** Whether the message can be retained. A full topic still lets its addresses be replaced and cleared. */
+  hasRoomFor({ stream, address, payload }: IMessage): boolean {
+    const { count = 0, length = 0 } = this.#topics.get(stream!) ?? {};
+    if (count < limits.retainedMax && length < limits.retainedIndexBytesMax) return true;
+    return !payload?.length || this.get(stream!, address!) !== undefined;
+  }
+
+  /** Makes a message the retained one of its address. An empty payload clears the address. */
+  retain(offset: number, { stream, address: logged, payload, expiresAt }: IMessage): void {
+    const topic = stream!;
+    const address = withoutMark(logged!);
+    const retained = payload?.length ? { address, offset, expiresAt: expiresAt ?? 0 } : undefined;
+    if (retained === undefined && this.get(topic, address) === undefined) return;
+    if (!this.#topics.has(topic)) this.restore(firstPart + offset, { topic });
+    const { blocks } = this.#topics.get(topic)!;
+    const block = blocks[placeOf(blocks, address)]!;
+    const previous = this.#change(block, () => block.set(address, retained));
+    if (previous !== undefined) this.#observer.released(previous);
+    if (block.offsets.length > blockAddressesMax) this.#split(block, firstPart + offset);
+  }
+
+  /** Drops the topic's retained messages that have expired at this time. */
+  expire(topic: number, now: number): void {
+    const index = this.#topics.get(topic);
+    if (index === undefined || index.nextExpiry > now) return;
+    for (const block of index.blocks.filter(({ nextExpiry }) => nextExpiry <= now)) {
+      const byState = ({ expiresAt }: Retained) => ((expiresAt || never) <= now ? 'expired' : 'kept');
+      const { expired = [], kept = [] } = Object.groupBy(block.unpack(), byState);
+      for (const { offset } of expired) this.#observer.released(offset);
+      // `nextExpiry` is not stored and differs between replicas, so it alone must not change the block's bytes.
+      if (expired.length > 0) this.#change(block, () => block.pack(kept));
+      else block.nextExpiry = earliest(block.expiries);
+    }
+    index.nextExpiry = index.blocks.reduce((next, block) => Math.min(next, block.nextExpiry), never);
+  }
+
+  clear(topic: number): void {
+    for (const { part, offsets } of this.#topics.get(topic)?.blocks ?? []) {
+      for (const offset of offsets) this.#observer.released(offset);
+      this.#observer.changed(part);
+      this.#blocks.delete(part);
+    }
+    this.#topics.delete(topic);
+  }
+
+  /** Adds a block from a checkpoint. The blocks may come in any order. */
+  restore(part: number, stored: IRetainedBlock): void {
+    this.#insert(new Block(part, stored));
+  }
+
+  #insert(block: Block): void {
+    const index = this.#topics.get(block.topic) ?? { blocks: [], count: 0, length: 0, nextExpiry: never };
+    const { blocks } = index;
+    const isFirst = blocks.length === 0 || block.first < blocks[0]!.first;
+    blocks.splice(isFirst ? 0 : placeOf(blocks, block.first) + 1, 0, block);
+    addToTotals(index, block);
+    this.#topics.set(block.topic, index);
+    this.#blocks.set(block.part, block);
+  }
+
+  #split(block: Block, part: number): void {
+    const all = block.unpack();
+    const upper = new Block(part, { topic: block.topic });
+    upper.pack(all.splice(all.length >>> 1));
+    this.#change(block, () => block.pack(all));
+    this.#insert(upper);
+    this.#observer.changed(part);
+  }
+
+  /** Runs a change of one block, updates its topic's totals, and removes the block if it has become empty. */
+  #change<T>(block: Block, change: () => T): T {
+    const index = this.#topics.get(block.topic)!;
+    index.count -= block.offsets.length;
+    index.length -= block.length;
+    const result = change();
+    addToTotals(index, block);
+    this.#observer.changed(block.part);
+    if (block.offsets.length > 0) return result;
+    index.blocks.splice(index.blocks.indexOf(block), 1);
+    this.#blocks.delete(block.part);
+    if (index.count === 0) this.#topics.delete(block.topic);
+    return result;
+  }
+}
+
+function addToTotals(index: TopicIndex, block: Block): void {
+  index.count += block.offsets.length;
+  index.length += block.length;
+  index.nextExpiry = Math.min(index.nextExpiry, block.nextExpiry);
+}
+
+/** The position of the block that an address belongs to: the last one that begins at or before it, otherwise the first. */
+function placeOf(blocks: readonly Block[], address: string): number {
+  let low = 0;
+  for (let high = blocks.length - 1; low < high; ) {
+    const middle = (low + high + 1) >>> 1;
+    if (blocks[middle]!.first <= address) low = middle;
+    else high = middle - 1;
+  }
+  return low;
+}

@@ -1,0 +1,211 @@
+import { mqttFeatureLevel } from '../../proto/feature-level.ts';
+import { limits } from '../../proto/limits.ts';
+import { addressOfName, firstLevel, topicOfMqttFilter, topicOfName } from '../../proto/mqtt-names.ts';
+import { hashText } from '../../proto/partition-hash.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import { mayReadAll } from '../core/catalog/allowed.ts';
+import type { TopicRecord } from '../core/catalog/catalog-record.ts';
+import { coreFilters, isAddress, markPrivate } from '../core/routing/filter.ts';
+import type { Directory } from './directory.ts';
+import { contentFault } from './input-checks.ts';
+import type { Actor, Refusal, SendResult } from './router.ts';
+import { refusal } from './send-messages.ts';
+import type { AutomaticTopics } from './topics/automatic-topics.ts';
+import { type LiveListener, LiveReader } from './topics/live-reader.ts';
+import { PublishQueue } from './topics/publish-queue.ts';
+import { asBrokerError, isTemporary, retrying } from './topics/retry.ts';
+
+export type { LiveMessage, LiveReader } from './topics/live-reader.ts';
+
+export interface MqttMessage {
+  /** The MQTT topic name. */
+  readonly name: string;
+  /** The payload. It is not copied, so it must not change. */
+  readonly payload: Buffer;
+  readonly qos: 0 | 1 | 2;
+  readonly retain: boolean;
+  /** The publisher's client id. */
+  readonly client?: string | undefined;
+  readonly contentType?: string | undefined;
+  readonly headers?: readonly { readonly name: string; readonly value: string }[] | undefined;
+  readonly ttlMs?: number | undefined;
+  readonly dedupId?: string | undefined;
+  /** Identifies a QoS 2 message of a persistent session, so that a repeat after a reconnect is not stored. */
+  readonly exactlyOnce?: Readonly<Record<'session' | 'sessionEpoch' | 'packetId', number>> | undefined;
+}
+
+/** A published message that has no result yet. */
+interface Unanswered {
+  readonly actor: Actor;
+  readonly message: MqttMessage;
+  readonly signal: AbortSignal | undefined;
+  readonly finish: (result: SendResult) => void;
+}
+
+const defaultContentType = 'application/octet-stream';
+
+/** The router's calls for MQTT. They take topic names and filters as the client wrote them. */
+export class MqttTopics {
+  readonly #directory: Directory;
+  readonly #automatic: AutomaticTopics;
+  readonly #queues: readonly PublishQueue[];
+  /** Caches the queues of each topic's partitions, so that its name is not hashed for every message. */
+  readonly #queuesOf = new WeakMap<TopicRecord, readonly PublishQueue[]>();
+  /** The messages that wait for their topic to be created, in order, by topic name. */
+  readonly #held = new Map<string, Unanswered[]>();
+
+  constructor(directory: Directory, automatic: AutomaticTopics) {
+    this.#directory = directory;
+    this.#automatic = automatic;
+    this.#queues = directory.ports.all.map((port) => new PublishQueue(directory, port));
+  }
+
+  /** Whether all nodes of the cluster understand MQTT. Make no other call before that. */
+  get isEnabled(): boolean {
+    return this.#directory.runtime.featureLevel.current >= mqttFeatureLevel;
+  }
+
+  /** Whether a missing topic is created at its first use. */
+  set createsTopics(isEnabled: boolean) {
+    this.#automatic.isEnabled = isEnabled;
+  }
+
+  /**
+   * Publishes messages, and keeps the order of each topic name across calls. Temporary failures are retried without
+   * duplicates, so each refusal is final. The exceptions are `shutting_down`, and `outcome_unknown` after `signal` aborts.
+   */
+  publish(actor: Actor, messages: readonly MqttMessage[], signal?: AbortSignal): Promise<SendResult[]> {
+    return new Promise((resolve) => {
+      const results = new Array<SendResult>(messages.length);
+      let left = messages.length;
+      if (left === 0) resolve(results);
+      for (const [index, message] of messages.entries()) {
+        const finish = (result: SendResult) => {
+          results[index] = result;
+          if (--left === 0) resolve(results);
+        };
+        this.#route({ actor, message, signal, finish });
+      }
+    });
+  }
+
+  mayPublish(actor: Actor, name: string): boolean {
+    return this.#automatic.may(actor, 'send', topicOfName(name));
+  }
+
+  /** Whether the actor may get a message. A filter that begins with a wildcard never matches a private topic. */
+  mayRead(actor: Actor, name: string, byWildcard: boolean): boolean {
+    const topic = topicOfName(name);
+    if (byWildcard && this.#directory.catalog.topics.get(topic)?.options.private) return false;
+    return this.#automatic.may(actor, 'browse', topic);
+  }
+
+  /** Throws `forbidden` unless the actor may subscribe to the filter. */
+  mustRead(actor: Actor, filter: string): void {
+    const topic = topicOfMqttFilter(filter);
+    if (topic === undefined) mayReadAll(actor);
+    else if (!this.#automatic.may(actor, 'browse', topic)) {
+      throw new BrokerError('forbidden', { detail: `The right to consume the topic ${topic} is missing.` });
+    }
+  }
+
+  /** Checks a new filter and creates its topic. Rejects with `invalid_filter`, `forbidden` or `limit_reached`. */
+  async prepare(actor: Actor, filter: string): Promise<void> {
+    if (coreFilters(filter) === undefined) throw new BrokerError('invalid_filter');
+    const topic = topicOfMqttFilter(filter);
+    try {
+      await this.#directory.retryIfOutdated(() => this.mustRead(actor, filter));
+      if (topic !== undefined) await this.#automatic.ensure(topic);
+    } catch (error) {
+      // A filter also works if its topic is created later.
+      if (!isTemporary(asBrokerError(error).code)) throw error;
+    }
+    this.mustRead(actor, filter);
+  }
+
+  /** Opens a reader of new messages. One reader serves all clients of the node. */
+  openReader(listener: LiveListener): LiveReader {
+    return new LiveReader(this.#directory, this, listener);
+  }
+
+  /** Refuses a message, queues it for its partition, or holds it until its topic exists. */
+  #route(unanswered: Unanswered, isCaughtUp = false): void {
+    const { actor, message, finish } = unanswered;
+    const address = addressOfName(message.name);
+    const name = firstLevel(address);
+    const topic = this.#directory.catalog.topics.get(name);
+    const refused = refusalOf(message, address);
+    if (refused !== undefined) finish(refused);
+    else if (!this.#automatic.may(actor, 'send', name)) {
+      finish(refusal('forbidden', `The right to publish to the topic ${name} is missing.`));
+    } else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
+    else if (topic !== undefined) this.#enqueue(unanswered, topic, address);
+    else if (isCaughtUp) finish(refusal('topic_not_found', `Create the topic ${name} first.`));
+    else this.#holdForCreation(name, unanswered);
+  }
+
+  #enqueue(unanswered: Unanswered, topic: TopicRecord, address: string): void {
+    const { actor, message: given, signal } = unanswered;
+    const message = {
+      stream: topic.id,
+      address: topic.options.private ? markPrivate(address) : address,
+      payload: given.payload,
+      contentType: given.contentType ?? defaultContentType,
+      headers: (given.headers ?? []) as { name: string; value: string }[],
+      dedupId: given.dedupId ?? null,
+      publishedBy: actor.user,
+      client: given.client ?? null,
+      retain: given.retain,
+      qos: given.qos + 1,
+      ...given.exactlyOnce,
+    };
+    const finish = (result: SendResult) => {
+      // The topic was deleted while the message waited.
+      if ('error' in result && result.error.code === 'topic_not_found') this.#route(unanswered);
+      else unanswered.finish(result);
+    };
+    this.#queueFor(topic, address).add({ message, ttlMs: given.ttlMs, signal, finish });
+  }
+
+  /** Chooses the partition by the path, as `partitionOfTopicMessage` does. */
+  #queueFor(topic: TopicRecord, address: string): PublishQueue {
+    let queues = this.#queuesOf.get(topic);
+    if (queues === undefined) {
+      queues = this.#directory.ports.ofRecord(topic).map(({ partition }) => this.#queues[partition - 1]!);
+      this.#queuesOf.set(topic, queues);
+    }
+    return queues[queues.length === 1 ? 0 : hashText(address.slice(topic.name.length + 1)) % queues.length]!;
+  }
+
+  async #holdForCreation(name: string, first: Unanswered): Promise<void> {
+    this.#held.set(name, [first]);
+    const create = () => this.#automatic.ensure(name);
+    const error = await retrying(this.#directory.runtime, () => this.#dropAbandoned(name), create).catch(asBrokerError);
+    const held = this.#held.get(name)!;
+    this.#held.delete(name);
+    for (const unanswered of held) {
+      if (error instanceof BrokerError && !isTemporary(error.code))
+        unanswered.finish(refusal(error.code, error.detail));
+      else if (this.#directory.runtime.notServing !== undefined) unanswered.finish(refusal('shutting_down'));
+      else this.#route(unanswered, error === undefined);
+    }
+  }
+
+  /** Gives up the held messages whose publishers have gone. Returns whether others still wait for the topic. */
+  #dropAbandoned(name: string): boolean {
+    const byState = ({ signal }: Unanswered) => (signal?.aborted ? 'abandoned' : 'wanted');
+    const { abandoned = [], wanted = [] } = Object.groupBy(this.#held.get(name)!, byState);
+    for (const { finish } of abandoned) finish(refusal('outcome_unknown'));
+    this.#held.set(name, wanted);
+    return wanted.length > 0;
+  }
+}
+
+/** Returns the refusal of an invalid message, or undefined if it is valid. */
+function refusalOf(message: MqttMessage, address: string): Refusal | undefined {
+  const { payload, contentType = defaultContentType, headers = [], dedupId } = message;
+  if (!isAddress(address)) return refusal('invalid_address');
+  if (payload.length > limits.payloadBytesMax) return refusal('payload_too_large');
+  const fault = contentFault({ payload, contentType, headers, dedupId });
+  return fault === undefined ? undefined : refusal('invalid_request', fault);
+}

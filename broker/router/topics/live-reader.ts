@@ -1,0 +1,320 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Entry } from '../../../proto/log-messages.ts';
+import {
+  firstLevel,
+  matchesMqttFilter,
+  nameOfAddress,
+  reservedTopic,
+  topicOfMqttFilter,
+} from '../../../proto/mqtt-names.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import { coreFilters } from '../../core/routing/filter.ts';
+import type { NodeRuntime } from '../../runtime/node-runtime.ts';
+import type { Answers } from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+import { storedMessage } from '../read-messages.ts';
+import type { Actor, StoredMessage } from '../router.ts';
+import { publicTopics, RetainedScan } from './read-retained.ts';
+import { pauseAfter, retrying } from './retry.ts';
+
+export interface LiveMessage extends StoredMessage {
+  readonly partition: number;
+  readonly offset: number;
+  readonly address: string;
+  /** The delivery time of a delayed message, otherwise 0. */
+  readonly dueAt: number;
+}
+
+export interface LiveListener {
+  /** Takes new messages, each once and in the order of its partition. They may include private and unwatched topics. */
+  deliver(messages: LiveMessage[]): void;
+  /** Reports that messages of these topics were dropped before they could be delivered. */
+  missed(topics: string[], atMost: number): void;
+}
+
+interface Rights {
+  mayRead(actor: Actor, name: string, byWildcard: boolean): boolean;
+}
+
+const pollMs = 5_000;
+/** With more watched topics than this, all topics are read. Otherwise each poll would carry a long list. */
+const namedTopicsMax = 100;
+const retainedPageMax = 500;
+/** The memory for delayed messages until they are due. Each counts with its size plus `delayedOverheadBytes`. */
+const delayedBytesMax = 64 * 1024 * 1024;
+const delayedOverheadBytes = 1024;
+/** Delayed messages look at the date at least this often, because it can jump. */
+const delayCheckMs = 60_000;
+
+/** Reads the new messages of the watched topics from all partitions, once for all MQTT clients of this node. */
+export class LiveReader {
+  readonly #directory: Directory;
+  readonly #rights: Rights;
+  readonly #listener: LiveListener;
+  readonly #tails: readonly PartitionTail[];
+  /** The number of filters for each topic. The key `undefined` counts filters that begin with a wildcard. */
+  readonly #watched = new Map<string | undefined, number>();
+  /** For each running read of a retained page, the addresses that got a newer retained message meanwhile. */
+  readonly #replaced = new Set<Set<string>>();
+  /** The functions that cancel the timers of delayed messages. */
+  readonly #delayed = new Map<LiveMessage, () => void>();
+  #delayedBytes = 0;
+  /** The topics to read. Undefined means all. */
+  #topics: ReadonlySet<string> | undefined = new Set();
+  #isClosed = false;
+
+  constructor(directory: Directory, rights: Rights, listener: LiveListener) {
+    this.#directory = directory;
+    this.#rights = rights;
+    this.#listener = listener;
+    this.#tails = directory.ports.all.map(
+      (port) =>
+        new PartitionTail(
+          directory.runtime,
+          port,
+          () => this.#topics,
+          (page) => this.#take(port.partition, page),
+        ),
+    );
+  }
+
+  /**
+   * Starts reading the topic of an MQTT filter. Resolves when all earlier messages have passed, so that a subscriber who
+   * is added then gets exactly the later ones. Rejects only if `signal` aborts, and then needs no `unwatch`.
+   */
+  async watch(filter: string, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const { catalog, ports } = this.#directory;
+    const topic = catalog.topics.get(topicOfMqttFilter(filter) ?? '');
+    this.#count(filter, 1);
+    const tails = topic ? ports.ofRecord(topic).map(({ partition }) => this.#tails[partition - 1]!) : this.#tails;
+    const ended = Promise.withResolvers<unknown>();
+    signal.addEventListener('abort', ended.resolve);
+    Promise.all(tails.map((tail) => tail.catchUp())).then(ended.resolve);
+    await ended.promise;
+    signal.removeEventListener('abort', ended.resolve);
+    if (signal.aborted) this.unwatch(filter);
+    signal.throwIfAborted();
+  }
+
+  unwatch(filter: string): void {
+    this.#count(filter, -1);
+  }
+
+  /**
+   * Passes the retained messages of an MQTT filter to `onPage`, for a subscriber who already gets its new messages. It
+   * leaves out the messages that the subscriber gets that way, and those that they replace. So the newest comes last.
+   */
+  async retained(
+    actor: Actor,
+    filter: string,
+    signal: AbortSignal,
+    onPage: (messages: LiveMessage[]) => void | Promise<void>,
+  ): Promise<void> {
+    const topic = topicOfMqttFilter(filter);
+    const isWanted = ({ address }: LiveMessage) => {
+      const name = nameOfAddress(address);
+      return matchesMqttFilter(filter, name) && this.#rights.mayRead(actor, name, topic === undefined);
+    };
+    const passOn = (messages: LiveMessage[]) => {
+      const wanted = messages.filter(isWanted);
+      return wanted.length === 0 || signal.aborted ? undefined : onPage(wanted);
+    };
+    await this.watch(filter, signal);
+    try {
+      // Another node may have just created a topic. Without the catalog's leader, the known topics must do.
+      if (!this.#directory.catalog.topics.get(topic ?? '')) await this.#directory.catchUp().catch(() => undefined);
+      for (const scan of this.#scansOf(filter)) {
+        while (scan.position !== undefined && !signal.aborted) {
+          await retrying(
+            this.#directory.runtime,
+            () => !signal.aborted,
+            () => this.#readRetained(scan, passOn),
+          );
+        }
+      }
+    } finally {
+      this.unwatch(filter);
+    }
+  }
+
+  /** The offset up to which a partition's messages have been delivered. */
+  position(partition: number): number {
+    return this.#tails[partition - 1]!.position ?? 0;
+  }
+
+  /** Reads delivered messages again, for a client that fell behind. Delayed messages are left out until they are due. */
+  async readAgain(partition: number, from: number): Promise<{ messages: LiveMessage[]; next: number; missed: number }> {
+    const { runtime, ports } = this.#directory;
+    const read = () => ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
+    const page = await retrying(runtime, () => !this.#isClosed, read);
+    const next = Math.min(page.next, this.position(partition));
+    const messages = page.rows.filter(({ offset }) => offset < next).map((row) => liveMessage(partition, row));
+    return { messages: messages.filter(({ dueAt }) => dueAt <= runtime.now), next, missed: page.missed?.atMost ?? 0 };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#topics = new Set();
+    for (const tail of this.#tails) tail.restartPoll();
+    for (const cancel of this.#delayed.values()) cancel();
+  }
+
+  #count(filter: string, change: 1 | -1): void {
+    const topic = topicOfMqttFilter(filter);
+    const before = this.#watched.size;
+    const count = (this.#watched.get(topic) ?? 0) + change;
+    if (count > 0) this.#watched.set(topic, count);
+    else this.#watched.delete(topic);
+    if (this.#watched.size === before || this.#isClosed) return;
+    const isWider = change > 0 && this.#topics !== undefined;
+    const readsAll = this.#watched.has(undefined) || this.#watched.size > namedTopicsMax;
+    this.#topics = readsAll ? undefined : new Set(this.#watched.keys() as Iterable<string>);
+    // All partitions are read, because the topic may be created later, or created again with more partitions.
+    if (isWider) for (const tail of this.#tails) tail.restartPoll();
+  }
+
+  #take(partition: number, { rows, missed }: Answers['live']): void {
+    if (this.#isClosed) return;
+    if (missed !== undefined) this.#listener.missed([...missed.topics], missed.atMost);
+    const { now } = this.#directory.runtime;
+    const due: LiveMessage[] = [];
+    for (const row of rows) {
+      const message = liveMessage(partition, row);
+      if (message.retain) for (const addresses of this.#replaced) addresses.add(message.address);
+      if (message.dueAt > now) this.#delay(message, row.bytes.length + delayedOverheadBytes);
+      else due.push(message);
+    }
+    if (due.length > 0) this.#listener.deliver(due);
+  }
+
+  #delay(read: LiveMessage, bytes: number): void {
+    if (this.#delayedBytes + bytes > delayedBytesMax) {
+      this.#listener.missed([firstLevel(read.address)], 1);
+      return;
+    }
+    const { runtime } = this.#directory;
+    // A view of the payload would keep its whole page in memory.
+    const message = { ...read, payload: Buffer.from(new Uint8Array(read.payload).buffer) };
+    const wait = () =>
+      this.#delayed.set(message, runtime.after(Math.min(message.dueAt - runtime.now, delayCheckMs), check));
+    const check = (): unknown => {
+      if (message.dueAt > runtime.now) return wait();
+      this.#delayed.delete(message);
+      this.#delayedBytes -= bytes;
+      return this.#listener.deliver([message]);
+    };
+    this.#delayedBytes += bytes;
+    wait();
+  }
+
+  #scansOf(filter: string): RetainedScan[] {
+    const directory = this.#directory;
+    const name = topicOfMqttFilter(filter);
+    const topics = name === undefined ? publicTopics(directory) : [directory.catalog.topics.get(name) ?? []].flat();
+    const filters = coreFilters(filter)!;
+    const byFilter = Map.groupBy(topics, (topic) => filters.at(topic.name === reservedTopic ? -1 : 0)!);
+    return Array.from(byFilter, ([one, own]) => new RetainedScan(directory, own, one));
+  }
+
+  async #readRetained(scan: RetainedScan, onPage: (messages: LiveMessage[]) => void | Promise<void>): Promise<void> {
+    const { partition } = scan.position!;
+    const replaced = new Set<string>();
+    this.#replaced.add(replaced);
+    let rows: readonly ReadRow[];
+    try {
+      rows = await scan.next(retainedPageMax);
+    } finally {
+      this.#replaced.delete(replaced);
+    }
+    const liveFrom = this.#tails[partition - 1]!.position ?? Number.POSITIVE_INFINITY;
+    const messages = rows.map((row) => liveMessage(partition, row));
+    await onPage(messages.filter(({ offset, address }) => offset < liveFrom && !replaced.has(address)));
+    // A long scan without matches reads nothing from the store, and would not let other clients in.
+    if (scan.position?.partition === partition) await nextTurn();
+  }
+}
+
+function liveMessage(partition: number, { offset, bytes }: ReadRow): LiveMessage {
+  const entry = Entry.decode(bytes);
+  const place = { partition, offset, dueAt: entry.message!.dueAt ?? 0 };
+  return Object.assign(storedMessage(partition, offset, entry), place) as LiveMessage;
+}
+
+/** Follows the end of one partition's log by long polls. It asks by offset, so it continues at any later leader. */
+class PartitionTail {
+  readonly #runtime: NodeRuntime;
+  readonly #port: PartitionPort;
+  readonly #topics: () => ReadonlySet<string> | undefined;
+  readonly #onPage: (page: Answers['live']) => void;
+  /** The next offset to read. Undefined before the first answer, and while no topic is watched. */
+  position: number | undefined;
+  /** The callers of `catchUp` since the running poll began. */
+  #newWaiters: PromiseWithResolvers<void> | undefined;
+  /** Earlier callers of `catchUp`, with the offset that they wait for once the leader has told it. */
+  #waiters: { readonly resolve: () => void; end?: number }[] = [];
+  #poll = new AbortController();
+  #isRunning = false;
+
+  constructor(
+    runtime: NodeRuntime,
+    port: PartitionPort,
+    topics: () => ReadonlySet<string> | undefined,
+    onPage: (page: Answers['live']) => void,
+  ) {
+    this.#runtime = runtime;
+    this.#port = port;
+    this.#topics = topics;
+    this.#onPage = onPage;
+  }
+
+  /** Resolves when all messages that were committed before the call have been passed on, or reading has ended. */
+  catchUp(): Promise<void> {
+    this.#newWaiters ??= Promise.withResolvers();
+    const { promise } = this.#newWaiters;
+    this.restartPoll();
+    return promise;
+  }
+
+  /** Ends the waiting poll, so that the next one asks for the topics that are watched now. */
+  restartPoll(): void {
+    // With a reason, `abort` builds no stack trace.
+    if (this.#isRunning) this.#poll.abort('restart');
+    else this.#run();
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    let failures = 0;
+    while (this.#topics()?.size !== 0 && this.#runtime.notServing === undefined) {
+      const page = await this.#ask().catch(() => undefined);
+      failures = page === undefined ? failures + 1 : 0;
+      if (page === undefined) await pauseAfter(this.#runtime, failures);
+      else {
+        this.#advance(page);
+        if (page.next < page.end) await nextTurn();
+      }
+    }
+    for (const waiter of [...this.#waiters.splice(0), this.#newWaiters]) waiter?.resolve();
+    this.#newWaiters = undefined;
+    this.position = undefined;
+    this.#isRunning = false;
+  }
+
+  #ask(): Promise<Answers['live']> {
+    if (this.#newWaiters !== undefined) this.#waiters.push({ resolve: this.#newWaiters.resolve });
+    this.#newWaiters = undefined;
+    const query = { type: 'live', topics: this.#topics(), from: this.position } as const;
+    if (this.position === undefined || this.#waiters.length > 0) return this.#port.query({ ...query, waitMs: 0 });
+    if (this.#poll.signal.aborted) this.#poll = new AbortController();
+    return this.#port.query({ ...query, waitMs: pollMs }, this.#poll.signal);
+  }
+
+  #advance(page: Answers['live']): void {
+    this.position = page.next;
+    this.#onPage(page);
+    for (const waiter of this.#waiters) waiter.end ??= page.end;
+    while (this.#waiters.length > 0 && this.#waiters[0]!.end! <= page.next) this.#waiters.shift()!.resolve();
+  }
+}

@@ -1,0 +1,129 @@
+import { randomBytes } from 'node:crypto';
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { IMessage } from '../../../proto/log-messages.ts';
+import { messageSize } from '../../core/group/group-fold.ts';
+import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
+import type { Directory } from '../directory.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+import type { SendResult } from '../router.ts';
+import { refusal, resultOf } from '../send-messages.ts';
+import { asBrokerError, isTemporary, pauseAfter } from './retry.ts';
+
+/** A message on its way to a partition. */
+export interface QueuedMessage {
+  message: IMessage;
+  readonly ttlMs: number | undefined;
+  /** Aborts when the publisher has gone. The message then does not wait for an unavailable partition. */
+  readonly signal: AbortSignal | undefined;
+  /** Takes the final result. Undefined once it has been called. */
+  finish: ((result: SendResult) => void) | undefined;
+}
+
+const batchMax = { messages: 2_000, bytes: 1024 * 1024 };
+/** Replaces a message that must not be stored any more. It only uses up its sequence number. */
+const placeholder: IMessage = { stream: 0, address: '-' };
+/** The refusals of messages that were not stored, and need a new sequence number. */
+const numberingCodes: readonly ErrorCode[] = ['sequence_stale', 'unknown_producer'];
+
+const newProducer = (): Producer => ({ id: randomBytes(12).toString('base64url'), oneShot: false, fingerprint: 0 });
+
+/**
+ * Publishes the messages of all MQTT clients of this node to one partition, in order and one batch at a time. It numbers
+ * them as one producer, so a retry never creates a duplicate. A producer for each client would overflow the partition's
+ * table of producers, and would need a request for each client.
+ */
+export class PublishQueue {
+  readonly #directory: Directory;
+  readonly #port: PartitionPort;
+  #waiting: QueuedMessage[] = [];
+  #producer = newProducer();
+  #sequence = 0;
+  #isRunning = false;
+
+  constructor(directory: Directory, port: PartitionPort) {
+    this.#directory = directory;
+    this.#port = port;
+  }
+
+  add(queued: QueuedMessage): void {
+    this.#waiting.push(queued);
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    setImmediate(() => this.#run());
+  }
+
+  async #run(): Promise<void> {
+    while (this.#waiting.length > 0) {
+      const batch = this.#takeBatch();
+      for (let failures = 1; !(await this.#attempt(batch)); failures++) await this.#recover(batch, failures);
+      this.#sequence += batch.length;
+      const unnumbered = batch.filter(({ finish }) => finish !== undefined);
+      if (unnumbered.length === 0) continue;
+      this.#waiting = unnumbered.concat(this.#waiting);
+      this.#producer = newProducer();
+      this.#sequence = 0;
+    }
+    this.#isRunning = false;
+  }
+
+  #takeBatch(): QueuedMessage[] {
+    let bytes = 0;
+    const end = this.#waiting.findIndex(({ message }, index) => {
+      bytes += messageSize(message);
+      return index > 0 && (index === batchMax.messages || bytes > batchMax.bytes);
+    });
+    return this.#waiting.splice(0, end < 0 ? this.#waiting.length : end);
+  }
+
+  /** Sends a batch and passes on the final results. Returns false if it must be sent again with the same numbers. */
+  async #attempt(batch: readonly QueuedMessage[]): Promise<boolean> {
+    if (this.#directory.runtime.notServing !== undefined) return refuseAll(batch, { refused: 'shutting_down' });
+    const messages = batch.map(({ message, ttlMs }, index) => ({ message, ttlMs, sequence: this.#sequence + index }));
+    const reply = await this.#port
+      .request({ type: 'publish', messages, producer: this.#producer })
+      .catch((error) => ({ type: 'refused', refused: asBrokerError(error).code }) as const);
+    if (reply.type === 'published') return this.#finishAll(batch, reply.outcomes, reply.copies);
+    if (reply.type !== 'refused') return refuseAll(batch, { refused: 'internal' });
+    if (reply.refused === 'topic_not_found') await this.#directory.catchUp().catch(() => undefined);
+    else if (!isTemporary(reply.refused)) return refuseAll(batch, reply);
+    return false;
+  }
+
+  #finishAll(batch: readonly QueuedMessage[], outcomes: readonly PublishOutcome[], copies: number): boolean {
+    let isDecided = true;
+    for (const [index, outcome] of outcomes.entries()) {
+      if ('refused' in outcome && isTemporary(outcome.refused)) isDecided = false;
+      else if (!('refused' in outcome && numberingCodes.includes(outcome.refused))) {
+        finish(batch[index]!, resultOf(this.#port.partition, outcome, copies));
+      }
+    }
+    return isDecided;
+  }
+
+  /** Prepares the retry of a batch that has failed `failures` times. */
+  async #recover(batch: readonly QueuedMessage[], failures: number): Promise<void> {
+    const { runtime } = this.#directory;
+    await pauseAfter(runtime, failures);
+    // The partition may lack a topic that another node has just created.
+    await this.#port.applyCatalog(runtime.catalog.log.highWatermark - 1).catch(() => undefined);
+    for (const queued of batch) {
+      // One message for a deleted topic makes the partition refuse the whole batch.
+      if (this.#directory.catalog.topicById(queued.message.stream!) === undefined) queued.message = placeholder;
+    }
+    if (failures === 1) return;
+    const abandoned = [...batch, ...this.#waiting].filter(({ signal }) => signal?.aborted);
+    refuseAll(abandoned, { refused: 'outcome_unknown' });
+    this.#waiting = this.#waiting.filter(({ finish }) => finish !== undefined);
+  }
+}
+
+function finish(queued: QueuedMessage, result: SendResult): void {
+  queued.finish?.(result);
+  queued.finish = undefined;
+  queued.message = placeholder;
+}
+
+function refuseAll(messages: readonly QueuedMessage[], { refused, detail }: Refused): true {
+  for (const queued of messages) finish(queued, refusal(refused, detail));
+  return true;
+}

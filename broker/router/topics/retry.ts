@@ -1,0 +1,32 @@
+import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { NodeRuntime } from '../../runtime/node-runtime.ts';
+
+/** Whether an error ends without anybody's help, such as a missing leader. A reached limit may last for ever. */
+export function isTemporary(code: ErrorCode): boolean {
+  return errorCatalogue[code].retryable && code !== 'limit_reached';
+}
+
+export const asBrokerError = (error: unknown): BrokerError =>
+  error instanceof BrokerError ? error : new BrokerError('internal', { detail: String(error) });
+
+/** Waits before a retry: not at all after the first failure in a row, then from 20 ms up to half a second. */
+export async function pauseAfter({ after }: NodeRuntime, failures: number): Promise<void> {
+  if (failures > 1) await new Promise<void>((resolve) => after(Math.min(5 * 2 ** failures, 500), resolve));
+}
+
+/** Runs `attempt` again after each temporary error, as long as `isWanted` holds and the node serves. */
+export async function retrying<T>(
+  runtime: NodeRuntime,
+  isWanted: () => boolean,
+  attempt: () => Promise<T>,
+): Promise<T> {
+  for (let failures = 1; ; failures++) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!isTemporary(asBrokerError(error).code) || runtime.notServing !== undefined || !isWanted()) throw error;
+    }
+    await pauseAfter(runtime, failures);
+  }
+}

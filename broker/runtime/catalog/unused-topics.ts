@@ -1,0 +1,65 @@
+import { limits } from '../../../proto/limits.ts';
+import type { IEntry } from '../../../proto/log-messages.ts';
+import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
+
+const checkIntervalMs = 10_000;
+
+interface TopicsNode {
+  readonly catalog: CatalogRunner;
+  readonly queueRunners: readonly QueueRunner[];
+  readonly sharedCatalog: { append(entry: IEntry): Promise<number> };
+  readonly definitions: { catchUp(): Promise<void> };
+  readonly now: number;
+}
+
+/** Removes automatic topics that have no messages and no subscriptions. */
+export class UnusedTopics {
+  readonly #node: TopicsNode;
+  #checkAt = 0;
+
+  constructor(node: TopicsNode) {
+    this.#node = node;
+  }
+
+  /** Removes the idle topics of the partitions that this node leads. A later tick finishes an interrupted removal. */
+  tick(steadyNow: number): void {
+    if (steadyNow < this.#checkAt) return;
+    this.#checkAt = Number.POSITIVE_INFINITY;
+    const leading = this.#node.queueRunners.filter(({ isServing }) => isServing);
+    Promise.allSettled(leading.map((runner) => this.#removeIdle(runner))).then(() => {
+      this.#checkAt = steadyNow + checkIntervalMs;
+    });
+  }
+
+  /** Removes an automatic topic unless it is in use, and tells whether it did. Its partition must have the definition. */
+  async remove(topic: TopicRecord, leader: Pick<QueueRunner, 'request'>): Promise<boolean> {
+    const { id, catalogOffset: ifDefinedAt } = topic;
+    const { sharedCatalog, definitions } = this.#node;
+    // The seal keeps out new messages, which the removal would destroy.
+    const sealed = await leader.request({ type: 'seal', group: id, definedAt: ifDefinedAt });
+    if (sealed.type === 'refused') return false;
+    await sharedCatalog.append({ topicRemoved: { id, ifDefinedAt } });
+    const isRemoved = this.#catalog.topicById(id) === undefined;
+    // A subscription or an adoption came first. A new definition ends the seal.
+    if (!isRemoved) await sharedCatalog.append({ topicDefined: { ...topic, ifDefinedAt } });
+    await definitions.catchUp();
+    return isRemoved;
+  }
+
+  get #catalog(): CatalogFold {
+    return this.#node.catalog.log.fold;
+  }
+
+  async #removeIdle(runner: QueueRunner): Promise<void> {
+    const { topics, retained } = runner.log.fold;
+    for (const { id, definition, hasMessages, usedAt, isSealed } of topics.values()) {
+      if (hasMessages || retained.count(id) > 0) continue;
+      const topic = this.#catalog.topicById(id);
+      if (!topic?.automatic || topic.catalogOffset !== definition.catalogOffset) continue;
+      const isIdle = this.#node.now - usedAt > limits.automaticTopicIdleMs && !this.#catalog.subscriptionOf(topic.name);
+      if (isIdle || isSealed) await this.remove(topic, runner);
+    }
+  }
+}

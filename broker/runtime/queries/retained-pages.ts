@@ -1,0 +1,73 @@
+import { BrokerError } from '../../core/broker-error.ts';
+import type { Retained, RetainedIndex } from '../../core/group/retained-index.ts';
+import type { TopicStream } from '../../core/group/topic-stream.ts';
+import { addressTest } from '../../core/routing/address-test.ts';
+import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts';
+import type { Answers, QueryOf } from './partition-query.ts';
+import type { QuerySource } from './query-source.ts';
+
+/** The most addresses that are compared with the filter for one page. */
+const examinedMax = 10_000;
+const pageBytesMax = 2 * 1024 * 1024;
+
+type Page = Answers['retained'];
+type Found = Retained & { readonly topic: number };
+
+/** Reads a page of retained messages in the order of their addresses. A short or empty page need not be the last. */
+export async function readRetained(source: QuerySource, query: QueryOf<'retained'>): Promise<Page> {
+  let { found, next } = findPage(source, query);
+  while (found.length > 0) {
+    const offsets = found.map(({ offset }) => offset).sort((a, b) => a - b);
+    const read = await source.storage.readOffsets(source.partition, offsets, {
+      rows: found.length,
+      bytes: pageBytesMax,
+    });
+    if (read.length === found.length || found.length === 1) {
+      const byOffset = new Map(read.map((row) => [row.offset, row]));
+      return { rows: found.flatMap(({ offset }) => byOffset.get(offset) ?? []), next };
+    }
+    // The messages are too large for one page.
+    [next] = found.splice(Math.max(1, Math.min(read.length, found.length >>> 1)));
+  }
+  return { rows: [], next };
+}
+
+const isExpired = ({ expiresAt }: Retained, now: number): boolean => expiresAt > 0 && expiresAt <= now;
+
+function findPage({ log, now }: QuerySource, query: QueryOf<'retained'>): { found: Found[]; next: Page['next'] } {
+  const { topics, filter, from, limit } = query;
+  const isWanted = addressTest(filter);
+  if (isWanted === undefined) throw new BrokerError('invalid_filter');
+  const { fold } = log;
+  const found: Found[] = [];
+  let examined = 0;
+  for (const topic of topics.filter((id) => fold.retained.count(id) > 0)) {
+    for (const retained of candidates(
+      fold.retained,
+      fold.topics.get(topic)!,
+      filter,
+      topic === topics[0] ? from : '',
+    )) {
+      const { address } = retained;
+      if (found.length >= limit || ++examined > examinedMax) return { found, next: { topic, address } };
+      if (isWanted(address) && !isExpired(retained, now)) found.push({ ...retained, topic });
+    }
+  }
+  return { found, next: undefined };
+}
+
+/** Iterates over the addresses from `from` on that begin like the filter, up to its first wildcard below the topic. */
+function* candidates(index: RetainedIndex, { id, definition }: TopicStream, filter: string, from: string) {
+  const levels = filter.split('/');
+  const path = levels[0] === anyLevels ? levels : levels.slice(1);
+  const wildcard = path.findIndex((level) => level === oneLevel || level === anyLevels);
+  const parent = formatLevels([definition.name, ...(wildcard < 0 ? path : path.slice(0, wildcard))]);
+  const own = index.get(id, parent);
+  if (own !== undefined && parent >= from) yield own;
+  if (wildcard < 0) return;
+  const prefix = `${parent}/`;
+  for (const retained of index.from(id, from > prefix ? from : prefix)) {
+    if (!retained.address.startsWith(prefix)) return;
+    yield retained;
+  }
+}

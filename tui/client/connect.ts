@@ -4,7 +4,7 @@ import { AuthorizedCalls } from './authorized-calls.ts';
 import type { Backoff } from './backoff.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { type Context, ContextStore, readAuthority } from './context-store.ts';
+import { type Context, ContextStore, joinAuthorities, readAuthority } from './context-store.ts';
 import { NodeDiscovery, type OnLearned } from './node-discovery.ts';
 import {
   fixedToken,
@@ -35,7 +35,7 @@ export interface ConnectOptions {
   readonly refreshToken?: string | undefined;
   /** Called and awaited after each token rotation. Save the new refresh token: the old one expires soon. */
   readonly onTokens?: ((tokens: Tokens) => void | Promise<void>) | undefined;
-  /** Name of a saved connection (context). It replaces `nodes`, `ca` and the tokens. */
+  /** Name of a saved connection (context). It replaces `nodes` and the tokens. `ca` is trusted besides its own. */
   readonly context?: string | undefined;
   /** Timeout of each call including its retries, in ms. A long-poll's wait is added to it. Default 30 s. */
   readonly timeoutMs?: number | undefined;
@@ -95,17 +95,18 @@ export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
 
 async function originOf(options: ConnectOptions): Promise<Origin> {
   const { CHASQUI_URL, CHASQUI_TOKEN, CHASQUI_CONTEXT, CHASQUI_CA } = process.env;
-  if (options.context !== undefined) return fromContext(options.context);
+  if (options.context !== undefined) return fromContext(options.context, options.ca);
   if (options.nodes !== undefined) return fromOptions(toList(options.nodes), options);
   if (options.token !== undefined || options.refreshToken !== undefined)
     throw new ChasquiError('invalid_request', { detail: 'A token needs `nodes`: the addresses it is for.' });
+  const givenCa = options.ca ?? (CHASQUI_CA ? await readAuthority(CHASQUI_CA) : undefined);
   if (CHASQUI_URL)
     return {
       nodes: toList(CHASQUI_URL.split(',')),
-      ca: CHASQUI_CA ? await readAuthority(CHASQUI_CA) : undefined,
+      ca: givenCa,
       tokens: () => fixedToken(CHASQUI_TOKEN || undefined),
     };
-  const origin = await fromContext(CHASQUI_CONTEXT || undefined);
+  const origin = await fromContext(CHASQUI_CONTEXT || undefined, givenCa);
   if (!CHASQUI_TOKEN) return origin;
   const { nodes, learned, ca } = origin;
   return { nodes, learned, ca, tokens: () => fixedToken(CHASQUI_TOKEN) };
@@ -118,14 +119,15 @@ function fromOptions(nodes: readonly string[], { ca, token, refreshToken, onToke
   return { nodes, ca, tokens: (refresh) => refreshedToken(refreshToken, refresh, onTokens) };
 }
 
-async function fromContext(wanted: string | undefined): Promise<Origin> {
+async function fromContext(wanted: string | undefined, givenCa: string | undefined): Promise<Origin> {
   const store = new ContextStore();
   const { name, context } = await store.get(wanted);
   const tokens: Origin['tokens'] = (refresh) =>
     context.refreshToken === undefined
       ? fixedToken(context.accessToken)
       : new RefreshedToken(context, (refused) => exchange(store, name, refused, refresh));
-  const { nodes, learned, ca } = context;
+  const { nodes, learned } = context;
+  const ca = joinAuthorities(context.ca, givenCa);
   return { nodes, learned, ca, name, tokens, onLearned: (urls) => keepLearned(store, name, context, urls) };
 }
 

@@ -203,3 +203,7 @@ export async function readAuthority(file: string): Promise<string> {
     throw new ChasquiError('invalid_request', { detail, cause });
   }
 }
+
+/** Joins CA certificates (PEM), so that each of them is trusted. */
+export const joinAuthorities = (...pems: (string | undefined)[]): string | undefined =>
+  pems.filter(Boolean).join('\n') || undefined;

@@ -24,8 +24,7 @@ export function encodeJson(value: unknown, path = ''): string {
   }
   if (json === undefined) throw wrongField(path, 'is not a JSON value nor bytes');
   if (json === '{}' && (value instanceof Error || value instanceof RegExp)) throw arrivesEmpty(path, value);
-  if (json.includes('{}')) refuseHiddenContent(value, path);
-  return json;
+  return json.includes('{}') ? encodeHiddenContent(value, path) : json;
 }
 
 /** Returns the error for one wrong field of a request; `path` is a JSON pointer. */
@@ -34,9 +33,11 @@ export function wrongField(path: string, message: string, cause?: unknown): Chas
   return new ChasquiError('invalid_request', { detail, issues: [{ path, message }], cause });
 }
 
-function refuseHiddenContent(value: unknown, path: string): void {
-  visitAll(value, path, (each, at) => {
+/** Encodes a value in which something became `{}`. An error gets its name and message, and a collection is refused. */
+function encodeHiddenContent(value: unknown, path: string): string {
+  return visitAll(value, path, (each, at) => {
     if (hidesContent.test(Object.prototype.toString.call(each))) throw arrivesEmpty(at, each);
+    return each instanceof Error && Object.keys(each).length === 0 ? { name: each.name, message: each.message } : each;
   });
 }
 
@@ -44,22 +45,22 @@ function refuseHiddenContent(value: unknown, path: string): void {
 function pathOfFailure(value: unknown, path: string): string {
   let last = path;
   try {
-    visitAll(value, path, (_each, at) => {
+    visitAll(value, path, (each, at) => {
       last = at;
+      return each;
     });
   } catch {}
   return last;
 }
 
-/** Visits each value as `JSON.stringify` does, after its `toJSON`. */
-function visitAll(value: unknown, path: string, visit: (each: unknown, path: string) => void): void {
+/** Encodes a value with `visit` as the replacer of `JSON.stringify`, and tells it each path. */
+function visitAll(value: unknown, path: string, visit: (each: unknown, path: string) => unknown): string {
   const paths = new Map<unknown, string>();
-  JSON.stringify(value, function (this: unknown, name: string, each: unknown) {
+  return JSON.stringify(value, function (this: unknown, name: string, each: unknown) {
     const around = paths.get(this);
     const at = around === undefined ? path : `${around}/${name}`;
     if (typeof each === 'object') paths.set(each, at);
-    visit(each, at);
-    return each;
+    return visit(each, at);
   });
 }
 

@@ -99,8 +99,8 @@ test('deleting and purging ask at a terminal, say what would be lost, and need -
     assert.is((await no.ended).exitCode, 2);
     assert.equal(no.shell.questions, ['Delete queue q with 3 messages? [y/N] ']);
     const yes = startCommandLine('queue purge q', { terminal: person, answers: ['y'] });
-    assert.is((await yes.ended).out, '3 messages of queue q dropped.\n');
-    assert.equal(yes.shell.questions, ['Drop 3 messages of queue q? [y/N] ']);
+    assert.is((await yes.ended).out, '3 messages of queue q deleted.\n');
+    assert.equal(yes.shell.questions, ['Delete 3 messages of queue q? [y/N] ']);
     const gone = startCommandLine('queue rm q', { terminal: person, answers: [] });
     assert.is((await gone.ended).exitCode, 2, 'the end of the input is no yes');
   }));

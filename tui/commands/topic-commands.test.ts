@@ -132,11 +132,11 @@ test('a topic is purged when someone says yes to it, and subscriptions keep what
     assert.match((await run('topic purge orders')).err, /needs --yes\. \(not_confirmed\)/);
     const no = startCommandLine('topic purge orders', { terminal, answers: ['n'] });
     assert.is((await no.ended).exitCode, 2);
-    assert.equal(no.shell.questions, ['Drop 3 messages of topic orders? [y/N] ']);
+    assert.equal(no.shell.questions, ['Delete 3 messages of topic orders? [y/N] ']);
     assert.is((await run('topic purge orders --yes --context bob')).exitCode, 5, 'it is not his');
     assert.equal(payloads(await run('topic read orders')), [1, 2, 3]);
     const yes = startCommandLine('topic purge orders', { terminal, answers: ['y'] });
-    assert.is((await yes.ended).out, '3 messages of topic orders dropped.\n');
+    assert.is((await yes.ended).out, '3 messages of topic orders deleted.\n');
     assert.equal(payloads(await run('topic read orders')), []);
     assert.equal(payloads(await run('sub receive eu --count 3')), [1, 2, 3]);
     assert.equal(succeeded(await run('topic purge orders --yes')).rows, [{ name: 'orders', dropped: 0 }]);

@@ -42,6 +42,8 @@ export interface RunOptions {
   /** The saved connection to log in or register at. With `url`, a login saves it under this name. */
   readonly context?: string | undefined;
   readonly url?: string | undefined;
+  /** The CA file for `url`. */
+  readonly ca?: string | undefined;
 }
 
 export interface Outcome {
@@ -208,7 +210,7 @@ function screenContext(client: Client, values: Values, options: RunOptions = {})
   const { signal = new AbortController().signal, onProgress, context, url } = options;
   return {
     shell: silentShell(),
-    common: { json: false, quiet: true, context, url, ca: undefined, token: undefined, timeout: undefined },
+    common: { json: false, quiet: true, context, url, ca: options.ca, token: undefined, timeout: undefined },
     signal,
     forced: signal,
     call: { signal },

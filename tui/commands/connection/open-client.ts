@@ -34,15 +34,16 @@ async function connectionOf({ url, ca, token, context }: Where, env: Env): Promi
   if (url !== undefined && context !== undefined) throw usageError('Give either --url or --context.');
   const givenToken = token ?? (context === undefined ? env.CHASQUI_TOKEN || undefined : undefined);
   const givenUrl = url ?? (context === undefined ? env.CHASQUI_URL || undefined : undefined);
+  const givenCa = await authorityOf(ca, env);
   if (givenUrl !== undefined) {
     const nodes = nodesOf(givenUrl);
-    return { nodes, ca: (await authorityOf(ca, env)) ?? (await authorityFor(nodes)), token: givenToken };
+    return { nodes, ca: givenCa ?? (await authorityFor(nodes)), token: givenToken };
   }
   const name = context ?? (env.CHASQUI_CONTEXT || undefined);
-  if (givenToken === undefined) return name === undefined ? {} : { context: name };
-  const { ContextStore } = await import('../../client/context-store.ts');
+  if (givenToken === undefined) return { context: name, ca: givenCa };
+  const { ContextStore, joinAuthorities } = await import('../../client/context-store.ts');
   const saved = (await new ContextStore().get(name)).context;
-  return { nodes: saved.nodes, ca: saved.ca, token: givenToken };
+  return { nodes: saved.nodes, ca: joinAuthorities(saved.ca, givenCa), token: givenToken };
 }
 
 async function authorityFor(nodes: readonly string[]): Promise<string | undefined> {

@@ -4,10 +4,11 @@ import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { connect } from '../../client/client.ts';
-import { savedContexts } from '../../state/saved-contexts.ts';
+import { ContextStore } from '../../client/context-store.ts';
 import { runCommandLine, withCommands } from '../test/with-commands.ts';
+import { verbs } from '../verbs.ts';
 
-test('a context remembers its CA, also for --url, and an unknown CA is refused', () =>
+test('a context remembers its CA, also for --url, --ca adds to it, and an unknown CA is refused', () =>
   withTemporaryFolder(async (folder) => {
     const made = makeDevCertificates({ folder, nodes: ['n1'], hosts: ['127.0.0.1'], now: Date.now() });
     process.env.CHASQUI_CA = made.ca;
@@ -32,14 +33,21 @@ test('a context remembers its CA, also for --url, and an unknown CA is refused',
         assert.is((await run(`cluster status --url ${url} --ca ${made.ca} --context x`)).exitCode, 2);
         assert.is((await run(`queue ls --url ${url} --ca ${join(home, 'missing')}`)).exitCode, 2);
 
-        const contexts = savedContexts();
-        const screen = { name: 'screen', ca: undefined };
+        const add = (values: Record<string, string>) =>
+          verbs['context add'].prepare({ context: 'screen', ...values }).run(undefined);
         for (const [nodes, reason] of [
-          [[url], /certificate is signed by an unknown authority\. CA names the file/],
-          [[url.replace('https', 'http')], /Perhaps it speaks TLS: then write https/],
+          [[url], /certificate is signed by an unknown authority\. Give the CA file/],
+          [[url.replace('https', 'http')], /If it uses TLS, write https/],
         ] as const)
-          await assertRejects(contexts.add({ ...screen, nodes }, 'r1'), reason);
-        assert.equal(await contexts.add({ ...screen, nodes: [url], ca: made.ca }, 'r1'), []);
+          await assertRejects(add({ url: nodes[0] }), reason);
+        assert.is((await add({ url, ca: made.ca })).sentence, 'Context screen added.');
+
+        await new ContextStore().save('bare', { nodes: [url], accessToken: token }, { makeCurrent: true });
+        assert.is((await run('whoami --timeout 1s')).exitCode, 7, 'this context has no CA');
+        for (const how of ['', ' --context bare', ` --token ${token}`]) {
+          assert.is((await run(`whoami --ca ${made.ca}${how}`)).exitCode, 0, how);
+          assert.is((await run(`whoami${how}`, { env: { CHASQUI_CA: made.ca } })).exitCode, 0, how);
+        }
 
         assert.is((await run(`login --data ${join(home, 'data')}`)).exitCode, 0);
         assert.is((await runCommandLine('whoami --context local')).rows[0].admin, true);

@@ -6,7 +6,7 @@ import { confirmFlag } from '../confirm.ts';
 import { hasCode } from '../connection/has-code.ts';
 import { choice, flag, many, one, text } from '../option.ts';
 import { table, text as textView } from '../print/view.ts';
-import { findContext, type ListedContext, listContexts, markContext, newContext } from './contexts.ts';
+import { findContext, type ListedContext, listContexts, markContext, newContext, probeNodes } from './contexts.ts';
 
 export const ls = defineCommand({
   name: 'context ls',
@@ -73,10 +73,12 @@ export const add = defineCommand({
     textView(({ name, added }: Added) =>
       added ? `Context ${name} added. Log in with: chasqui login --context ${name}` : `Context ${name} exists already.`,
     ),
-  async run({ args: { context: name, url: nodes }, options }): Promise<Added> {
+  async run({ args: { context: name, url: nodes }, options, context: { screen, note } }): Promise<Added> {
     const store = new ContextStore();
     try {
       const context = await newContext(store, name, { nodes, ca: options.ca });
+      // A script may add a context before its nodes run.
+      if (screen) for (const failure of await probeNodes(context)) note(failure);
       await store.save(name, context, { makeCurrent: options.use });
       return { name, nodes, added: true };
     } catch (error) {

@@ -92,3 +92,35 @@ export async function markOfContext(name: string): Promise<ContextMark> {
   const { contexts } = await new ContextStore().read();
   return Object.hasOwn(contexts, name) ? markOf(contexts[name]) : {};
 }
+
+const probeMs = 5_000;
+
+/** Tries each node once, and describes each failure. @throws CommandError `unreachable` if no node answers */
+export async function probeNodes({ nodes, ca }: Context): Promise<string[]> {
+  const { connect } = await import('../../client/client.ts');
+  const probe = async (node: string): Promise<string[]> => {
+    const failed = new AbortController();
+    await using client = await connect({
+      nodes: node,
+      ca,
+      learnNodes: false,
+      onRetry: ({ error }) => failed.abort(error),
+    });
+    const asked = client.ready({ signal: failed.signal, timeoutMs: probeMs });
+    return await asked.then(
+      () => [],
+      (error: Error) => [failureText(node, error)],
+    );
+  };
+  const failures = (await Promise.all(nodes.map(probe))).flat();
+  if (failures.length === nodes.length) throw new CommandError('unreachable', failures.join(' '));
+  return failures;
+}
+
+function failureText(node: string, { message }: Error): string {
+  const text = (message.startsWith(node) ? message : `${node}: ${message}`).replace(/\.$/, '');
+  if (/certificate/i.test(text)) return `${text}. Give the CA file that signed it.`;
+  // A TLS server closes a plain connection without an answer.
+  const mayBeTls = node.startsWith('http://') && text.endsWith('other side closed');
+  return mayBeTls ? `${text}. If it uses TLS, write https://.` : `${text}.`;
+}

@@ -6,7 +6,7 @@ export const limits = {
   /** The pattern of the names of existing topics: a valid name, or the reserved topic of MQTT. */
   topicPattern: '^(?!\\.{1,2}$)(?:[A-Za-z0-9._-]{1,128}|@mqtt)$',
   /** The pattern for the target of a permission grant: a name, or a prefix followed by `*`. */
-  grantPattern: '^(?!\\.{1,2}$)[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]$',
+  grantPattern: '^(?!\\.{1,2}$)(?:[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]|@mqtt)$',
   usernameLengthMax: 64,
   usernamePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._@-]{1,64}$',
   passwordBytesMin: 8,

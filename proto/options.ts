@@ -199,6 +199,17 @@ export const messageOptions = {
   },
 } as const satisfies OptionTable;
 
+/** Options that only the messages of topics have. */
+export const topicMessageOptions = {
+  retain: {
+    type: 'boolean',
+    default: false,
+    summary: 'Keep it as the latest message of its address',
+    details:
+      'It outlasts the retention, and new MQTT subscribers get it. An empty payload clears the address. Not with a key or a delay',
+  },
+} as const satisfies OptionTable;
+
 export type OptionValue<S extends OptionSpec> = S extends { readonly choices: readonly (infer Choice)[] }
   ? Choice
   : S['type'] extends keyof OtherValues

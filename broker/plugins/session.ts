@@ -26,6 +26,8 @@ export interface Message {
   readonly ttlMs?: number | undefined;
   /** A second message with this id is not stored within the dedup window. It makes a retry safe. */
   readonly dedupId?: string | undefined;
+  /** For a topic: keeps the message as the latest of its address. An empty payload clears the address. */
+  readonly retain?: boolean | undefined;
 }
 
 /** By default, `receive` returns at most one message and does not wait. `signal` cancels the wait. */
@@ -74,7 +76,7 @@ export class Session {
   /** Resolves when the message is stored durably. Concurrent sends share one write to the disk. */
   async send(to: Destination, message: Message): Promise<api.Receipt> {
     const [kind, name] = parseTarget(to, 'queue', 'topic');
-    const { payload, contentType, headers = [], key = '', dueAt = 0, ttlMs, dedupId } = message ?? {};
+    const { payload, contentType, headers = [], key = '', dueAt = 0, ttlMs, dedupId, retain } = message ?? {};
     const isText = typeof payload === 'string';
     const isRecord = Object.prototype.toString.call(headers) === '[object Object]';
     const outgoing = {
@@ -86,6 +88,7 @@ export class Session {
       dueAt,
       ttlMs,
       dedupId,
+      retain,
     } as api.OutgoingMessage;
     const result = (await this.#router.send(this.#connection.identify(), [outgoing], {}))[0]!;
     if (!('error' in result)) return result;

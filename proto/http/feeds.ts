@@ -10,6 +10,7 @@ import {
   optionalString,
   PayloadText,
   QueueName,
+  TopicName,
 } from './shared.ts';
 
 /** Long enough for one position per node, in the largest cluster with the longest node names. */
@@ -19,7 +20,7 @@ export const feedCursorMax = 12_000;
 export const FeedQuery = exact({
   queue: Type.Optional(QueueName),
   subscription: Type.Optional(QueueName),
-  topic: Type.Optional(QueueName),
+  topic: Type.Optional(TopicName),
   filter: optionalString({
     maxLength: limits.addressBytesMax,
     description: 'A filter for topic addresses, such as orders/* or orders/#',

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { messageOptions } from '../options.ts';
+import { messageOptions, topicMessageOptions } from '../options.ts';
 import {
   Counter,
   component,
@@ -17,6 +17,7 @@ import {
   PayloadText,
   QueueName,
   SearchQuery,
+  TopicName,
 } from './shared.ts';
 
 const outgoing = {
@@ -41,6 +42,7 @@ export const SendToQueue = component('SendToQueue', {
 });
 /** The extra fields of a message to a topic. */
 const place = {
+  ...optionInputs(topicMessageOptions),
   path: optionalString({
     maxLength: limits.addressBytesMax,
     description: 'Levels between slashes, such as eu/created',
@@ -63,7 +65,7 @@ export const PublishToTopic = component('PublishToTopic', {
  */
 export const SendMessages = component('SendMessages', {
   messages: Type.Array(
-    exact({ queue: Type.Optional(QueueName), topic: Type.Optional(QueueName), ...place, ...outgoing }),
+    exact({ queue: Type.Optional(QueueName), topic: Type.Optional(TopicName), ...place, ...outgoing }),
     {
       minItems: 1,
       maxItems: limits.batchMessagesMax,

@@ -47,9 +47,17 @@ export const subscriptionPaths = {
 
 export const topicPaths = {
   all: '/v1/topics',
+  retained: '/v1/retained',
   one: (name: string) => `/v1/topics/${segment(name)}`,
   purge: (name: string) => `/v1/topics/${segment(name)}/purge`,
   messages: (name: string) => `/v1/topics/${segment(name)}/messages`,
+} as const;
+
+const clientPath = (username: string, client: string) => `/v1/clients/${segment(username)}/${segment(client)}`;
+export const clientPaths = {
+  all: '/v1/clients',
+  one: clientPath,
+  disconnect: (username: string, client: string) => `${clientPath(username, client)}/disconnect`,
 } as const;
 
 /** Message paths that name no queue or topic. */

@@ -77,6 +77,11 @@ export const QueueName = Type.String({
   description: '1 to 128 of A-Z a-z 0-9 . _ -',
   examples: ['orders'],
 });
+export const TopicName = Type.String({
+  pattern: limits.topicPattern,
+  description: '1 to 128 of A-Z a-z 0-9 . _ -, or @mqtt, which holds the MQTT topic names that begin otherwise',
+  examples: ['orders'],
+});
 export const Instant = Type.String({ format: 'date-time', description: 'RFC 3339, UTC' });
 export const Counter = Type.Integer({ minimum: 0 });
 
@@ -161,6 +166,8 @@ export const MessageFields = {
   contentType: Type.String(),
   key: optionalString(),
   address: optionalString({ description: 'The topic and path, for messages of topics' }),
+  retain: optionalBoolean({ description: 'true: it was published as the retained message of its address' }),
+  client: optionalString({ description: 'The client id of an MQTT publisher' }),
   headers: Type.Optional(Type.Record(Type.String(), Type.String())),
   payload: Type.Optional(Type.Unknown()),
   payloadBase64: optionalString(),

@@ -11,6 +11,8 @@ import {
   Looked,
   MessageFields,
   oneOf,
+  optionalBoolean,
+  optionalInteger,
   optionalString,
   optionInputs,
   optionOutputs,
@@ -33,8 +35,12 @@ export const Topic = component('Topic', {
   partitions: Type.Array(Counter),
   options: exact(optionOutputs(topicOptions)),
   accepted: { ...Counter, description: 'Messages that were ever published' },
-  kept: { ...Counter, description: 'The number of retained messages' },
-  bytes: { ...Counter, description: 'The size of the retained messages' },
+  kept: { ...Counter, description: 'The number of messages within the retention' },
+  bytes: { ...Counter, description: 'Their size' },
+  retained: optionalInteger({ minimum: 1, description: 'The number of addresses that have a retained message' }),
+  automatic: optionalBoolean({
+    description: 'true: an MQTT client created it. It has no owner until a user creates or changes it',
+  }),
   inPerSecond: Type.Number(),
   pending: Type.Boolean(),
 });
@@ -70,6 +76,17 @@ export const ReadTopicQuery = exact({
   ...PageQuery,
 });
 export type ReadTopicQuery = Static<typeof ReadTopicQuery>;
+export const RetainedQuery = exact({
+  filter: Type.String({
+    maxLength: limits.addressBytesMax,
+    description: 'An address or a filter',
+    examples: ['home/#'],
+  }),
+  payloadText: PayloadText,
+  ...PageQuery,
+  cursor: optionalString({ maxLength: 2 * limits.addressBytesMax }),
+});
+export type RetainedQuery = Static<typeof RetainedQuery>;
 export const TopicMessage = component('TopicMessage', { ...MessageFields, offset: Counter });
 export type TopicMessage = Static<typeof TopicMessage>;
 export const TopicMessages = component('TopicMessages', {

@@ -1,6 +1,12 @@
 import { isAnyArrayBuffer } from 'node:util/types';
 import { limits } from '../../proto/limits.ts';
-import { type MessageOptions, mapOptions, messageOptions, type OptionSpec } from '../../proto/options.ts';
+import {
+  type MessageOptions,
+  mapOptions,
+  messageOptions,
+  type OptionSpec,
+  topicMessageOptions,
+} from '../../proto/options.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
 
@@ -14,6 +20,11 @@ export interface OutgoingMessage extends MessageOptions {
   readonly payload: unknown;
   /** Deliver the message at this time or later. Use either this or `delayMs`. */
   readonly deliverAt?: Date | string | undefined;
+  /**
+   * For a topic: keep the message as the latest of its address, beyond the retention. A payload of zero bytes clears the
+   * address. Not with a key or a delay.
+   */
+  readonly retain?: boolean | undefined;
 
   // The fields below are inherited. They are repeated only so that editors show their documentation.
   /** Identifies what the message is about, such as `order-42`. A topic keeps messages of one key in order. */
@@ -55,7 +66,7 @@ export function encodePath(path: string): string {
 type Encoder = (value: unknown, name: string) => string;
 
 const encoders: Readonly<Record<string, Encoder>> = {
-  ...mapOptions(messageOptions, encoderOf),
+  ...mapOptions({ ...messageOptions, ...topicMessageOptions }, encoderOf),
   deliverAt: encodeInstant,
 };
 

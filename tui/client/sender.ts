@@ -1,5 +1,6 @@
 import type { Receipt } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
+import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { ChasquiError, closedError } from './chasqui-error.ts';
 import type { Messages } from './messages.ts';
 import { encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
@@ -81,12 +82,14 @@ export class Sender {
 
   #newRoute(name: string, isTopic: boolean): Route {
     const noun = isTopic ? 'topic' : 'queue';
-    if (!namePattern.test(name))
+    // The reserved topic has one partition, and does not exist before its first message.
+    const isReserved = isTopic && name === reservedTopic;
+    if (!isReserved && !namePattern.test(name))
       throw new ChasquiError('invalid_name', { detail: `${JSON.stringify(name)} cannot be the name of a ${noun}.` });
     const routes = isTopic ? this.#topics : this.#queues;
     if (routes.size >= routesMax) routes.clear();
     const start = `{"${noun}":${JSON.stringify(name)}`;
-    const route: Route = { name, isTopic, start, spread: isTopic ? undefined : 1, partition: undefined };
+    const route: Route = { name, isTopic, start, spread: isTopic && !isReserved ? undefined : 1, partition: undefined };
     routes.set(name, route);
     return route;
   }

@@ -16,7 +16,7 @@ export interface TopicDependencies {
 }
 
 export interface ReadOptions extends CallOptions {
-  /** The offset or time to start at. Default: the oldest retained message. */
+  /** The offset or time to start at. Default: the oldest message. */
   readonly from?: number | Date | string | undefined;
   /** An address filter, such as `orders/#`. */
   readonly filter?: string | undefined;
@@ -58,7 +58,7 @@ export class TopicClient {
   }
 
   /**
-   * Yields the retained messages up to the end of the topic, without consuming them. They are ordered within each
+   * Yields the messages up to the end of the topic, without consuming them. They are ordered within each
    * partition. The signal and the timeout apply to each page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_search`, …
    */
@@ -72,6 +72,20 @@ export class TopicClient {
     let cursor: string | undefined;
     do {
       const page = await this.#topics.read(this.name, cursor === undefined ? query : { ...query, cursor }, call);
+      for (const message of page.messages) yield new TopicMessage(message);
+      cursor = page.cursor;
+    } while (cursor !== undefined);
+  }
+
+  /**
+   * Yields the retained message of each address whose path matches, such as `kitchen/#`. Default: all addresses.
+   * @throws ChasquiError `topic_not_found`, `invalid_filter`, …
+   */
+  async *latest(path = '#', options?: CallOptions): AsyncGenerator<TopicMessage, void, undefined> {
+    const filter = path === '' ? this.name : `${this.name}/${path}`;
+    let cursor: string | undefined;
+    do {
+      const page = await this.#topics.latest(cursor === undefined ? { filter } : { filter, cursor }, options);
       for (const message of page.messages) yield new TopicMessage(message);
       cursor = page.cursor;
     } while (cursor !== undefined);
@@ -94,7 +108,7 @@ export class TopicClient {
     return this.#topics.update(this.name, patch, options);
   }
 
-  /** Deletes the topic's retained messages. Subscriptions keep their backlog. @throws ChasquiError `forbidden`. */
+  /** Deletes all messages of the topic. Subscriptions keep their backlog. @throws ChasquiError `forbidden`. */
   purge(options?: CallOptions): Promise<PurgeResult> {
     return this.#topics.purge(this.name, options);
   }
@@ -108,7 +122,7 @@ export class TopicClient {
   }
 }
 
-/** A message that a topic retains, consumed or not. */
+/** A message that a topic keeps, consumed or not. */
 export class TopicMessage extends PublishedMessage {
   readonly #json: TopicMessageJson;
 

@@ -4,6 +4,7 @@ import type {
   CreateTopic,
   ListNamesQuery,
   ReadTopicQuery,
+  RetainedQuery,
   Topic,
   TopicMessages,
   TopicOptionsPatch,
@@ -62,7 +63,7 @@ export class Topics {
   }
 
   /**
-   * Deletes a topic's retained messages. Subscriptions keep their backlog. Waits while a subscription is being
+   * Deletes all messages of a topic. Subscriptions keep their backlog. Waits while a subscription is being
    * backfilled with older messages.
    * @throws ChasquiError `topic_not_found`, `forbidden`.
    */
@@ -71,11 +72,20 @@ export class Topics {
   }
 
   /**
-   * Reads one page of retained messages without consuming them. Continue while there is a cursor, even after an empty
+   * Reads one page of a topic's messages without consuming them. Continue while there is a cursor, even after an empty
    * page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
   read(name: string, query: ReadTopicQuery = {}, options: CallOptions = {}): Promise<TopicMessages> {
     return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.messages(name), query, repeatable: true });
+  }
+
+  /**
+   * Reads one page of the retained messages whose addresses match a filter, such as `home/#`. Continue while there is a
+   * cursor, even after an empty page.
+   * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
+   */
+  latest(query: RetainedQuery, options: CallOptions = {}): Promise<TopicMessages> {
+    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.retained, query, repeatable: true });
   }
 }

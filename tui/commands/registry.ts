@@ -57,7 +57,7 @@ const registry: Readonly<Loaders> = {
   ...from('queue', queues, 'send'),
   ...groupCommands('queue', queueKind),
   ...sharedWith('topic', async () => (await topics()).topicKind)(resources, 'create', 'ls', 'info', 'update', 'rm'),
-  ...from('topic', topics, 'purge', 'publish', 'read', 'tail'),
+  ...from('topic', topics, 'purge', 'publish', 'read', 'latest', 'tail'),
   ...from('sub', subs, 'create', 'seek'),
   ...groupCommands('sub', async () => (await subs()).subscriptionKind),
   'message status': async () => (await import('./message/status.ts')).status,

@@ -307,4 +307,25 @@ test('a subscription is moved, forwards and back, and says how much', () =>
     assert.match((await run('sub seek none --to latest --yes')).err, /subscription_not_found/);
   }));
 
+test('a retained message is published, listed and cleared, also under an MQTT name that begins with a slash', () =>
+  withCommands(async ({ run }) => {
+    succeeded(await run('topic create home'));
+    succeeded(await run('sub create devices /devices/#'));
+    for (const address of ['home/Living room', '/devices/1'])
+      succeeded(await run(['topic', 'publish', address, '--retain', '21']));
+    const latest = async (filter: string) =>
+      succeeded(await run(`topic latest ${filter}`)).rows.map(({ address, payload, retain }) => [
+        address,
+        payload,
+        retain,
+      ]);
+    assert.equal(await latest('home'), [['home/Living room', 21, true]]);
+    assert.equal(await latest('/devices/+'), [['@mqtt//devices/1', 21, true]]);
+    assert.equal(payloads(await run('sub receive devices')), [21]);
+    const [{ automatic, retained }] = succeeded(await run('topic info @mqtt')).rows;
+    assert.equal([automatic, retained], [true, 1]);
+    succeeded(await run(['topic', 'publish', 'home/Living room', '--retain', '']));
+    assert.equal(await latest('home'), []);
+  }));
+
 test.run();

@@ -5,6 +5,7 @@ import {
   newTopicOptions,
   type OptionSpec,
   type OptionTable,
+  topicMessageOptions,
 } from '../../proto/options.ts';
 import { flagName, flagOf, typedText } from '../commands/option-flags.ts';
 import { code, page, prose, table } from './markdown.ts';
@@ -20,6 +21,8 @@ export function optionsPage(): string {
     '## Messages',
     optionRows(messageOptions),
     'REST and the SDK also take `deliverAt`, a date and time, instead of `delayMs`.',
+    'Only the messages of topics have this option:',
+    optionRows(topicMessageOptions),
   );
 }
 

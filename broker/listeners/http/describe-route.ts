@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest, FastifySchema, HTTPMethods, RouteOptions } from 'fastify';
 import { type Static, type TSchema, Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { exact, QueueName } from '../../../proto/http/shared.ts';
+import { exact, QueueName, TopicName } from '../../../proto/http/shared.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { apiExamples } from './api-examples.ts';
 import type { HttpEdge, Route } from './request-handling.ts';
@@ -72,7 +72,7 @@ function schemaOf(method: string, url: string, facts: RouteFacts & Inputs): Fast
   return {
     summary,
     description: `${description === undefined ? '' : `${description}\n\n`}Permission: ${permission}.`,
-    ...(url.includes(':') && { params: facts.params ?? GroupParams }),
+    ...(url.includes(':') && { params: facts.params ?? (url.startsWith('/v1/topics/') ? TopicParams : GroupParams) }),
     querystring: facts.querystring ?? exact({}),
     ...(headers && { headers }),
     ...(body && { body: reference(body) }),
@@ -129,8 +129,9 @@ function successAnswers(answers: RouteFacts['answers']): Record<string, object> 
   );
 }
 
-/** The path parameters of a queue, topic or subscription. */
+/** The path parameters of a queue or subscription. */
 const GroupParams = exact({ name: QueueName });
+const TopicParams = exact({ name: TopicName });
 
 export const MessageId = Type.String({
   pattern: '^(0|[1-9][0-9]{0,3})-(0|[1-9][0-9]{0,15})$',

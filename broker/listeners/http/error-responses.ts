@@ -152,7 +152,8 @@ function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySc
  */
 function ownCode(context: string, error: FastifySchemaValidationError): ErrorCode | undefined {
   if (context === 'params' && error.instancePath === '/id') return 'invalid_message_id';
-  if (error.keyword === 'pattern' && error.params.pattern === limits.namePattern) return 'invalid_name';
+  const pattern = error.keyword === 'pattern' ? error.params.pattern : undefined;
+  if (pattern === limits.namePattern || pattern === limits.topicPattern) return 'invalid_name';
   if (context === 'querystring' && error.instancePath === '/cursor') return 'invalid_cursor';
   if (context === 'body' && error.keyword === 'maxItems' && error.instancePath === '/messages')
     return 'batch_too_large';

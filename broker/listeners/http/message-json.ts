@@ -53,6 +53,8 @@ function writeMessage(out: JsonChunks, message: api.StoredMessage, asText: AsTex
   );
   if (message.key !== '') out.write(`,"key":${quote(message.key)}`);
   if (message.address !== undefined) out.write(`,"address":${quote(message.address)}`);
+  if (message.retain) out.write(',"retain":true');
+  if (message.client !== undefined) out.write(`,"client":${quote(message.client)}`);
   if (message.headers.length > 0) out.write(`,"headers":${headersJson(message.headers)}`);
   if (isJsonContent(message.contentType)) {
     out.write(',"payload":');

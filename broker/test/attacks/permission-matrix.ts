@@ -103,6 +103,7 @@ const table: Readonly<Record<string, Row>> = {
   getMessage: { needs: 'consume', refusal: 'message_not_found' },
   feed: { needs: 'consume', query: ({ queue }) => `?queue=${queue}` },
   getTopic: { needs: 'see' },
+  readRetained: { needs: 'consume', query: ({ topic }) => `?filter=${topic}` },
   readTopic: { needs: 'consume' },
   publishToTopic: { needs: 'publish', json: () => messages },
   updateTopic: { needs: 'admin', json: () => ({ retentionMs: 2_000 }) },

@@ -217,6 +217,7 @@ export class NaivePartition {
         dueAt: message.dueAt ?? 0,
         expiresAt: message.expiresAt ?? 0,
         dedupId: message.dedupId ?? '',
+        retain: message.retain ?? false,
       },
       message.stream ?? 0,
     );

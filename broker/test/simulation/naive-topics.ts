@@ -16,6 +16,7 @@ export interface NaivePublished {
   readonly dueAt: number;
   readonly expiresAt: number;
   readonly dedupId: string;
+  readonly retain?: boolean;
 }
 
 export interface NaiveTopic {
@@ -31,6 +32,8 @@ export interface NaiveTopic {
   mostTtl: number;
   /** All messages ever published, by offset. */
   readonly messages: NaivePublished[];
+  /** The retained message of each address. */
+  readonly retained: Map<string, NaivePublished>;
   /** Messages below this offset can no longer be read. */
   trimmed: number;
   isRemoved: boolean;
@@ -71,6 +74,8 @@ export class NaiveTopics {
     must(isInTime, `${offset} of topic ${topic.name} outlives what is published there`);
     const message = { ...published, topic };
     topic.messages.push(message);
+    if (message.retain && message.payload === '') topic.retained.delete(address);
+    else if (message.retain) topic.retained.set(address, message);
     this.#byOffset.set(offset, message);
     return message;
   }
@@ -89,7 +94,7 @@ export class NaiveTopics {
     if (known === undefined) {
       const spans = { leastMs: ms, mostMs: ms, leastBytes: bytes, mostBytes: bytes, mostTtl: ttl };
       const topic = { id: id ?? 0, name: name ?? '', definedAt, ...spans, messages: [], trimmed: 0, isRemoved: false };
-      this.topics.set(topic.id, topic);
+      this.topics.set(topic.id, { ...topic, retained: new Map() });
       return;
     }
     must(!known.isRemoved, `topic ${id} is defined again after its removal`);
@@ -110,7 +115,10 @@ export class NaiveTopics {
   trim({ topic: id, below = 0 }: Body<'topicTrimmed'>, now: number): void {
     const topic = this.#live(id ?? 0);
     const end = below ?? 0;
-    must(end > topic.trimmed, `topic ${topic.name} is trimmed below ${end} after ${topic.trimmed}`);
+    const hasExpired = ({ retain, expiresAt }: NaivePublished) => retain && expiresAt > 0 && expiresAt <= now;
+    for (const message of topic.retained.values()) if (hasExpired(message)) topic.retained.delete(message.address);
+    const hasReason = end > topic.trimmed || (end === topic.trimmed && topic.messages.some(hasExpired));
+    must(hasReason, `topic ${topic.name} is trimmed below ${end} after ${topic.trimmed}`);
     let bytes = 0;
     for (const message of topic.messages.toReversed()) {
       bytes += message.size;

@@ -15,6 +15,7 @@ import { ClientCalls } from './client-calls.ts';
 import { createClients } from './clients/create-clients.ts';
 import { Guest } from './clients/guest.ts';
 import { Host } from './clients/host.ts';
+import { LiveClient } from './clients/live-client.ts';
 import { drawClusterProfile } from './cluster-profile.ts';
 import { FaultInjector } from './fault-injector.ts';
 import { setClocks } from './machine-clocks.ts';
@@ -363,6 +364,7 @@ export class Simulation {
     const machines = [...this.nodes.values()];
     const count = (fault: string) => this.count(fault);
     add({ name: 'clocks', run: () => setClocks(this.world, new Random(this.#seed + 2), machines, count) });
+    if (this.profile.topics) add(new LiveClient(this, new Random(this.#seed + 3)));
     if (this.profile.guests.length === 0) return;
     const random = new Random(this.#seed + 1);
     const guests = this.profile.guests.map((name) => new Guest(name, this.world, this, random.fork()));

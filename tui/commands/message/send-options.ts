@@ -1,5 +1,6 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
+import { addressOfName, firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { messageOptions } from '../../../proto/options.ts';
 import { CommandError } from '../command-error.ts';
 import { type Argument, flag, optional, text } from '../option.ts';
@@ -21,18 +22,21 @@ export const payloadArgument: Argument<string | undefined> = {
   required: true,
 };
 
-const topicName = new RegExp(limits.namePattern);
+export const topicName = new RegExp(limits.topicPattern);
+
+/** Converts a typed address or filter to its stored form. An MQTT name such as `/devices/1` is below the reserved topic. */
+export const storedForm = (typed: string): string => (typed.startsWith('/') ? addressOfName(typed) : typed);
 
 /**
  * Splits a publish address: `orders/eu/created` is the topic `orders` and the path `eu/created`.
  * @throws CommandError `invalid_address`
  */
 export function parseAddress(typed: string): { readonly topic: string; readonly path?: string } {
-  const slash = typed.indexOf('/');
-  const topic = slash < 0 ? typed : typed.slice(0, slash);
-  if (!topicName.test(topic) || slash === typed.length - 1) {
-    const detail = `${JSON.stringify(typed)} is not a valid address.`;
+  const address = storedForm(typed);
+  const topic = firstLevel(address);
+  if (!topicName.test(topic) || address === `${topic}/`) {
+    const detail = `${JSON.stringify(typed)} is not a valid address. An MQTT name that does not begin with a topic goes after ${reservedTopic}/.`;
     throw new CommandError('invalid_address', `${errorCatalogue.invalid_address.sentence} ${detail}`);
   }
-  return slash < 0 ? { topic } : { topic, path: typed.slice(slash + 1) };
+  return address === topic ? { topic } : { topic, path: address.slice(topic.length + 1) };
 }

@@ -13,7 +13,7 @@ import type { sendOptions } from './send-options.ts';
 
 type SendValues = ValuesOf<typeof sendOptions>;
 
-type Target = { readonly queue: string } | { readonly topic: string; readonly path?: string };
+type Target = { readonly queue: string } | { readonly topic: string; readonly path?: string; readonly retain?: true };
 
 export const receiptView = (verb: 'Sent' | 'Published'): TextView<Receipt> =>
   textView(({ id, copies, duplicate }) => {

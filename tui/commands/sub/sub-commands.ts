@@ -13,6 +13,7 @@ import {
   oldest,
   waitingIn,
 } from '../group/group-kind.ts';
+import { storedForm } from '../message/send-options.ts';
 import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
@@ -87,7 +88,11 @@ export const create = defineCommand({
   async run({ args: { name, filter }, options, context }) {
     const { subscriptions } = await context.client();
     try {
-      const request = { filter, ...defined({ start: options.start }), ...readFlags(groupOptions, options) };
+      const request = {
+        filter: storedForm(filter),
+        ...defined({ start: options.start }),
+        ...readFlags(groupOptions, options),
+      };
       const made = await subscriptions.put(name, request, context.call);
       if (!/[/*+#]/.test(filter))
         context.note(`This leaves out messages with a path; '${filter}/#' matches all of ${filter}.`);

@@ -1,12 +1,12 @@
 import { limits } from '../../../proto/limits.ts';
-import { changeableTopicOptions, newTopicOptions, topicOptions } from '../../../proto/options.ts';
+import { changeableTopicOptions, newTopicOptions, topicMessageOptions, topicOptions } from '../../../proto/options.ts';
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { tailCommand } from '../feed/tail-command.ts';
-import { parseAddress, payloadArgument, sendOptions } from '../message/send-options.ts';
+import { parseAddress, payloadArgument, sendOptions, storedForm, topicName } from '../message/send-options.ts';
 import { receiptView, sendPayloads } from '../message/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
 import { optionColumns, optionDetails } from '../option-flags.ts';
@@ -23,7 +23,7 @@ const topicArgument: Argument<string> = one('Name of the topic', 'topic');
 
 const topicTable = table<Topic>('There are no topics.', [
   { title: 'NAME', cell: ({ name }) => name },
-  { title: 'OWNER', cell: ({ owner }) => owner },
+  { title: 'OWNER', cell: ({ owner, automatic }) => (automatic ? '(automatic)' : owner) },
   { title: 'PARTITIONS', align: 'right', cell: ({ partitions }) => String(partitions.length) },
   { title: 'ACCEPTED', align: 'right', cell: ({ accepted }) => String(accepted) },
   { title: 'KEPT', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
@@ -35,12 +35,13 @@ const topicTable = table<Topic>('There are no topics.', [
 function topicDetails(topic: Topic): string {
   return details([
     ['name', topic.name],
-    ['owner', topic.owner],
+    ['owner', topic.automatic ? 'nobody: an MQTT client created it automatically' : topic.owner],
     ['created', topic.createdAt],
     ['partitions', topic.partitions.join(' ')],
     ...optionDetails(topicOptions, topic.options),
     ['accepted', topic.accepted],
     ['kept', bytesText(topic.bytes)],
+    ['retained', topic.retained && countText(topic.retained, 'message')],
     ['in', `${rateText(topic.inPerSecond)}/s`],
     ['pending', topic.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
   ]);
@@ -69,15 +70,15 @@ export const purge = defineCommand({
   name: 'topic purge',
   summary: 'Delete the messages that a topic keeps',
   details:
-    'They cannot be read any more. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
+    'They cannot be read any more, and retained messages go too. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
   arguments: { topic: topicArgument },
   options: { yes: confirmFlag },
   examples: ['chasqui topic purge orders', 'chasqui topic purge orders --yes'],
   client: true,
   needs: right(topicKind, 'purge'),
   async question({ args: { topic }, context: { client, call } }) {
-    const { kept } = await (await client()).topics.info(topic, call);
-    return `Delete ${countText(kept, 'message')} of topic ${topic}?`;
+    const { kept, retained } = await (await client()).topics.info(topic, call);
+    return `Delete ${countText(kept, 'message')} of topic ${topic}${retained ? `, and all ${retained} retained` : ''}?`;
   },
   view: () =>
     text(
@@ -91,6 +92,8 @@ export const purge = defineCommand({
   },
 });
 
+const { retain } = topicMessageOptions;
+
 export const publish = defineCommand({
   name: 'topic publish',
   summary: 'Publish a message to a topic, or many',
@@ -100,16 +103,17 @@ export const publish = defineCommand({
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: payloadArgument,
   },
-  options: sendOptions,
+  options: { ...sendOptions, retain: flag(`${retain.summary}. ${retain.details}`, { hint: retain.summary }) },
   examples: [
     `chasqui topic publish orders/eu/created --key order-42 '{"n":1}'`,
     'chasqui topic publish readings/hall --lines - < readings.ndjson',
+    'chasqui topic publish home/kitchen/temperature --retain 21',
   ],
   client: true,
-  needs: ({ address }) => ({ action: 'send', kind: 'topic', name: address?.split('/')[0] }),
+  needs: ({ address }) => ({ action: 'send', kind: 'topic', name: address && storedForm(address).split('/')[0] }),
   view: () => receiptView('Published'),
   run: ({ args: { address, payload }, options, context }) =>
-    sendPayloads(context, parseAddress(address), payload, options),
+    sendPayloads(context, { ...parseAddress(address), ...(options.retain && { retain: true }) }, payload, options),
 });
 
 const countDefault = 100;
@@ -176,11 +180,38 @@ export const read = defineCommand({
   },
 });
 
-const isName = /^[\w.-]+$/;
+export const latest = defineCommand({
+  name: 'topic latest',
+  summary: 'Show the retained message of each address',
+  details: 'A message is retained if it was published with --retain, or with the retain flag of MQTT.',
+  arguments: { filter: one('Name of the topic, an address, or a filter in quotes', 'topic') },
+  options: { count: integer('Show at most this many; default all') },
+  examples: [
+    'chasqui topic latest home',
+    "chasqui topic latest 'home/*/temperature'",
+    "chasqui topic latest '#' --json",
+  ],
+  client: true,
+  view: () =>
+    table<TopicMessageJson>('There is no retained message.', [
+      { title: 'ADDRESS', cell: ({ address = '' }) => address },
+      { title: 'PUBLISHED', cell: ({ publishedAt }) => publishedAt },
+      { title: 'PAYLOAD', cell: payloadText },
+    ]),
+  async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {
+    const filter = topicName.test(args.filter) ? `${args.filter}/#` : storedForm(args.filter);
+    const { topics } = await context.client();
+    yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {
+      const { messages, cursor } = await topics.latest({ filter, ...page }, context.call);
+      return { rows: messages, cursor };
+    });
+  },
+});
 
 export const tail = tailCommand({
   noun: 'topic',
   argument: one('Name of the topic, or a filter of addresses in quotes', 'topic'),
   examples: ['orders', "'orders/*/created'", "'#' --json | jq -r '.address'"],
-  open: (client, what, options) => (isName.test(what) ? client.topic(what).feed(options) : client.feed(what, options)),
+  open: (client, what, options) =>
+    topicName.test(what) ? client.topic(what).feed(options) : client.feed(storedForm(what), options),
 });

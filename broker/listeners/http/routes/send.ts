@@ -153,6 +153,7 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
   const { payload, headers, path = '', key = '', partition, ttlMs, dedupId, sequence } = json;
   return {
     queue,
+    ...(json.retain && { retain: true }),
     payload: payload ?? Buffer.from(json.payloadBase64 ?? '', 'base64'),
     contentType: json.contentType ?? (payload === undefined ? 'application/octet-stream' : 'application/json'),
     headers: headers === undefined ? [] : Object.entries(headers).map(([name, value]) => ({ name, value })),

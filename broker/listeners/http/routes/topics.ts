@@ -11,10 +11,11 @@ import { topicMessagesJson } from '../message-json.ts';
 const route = routesOf('topics');
 const owner = 'the owner of the topic or an admin';
 
-/** The REST routes that manage topics and read their retained messages. */
+/** The REST routes that manage topics and read their messages. */
 export const topicRoutes = [
   route('POST /v1/topics', 'createTopic', {
     summary: 'Create a topic',
+    description: 'If MQTT clients have created the topic automatically, the caller adopts it with its messages.',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateTopic,
     answers: { 201: { description: 'Created', schema: schemas.Topic } },
@@ -58,7 +59,7 @@ export const topicRoutes = [
   }),
 
   route('POST /v1/topics/:name/purge', 'purgeTopic', {
-    summary: 'Drop all retained messages of a topic',
+    summary: 'Drop all messages of a topic, also the retained ones',
     description:
       'The messages can no longer be read from the topic or replayed to a subscription. Subscriptions keep the messages that they have. If a subscription is being filled or moved, the purge waits for it.',
     permission: owner,
@@ -67,13 +68,25 @@ export const topicRoutes = [
   }),
 
   route('GET /v1/topics/:name/messages', 'readTopic', {
-    summary: 'Read the retained messages of a topic',
+    summary: 'Read the messages of a topic',
     description: `Reads in order within each partition, or newest first with \`order=newest\`. Nothing is consumed. A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
     querystring: schemas.ReadTopicQuery,
     answers: { 200: { description: 'A page', schema: schemas.TopicMessages } },
     errors: ['invalid_filter', 'invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, params, query }) =>
       topicMessagesJson(await router.topics.read(identity, params.name, toReadTopic(query)), query.payloadText),
+  }),
+
+  route('GET /v1/retained', 'readRetained', {
+    summary: 'Read the retained message of each address that matches a filter',
+    description: `Sorted by address within each topic and partition. A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
+    querystring: schemas.RetainedQuery,
+    answers: { 200: { description: 'A page', schema: schemas.TopicMessages } },
+    errors: ['invalid_filter', 'invalid_cursor', 'topic_not_found', 'upgrade_needed'],
+    async handle({ router }, { identity, query: { payloadText, ...query } }) {
+      const page = await router.topics.latest(identity, { ...query, limit: messageLimit(query.limit) });
+      return topicMessagesJson({ ...page, looked: undefined }, payloadText);
+    },
   }),
 ];
 

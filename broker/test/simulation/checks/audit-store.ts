@@ -89,7 +89,8 @@ export async function auditSharedRows(
 function isNeeded(model: NaivePartition, offset: number): boolean {
   const published = model.publishedAt(offset);
   if (published === undefined) return true;
-  if (!published.topic.isRemoved && offset >= published.topic.trimmed) return true;
+  const { isRemoved, trimmed, retained } = published.topic;
+  if (!isRemoved && (offset >= trimmed || retained.get(published.address) === published)) return true;
   return [...model.queues.values()].some((queue) => {
     if (queue.isRemoved || !reachesNaively(queue.filter, published)) return false;
     const next = queue.messages.find((message) => message.offset >= offset);

@@ -14,12 +14,13 @@ const trimEveryMs = 2_000;
 /** Trimming is accurate to one such part of the retention. */
 const retentionParts = 64;
 
-/** Checks that exactly the retained messages can be read, and that their status names the right subscriptions. */
+/** Checks that exactly the kept messages can be read, and that their status names the right subscriptions. */
 export async function auditTopics(simulation: Audited): Promise<void> {
   const { catalog, ledger, models } = simulation;
   for (const topic of catalog.definitions.filter(({ kind }) => kind === 'topic')) {
     if (ledger.anomalies.length > 0) return;
     await auditReading(simulation, topic);
+    await auditRetained(simulation, topic);
     for (const { topics } of models.values()) {
       const here = topics.get(topic.id);
       if (here !== undefined && !here.isRemoved) auditRetention(simulation, here);
@@ -56,6 +57,27 @@ async function auditReading(simulation: Audited, topic: NaiveDefinition): Promis
 }
 
 const pageLimit = 7;
+
+/** Checks that the retained message of each address can be read. Messages that expire during the audit may be missing. */
+async function auditRetained(simulation: Audited, { id, name }: NaiveDefinition): Promise<void> {
+  const { models, world, time } = simulation;
+  const expected = [...models.values()].flatMap(({ topics }) =>
+    [...(topics.get(id)?.retained.values() ?? [])].sort((a, b) => (a.address < b.address ? -1 : 1)),
+  );
+  const read: TopicMessage[] = [];
+  let cursor: string | undefined;
+  do {
+    const query = { filter: `${name}/#`, limit: pageLimit, ...(cursor !== undefined && { cursor }) };
+    const page = await simulation.wait(
+      'retained messages',
+      world.call('audit', (router) => router.topics.latest(world.actor, query)),
+    );
+    read.push(...(page?.items ?? []));
+    cursor = page?.cursor;
+  } while (cursor !== undefined);
+  const lasting = expected.filter(({ expiresAt }) => expiresAt === 0 || expiresAt > time.now + world.skewMs);
+  compare(simulation, `the retained messages of ${name}`, read, expected, new Set(lasting));
+}
 
 function readPage(simulation: Audited, name: string, query: Pick<ReadTopic, 'from' | 'order' | 'cursor'>) {
   const { world } = simulation;

@@ -107,6 +107,8 @@ export class Producer implements Participant {
     if (this.#style === 'sequenced') this.#sequences.set(partition, sequence + 1);
     const dedupId = this.#random.chance(0.15) ? `job-${this.#random.between(0, 4)}` : undefined;
     ledger.sendAsked(text, { target, dueAt, dedupId, at: time.now });
+    const headers = this.#random.chance(0.2) ? [{ name: 'n', value: text }] : [];
+    const key = this.#random.chance(0.3) ? `key-${this.#random.between(0, 3)}` : '';
     return {
       text,
       aim,
@@ -117,8 +119,9 @@ export class Producer implements Participant {
         topic,
         payload: new TextEncoder().encode(text),
         contentType: 'text/plain',
-        headers: this.#random.chance(0.2) ? [{ name: 'n', value: text }] : [],
-        key: this.#random.chance(0.3) ? `key-${this.#random.between(0, 3)}` : '',
+        headers,
+        key,
+        retain: topic !== undefined && key === '' && dueAt === 0 && this.#sent % 3 === 0,
         dueAt,
         ttlMs,
         dedupId,

@@ -1,0 +1,87 @@
+import fc from 'fast-check';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { IEntry } from '../../../proto/log-messages.ts';
+import { Random } from '../../test/simulation/random.ts';
+import { GroupFold } from './group-fold.ts';
+
+const topic = 1;
+const payload = Uint8Array.of(1);
+const defined: IEntry = { topicDefined: { id: topic, name: 't' } };
+// The two emoji share the first half of their surrogate pairs.
+const letters = ['a', 'b', '/', ' ', 'é', '😀', '😁'];
+
+/** A fold that is restored from its own checkpoints. */
+class Restarted {
+  fold = new GroupFold();
+  readonly #parts = new Map<number, Uint8Array | undefined>();
+
+  restart(): void {
+    for (const { group, state } of this.fold.takeDirtyParts()) this.#parts.set(group, state);
+    const header = this.fold.header();
+    this.fold = new GroupFold();
+    this.fold.restore(
+      header,
+      [...this.#parts].flatMap(([group, state]) => (state ? [{ group, state }] : [])).reverse(),
+    );
+  }
+}
+
+type Model = Map<string, { address: string; offset: number; expiresAt: number }>;
+
+/** Draws a publish, a clearing or a trim, and applies it to the model. The offset also serves as the time. */
+function nextEntry(random: Random, offset: number, model: Model): IEntry {
+  if (random.chance(0.02)) {
+    for (const { address, expiresAt } of model.values())
+      if (expiresAt > 0 && expiresAt <= offset) model.delete(address);
+    return { timestamp: offset, topicTrimmed: { topic, below: offset } };
+  }
+  const first = random.pick(offset < 1_500 ? letters.slice(-2) : letters);
+  const address = `t/${first}${Array.from({ length: random.between(0, 5) }, () => random.pick(letters)).join('')}`;
+  const expiresAt = random.chance(0.1) ? offset + random.between(1, 500) : 0;
+  if (random.chance(0.2)) model.delete(address);
+  else model.set(address, { address, offset, expiresAt });
+  return { message: { stream: topic, address, retain: true, expiresAt, ...(model.has(address) && { payload }) } };
+}
+
+test('the index agrees with a map, and a replica that restarts has the same state as one that does not', () => {
+  const agrees = (seed: number) => {
+    const [random, steady, restarted, model] = [new Random(seed), new GroupFold(), new Restarted(), new Map() as Model];
+    for (let offset = 0; offset < 3_000; offset++) {
+      const entry = offset === 0 ? defined : nextEntry(random, offset, model);
+      for (const fold of [steady, restarted.fold]) fold.apply(offset, entry);
+      if (random.chance(0.02)) restarted.restart();
+    }
+    const { retained } = restarted.fold;
+    assert.equal(
+      [...retained.from(topic, '')],
+      [...model.keys()].sort().map((address) => model.get(address)),
+    );
+    for (const [address, expected] of model) assert.equal(retained.get(topic, address), expected);
+    assert.is(retained.count(topic), model.size);
+    assert.is(restarted.fold.hash(), steady.hash());
+  };
+  fc.assert(fc.property(fc.nat(), agrees), { numRuns: 10, endOnFailure: true });
+});
+
+test('a publish rewrites one small block, and deleting the topic deletes all blocks', () => {
+  const fold = new GroupFold();
+  const retain = (offset: number, address: string) =>
+    fold.apply(offset, { message: { stream: topic, address, retain: true, payload } });
+  fold.apply(0, defined);
+  for (let offset = 1; offset <= 5_000; offset++) retain(offset, `t/${offset}`);
+  const all = fold.takeDirtyParts();
+  retain(5_001, 't/77');
+  const blocks = fold.takeDirtyParts().filter(({ group }) => group !== topic);
+  assert.equal(
+    blocks.map(({ state }) => state!.length < 3_000),
+    [true],
+  );
+  fold.apply(5_002, { topicRemoved: { id: topic } });
+  assert.equal(
+    fold.takeDirtyParts().map(({ state }) => state),
+    all.map(() => undefined),
+  );
+});
+
+test.run();

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import knex from 'knex';
 import { isUpToDate, migrateStore } from '../migrate-store.ts';
 import { LogStore, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot, numberWrite, openedByAnother, readWriteMark } from '../queries/node-row.ts';
@@ -209,6 +208,7 @@ export class ServerDialect implements Dialect {
       const applied = await connection.run('select name from knex_migrations', []);
       if (isUpToDate(applied.rows as unknown as { name: string }[])) return;
     }
+    const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
     const database = knex({ ...migrations, pool: { min: 0, max: 1 } });
     await migrateStore(database).finally(() => database.destroy());
   }

@@ -2,8 +2,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Database, Statement as Prepared } from 'better-sqlite3';
-import { migrateStore } from '../migrate-store.ts';
+import Sqlite, { type Database, type Statement as Prepared } from 'better-sqlite3';
+import { isUpToDate, migrateStore } from '../migrate-store.ts';
 import { LogStore, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
@@ -148,39 +148,45 @@ function openForReading(path: string) {
 
 /** Locks and migrates the SQLite file, and returns the functions that the main thread may call on this worker. */
 async function openForWriting(path: string) {
-  const { default: knex } = await import('knex'); // Reader threads do not need it.
   const lock = takeLock(path);
-  const pool = { min: 1, max: 1 };
-  const database = knex({ client: 'better-sqlite3', connection: { filename: path }, useNullAsDefault: true, pool });
-  let held: Database | undefined;
-  const release = () => {
-    if (held !== undefined) database.client.releaseConnection(held);
-    held = undefined;
-  };
-  const close = async () => {
-    release(); // `destroy()` would wait for ever for a connection that is held.
-    await database.destroy();
+  let connection: Database | undefined;
+  const close = () => {
+    connection?.close();
     lock.close();
   };
   try {
-    held = (await database.client.acquireConnection()) as Database;
-    refuseForeign(held);
-    const durability = configureWriter(held);
-    release(); // The migrations use the same connection.
-    await migrateStore(database);
-    held = (await database.client.acquireConnection()) as Database;
-    return { ...writerCalls(new SqliteSession(held), path), durability: () => durability, close };
+    connection = new Sqlite(path);
+    const isNew = isNewStore(connection);
+    const durability = configureWriter(connection);
+    const applied = isNew ? [] : connection.prepare<[], { name: string }>('select name from knex_migrations').all();
+    if (!isUpToDate(applied)) await migrate(connection);
+    return { ...writerCalls(new SqliteSession(connection), path), durability: () => durability, close };
   } catch (error) {
-    await close();
+    close();
     throw sqliteError(error, path);
   }
 }
 
-function refuseForeign(connection: Database): void {
+/** Whether the SQLite file has no tables yet. Throws if it has the tables of another program. */
+function isNewStore(connection: Database): boolean {
   const tables = connection.prepare("select name from sqlite_master where type = 'table'").pluck().all();
   if (tables.length > 0 && !tables.includes('knex_migrations')) {
     throw new StorageError('invalid', `${connection.name} is a database of another program`);
   }
+  return tables.length === 0;
+}
+
+/** Runs the migrations on the writer's own connection, so that its durability settings apply. Leaves it open. */
+async function migrate(connection: Database): Promise<void> {
+  const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
+  const database = knex({
+    client: 'better-sqlite3',
+    connection: { filename: connection.name },
+    useNullAsDefault: true,
+  });
+  database.client.acquireRawConnection = async () => connection;
+  database.client.destroyRawConnection = async () => {};
+  await migrateStore(database).finally(() => database.destroy());
 }
 
 function writerCalls(session: SqliteSession, path: string) {
@@ -219,18 +225,20 @@ export type ReaderCalls = ReturnType<typeof openForReading> & { open(path: strin
 export type Calls = Record<string, (...args: never[]) => unknown>;
 export type Answer = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
 
-/** The functions that the main thread may call on this worker. `open` replaces them with a writer's or reader's. */
-let calls: Calls = {
+const callsWhileClosed: Calls = {
   async open(path: string) {
     calls = workerData === 'writer' ? await openForWriting(path) : openForReading(path);
   },
 };
+/** The functions that the main thread may call on this worker. `open` replaces them with a writer's or reader's. */
+let calls = callsWhileClosed;
 
 async function answer(name: string, args: never[]): Promise<void> {
   try {
     const call = calls[name];
     if (call === undefined) throw new StorageError('closed', 'the store is not open');
     const value = await call(...args);
+    if (name === 'close') calls = callsWhileClosed;
     parentPort?.postMessage({ value } satisfies Answer, buffersOf(value));
   } catch (error) {
     const { code, message } = error instanceof StorageError ? error : new StorageError('failed', String(error));

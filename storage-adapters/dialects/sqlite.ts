@@ -27,6 +27,9 @@ const postponedMax = 50;
 type Writer = SqliteThread<WriterCalls>;
 type Reader = SqliteThread<ReaderCalls>;
 
+/** The threads of a cleanly closed store. The next store reuses them, because new threads cost about 0.3 s of CPU. */
+let idleThreads: { readonly writer: Writer; readonly readers: Reader[] } | undefined;
+
 /**
  * Runs a store on SQLite, with one writer thread and several reader threads. SQLite blocks its caller, so none of it
  * runs in the main thread.
@@ -55,8 +58,10 @@ export class SqliteDialect implements Dialect {
     this.#fullSeen = 0;
     this.#failure = undefined;
     this.#isClosing = false;
-    this.#writer = new SqliteThread('writer');
-    this.#readers = Array.from({ length: readerCount }, () => new SqliteThread('reader'));
+    this.#writer = idleThreads?.writer ?? new SqliteThread('writer');
+    this.#readers = idleThreads?.readers ?? Array.from({ length: readerCount }, () => new SqliteThread('reader'));
+    idleThreads = undefined;
+    for (const { worker } of [this.#writer, ...this.#readers]) worker.ref();
     try {
       await this.#writer.call('open', [this.#path]);
       await Promise.all(this.#readers.map((reader) => reader.call('open', [this.#path])));
@@ -72,13 +77,19 @@ export class SqliteDialect implements Dialect {
     this.#isClosing = true;
     await this.#releasing;
     await this.#copyingWal;
-    const quietly = () => {}; // A thread that has failed has nothing left to close.
     // Close the writer last: it holds the lock, and the last connection copies the log into the database.
-    await Promise.all(this.#readers.map((reader) => reader.call('close', []).catch(quietly)));
-    await this.#writer?.call('close', []).catch(quietly);
-    await Promise.all([...this.#readers, this.#writer].map((thread) => thread?.worker.terminate()));
+    const closed = await Promise.allSettled(this.#readers.map((reader): unknown => reader.call('close', [])));
+    closed.push(...(await Promise.allSettled([this.#writer?.call('close', [])])));
+    const [writer, readers] = [this.#writer, this.#readers];
+    if (writer === undefined) return;
     this.#readers = [];
     this.#writer = undefined;
+    const threads = [writer, ...readers];
+    const isClean =
+      closed.every(({ status }) => status === 'fulfilled') && threads.every(({ waiting }) => waiting === 0);
+    const keeps = isClean && idleThreads === undefined;
+    if (keeps) idleThreads = { writer, readers };
+    await Promise.all(threads.map(({ worker }) => (keeps ? worker.unref() : worker.terminate())));
   }
 
   async write(operation: WriteOperation, transfer: readonly ArrayBuffer[]): Promise<WriteOperation | undefined> {

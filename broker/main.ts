@@ -5,15 +5,15 @@ import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
 import { openStorage } from '../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
+import type { HashCost } from './auth/password-hasher.ts';
 import { coordinateAlone } from './cluster/standalone/standalone-coordinator.ts';
 import { parseZooKeeperUrl } from './cluster/zookeeper/parse-zookeeper-url.ts';
-import { ZooKeeperCoordinator } from './cluster/zookeeper/zookeeper-coordinator.ts';
 import { CertificateRenewal } from './config/certificate-renewal.ts';
 import type { ClusterSettings } from './config/cluster-settings.ts';
 import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
-import { GrpcPeerNetwork, type GrpcPeerOptions } from './replication/grpc-peer-network.ts';
+import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { NodeRouter } from './router/node-router.ts';
 import type { Router } from './router/router.ts';
 import { EventLog } from './runtime/events/event-log.ts';
@@ -64,6 +64,8 @@ export interface NodeSettings {
   readonly cluster?: ClusterSettings | undefined;
   /** Checkpoint intervals and the length of the kept history. Tests and benchmarks make them smaller. */
   readonly maintenance?: MaintenanceSettings | undefined;
+  /** The cost of new password hashes. Only tests lower it: `serve` has no such setting. */
+  readonly hashCost?: HashCost | undefined;
 }
 
 export interface RunningNode {
@@ -187,6 +189,9 @@ async function openCoordination(
   const { node, cluster, insecure } = settings;
   if (cluster === undefined) return { coordinator: coordinateAlone };
   const { peerListen, peerAdvertise, secret, expectNodes, copies, minInSync, tls } = cluster;
+  // Loaded late, so that a standalone node starts faster.
+  const { GrpcPeerNetwork } = await import('./replication/grpc-peer-network.ts');
+  const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
   const place = parseZooKeeperUrl(cluster.coordinator);
   const network = await GrpcPeerNetwork.listen({
     ...{ node, listen: peerListen, advertise: peerAdvertise, insecure, ...about, log },
@@ -249,8 +254,8 @@ function orAborted<T>(signal: AbortSignal | undefined, work: Promise<T>): Promis
 
 async function serve(node: NodeParts): Promise<RunningNode> {
   const { settings, clock, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
-  const { data, registration, rateLimit, insecure, tls, trustedProxies } = settings;
-  const auth = await openAuth(runtime, { registration, rateLimit, clock, log }, node.files.adminPassword);
+  const { data, registration, rateLimit, hashCost, insecure, tls, trustedProxies } = settings;
+  const auth = await openAuth(runtime, { registration, rateLimit, hashCost, clock, log }, node.files.adminPassword);
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
   const router = new NodeRouter(runtime, storageKind);
   const time = { now: () => clock.now(), steady: () => clock.steady() };

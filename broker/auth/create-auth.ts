@@ -14,7 +14,7 @@ import { Grants } from './grants.ts';
 import { InOrder } from './in-order.ts';
 import { KnownUser } from './known-user.ts';
 import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
-import { argon2id, type DeriveKey, PasswordHasher } from './password-hasher.ts';
+import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
 import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { type Allowance, Throttle } from './throttle.ts';
@@ -34,6 +34,7 @@ export interface AuthOptions {
   readonly log?: AuthLog;
   /** The password hash function. Default: argon2id. Tests replace it to count and delay calls. */
   readonly derive?: DeriveKey;
+  readonly hashCost?: HashCost | undefined;
 }
 
 /** A password or a token. `from` is the client's address: wrong passwords slow down only that address. */
@@ -89,7 +90,7 @@ export class NodeAuth implements Auth {
     this.#sessions = new Sessions(deps);
     this.serviceTokens = new ServiceTokens(deps);
     this.grants = new Grants(env);
-    const hasher = new PasswordHasher(random, derive);
+    const hasher = new PasswordHasher(random, derive, tools.hashCost);
     this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });
   }
 

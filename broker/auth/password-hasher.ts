@@ -17,7 +17,7 @@ export type DeriveKey = (password: Uint8Array, salt: Uint8Array, cost: HashCost)
  * The argon2id cost that OWASP recommends: 50 to 90 ms on one core. It uses no more memory than that, because two
  * hashes at a time share the process with the broker.
  */
-const cost: HashCost = { memoryKib: 19 * 1024, passes: 2, parallelism: 1 };
+const defaultCost: HashCost = { memoryKib: 19 * 1024, passes: 2, parallelism: 1 };
 const saltBytes = 16;
 const keyBytes = 32;
 /** Concurrency and queue limits of password hashing. The last job of a full queue finishes after about 1.5 s. */
@@ -46,12 +46,14 @@ export function fitsPasswordLimits(password: string): boolean {
 /** Hashes passwords with argon2id, at most two at a time; beyond a short queue it refuses with `too_many_requests`. */
 export class PasswordHasher {
   readonly #derive: DeriveKey;
+  readonly #cost: HashCost;
   readonly #random: (size: number) => Uint8Array;
   readonly #work = new BoundedWork(bounds);
   /** A random hash for unknown users. Checking it takes the usual time, and no password matches. */
   readonly #nobody: string;
 
-  constructor(random: (size: number) => Uint8Array, derive: DeriveKey) {
+  constructor(random: (size: number) => Uint8Array, derive: DeriveKey, cost = defaultCost) {
+    this.#cost = cost;
     this.#random = random;
     this.#derive = derive;
     this.#nobody = formatPhc({ cost, salt: random(saltBytes), key: random(keyBytes) });
@@ -60,8 +62,8 @@ export class PasswordHasher {
   /** Returns the password's hash as a PHC string. */
   async hash(password: string): Promise<string> {
     const salt = this.#random(saltBytes);
-    const key = await this.#work.run(newPasswords, () => this.#derive(bytesOf(password), salt, cost));
-    return formatPhc({ cost, salt, key });
+    const key = await this.#work.run(newPasswords, () => this.#derive(bytesOf(password), salt, this.#cost));
+    return formatPhc({ cost: this.#cost, salt, key });
   }
 
   /** Whether the password matches the PHC string. `undefined` (unknown user) takes as long and never matches. */

@@ -1,3 +1,4 @@
+import AjvCompiler from '@fastify/ajv-compiler';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
@@ -25,7 +26,7 @@ interface Operation {
   description?: string;
   tags?: string[];
   security?: object[];
-  parameters?: { name: string; required: boolean; example?: unknown }[];
+  parameters?: { name: string; required: boolean; schema: object; example?: unknown }[];
   requestBody?: { required: boolean; content: Record<string, Content> };
   responses: Record<string, { description: string; content?: Record<string, Content> }>;
 }
@@ -103,6 +104,19 @@ test('every route has an example of what it takes and of each answer, which fits
         assert.ok(values.length > 0, `${name}: ${steps}`);
         for (const value of values) check(pointer(...place, ...steps, 'schema'), value, `${name}: ${steps}`);
       }
+    }
+  }));
+
+test('the schemas of all bodies and parameters are valid JSON Schema', () =>
+  withDocument(({ paths, components }) => {
+    const compile = AjvCompiler()({}, { customOptions: { coerceTypes: false, useDefaults: false } });
+    const isSchema = compile({ schema: { $id: 'http://json-schema.org/draft-07/schema' } } as never);
+    assert.not.ok(isSchema({ minLength: 'three' }));
+    const inputs = operationsOf(paths).flatMap(([, , { parameters = [], requestBody }]) =>
+      [...parameters, ...Object.values(requestBody?.content ?? {})].map(({ schema }) => schema),
+    );
+    for (const schema of [...Object.values(components.schemas), ...inputs]) {
+      assert.ok(isSchema(schema), JSON.stringify(schema));
     }
   }));
 

@@ -171,7 +171,8 @@ export async function parseInParts(
 }
 
 const compile = AjvCompiler();
-const rules = { removeAdditional: false, useDefaults: false, allErrors: false } as const;
+// A test validates the schemas themselves. Doing it here would add 0.1 s to the first request.
+const rules = { removeAdditional: false, useDefaults: false, allErrors: false, validateSchema: false } as const;
 
 type Validate = ReturnType<ReturnType<BuildCompilerFromPool>>;
 

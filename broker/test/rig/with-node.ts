@@ -14,7 +14,7 @@ export interface TestNode {
   readonly running: RunningNode;
 }
 
-/** Default settings of a test node: few partitions, no log, a free port and a store in `data`. */
+/** Default settings of a test node: few partitions, cheap password hashes, no log, a free port and a store in `data`. */
 export function testNodeSettings(data: string, changes: Partial<NodeSettings> = {}): NodeSettings {
   return {
     node: 'node1',
@@ -26,6 +26,7 @@ export function testNodeSettings(data: string, changes: Partial<NodeSettings> = 
     registration: 'open',
     logLevel: 'silent',
     insecure: false,
+    hashCost: { memoryKib: 64, passes: 2, parallelism: 1 },
     ...changes,
   };
 }

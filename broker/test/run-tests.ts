@@ -31,7 +31,7 @@ async function runFiles(files: readonly TestFile[], compileCache: string, signal
   const jobs = (kind: TestKind) => files.filter((file) => file.kind === kind).map((file) => () => run(file));
   // Long files start first, so that the short ones keep the cores busy until the end.
   const cores = Math.min(availableParallelism(), 4);
-  await runPool([...jobs('long'), ...jobs('ordinary')], { min: cores, max: cores + 4 });
+  await runPool([...jobs('long'), ...jobs('ordinary')], { min: cores + 1, max: cores + 6 });
   for (const job of jobs('serial')) await job();
   console.log(describeDuration((performance.now() - startedAt) / 1000, budgetSeconds));
   return results;
@@ -68,7 +68,9 @@ async function main(): Promise<void> {
   }
   installMissingPackages(files.map((file) => file.source));
   const signal = abortOnSignals();
-  const results = await withTemporaryFolder((compileCache) => runFiles(files, compileCache, signal));
+  const results = await withTemporaryFolder((folder) =>
+    runFiles(files, process.env.NODE_COMPILE_CACHE ?? folder, signal),
+  );
   if (signal.aborted) return;
   const totals = sumUp(results, { skipIsFailure: process.env.CI === 'true' });
   for (const line of [...describeFailures(results), ...describeSkips(results)]) console.log(line);

@@ -8,11 +8,11 @@ import { copyFileSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, wr
 import { join } from 'node:path';
 import { processIsAlive } from '../rig/process-is-alive.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { testRunMark } from '../runner/leftover-processes.ts';
+import { runnerVariables } from '../runner/leftover-processes.ts';
 import { readUnit } from './read-unit.ts';
 import { runOfService, type ServiceRun } from './service-run.ts';
 
-const { MACHINE: machine = '', PROGRAM: program = '', PATH, [testRunMark]: mark } = process.env;
+const { MACHINE: machine = '', PROGRAM: program = '', PATH } = process.env;
 const runtime = join(machine, 'run');
 const unitFile = join(runtime, 'unit');
 const pidFile = join(runtime, 'chasqui.pid');
@@ -39,7 +39,7 @@ async function start(): Promise<void> {
   for (const { name, source } of run.credentials) copyFileSync(source, join(credentials, name));
   const log = openSync(join(runtime, 'chasqui.log'), 'a');
   const [command, ...args] = run.command as [string, ...string[]];
-  const env = { PATH, [testRunMark]: mark, ...run.env };
+  const env = { PATH, ...runnerVariables, ...run.env };
   const child = spawn(command, args, { env, cwd: runtime, stdio: ['ignore', log, log] });
   await once(child, 'spawn');
   writeFileSync(pidFile, `${child.pid}\n`);

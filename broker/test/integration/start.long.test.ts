@@ -8,6 +8,7 @@ import { processIsAlive } from '../rig/process-is-alive.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
+import { runnerVariables } from '../runner/leftover-processes.ts';
 
 interface Started {
   readonly npm: ChildProcess;
@@ -21,6 +22,7 @@ interface Started {
 async function start(folder: string, home: string): Promise<Started> {
   const path = `${dirname(process.execPath)}:${process.env.PATH}`;
   const env = {
+    ...runnerVariables,
     ...{ PATH: path, HOME: home, LANG: 'C.UTF-8', CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
     npm_config_registry: 'http://127.0.0.1:9', // Whoever installs something here fails.
   };

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { testRunMark } from '../runner/leftover-processes.ts';
+import { runnerVariables } from '../runner/leftover-processes.ts';
 import { outputFits } from './output-fits.ts';
 
 export interface Shell {
@@ -37,7 +37,7 @@ const mark = '\u001e';
 export function withShell<T>(options: ShellOptions, body: (shell: Shell) => Promise<T>): Promise<T> {
   const { folder, atEnd = ':' } = options;
   return withTemporaryFolder(async (logs) => {
-    const env = { [testRunMark]: process.env[testRunMark], ...options.env };
+    const env = { ...runnerVariables, ...options.env };
     const bash = spawn('bash', ['--noprofile', '--norc'], { cwd: folder, env, stdio: 'pipe' });
     const exit = once(bash, 'exit');
     bash.stdin.write(`exec 2>&1\ntrap '{ ${atEnd}; kill $(jobs -p); wait; } >/dev/null 2>&1' EXIT\n`);

@@ -1,3 +1,4 @@
+import { flushCompileCache } from 'node:module';
 import { type NodeSettings, startNode } from '../../main.ts';
 import { SlowCommits } from './slow-commits.ts';
 
@@ -11,6 +12,7 @@ const settings = JSON.parse(process.argv[2]!) as NodeSettings;
 const delayMs = Number(process.argv[3] ?? 0);
 const path = settings.store.slice('sqlite:'.length);
 const node = await (delayMs > 0 ? startNode(settings, new SlowCommits(path, delayMs)) : startNode(settings));
+flushCompileCache(); // Node does this at exit, which a killed process never reaches.
 
 const exitCode = await Promise.race([stop.promise.then(() => 0), node.failed.then(() => 1)]);
 await node.close();

@@ -4,6 +4,12 @@ import { processIsAlive } from '../rig/process-is-alive.ts';
 /** The environment variable that marks everything a test file starts, whatever process group or session it hides in. */
 export const testRunMark = 'CHASQUI_TEST_RUN';
 
+/** The variables of the test runner. A test that builds a child's environment from scratch must pass them on. */
+export const runnerVariables = {
+  [testRunMark]: process.env[testRunMark],
+  NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+};
+
 /**
  * Returns the ids of processes that a test file left running. On Linux they are found by `testRunMark`, elsewhere by
  * the process group. Zombies do not count: they hold no resources.

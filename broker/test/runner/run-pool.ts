@@ -6,9 +6,9 @@ export interface PoolSize {
   readonly max: number;
 }
 
-const sampleMs = 500;
+const sampleMs = 200;
 /** Another job starts when at least this many cores were idle during the last sample. */
-const idleCoresMin = 0.5;
+const idleCoresMin = 0.2;
 
 /** Returns a function that reports how many cores were idle, on average, since its previous call. */
 function idleCoreMeter(): () => number {

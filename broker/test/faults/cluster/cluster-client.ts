@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { request as httpRequest } from 'undici';
 import { clusterPaths, queuePaths, subscriptionPaths, userPaths } from '../../../../proto/http/paths.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { ServedNode } from './served-node.ts';
@@ -179,7 +180,8 @@ async function request(
   signal?: AbortSignal,
 ): Promise<Answer> {
   const timeout = AbortSignal.timeout(timeoutMs);
-  const response = await fetch(`${address}${path}`, {
+  // `fetch` would take several times the CPU.
+  const response = await httpRequest(`${address}${path}`, {
     method,
     headers: {
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
@@ -188,7 +190,11 @@ async function request(
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   });
-  const answer: Answer = { status: response.status, body: response.status === 204 ? undefined : await response.json() };
+  const text = await response.body.text();
+  const answer: Answer = {
+    status: response.statusCode,
+    body: response.statusCode === 204 ? undefined : JSON.parse(text),
+  };
   // The first release sends this error on an idle connection, but still executes a request that is in flight.
   if (answer.body?.detail === 'The request did not come in whole in time.') throw new Error('the connection timed out');
   return answer;

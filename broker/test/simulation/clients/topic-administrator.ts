@@ -277,7 +277,8 @@ export class TopicAdministrator implements Participant {
     const { actor, ledger, topics, subscriptions } = this.#world;
     await this.#attempt('lists topics and subscriptions', [], async (router) => {
       const ofTopics = await router.topics.list(actor, { limit: 10 });
-      if (ofTopics.items.some(({ name }) => !topics.names.includes(name))) ledger.report('phantom', 'a topic');
+      if (ofTopics.items.some(({ name, automatic }) => !automatic && !topics.names.includes(name)))
+        ledger.report('phantom', 'a topic');
       const { items } = await router.subscriptions.list(actor, { limit: 10 });
       if (items.some(({ name }) => !subscriptions.names.includes(name))) ledger.report('phantom', 'a subscription');
       for (const { name, counts } of items) this.#groups.checkCounts(name, counts);

@@ -1,0 +1,82 @@
+import type { Actor } from '../core/catalog/may.ts';
+
+/** The state of one MQTT connection. It is plain data, because it travels between nodes. */
+export interface ConnectionFacts {
+  readonly client: string;
+  readonly user: string;
+  /** The client's network address. */
+  readonly from: string;
+  readonly protocol: string;
+  readonly transport: string;
+  readonly connectedAt: number;
+  readonly keepAliveSeconds: number;
+  /** The session outlives the connection. */
+  readonly persistent: boolean;
+  /** The topic name of the will. */
+  readonly will: string | undefined;
+  readonly filters: readonly { readonly filter: string; readonly qos: number }[];
+  /** The number of messages from the client. */
+  readonly received: number;
+  /** The number of messages to the client. */
+  readonly sent: number;
+  readonly inFlight: number;
+  readonly waiting: number;
+  readonly dropped: number;
+  /** The latest refusals, drops and takeovers. */
+  readonly problems: readonly { readonly at: number; readonly count: number; readonly text: string }[];
+}
+
+/** The MQTT connections of this node. */
+export interface LocalConnections {
+  list(): Iterable<ConnectionFacts>;
+  get(user: string, client: string): ConnectionFacts | undefined;
+  /** Closes a connection. Returns false if there is none. */
+  disconnect(user: string, client: string): boolean;
+}
+
+type OfConnection = 'protocol' | 'transport' | 'connectedAt' | 'keepAliveSeconds' | 'received' | 'sent';
+
+/** An MQTT client that is connected or has a stored session. */
+export interface ClientView extends Omit<ConnectionFacts, OfConnection>, Partial<Pick<ConnectionFacts, OfConnection>> {
+  /** The client's key: `user/client`. */
+  readonly name: string;
+  readonly connected: boolean;
+  /** The node of the current or last connection. */
+  readonly node: string;
+  readonly disconnectedAt?: number;
+  /** When the session of a disconnected client ends. Undefined if it never does. */
+  readonly expiresAt?: number;
+  /** Sentences that explain why the client may get no messages. */
+  readonly why: readonly string[];
+}
+
+export interface ListClients {
+  /** Lists only the clients of this user. */
+  readonly owner?: string;
+  /** Lists only the clients with exactly this id. */
+  readonly client?: string | undefined;
+  readonly connected?: boolean | undefined;
+  readonly match?: string;
+  readonly limit: number;
+  readonly cursor?: string;
+  readonly part?: 'first' | 'last' | { readonly around: string };
+}
+
+export interface ClientPage {
+  readonly items: readonly ClientView[];
+  readonly cursor: string | undefined;
+  readonly place?: { readonly start: number; readonly total: number } | undefined;
+  /** The nodes that did not answer. Their clients without a session are missing. */
+  readonly downNodes: readonly string[];
+}
+
+/** The calls on the MQTT clients of all nodes. A user manages their own clients, and an admin all. */
+export interface ClientCalls {
+  list(actor: Actor, query: ListClients): Promise<ClientPage>;
+  /** Returns one client. Its `why` also compares its filters with the latest messages of their topics. */
+  get(actor: Actor, user: string, client: string): Promise<ClientView>;
+  /** Closes the connection and keeps the session. Returns false if the client was not connected. */
+  disconnect(actor: Actor, user: string, client: string): Promise<boolean>;
+  /** Closes the connection, and deletes the session with its filters and messages. */
+  remove(actor: Actor, user: string, client: string): Promise<void>;
+}

@@ -131,6 +131,17 @@ export const limits = {
   streamStallMs: 60_000,
   /** How long a stream with `ack=true` delays its automatic ack, so a reconnecting consumer can get a message again. */
   streamAckMs: 1_000,
+  /** MQTT sessions that are persistent or have a will. The next limit is for the memory of their filters and wills. */
+  clientSessionsMax: 100_000,
+  clientSessionBytesMax: 256 * 1024 * 1024,
+  sessionFiltersMax: 1_000,
+  /** Persistent MQTT sessions with a QoS 1 or 2 filter that begins with a wildcard. Each costs every publish work. */
+  wildcardSessionsMax: 1_000,
+  /** Messages that wait for one persistent MQTT session in one partition. Beyond this, the oldest are dropped. */
+  inboxMessagesMax: 10_000,
+  inboxBytesMax: 256 * 1024 * 1024,
+  /** Messages that wait for all MQTT sessions of a partition. Beyond this, no session grows past an equal share. */
+  partitionInboxMessagesMax: 2_000_000,
   usersMax: 100_000,
   queuesMax: 100_000,
   topicsMax: 100_000,

@@ -23,6 +23,13 @@ export interface PeerFeedQuery {
   readonly waitMs: number;
 }
 
+/** An MQTT client that has connected to a node: its `user/client`, its network address and the time in ms. */
+export interface NewConnection {
+  readonly name: string;
+  readonly from: string;
+  readonly at: number;
+}
+
 /**
  * A call from one node to another. Calls and answers are plain data, and their property names are part of the wire
  * format.
@@ -34,6 +41,10 @@ export type PeerCall =
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
   /** Asks the leader of the metadata log (the catalog) to append an entry. The answer is its offset. */
   | { readonly type: 'appendToCatalog'; readonly entry: IEntry }
+  /** Asks the catalog's leader to append encoded entries about MQTT sessions. The answer is the last offset. */
+  | { readonly type: 'appendClientEntries'; readonly entries: readonly Uint8Array[] }
+  /** Asks a node to close its MQTT connections with the same client ids. */
+  | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
   /** Asks the leader of the metadata log for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
   /** Waits until a partition's leader has applied the metadata log (the catalog) up to this offset. */

@@ -52,6 +52,10 @@ function toCallRequest(call: PeerCall): ICallRequest {
       return { query: { partition: call.partition, query: encodePlain(call.query) } };
     case 'appendToCatalog':
       return { appendToCatalog: Entry.encode(call.entry).finish() };
+    case 'appendClientEntries':
+      return { appendClientEntries: encodePlain(call.entries) };
+    case 'takeOver':
+      return { takeOver: encodePlain(call.connections) };
     case 'catalogEnd':
       return { catalogEnd: {} };
     case 'obey':
@@ -118,6 +122,24 @@ function toCall(call: ICallRequest): PeerCall {
     return { type: 'describe', ...(events?.length && { events: recordOf<EventPosition>(decodePlain(events)) }) };
   }
   if (feed) return { type: 'feed', ...recordOf<Omit<Extract<PeerCall, { type: 'feed' }>, 'type'>>(decodePlain(feed)) };
+  return toSessionCall(call);
+}
+
+function toSessionCall({ appendClientEntries, takeOver }: ICallRequest): PeerCall {
+  if (appendClientEntries) {
+    const entries = decodePlain(appendClientEntries);
+    return checked(
+      { type: 'appendClientEntries', entries },
+      { entries: listOf((bytes) => bytes instanceof Uint8Array && !!Entry.decode(bytes)) },
+    );
+  }
+  if (takeOver) {
+    const connections = decodePlain(takeOver);
+    return checked(
+      { type: 'takeOver', connections },
+      { connections: listOf(having({ name: isText, from: isText, at: isNumber })) },
+    );
+  }
   throw new Malformed('Unknown kind of call.');
 }
 
@@ -200,6 +222,26 @@ const isNatural: Check = (value) => Number.isSafeInteger(value) && (value as num
 const isNumber: Check = (value) => typeof value === 'number' && !Number.isNaN(value);
 const isText: Check = (value) => typeof value === 'string';
 const areOffsets: Check = (value) => value === undefined || (Array.isArray(value) && value.every(isNatural));
+const isPacketId: Check = (value) => isNatural(value) && (value as number) <= 0xffff;
+
+function listOf(fits: Check): Check {
+  return (value) => Array.isArray(value) && value.every(fits);
+}
+
+function having(fields: Readonly<Record<string, Check>>): Check {
+  const checks = Object.entries(fields);
+  return (value) => checks.every(([name, fits]) => fits(fieldOf(value, name)));
+}
+
+const isInboxChange = having({
+  session: isNatural,
+  epoch: isNatural,
+  sequence: isNatural,
+  sent: listOf(having({ offset: isNatural, packetId: isPacketId, qos: (qos) => qos === 1 || qos === 2 })),
+  acked: listOf(isNatural),
+  completed: listOf(isPacketId),
+  released: listOf(isPacketId),
+});
 
 type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
 
@@ -211,6 +253,8 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   purgeTopic: { topic: isNatural, by: isText },
   seal: { group: isNatural, definedAt: isNatural },
   handOver: {},
+  changeInboxes: { changes: listOf(isInboxChange) },
+  pollInboxes: { from: isNatural },
   purge: { group: isNatural, scope: (value) => ['waiting', 'dead', 'all'].includes(value as string), by: isText },
   redrive: { group: isNatural, offsets: areOffsets, by: isText },
   seek: { group: isNatural, from: isNatural, time: isNumber, by: isText },

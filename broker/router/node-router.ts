@@ -22,6 +22,7 @@ import { RoutedTopics } from './routed-topics.ts';
 import type * as api from './router.ts';
 import type { Actor } from './router.ts';
 import { sendMessages } from './send-messages.ts';
+import { ClientSessions } from './sessions/client-sessions.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
 import { queueView, queueViews } from './views.ts';
 
@@ -32,6 +33,7 @@ export class NodeRouter implements api.Router {
   readonly #storageKind: string;
   readonly #automatic: AutomaticTopics;
   readonly mqttTopics: MqttTopics;
+  readonly sessions: ClientSessions;
   readonly queues: api.GroupCalls;
   readonly subscriptions: api.SubscriptionCalls;
   readonly topics: api.TopicCalls;
@@ -43,6 +45,8 @@ export class NodeRouter implements api.Router {
     this.#storageKind = storageKind;
     this.#automatic = new AutomaticTopics(this.#directory);
     this.mqttTopics = new MqttTopics(this.#directory, this.#automatic);
+    this.sessions = new ClientSessions(this.#directory, this.mqttTopics);
+    runtime.sessions = this.sessions;
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.topics = new RoutedTopics(this.#directory);

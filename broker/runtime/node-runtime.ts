@@ -19,7 +19,7 @@ import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
 import { partitionFigures, refusingSends } from './figures/node-figures.ts';
-import { answerPeer } from './membership/answer-peer.ts';
+import { answerPeer, type NodeSessions } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
@@ -72,6 +72,7 @@ export class NodeRuntime {
   /** Answers another node's read of a live feed. Set by the router, which checks the reader's rights. */
   answerFeed: (call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal) => Promise<object> = () =>
     Promise.reject(new BrokerError('shutting_down'));
+  sessions: NodeSessions | undefined;
   readonly membership: Membership;
   readonly events: EventLog;
   /** A one-shot timer on the node's clock. */
@@ -418,6 +419,7 @@ export class NodeRuntime {
     this.#oldSeals.tick(steadyNow, this.now);
     this.unusedTopics.tick(steadyNow);
     this.feeds.tick();
+    this.sessions?.tick();
   }
 
   /** Writes a new cluster's id and settings to the metadata log, if this node leads that log. */

@@ -79,11 +79,16 @@ export function mayCreate(actor: Actor, name: string): void {
 /** Whether the holder of a lease still has the right to ack or nack its message. */
 export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHolder): boolean {
   const record = catalog.groupById(group);
-  const account = catalog.user(user);
   // A user that the catalog does not know is an embedded program.
-  if (record === undefined || account === undefined) return true;
+  if (record === undefined || catalog.user(user) === undefined) return true;
+  const actor = storedActor(catalog, user, token);
+  return actor !== undefined && isAllowed(catalog, actor, 'settle', record);
+}
+
+/** The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the token is deleted. */
+export function storedActor(catalog: CatalogFold, user: string, token: string | undefined): Actor | undefined {
+  const account = catalog.user(user);
   const session = token === undefined ? undefined : catalog.sessions.get(token);
-  if (account.disabled || (token !== undefined && session === undefined)) return false;
-  const actor = { user, admin: account.admin, grants: catalog.grants.of(user), scope: session?.token?.scope };
-  return isAllowed(catalog, actor, 'settle', record);
+  if (account?.disabled || (token !== undefined && session === undefined)) return undefined;
+  return { user, admin: account?.admin ?? false, grants: catalog.grants.of(user), scope: session?.token?.scope };
 }

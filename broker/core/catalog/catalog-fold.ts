@@ -5,6 +5,15 @@ import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import {
+  attached,
+  type ClientRecord,
+  changedFilters,
+  clientName,
+  detached,
+  filterOf,
+} from '../session/client-record.ts';
+import { ClientRecords, collectsFrom, placed } from '../session/client-records.ts';
+import {
   type CatalogRecord,
   decodeRecord,
   encodeRecord,
@@ -59,7 +68,11 @@ export class CatalogFold implements Fold {
   readonly users = new UserRecords();
   readonly sessions = new SessionRecords();
   readonly grants = new GrantRecords();
+  readonly clients = new ClientRecords();
+  /** The newest changes of MQTT sessions. */
+  readonly clientChanges: RecentChanges;
   readonly #byKind = {
+    client: this.clients,
     queue: this.queues,
     topic: this.topics,
     subscription: this.subscriptions,
@@ -81,6 +94,7 @@ export class CatalogFold implements Fold {
   /** `recentMax` is how many recent changes of queues, topics and subscriptions to cache. Tests lower it. */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
     this.#recent = new RecentChanges(recentMax);
+    this.clientChanges = new RecentChanges(recentMax);
   }
 
   get featureLevel(): number {
@@ -96,6 +110,11 @@ export class CatalogFold implements Fold {
   queueById(id: number): QueueRecord | undefined {
     const record = this.#records.get(id);
     return record?.kind === 'queue' ? (record as QueueRecord) : undefined;
+  }
+
+  clientById(id: number): ClientRecord | undefined {
+    const record = this.#records.get(id);
+    return record?.kind === 'client' ? record : undefined;
   }
 
   topicById(id: number): TopicRecord | undefined {
@@ -146,6 +165,7 @@ export class CatalogFold implements Fold {
 
   apply(offset: number, entry: IEntry): void {
     this.#recent.noteOffset(offset);
+    this.clientChanges.noteOffset(offset);
     if (mayTakeRights(entry)) this.rightsMark = {};
     if (entry.groupDefined) this.#applyGroup(offset, entry.groupDefined);
     else if (entry.groupRemoved) this.#removeGroup(offset, entry.groupRemoved);
@@ -159,6 +179,14 @@ export class CatalogFold implements Fold {
     else if (entry.signingKeyDefined) this.#applySigningKey(offset, entry.signingKeyDefined);
     else if (entry.clusterDefined) this.#applyCluster(entry.clusterDefined);
     else if (entry.featureLevelRaised) this.#raiseFeatureLevel(offset, entry.featureLevelRaised);
+    else this.#applyOther(offset, entry);
+  }
+
+  #applyOther(offset: number, entry: IEntry): void {
+    const now = entry.timestamp ?? 0;
+    if (entry.clientAttached) this.#attach(offset, entry.clientAttached, now);
+    else if (entry.clientDetached) this.#detach(offset, entry.clientDetached, now);
+    else if (entry.clientSubscribed) this.#subscribe(offset, entry.clientSubscribed);
     else assert(entry.epochStart != null || entry.trimmed != null, `entry ${offset} has no place in the catalog`);
   }
 
@@ -247,6 +275,43 @@ export class CatalogFold implements Fold {
     if (record !== undefined && owner) this.#define({ ...record, owner, catalogOffset: offset });
   }
 
+  #attach(offset: number, entry: NonNullable<IEntry['clientAttached']>, now: number): void {
+    const known = this.clients.get(clientName(entry.user ?? '', entry.client ?? ''));
+    this.#replaceClient(offset, known, attached(known, entry, offset, now));
+  }
+
+  #detach(offset: number, entry: NonNullable<IEntry['clientDetached']>, now: number): void {
+    const known = this.clientById(entry.session ?? 0);
+    if (known && known.epoch === entry.epoch) this.#replaceClient(offset, known, detached(known, entry, now));
+  }
+
+  #subscribe(offset: number, entry: NonNullable<IEntry['clientSubscribed']>): void {
+    const known = this.clientById(entry.session ?? 0);
+    if (known === undefined || known.epoch !== entry.epoch || known.version !== (entry.ifVersion ?? 0)) return;
+    const added = (entry.added ?? []).map(filterOf);
+    const filters = changedFilters(known.filters, added, entry.removed ?? []);
+    this.#replaceClient(offset, known, placed(this, { ...known, filters }, added, offset));
+  }
+
+  /** Extends the MQTT sessions that subscribe to a topic to all its partitions. They are in its first one already. */
+  #placeClients({ name, partitions, catalogOffset }: TopicRecord): void {
+    if (partitions === 1) return;
+    for (const known of this.clients.values()) {
+      if (!collectsFrom(known.filters, name)) continue;
+      this.#replaceClient(catalogOffset, known, placed(this, known, known.filters, catalogOffset));
+    }
+  }
+
+  #replaceClient(offset: number, before: ClientRecord | undefined, after: ClientRecord | undefined): void {
+    if (before !== undefined && before.id !== after?.id) {
+      this.#remove(before);
+      this.clientChanges.add({ offset, id: before.id, removedBy: '' });
+    }
+    if (after === undefined) return;
+    this.#put(after);
+    this.clientChanges.add({ offset, id: after.id, removedBy: undefined });
+  }
+
   #applyUser(offset: number, definition: NonNullable<IEntry['userDefined']>): void {
     const existing = this.users.get(definition.name ?? '');
     const id = definition.id || offset;
@@ -295,6 +360,7 @@ export class CatalogFold implements Fold {
   #define(record: GroupRecord | TopicRecord): void {
     this.#put(record);
     this.#recent.add({ offset: record.catalogOffset, id: record.id, removedBy: undefined });
+    if (record.kind === 'topic') this.#placeClients(record);
   }
 
   #put(record: CatalogRecord): void {
@@ -322,10 +388,15 @@ export class CatalogFold implements Fold {
     for (const index of [...Object.values(this.#byKind), this.#records, this.#signingKeys]) index.clear();
     this.#dirty.clear();
     this.#recent.forget();
+    this.clientChanges.forget();
     this.rightsMark = {};
     this.cluster = undefined;
     this.#featureLevel = undefined;
   }
+}
+
+export function isClientEntry({ clientAttached, clientDetached, clientSubscribed }: IEntry): boolean {
+  return Boolean(clientAttached ?? clientDetached ?? clientSubscribed);
 }
 
 function mayTakeRights({ userDefined, sessionRemoved, grantDefined, groupDefined, ownerChanged }: IEntry): boolean {

@@ -2,11 +2,12 @@ import type { IEntry } from '../../../proto/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { InputOf, PartitionEffect, Refused } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';
-import { CatalogFold } from './catalog-fold.ts';
+import { CatalogFold, isClientEntry } from './catalog-fold.ts';
 import { completeEntry } from './complete-entry.ts';
 
 export type CatalogInput =
   | { readonly type: 'append'; readonly id: number; readonly entry: IEntry }
+  | { readonly type: 'appendClientEntries'; readonly id: number; readonly entries: readonly IEntry[] }
   | InputOf<'committed' | 'notStored' | 'replicas' | 'trim' | 'clockSet' | 'tick'>;
 
 /** The state machine of the catalog's leader. It appends entries in order and replies with each committed offset. */
@@ -30,6 +31,7 @@ export class CatalogPartition {
 
   step(input: CatalogInput, now: number): PartitionEffect[] {
     if (input.type === 'append') this.#append(input.id, input.entry, now);
+    else if (input.type === 'appendClientEntries') this.#appendClientEntries(input.id, input.entries, now);
     else if (input.type === 'committed') this.#advance(input.end);
     else if (input.type === 'notStored') {
       this.log.truncate(input.from);
@@ -54,8 +56,24 @@ export class CatalogPartition {
     }
     const offset = this.log.append({ ...entry, timestamp: now }, 0);
     for (const one of more) this.log.append({ ...one, timestamp: now }, 0);
+    this.#answerAfterCommit(id, offset, offset);
+  }
+
+  #appendClientEntries(id: number, entries: readonly IEntry[], now: number): void {
+    const isValid = entries.length > 0 && entries.every(isClientEntry);
+    if (!isValid || !this.#hasEnoughReplicas) {
+      const refused = isValid ? 'not_enough_replicas' : 'invalid_request';
+      this.#effects.push({ type: 'reply', id, value: { type: 'refused', refused } });
+      return;
+    }
+    const offsets = entries.map((entry) => this.log.append({ ...entry, timestamp: now }, 0));
+    this.#answerAfterCommit(id, offsets[0]!, offsets.at(-1)!);
+  }
+
+  /** Answers with `offset` once the entries from `first` to the end of the log are committed. */
+  #answerAfterCommit(id: number, first: number, offset: number): void {
     this.#pending.answer({
-      ...{ id, first: offset, last: offset + more.length },
+      ...{ id, first, last: this.log.logEnd - 1 },
       committed: () => ({ type: 'done', count: offset }),
       refused: (refused) => ({ type: 'refused', refused }),
     });

@@ -3,6 +3,7 @@ import { decodeOptions, type TopicOptions, topicOptions } from '../../../proto/o
 import { assert } from '../assert.ts';
 import { type Identity, identityOf } from '../group/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../group/group-options.ts';
+import { type ClientRecord, clientOf, clientState } from '../session/client-record.ts';
 import { type Grant, isRight } from './may.ts';
 
 /** The definition of a queue or subscription. */
@@ -96,6 +97,7 @@ export interface FeatureLevelRecord {
 }
 
 export type CatalogRecord =
+  | ClientRecord
   | FeatureLevelRecord
   | GroupRecord
   | TopicRecord
@@ -214,6 +216,8 @@ function entryOf(record: CatalogRecord): IEntry {
       return { groupDefined: groupEntry(record) };
     case 'topic':
       return { topicDefined: record };
+    case 'client':
+      return { clientState: clientState(record) };
     case 'user':
       return { userDefined: record };
     case 'session':
@@ -244,6 +248,7 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
   if (topicDefined) return topicOf(topicDefined, part, topicDefined.catalogOffset ?? 0);
   if (userDefined) return userOf(userDefined, part);
   if (sessionDefined) return sessionOf(sessionDefined, part);
+  if (entry.clientState) return clientOf(entry.clientState, part);
   if (grantDefined) return grantOf(grantDefined, part);
   if (entry.featureLevelRaised) return { kind: 'feature-level', id: part, level: entry.featureLevelRaised.level ?? 0 };
   assert(signingKeyDefined != null, `part ${part} of the catalog's checkpoint holds no definition`);

@@ -1,9 +1,11 @@
+import type { IInboxDefined } from '../../../proto/log-messages.ts';
 import { type GroupDefinition, identityOf } from '../group/group-definition.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { TopicDefinition } from '../group/topic-stream.ts';
 import { placesOf } from '../routing/place.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, SubscriptionStart, TopicRecord } from './catalog-record.ts';
+import { inboxDefinitions } from './inbox-definitions.ts';
 
 type Record = GroupRecord | TopicRecord;
 
@@ -17,6 +19,8 @@ export type DefinitionChange =
 /** A batch of changes that brings a partition up to date with the catalog offset `upTo`. */
 export interface DefinitionChanges {
   readonly changes: readonly DefinitionChange[];
+  /** Changes of MQTT sessions. They are applied first, so that a new topic finds its subscribers. */
+  readonly inboxes?: readonly IInboxDefined[];
   readonly upTo: number;
 }
 
@@ -45,6 +49,15 @@ export function definitionChanges(
   target: DefinitionTarget,
   max: number = changesMax,
 ): DefinitionChanges {
+  const inboxes: IInboxDefined[] = [];
+  for (const inbox of inboxDefinitions(copy, target.fold.inboxes, target.partition, target.since)) {
+    if (inboxes.length === max) return { changes: [], inboxes, upTo: target.since };
+    inboxes.push(inbox);
+  }
+  return { ...recentChanges(copy, target, max), ...(inboxes.length > 0 && { inboxes }) };
+}
+
+function recentChanges(copy: CatalogCopy, target: DefinitionTarget, max: number): DefinitionChanges {
   const { fold: catalog, highWatermark } = copy;
   const recent = catalog.changesSince(target.since);
   if (recent === undefined) return compareAll(copy, target, max);

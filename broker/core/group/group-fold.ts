@@ -16,6 +16,7 @@ import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';
+import { Inboxes } from '../session/inboxes.ts';
 import { DedupTable } from './dedup-table.ts';
 import { DeliveryGroup, type EndObserver } from './delivery-group.ts';
 import { Garbage } from './garbage.ts';
@@ -67,6 +68,7 @@ export class GroupFold implements Fold {
   trimmed = 0;
   readonly #subscriptions = new FilterTrie<DeliveryGroup>();
   readonly #dirty = new Set<number>();
+  readonly inboxes = new Inboxes(this.garbage, this.#dirty);
 
   apply(offset: number, entry: IEntry): void {
     if (entry.message) this.#accept(offset, entry.message, entry.timestamp ?? 0);
@@ -78,6 +80,7 @@ export class GroupFold implements Fold {
     else if (entry.groupDefined) this.#define(offset, entry.groupDefined);
     else if (entry.groupRemoved) this.#remove(entry.groupRemoved);
     else if (entry.groupSealed) this.#seal(entry.groupSealed, entry.timestamp ?? 0);
+    else if (entry.inboxesChanged) this.inboxes.change(entry.inboxesChanged);
     else this.#applyRare(offset, entry);
   }
 
@@ -91,7 +94,10 @@ export class GroupFold implements Fold {
     else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
     else if (entry.leases) this.#handOver(entry.leases);
     else if (entry.epochStart) this.#takeOverLeases();
-    else assert(false, `entry ${offset} is of a kind this program does not know`);
+    else if (entry.inboxDefined) {
+      this.#applied(entry.inboxDefined.catalogApplied);
+      this.inboxes.define(entry.inboxDefined);
+    } else assert(false, `entry ${offset} is of a kind this program does not know`);
   }
 
   /** Whether an unknown queue, topic or subscription was deleted. If not, its definition may still arrive. */
@@ -126,6 +132,7 @@ export class GroupFold implements Fold {
     if (queue !== undefined) return queue.isRetained(offset);
     const topic = this.topics.get(stream);
     if (topic !== undefined && offset >= topic.trimmed) return true;
+    if (this.inboxes.holds(offset)) return true;
     if (!this.sharesRows || address === '') return false;
     if (address !== undefined && this.retained.get(stream, address)?.offset === offset) return true;
     return address === undefined ? undefined : this.subscriptionsOf(address).some((group) => group.isRetained(offset));
@@ -183,7 +190,11 @@ export class GroupFold implements Fold {
     this.oneShots.restore(state.oneShots);
     this.dedup.restore(state.dedup);
     for (const part of parts) {
-      const { topic, group, retained } = PartState.decode(part.state);
+      const { topic, group, retained, inbox } = PartState.decode(part.state);
+      if (inbox) {
+        this.inboxes.restore(part.group, inbox);
+        continue;
+      }
       if (retained) {
         this.retained.restore(part.group, retained);
         continue;
@@ -197,9 +208,12 @@ export class GroupFold implements Fold {
 
   hash(): number {
     let hash = hashBytes(this.header());
-    for (const id of [...this.groups.keys(), ...this.topics.keys(), ...this.retained.parts.keys()].sort(
-      (a, b) => a - b,
-    )) {
+    for (const id of [
+      ...this.groups.keys(),
+      ...this.topics.keys(),
+      ...this.inboxes.bySession.keys(),
+      ...this.retained.parts.keys(),
+    ].sort((a, b) => a - b)) {
       const state = this.#encodePart(id, 0)!;
       // The key and length are included, so that moving bytes from one part to another changes the hash.
       hash = hashBytes(state, hashNumber(state.length, hashNumber(id, hash)));
@@ -210,6 +224,8 @@ export class GroupFold implements Fold {
   #encodePart(id: number, storedUntil: number): Uint8Array | undefined {
     const group = this.groups.get(id);
     if (group !== undefined) return PartState.encode({ group: encodeGroupState(group, storedUntil) }).finish();
+    const inbox = this.inboxes.bySession.get(id);
+    if (inbox !== undefined) return PartState.encode({ inbox: inbox.encode() }).finish();
     const retained = this.retained.parts.get(id);
     if (retained !== undefined) return PartState.encode({ retained }).finish();
     const topic = this.topics.get(id);
@@ -233,6 +249,7 @@ export class GroupFold implements Fold {
     if (message.dedupId) this.recordDedupId(this.dedup, offset, message, timestamp);
     if (message.retain && message.address) this.retained.retain(offset, message);
     const size = messageSize(message);
+    if (message.address) this.inboxes.accept(offset, message, size);
     this.reached = message.address
       ? this.#acceptInTopic(offset, message, size, timestamp)
       : [this.#queueOf(offset, message)];

@@ -16,11 +16,14 @@ export function applyDefinitions(leader: LeaderState, input: InputOf<'applyDefin
     return;
   }
   const changes = input.changes.filter((change) => changesSomething(leader, change));
-  const offsets = changes.map((change, index) =>
-    appendChange(leader, change, index === changes.length - 1 ? input.upTo : 0),
-  );
-  if (changes.length === 0) leader.done(input.id, 0);
-  else leader.answerWhenCommitted(input.id, offsets.at(-1)!, () => changes.length);
+  const { inboxes = [] } = input;
+  const count = inboxes.length + changes.length;
+  const last = leader.log.logEnd + count - 1;
+  const progress = () => (leader.log.logEnd === last ? input.upTo : 0);
+  for (const inbox of inboxes) leader.append({ inboxDefined: { ...inbox, catalogApplied: progress() } });
+  for (const change of changes) appendChange(leader, change, progress());
+  if (count === 0) leader.done(input.id, 0);
+  else leader.answerWhenCommitted(input.id, last, () => count);
 }
 
 function changesSomething(leader: LeaderState, change: DefinitionChange): boolean {

@@ -5,6 +5,7 @@ import type { Grant, LeaseHolder, ReadRow } from '../dispatch/group-dispatcher.t
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
+import type { SentMessage } from '../session/inbox.ts';
 
 export interface Producer {
   readonly id: string;
@@ -51,6 +52,22 @@ export type SettleOutcome =
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   | Refused;
 
+/** Handshake steps of one MQTT connection in one partition. `InboxChange` in log.proto describes the fields. */
+export interface InboxChange extends Record<'acked' | 'completed' | 'released', number[]> {
+  readonly session: number;
+  readonly epoch: number;
+  readonly sequence: number;
+  readonly sent: SentMessage[];
+}
+
+/** The result of an MQTT connection's change. Its first change also returns the session's open packet ids. */
+export interface ChangedInbox {
+  /** A newer connection has taken over the session. */
+  readonly isFenced: boolean;
+  readonly sent?: readonly SentMessage[];
+  readonly releasing?: readonly number[];
+}
+
 /** The component that requested a read, and gets its result. */
 export type Reader = 'dispatcher' | 'overflow' | 'seek';
 
@@ -74,6 +91,9 @@ interface Requests {
   seal: { group: number; definedAt: number };
   /** Starts a planned leader change: stops granting and extending leases, and writes them to the log. */
   handOver: unknown;
+  changeInboxes: { changes: InboxChange[] };
+  /** Waits briefly until messages at or after offset `from` have reached MQTT sessions, and names these sessions. */
+  pollInboxes: { from: number };
   purge: { group: number; scope: 'waiting' | 'dead' | 'all'; by: string };
   redrive: { group: number; offsets: readonly number[] | undefined; by: string };
   /** Moves a subscription to the first message that is at or after both the offset `from` and the date `time`. */
@@ -130,6 +150,8 @@ export type ReplyValue =
   | { readonly type: 'published'; readonly outcomes: readonly PublishOutcome[]; readonly copies: number }
   | { readonly type: 'received'; readonly grants: readonly Grant[] }
   | { readonly type: 'settled'; readonly outcomes: readonly SettleOutcome[] }
+  | { readonly type: 'inboxesChanged'; readonly inboxes: readonly ChangedInbox[] }
+  | { readonly type: 'arrivals'; readonly sessions: readonly number[]; readonly end: number }
   | { readonly type: 'done'; readonly count: number }
   | ({ readonly type: 'sought' } & Moved)
   | ({ readonly type: 'refused' } & Refused);

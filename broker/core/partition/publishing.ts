@@ -6,6 +6,7 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { ProducerTable, type SequenceVerdict } from '../group/producer-table.ts';
 import { topicRefusal } from '../routing/filter.ts';
+import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
 import type { InputOf, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
@@ -28,6 +29,7 @@ const storageRetryMs = 1_000;
 export class Publishing {
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
+  readonly #inboxes: InboxOperations;
   /** Producers' sequence numbers, including uncommitted ones, so that a retry also finds an uncommitted first try. */
   readonly #producers = new ProducerTable(limits.producersMax);
   readonly #oneShots = new ProducerTable(limits.oneShotKeysMax);
@@ -37,7 +39,8 @@ export class Publishing {
   lacksReplicas = false;
   #storageRefusal: { readonly code: ErrorCode; until: number } | undefined;
 
-  constructor(leader: LeaderState, overflow: Overflow) {
+  constructor(leader: LeaderState, overflow: Overflow, inboxes: InboxOperations) {
+    this.#inboxes = inboxes;
     this.#leader = leader;
     this.#overflow = overflow;
   }
@@ -110,7 +113,8 @@ export class Publishing {
       const original = this.#findDuplicate(item.message, this.#leader.now);
       if (original !== undefined) return { offset: original, duplicate: true };
       if ('refused' in verdict) return verdict;
-      return this.#refusalOf(item) ?? { offset: this.#append(item, producer), duplicate: false };
+      const repeated = item.message.packetId ? this.#inboxes.judge(item.message) : undefined;
+      return repeated ?? this.#refusalOf(item) ?? { offset: this.#append(item, producer), duplicate: false };
     });
     let first = log.logEnd;
     let last = -1;
@@ -147,6 +151,7 @@ export class Publishing {
     const stored = { ...message, ...origin, dueAt, expiresAt: ttlMs ? now + ttlMs : null };
     const offset = this.#leader.append({ timestamp: now, message: stored }, message.stream ?? 0);
     this.#remember(stored, offset, now);
+    if (message.packetId) this.#inboxes.appended(offset, message);
     return offset;
   }
 

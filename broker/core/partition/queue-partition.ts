@@ -17,6 +17,7 @@ import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
 import { GroupOperations } from './group-operations.ts';
 import { HandOver } from './handing-over.ts';
+import { InboxOperations } from './inbox-operations.ts';
 import { LeaderState, type PartitionSizes } from './leader-state.ts';
 import { Overflow } from './overflow.ts';
 import type { InputOf, PartitionEffect, PartitionInput } from './partition-input.ts';
@@ -45,6 +46,7 @@ export class QueuePartition {
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
   readonly #publishing: Publishing;
+  readonly #inboxes: InboxOperations;
   readonly #receiving: Receiving;
   readonly #handOver: HandOver;
   readonly #operations: GroupOperations;
@@ -61,7 +63,8 @@ export class QueuePartition {
   constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
     this.#leader = new LeaderState(log, { deadMax: limits.deadMax, sliceMax: limits.sliceMax, ...sizes });
     this.#overflow = new Overflow(this.#leader);
-    this.#publishing = new Publishing(this.#leader, this.#overflow);
+    this.#inboxes = new InboxOperations(this.#leader);
+    this.#publishing = new Publishing(this.#leader, this.#overflow, this.#inboxes);
     this.#receiving = new Receiving(this.#leader);
     this.#seeking = new Seeking(this.#leader);
     this.#handOver = new HandOver(this.#leader);
@@ -106,6 +109,7 @@ export class QueuePartition {
       nextSlice,
       waiterDeadlines.next,
       this.#topics.next,
+      this.#inboxes.next,
       this.#filling.next,
       this.#seeking.next,
       this.#handOver.next,
@@ -144,6 +148,7 @@ export class QueuePartition {
     for (const { id } of deferred) this.#leader.refuse(id, 'partition_unavailable');
     this.#receiving.stepDown();
     this.#seeking.stepDown();
+    this.#inboxes.stepDown();
     // Reads are dropped, because nobody would take their results.
     return [...undecided, ...this.#leader.takeEffects().filter(({ type }) => type === 'reply')];
   }
@@ -171,6 +176,8 @@ export class QueuePartition {
     redrive: (input) => this.#operations.operate(input),
     deleteMessage: (input) => this.#operations.operate(input),
     seek: (input) => this.#operations.operate(input),
+    changeInboxes: (input) => this.#inboxes.change(input),
+    pollInboxes: (input) => this.#inboxes.poll(input),
     scanned: (input) => this.#read(input),
     rowsRead: (input) => this.#read(input),
     logRead: (input) => (this.#leader.seeking.has(input.group) ? this.#seeking : this.#filling).logRead(input),
@@ -218,6 +225,7 @@ export class QueuePartition {
     this.#leader.log.advance(end, (offset, entry) => this.#committed(offset, entry));
     if (!this.#leader.limited.isEmpty) this.#leader.limited.committed();
     this.#leader.pending.commit(this.#leader.log.highWatermark);
+    this.#inboxes.answerPolls();
     this.#continue();
     this.#runBackgroundSlice();
   }
@@ -247,7 +255,10 @@ export class QueuePartition {
 
   #messageCommitted(offset: number, { stream, address, dueAt, expiresAt }: IMessage, publishedAt: number): void {
     this.totals.in.add(1, this.#leader.now);
-    if (address) this.#ratesOf(stream ?? 0).in.add(1, this.#leader.now);
+    if (address) {
+      this.#ratesOf(stream ?? 0).in.add(1, this.#leader.now);
+      this.#inboxes.committed(offset);
+    }
     for (const group of this.#leader.fold.reached) {
       const { id } = group;
       this.#ratesOf(id).in.add(1, this.#leader.now);
@@ -356,6 +367,7 @@ export class QueuePartition {
   #tick(): void {
     this.#runBackgroundSlice();
     this.#receiving.endWaits();
+    this.#inboxes.answerPolls();
     this.#topics.trim();
     for (const part of [this.#filling, this.#seeking]) if (this.#leader.now >= part.next) part.restore();
     if (this.#leader.now < this.#handOver.next) return;
@@ -371,6 +383,7 @@ export class QueuePartition {
     this.#schedule.clockSet(byMs);
     this.#expiry.clockSet(byMs);
     this.#topics.clockSet(byMs);
+    this.#inboxes.clockSet(byMs);
     this.#publishing.clockSet(byMs);
     for (const part of [this.#filling, this.#seeking, this.#handOver]) part.next += byMs;
   }

@@ -10,6 +10,11 @@ export function isTemporary(code: ErrorCode): boolean {
 export const asBrokerError = (error: unknown): BrokerError =>
   error instanceof BrokerError ? error : new BrokerError('internal', { detail: String(error) });
 
+/** Swallows an operating error of background work that is tried again later. A bug still surfaces. */
+export function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof BrokerError)) throw error;
+}
+
 /** Waits before a retry: not at all after the first failure in a row, then from 20 ms up to half a second. */
 export async function pauseAfter({ after }: NodeRuntime, failures: number): Promise<void> {
   if (failures > 1) await new Promise<void>((resolve) => after(Math.min(5 * 2 ** failures, 500), resolve));

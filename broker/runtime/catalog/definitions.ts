@@ -100,7 +100,7 @@ export class Definitions {
   async #copyChanges(runner: QueueRunner, following: Following): Promise<void> {
     const target = { partition: runner.partition, partitions: this.#partitions(), fold: runner.log.fold };
     const next = definitionChanges(this.#hosted.catalog.log, { ...target, since: this.#appliedBy(runner) });
-    if (next.changes.length > 0) countOf(await runner.request({ type: 'applyDefinitions', ...next }));
+    if (next.changes.length > 0 || next.inboxes) countOf(await runner.request({ type: 'applyDefinitions', ...next }));
     following.compared = next.upTo;
   }
 

@@ -1,5 +1,5 @@
-import { levelNeededBy } from '../../../proto/feature-level.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import { levelNeededBy, mqttFeatureLevel } from '../../../proto/feature-level.ts';
+import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { Coalesced } from '../coalesced.ts';
@@ -44,6 +44,23 @@ export class SharedCatalog {
     const offset = await this.#askLeader({ type: 'appendToCatalog', entry });
     await this.#copyReaches(offset + 1, 'outcome_unknown');
     return offset;
+  }
+
+  /** Appends encoded entries about MQTT sessions in one step, and resolves once this node has applied them. */
+  async appendClientEntries(entries: readonly Uint8Array[]): Promise<void> {
+    const { catalog, membership, featureLevel } = this.#runtime;
+    await featureLevel.ensure(mqttFeatureLevel);
+    const isHere = catalog.isServing || membership.isAlone;
+    const last = await (isHere
+      ? this.appendAsLeader(entries)
+      : this.#askLeader({ type: 'appendClientEntries', entries }));
+    await this.#copyReaches(last + 1, 'outcome_unknown');
+  }
+
+  /** Appends encoded entries about MQTT sessions if this node leads the catalog. Resolves with the last offset. */
+  async appendAsLeader(encoded: readonly Uint8Array[]): Promise<number> {
+    const entries = encoded.map((bytes) => Entry.decode(bytes));
+    return countOf(await this.#runtime.catalog.request({ type: 'appendClientEntries', entries }));
   }
 
   /**

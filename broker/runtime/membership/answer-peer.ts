@@ -1,4 +1,4 @@
-import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
+import type { NewConnection, PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Definitions } from '../catalog/definitions.ts';
 import type { SharedCatalog } from '../catalog/shared-catalog.ts';
@@ -12,7 +12,14 @@ import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
 import { packReply, type TravellingReply } from './travelling-reply.ts';
 
+/** The MQTT sessions of a node's connections. The router implements them. */
+export interface NodeSessions {
+  takenOver(connections: readonly NewConnection[]): Promise<undefined>;
+  tick(): void;
+}
+
 interface AnsweringNode {
+  readonly sessions: NodeSessions | undefined;
   readonly catalog: CatalogRunner;
   readonly sharedCatalog: SharedCatalog;
   readonly definitions: Definitions;
@@ -42,6 +49,10 @@ export async function answerPeer(
       return runtime.query(ledHere(runtime, call.partition), call.query, signal);
     case 'appendToCatalog':
       return countOf(await runtime.catalog.request({ type: 'append', entry: call.entry }));
+    case 'appendClientEntries':
+      return runtime.sharedCatalog.appendAsLeader(call.entries);
+    case 'takeOver':
+      return runtime.sessions?.takenOver(call.connections);
     case 'catalogEnd':
       return runtime.sharedCatalog.confirmedEnd();
     case 'obey':

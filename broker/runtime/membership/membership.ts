@@ -79,6 +79,8 @@ export interface ClusterDescription {
 export class Membership {
   readonly leaders: Leaders;
   readonly calls: PeerCalls;
+  /** The random id of this run of the node. */
+  process = '';
   /** Whether the coordinator answers. */
   isReachable = true;
   /** This node's date differs from that of most nodes, so it must not lead. */
@@ -144,6 +146,7 @@ export class Membership {
   async join(identity: StorageIdentity): Promise<void> {
     const { name, coordinator: newCoordinator, partitions, cluster, storage } = this.#options;
     this.#storageId = identity.storageId;
+    this.process = identity.boots.at(-1)!;
     const coordinator = newCoordinator(name, identity, partitions);
     this.#coordinator = coordinator;
     coordinator.open((event) => this.#onEvent(event));

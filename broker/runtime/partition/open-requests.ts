@@ -35,7 +35,7 @@ export class OpenRequests {
 
   /** Tracks a client request until it is answered through `resolve`. Returns the request's id. */
   add({ type }: { readonly type?: unknown }, now: number, resolve: (value: ReplyValue) => void): number {
-    const mayWait = type === 'receive' || type === 'seek' || type === 'applyDefinitions';
+    const mayWait = type === 'receive' || type === 'pollInboxes' || type === 'seek' || type === 'applyDefinitions';
     this.#requests.set(this.#nextId, { resolve, at: now, mayWait });
     return this.#nextId++;
   }

@@ -5,6 +5,7 @@ import { consumersOf, groupParts, oldestMessages, partitionTotals, topicParts } 
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { measureQueue, rankQueues } from './rank-queues.ts';
+import { inboxCounts, readInboxes } from './read-inboxes.ts';
 import { readRetained } from './retained-pages.ts';
 import { readNewest, readTopicPage } from './topic-pages.ts';
 
@@ -13,6 +14,8 @@ type Answering<Q extends PartitionQuery> = (source: QuerySource, query: Q) => An
 const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>> } = {
   groups: groupParts,
   topics: topicParts,
+  inboxes: readInboxes,
+  inboxCounts,
   ranking: rankQueues,
   measure: measureQueue,
   totals: partitionTotals,

@@ -1,5 +1,6 @@
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { InboxCounts } from '../../core/session/inbox.ts';
 
 export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
 export type MessageState = BrowseState | 'acked' | 'expired' | 'dropped';
@@ -46,6 +47,9 @@ export interface TopicSelection {
   readonly search?: string | undefined;
 }
 
+/** Asks for up to `max` unacknowledged messages of an MQTT session, from offset `from` on. */
+export type InboxRead = Readonly<Record<'session' | 'epoch' | 'from' | 'max', number>>;
+
 /** A read-only question to one partition. Queries and answers are plain data, because they travel between nodes. */
 export type PartitionQuery =
   | { readonly type: 'groups'; readonly ids: readonly number[] }
@@ -60,6 +64,8 @@ export type PartitionQuery =
   /** Gets the sort value of one queue, or undefined if the queue is not here. */
   | { readonly type: 'measure'; readonly group: number; readonly by: QueueMeasure }
   | { readonly type: 'totals' }
+  | { readonly type: 'inboxes'; readonly reads: readonly InboxRead[] }
+  | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'consumers'; readonly group: number }
   /** Gets the publish time of the oldest unsettled message of each queue or subscription. */
   | { readonly type: 'oldest'; readonly ids: readonly number[] }
@@ -236,6 +242,13 @@ export interface Answers {
   /** The statistics of the requested queues and subscriptions that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];
+  /** One page for each read, the log entries of all pages, and the partition's high watermark. */
+  readonly inboxes: {
+    readonly pages: readonly { readonly offsets: number[]; readonly hasMore: boolean; readonly isFenced: boolean }[];
+    readonly rows: readonly ReadRow[];
+    readonly end: number;
+  };
+  readonly inboxCounts: readonly { readonly id: number; readonly counts: InboxCounts }[];
   readonly ranking: RankedPart;
   readonly measure: number | undefined;
   /** Sums over all queues and subscriptions of the partition. `messages` counts the unsettled messages. */

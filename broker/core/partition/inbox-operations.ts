@@ -1,0 +1,137 @@
+import type { IInboxChange, IMessage } from '../../../proto/log-messages.ts';
+import type { Inbox, IncomingMessage } from '../session/inbox.ts';
+import { incomingOf } from '../session/inboxes.ts';
+import type { LeaderState } from './leader-state.ts';
+import type { ChangedInbox, InputOf, PublishOutcome } from './partition-input.ts';
+
+/** How long a node's long poll for new session messages waits. */
+const pollMs = 5_000;
+/** How many recent arrivals in inboxes a leader remembers. A poll from further back looks at every inbox. */
+const arrivalsMax = 20_000;
+
+/** The effect of a session's uncommitted entries. */
+interface Uncommitted {
+  epoch: number;
+  entries: number;
+  readonly incoming: Map<number, IncomingMessage>;
+}
+
+/** The leader's part of persistent MQTT sessions: logs their changes, detects repeated publishes and reports arrivals. */
+export class InboxOperations {
+  readonly #leader: LeaderState;
+  readonly #uncommitted = new Map<number, Uncommitted>();
+  /** The waiting long polls, oldest first. Each node has one. */
+  readonly #polls: { readonly id: number; readonly from: number; deadline: number }[] = [];
+  /** The messages that reached inboxes from offset `#arrivalsFrom` on. */
+  #arrivals: { readonly offset: number; readonly inboxes: readonly Inbox[] }[] = [];
+  #arrivalsFrom: number;
+  #arrivalCount = 0;
+  #hasNews = false;
+
+  constructor(leader: LeaderState) {
+    this.#leader = leader;
+    this.#arrivalsFrom = leader.log.highWatermark;
+  }
+
+  /** When the oldest long poll ends, in ms since 1970. */
+  get next(): number {
+    return this.#polls[0]?.deadline ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Appends the changes of many sessions as one entry. The fold ignores a fenced change, and the reply says so. */
+  change({ id, changes }: InputOf<'changeInboxes'>): void {
+    const offset = this.#leader.append({ inboxesChanged: { changes } });
+    for (const { session, epoch } of changes) this.#note(session ?? 0, epoch ?? 0, offset);
+    this.#leader.afterCommit(id, offset, () => {
+      this.#leader.reply(id, { type: 'inboxesChanged', inboxes: changes.map((change) => this.#resultOf(change)) });
+    });
+  }
+
+  #resultOf({ session, epoch, sequence }: IInboxChange): ChangedInbox {
+    const inbox = this.#leader.fold.inboxes.bySession.get(session ?? 0);
+    const isFenced = (inbox?.epoch ?? 0) > (epoch ?? 0);
+    if (inbox === undefined || sequence !== 1) return { isFenced };
+    return { isFenced, sent: [...inbox.sent.values()], releasing: [...inbox.releasing] };
+  }
+
+  /** The outcome of a QoS 2 publish that is a repeat or comes from a replaced connection. Undefined for a new one. */
+  judge(message: IMessage): PublishOutcome | undefined {
+    const uncommitted = this.#uncommitted.get(message.session ?? 0);
+    const inbox = this.#leader.fold.inboxes.bySession.get(message.session ?? 0);
+    if ((message.sessionEpoch ?? 0) < Math.max(uncommitted?.epoch ?? 0, inbox?.epoch ?? 0)) {
+      return { refused: 'stale_lease', detail: 'A newer connection has taken over the session.' };
+    }
+    const known = uncommitted?.incoming.get(message.packetId!) ?? inbox?.incoming.get(message.packetId!);
+    if (known === undefined || known.fingerprint !== incomingOf(0, message).fingerprint) return undefined;
+    return { offset: known.offset, duplicate: true };
+  }
+
+  /** Remembers an appended QoS 2 message until the fold has it. */
+  appended(offset: number, message: IMessage): void {
+    const { incoming } = this.#note(message.session ?? 0, message.sessionEpoch ?? 0, offset);
+    const one = incomingOf(offset, message);
+    incoming.set(one.packetId, one);
+    this.#leader.pending.add(offset, () => {
+      if (incoming.get(one.packetId) === one) incoming.delete(one.packetId);
+    });
+  }
+
+  #note(session: number, epoch: number, offset: number): Uncommitted {
+    const state = this.#uncommitted.get(session) ?? { epoch, entries: 0, incoming: new Map() };
+    state.epoch = Math.max(state.epoch, epoch);
+    state.entries += 1;
+    this.#uncommitted.set(session, state);
+    this.#leader.pending.add(offset, () => {
+      state.entries -= 1;
+      if (state.entries === 0) this.#uncommitted.delete(session);
+    });
+    return state;
+  }
+
+  /** Notes the inboxes that a committed topic message has reached. */
+  committed(offset: number): void {
+    const inboxes = this.#leader.fold.inboxes.reached;
+    if (inboxes.length === 0) return;
+    if (this.#arrivalCount > arrivalsMax) {
+      this.#arrivals = [];
+      this.#arrivalsFrom = offset;
+      this.#arrivalCount = 0;
+    }
+    this.#arrivals.push({ offset, inboxes });
+    this.#arrivalCount += inboxes.length;
+    this.#hasNews = true;
+  }
+
+  poll({ id, from }: InputOf<'pollInboxes'>): void {
+    if (from < this.#arrivalsFrom || from <= (this.#arrivals.at(-1)?.offset ?? -1)) this.#answer(id, from);
+    else this.#polls.push({ id, from, deadline: this.#leader.now + pollMs });
+  }
+
+  /** Answers the long polls that have news or have waited long enough. */
+  answerPolls(): void {
+    while (this.#polls.length > 0 && (this.#hasNews || this.next <= this.#leader.now)) {
+      const { id, from } = this.#polls.shift()!;
+      this.#answer(id, from);
+    }
+    this.#hasNews = false;
+  }
+
+  #answer(id: number, from: number): void {
+    const { fold, log } = this.#leader;
+    const first = this.#arrivals.findLastIndex(({ offset }) => offset < from) + 1;
+    const reached =
+      from < this.#arrivalsFrom
+        ? [...fold.inboxes.bySession.values()].filter(({ waiting }) => waiting.indexFrom(from) < waiting.count)
+        : new Set(this.#arrivals.slice(first).flatMap(({ inboxes }) => inboxes));
+    const sessions = Array.from(reached, ({ session }) => session);
+    this.#leader.reply(id, { type: 'arrivals', sessions, end: log.highWatermark });
+  }
+
+  clockSet(byMs: number): void {
+    for (const poll of this.#polls) poll.deadline += byMs;
+  }
+
+  stepDown(): void {
+    for (const { id } of this.#polls.splice(0)) this.#leader.refuse(id, 'partition_unavailable');
+  }
+}

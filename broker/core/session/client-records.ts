@@ -1,0 +1,75 @@
+import { partitionsOfTopic } from '../../../proto/partition-hash.ts';
+import { NamedRecords } from '../catalog/named-records.ts';
+import { topicOfFilter } from '../routing/filter.ts';
+import type { ClientRecord, SessionFilter } from './client-record.ts';
+
+/** The catalog's MQTT sessions by `user/client`, with the totals that their limits need. */
+export class ClientRecords extends NamedRecords<ClientRecord> {
+  /** The number of sessions that collect messages of all topics. */
+  wildcards = 0;
+  /** The approximate memory of all sessions' names, wills and filters. */
+  bytes = 0;
+
+  override set(record: ClientRecord): void {
+    this.#count(this.get(record.name), -1);
+    this.#count(record, 1);
+    super.set(record);
+  }
+
+  override delete(record: ClientRecord): void {
+    this.#count(this.get(record.name), -1);
+    super.delete(record);
+  }
+
+  override clear(): void {
+    super.clear();
+    this.wildcards = 0;
+    this.bytes = 0;
+  }
+
+  #count(record: ClientRecord | undefined, sign: 1 | -1): void {
+    if (record === undefined) return;
+    if (collectsFrom(record.filters, undefined)) this.wildcards += sign;
+    this.bytes += sign * bytesOf(record);
+  }
+}
+
+/** The approximate memory of a subscription's objects, without its text. */
+const filterBytes = 200;
+
+function bytesOf({ name, will, filters }: ClientRecord): number {
+  let bytes = name.length + (will ? will.name.length + will.payload.length : 0);
+  for (const header of will?.headers ?? []) bytes += header.name.length + header.value.length;
+  for (const { filter, routes } of filters) bytes += filterBytes + filter.length * (1 + routes.length);
+  return bytes;
+}
+
+const topicOfRoute = (route: string) => topicOfFilter(route.split('/', 1));
+
+/** Whether a subscription that keeps messages names this topic. `undefined` asks for a leading wildcard. */
+export function collectsFrom(filters: readonly SessionFilter[], topic: string | undefined): boolean {
+  return filters.some(({ routes }) => routes.some((route) => topicOfRoute(route) === topic));
+}
+
+interface Topology {
+  readonly topics: { get(name: string): { readonly partitions: number } | undefined };
+  readonly cluster: { readonly partitions: number } | undefined;
+}
+
+/** The partitions in which a filter can match. A missing topic counts with its first one, which its name decides. */
+export function placesOfRoute({ topics, cluster }: Topology, route: string): number[] {
+  const all = cluster?.partitions ?? 0;
+  const topic = topicOfRoute(route);
+  return partitionsOfTopic(topic ?? '', topic === undefined ? all : (topics.get(topic)?.partitions ?? 1), all);
+}
+
+/** The session at a new version, extended to the partitions in which `filters` can match. */
+export function placed(
+  topology: Topology,
+  record: ClientRecord,
+  filters: readonly SessionFilter[],
+  version: number,
+): ClientRecord {
+  const places = filters.flatMap(({ routes }) => routes.flatMap((route) => placesOfRoute(topology, route)));
+  return { ...record, version, partitions: [...new Set([...record.partitions, ...places])] };
+}

@@ -1,0 +1,187 @@
+import type { IInboxChange, IInboxState } from '../../../proto/log-messages.ts';
+import { PackedRows } from '../group/packed-rows.ts';
+import { VarintReader } from '../group/varint.ts';
+
+export interface InboxMessage {
+  readonly offset: number;
+  readonly size: number;
+}
+
+/** A message that was sent to the client, and must keep its packet id when it is sent again. */
+export interface SentMessage {
+  readonly offset: number;
+  readonly packetId: number;
+  readonly qos: number;
+}
+
+/** A QoS 2 message from the client. Its fingerprint tells a repeat from another message with the same packet id. */
+export interface IncomingMessage {
+  readonly packetId: number;
+  readonly offset: number;
+  readonly fingerprint: number;
+}
+
+/** The message counts of a session. Always: accepted = waiting + inFlight + acked + dropped. */
+export type InboxCounts = Record<'accepted' | 'waiting' | 'inFlight' | 'acked' | 'dropped', number>;
+
+type Columns = readonly [offset: Float64Array, size: Uint32Array];
+const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0)];
+
+/** A list of messages, sorted by offset. Each takes 12 bytes. */
+class MessageList extends PackedRows<Columns> {
+  bytes = 0;
+
+  push(offset: number, size: number): void {
+    this.insertRow(this.count);
+    this.columns[0][this.head + this.count - 1] = offset;
+    this.columns[1][this.head + this.count - 1] = size;
+    this.bytes += size;
+  }
+
+  at(index: number): InboxMessage {
+    return { offset: this.columns[0][this.head + index]!, size: this.columns[1][this.head + index]! };
+  }
+
+  remove(offset: number): InboxMessage | undefined {
+    const index = this.indexFrom(offset);
+    return this.isAt(index, offset) ? this.removeAt(index) : undefined;
+  }
+
+  removeAt(index: number): InboxMessage {
+    const message = this.at(index);
+    this.removeRange(index, index + 1);
+    this.bytes -= message.size;
+    return message;
+  }
+}
+
+/** The committed state of one persistent MQTT session in one partition: its unacknowledged messages and packet ids. */
+export class Inbox {
+  readonly session: number;
+  /** The filters whose messages the inbox collects. */
+  routes: readonly string[] = [];
+  /** The catalog offset of `routes`. 0 if the session has only published here. */
+  version = 0;
+  /** The epoch of the newest connection that has used the inbox. */
+  epoch = 0;
+  /** The number of that connection's last change. */
+  #sequence = 0;
+  #accepted = 0;
+  #acked = 0;
+  #dropped = 0;
+  /** The messages without a recorded packet id. */
+  readonly waiting = new MessageList(EMPTY);
+  /** The messages with a recorded packet id, by offset. They are never dropped. */
+  readonly sent = new Map<number, SentMessage & InboxMessage>();
+  /** The packet ids of outgoing QoS 2 messages that wait for PUBCOMP. */
+  readonly releasing = new Set<number>();
+  /** The incoming QoS 2 messages that wait for PUBREL, by packet id. */
+  readonly incoming = new Map<number, IncomingMessage>();
+
+  constructor(session: number) {
+    this.session = session;
+  }
+
+  get counts(): InboxCounts {
+    const ended = { acked: this.#acked, dropped: this.#dropped };
+    return { accepted: this.#accepted, waiting: this.waiting.count, inFlight: this.sent.size, ...ended };
+  }
+
+  /** Lists the first `max` unacknowledged messages at or after offset `from`. */
+  list(from = 0, max = Number.POSITIVE_INFINITY): InboxMessage[] {
+    const first = this.waiting.indexFrom(from);
+    const length = Math.min(max, this.waiting.count - first);
+    const messages = Array.from({ length }, (_, index) => this.waiting.at(first + index));
+    for (const message of this.sent.values()) if (message.offset >= from) messages.push(message);
+    return messages.length === length ? messages : messages.sort((a, b) => a.offset - b.offset).slice(0, max);
+  }
+
+  accept(offset: number, size: number): void {
+    this.#accepted += 1;
+    this.waiting.push(offset, size);
+  }
+
+  /** Drops the oldest waiting message, and returns its offset. */
+  dropOldest(): number {
+    this.#dropped += 1;
+    return this.waiting.removeAt(0).offset;
+  }
+
+  /** Makes the inbox ignore all connections before this epoch. */
+  fence(epoch: number): void {
+    if (epoch <= this.epoch) return;
+    this.epoch = epoch;
+    this.#sequence = 0;
+  }
+
+  /** Applies a connection's change, unless it is fenced or repeated. Returns the offsets that left the inbox. */
+  change({ epoch, sequence, sent, acked, completed, released }: IInboxChange): number[] {
+    this.fence(epoch ?? 0);
+    if (epoch !== this.epoch || (sequence ?? 0) <= this.#sequence) return [];
+    this.#sequence = sequence ?? 0;
+    for (const { offset, packetId, qos } of sent ?? []) this.#assign(offset ?? 0, packetId ?? 0, qos ?? 0);
+    const ended = (acked ?? []).filter((offset) => this.#acknowledge(offset));
+    for (const packetId of completed ?? []) this.releasing.delete(packetId);
+    for (const packetId of released ?? []) this.incoming.delete(packetId);
+    return ended;
+  }
+
+  #assign(offset: number, packetId: number, qos: number): void {
+    const message = this.waiting.remove(offset);
+    if (message !== undefined) this.sent.set(offset, { offset, size: message.size, packetId, qos });
+    // The message was dropped on its way to the client. The client holds the packet id until it gets a PUBREL.
+    else if (qos === 2) this.releasing.add(packetId);
+  }
+
+  #acknowledge(offset: number): boolean {
+    const sent = this.sent.get(offset);
+    if (sent?.qos === 2) this.releasing.add(sent.packetId);
+    if (!this.sent.delete(offset) && this.waiting.remove(offset) === undefined) return false;
+    this.#acked += 1;
+    return true;
+  }
+
+  encode(): IInboxState {
+    return {
+      routes: [...this.routes],
+      version: this.version,
+      epoch: this.epoch,
+      sequence: this.#sequence,
+      accepted: this.#accepted,
+      acked: this.#acked,
+      dropped: this.#dropped,
+      waiting: this.waiting.encode(),
+      sent: [...this.sent.values()],
+      releasing: [...this.releasing],
+      incoming: [...this.incoming.values()],
+    };
+  }
+
+  static decode(session: number, state: IInboxState): Inbox {
+    const inbox = new Inbox(session);
+    inbox.routes = state.routes ?? [];
+    inbox.version = state.version ?? 0;
+    inbox.epoch = state.epoch ?? 0;
+    inbox.#sequence = state.sequence ?? 0;
+    inbox.#accepted = state.accepted ?? 0;
+    inbox.#acked = state.acked ?? 0;
+    inbox.#dropped = state.dropped ?? 0;
+    inbox.#decodeWaiting(new VarintReader(state.waiting ?? new Uint8Array()));
+    // A decoded number is never null.
+    for (const { offset, size, packetId, qos } of (state.sent ?? []) as (SentMessage & InboxMessage)[]) {
+      inbox.sent.set(offset, { offset, size, packetId, qos });
+    }
+    for (const { packetId, offset, fingerprint } of (state.incoming ?? []) as IncomingMessage[]) {
+      inbox.incoming.set(packetId, { packetId, offset, fingerprint });
+    }
+    for (const packetId of state.releasing ?? []) inbox.releasing.add(packetId);
+    return inbox;
+  }
+
+  #decodeWaiting(reader: VarintReader): void {
+    for (let offset = 0; !reader.done; ) {
+      offset += reader.read();
+      this.waiting.push(offset, reader.read());
+    }
+  }
+}

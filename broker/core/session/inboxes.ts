@@ -1,0 +1,115 @@
+import { limits } from '../../../proto/limits.ts';
+import type { IEntry, IInboxDefined, IInboxState, IMessage } from '../../../proto/log-messages.ts';
+import { hashText } from '../../../proto/partition-hash.ts';
+import type { Garbage } from '../group/garbage.ts';
+import { hashBytes } from '../log/hash-bytes.ts';
+import { FilterTrie } from '../routing/filter-trie.ts';
+import { Inbox, type IncomingMessage } from './inbox.ts';
+
+const none: readonly Inbox[] = [];
+
+/** The persistent MQTT sessions of one partition. Part of the fold, so all replicas collect and drop the same messages. */
+export class Inboxes {
+  readonly bySession = new Map<number, Inbox>();
+  /** The sessions whose inbox a QoS 2 publish created. Such a publish may arrive after the end of its session. */
+  readonly publishers = new Set<number>();
+  /** The inboxes that received the most recently applied topic message. */
+  reached = none;
+  readonly #routes = new FilterTrie<Inbox>();
+  /** For each offset, the number of inboxes that hold its message. */
+  readonly #holders = new Map<number, number>();
+  /** The number of messages, summed over all inboxes. */
+  #total = 0;
+  readonly #garbage: Garbage;
+  readonly #dirty: Set<number>;
+
+  /** `dirty` collects the ids of the sessions that the next checkpoint must write. */
+  constructor(garbage: Garbage, dirty: Set<number>) {
+    this.#garbage = garbage;
+    this.#dirty = dirty;
+  }
+
+  /** Whether a session still needs the message at this offset. */
+  holds(offset: number): boolean {
+    return this.#holders.has(offset);
+  }
+
+  /** Adds a topic's message once to each inbox with a matching filter, and records its QoS 2 packet id. */
+  accept(offset: number, message: IMessage, size: number): void {
+    if (message.packetId) {
+      const publisher = this.#open(message.session ?? 0);
+      publisher.fence(message.sessionEpoch ?? 0);
+      publisher.incoming.set(message.packetId, incomingOf(offset, message));
+    }
+    this.reached = none;
+    if (this.#routes.size === 0) return;
+    const matches = this.#routes.matches(message.address!.split('/'));
+    if (matches.length === 0) return;
+    this.reached = matches.length === 1 ? matches : [...new Set(matches)];
+    // Computed before any inbox changes, because the order of the matches differs between replicas.
+    const share = this.#total < limits.partitionInboxMessagesMax ? 1 : 1 / this.bySession.size;
+    const max = Math.min(limits.inboxMessagesMax, Math.ceil(limits.partitionInboxMessagesMax * share));
+    this.#hold(offset, this.reached.length);
+    for (const inbox of this.reached) {
+      this.#dirty.add(inbox.session);
+      inbox.accept(offset, size);
+      if (inbox.waiting.count > max) this.#hold(inbox.dropOldest(), -1);
+      while (inbox.waiting.bytes > limits.inboxBytesMax) this.#hold(inbox.dropOldest(), -1);
+    }
+  }
+
+  change({ changes }: NonNullable<IEntry['inboxesChanged']>): void {
+    for (const change of changes ?? []) {
+      const inbox = this.bySession.get(change.session ?? 0);
+      if (inbox === undefined) continue;
+      this.#dirty.add(inbox.session);
+      for (const offset of inbox.change(change)) this.#hold(offset, -1);
+    }
+  }
+
+  /** Creates an inbox, changes its filters, or removes it with its messages. */
+  define({ session, version, added, removed, hasEnded }: IInboxDefined): void {
+    const inbox = this.#open(session ?? 0);
+    const gone = new Set(hasEnded ? inbox.routes : removed);
+    for (const route of gone) this.#routes.remove(route.split('/'), inbox);
+    for (const route of added ?? []) this.#routes.add(route.split('/'), inbox);
+    inbox.routes = [...inbox.routes.filter((route) => !gone.has(route)), ...(added ?? [])];
+    inbox.version = version ?? 0;
+    this.publishers.delete(inbox.session);
+    if (!hasEnded) return;
+    for (const { offset } of inbox.list()) this.#hold(offset, -1);
+    this.bySession.delete(inbox.session);
+  }
+
+  restore(session: number, state: IInboxState): void {
+    const inbox = this.#add(Inbox.decode(session, state));
+    for (const route of inbox.routes) this.#routes.add(route.split('/'), inbox);
+    for (const { offset } of inbox.list()) this.#hold(offset, 1);
+  }
+
+  #open(session: number): Inbox {
+    this.#dirty.add(session);
+    return this.bySession.get(session) ?? this.#add(new Inbox(session));
+  }
+
+  #add(inbox: Inbox): Inbox {
+    this.bySession.set(inbox.session, inbox);
+    if (inbox.version === 0) this.publishers.add(inbox.session);
+    return inbox;
+  }
+
+  #hold(offset: number, change: number): void {
+    const holders = (this.#holders.get(offset) ?? 0) + change;
+    this.#total += change;
+    if (holders > 0) this.#holders.set(offset, holders);
+    else {
+      this.#holders.delete(offset);
+      this.#garbage.sharedRangeEnded(offset, offset + 1);
+    }
+  }
+}
+
+export function incomingOf(offset: number, { packetId, address, payload }: IMessage): IncomingMessage {
+  const fingerprint = hashBytes(payload ?? new Uint8Array(), hashText(address ?? ''));
+  return { packetId: packetId ?? 0, offset, fingerprint };
+}

@@ -1,0 +1,177 @@
+import { isDeepStrictEqual } from 'node:util';
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { type ClientRecord, changedFilters, filterOf, type SessionFilter } from '../../core/session/client-record.ts';
+import { collectsFrom } from '../../core/session/client-records.ts';
+import { type After, withinTime } from '../../runtime/time/clock.ts';
+import { ignoreRefusal, retrying } from '../topics/retry.ts';
+import { type ClientLog, tooMany } from './client-log.ts';
+import type { InboxPort } from './inbox-port.ts';
+import { SessionInbox } from './session-inbox.ts';
+
+export type { SessionFilter };
+
+/** Why the broker ends a connection: a newer one has its id, its session was removed, or its node counted as dead. */
+export type EndReason = 'takenOver' | 'removed' | 'detached';
+
+/** Closes a client's connection. `by` is the address of the connection that took over, if it is known. */
+export type OnEnded = (why: EndReason, by: string) => void;
+
+/** The parts of a node that all its sessions share. */
+export interface SessionHost {
+  readonly log: ClientLog;
+  /** The links to the data partitions, by partition. */
+  readonly ports: ReadonlyMap<number, InboxPort>;
+  /** Called when a connection's end is recorded. */
+  forget(session: ClientSession): void;
+}
+
+/** How long `detach` makes its caller wait. */
+const detachMs = 2_000;
+
+/** An MQTT session, as one connection to this node uses it. */
+export class ClientSession {
+  /** The session's key: `user/client`. */
+  readonly name: string;
+  /** The session's id in the catalog. 0 for a clean session without a will, which has no record. */
+  readonly id: number;
+  readonly epoch: number;
+  readonly attachedAt: number;
+  /** The connection continues an earlier session. */
+  readonly isPresent: boolean;
+  /** The session keeps its subscriptions, messages and packet ids in the replicated log. */
+  readonly isPersistent: boolean;
+  /** Called when `inboxes` has grown. */
+  onNewInbox: (() => void) | undefined;
+  readonly #host: SessionHost;
+  #record: ClientRecord | undefined;
+  #onEnded: OnEnded | undefined;
+  #inboxes: Map<number, SessionInbox> | undefined;
+  #subscribing: Promise<unknown> | undefined;
+  #isDetached = false;
+
+  constructor(host: SessionHost, name: string, record: ClientRecord | undefined, onEnded: OnEnded) {
+    this.name = name;
+    this.id = record?.id ?? 0;
+    this.epoch = record?.epoch ?? 0;
+    this.attachedAt = host.log.runtime.now;
+    this.isPresent = this.id !== this.epoch;
+    this.isPersistent = this.isPresent || (record?.expiryMs ?? 0) > 0;
+    this.#host = host;
+    this.#record = record;
+    this.#onEnded = onEnded;
+  }
+
+  get filters(): readonly SessionFilter[] {
+    return this.#record?.filters ?? [];
+  }
+
+  /** The session's inboxes, one in each partition that may hold messages for it. */
+  get inboxes(): SessionInbox[] {
+    return (this.#record?.partitions ?? []).map((partition) => this.#inboxIn(partition));
+  }
+
+  /** The node's date and timers. */
+  get clock(): { readonly now: number; readonly after: After } {
+    return this.#host.log.runtime;
+  }
+
+  /** Changes the subscriptions of a persistent session, and waits until they apply. Rejects with `limit_reached`. */
+  async subscribe(added: readonly SessionFilter[], removed: readonly string[]): Promise<void> {
+    if (!this.isPersistent) return;
+    const change = () => this.retrying(() => this.#changeFilters(added.map(filterOf), [...removed]));
+    this.#subscribing = this.#subscribing?.then(change, change) ?? change();
+    await this.#subscribing;
+    await this.applyFilters();
+  }
+
+  /** Waits until all partitions of the session use its current subscriptions. */
+  async applyFilters(): Promise<void> {
+    const { partitions = [], version = 0 } = this.#record ?? {};
+    const ports = partitions.map((partition) => this.#host.ports.get(partition)!);
+    await this.retrying(() => Promise.all(ports.map((port) => port.applyCatalog(version))));
+  }
+
+  /** Forgets an incoming QoS 2 packet id, at PUBREL. Without the partition of its message, all partitions are told. */
+  async release(packetId: number, partition?: number): Promise<void> {
+    if (!this.isPersistent) return;
+    const partitions = partition === undefined ? [...this.#host.ports.keys()] : [partition];
+    await Promise.all(partitions.map((one) => this.#inboxIn(one).record({ released: [packetId] })));
+  }
+
+  /** Records the end of the connection. If that takes long, it resolves early and the work goes on. */
+  async detach({ sendWill, expiryMs }: { sendWill: boolean; expiryMs?: number | undefined }): Promise<void> {
+    if (this.#isDetached) return;
+    this.#isDetached = true;
+    this.#onEnded = undefined;
+    if (this.id === 0) return this.#host.forget(this);
+    const { log } = this.#host;
+    const ending = { dropsWill: !sendWill, setsExpiry: expiryMs !== undefined, expiryMs: expiryMs ?? 0 };
+    const record = () => log.detach(this, ending);
+    const recorded = retrying(log.runtime, () => true, record).finally(() => this.#host.forget(this));
+    await withinTime(log.runtime.after, detachMs, (answer) => recorded.catch(ignoreRefusal).then(answer));
+  }
+
+  /** Asks the listener to close the connection, once. */
+  end(why: EndReason, by = ''): void {
+    const onEnded = this.#onEnded;
+    this.#onEnded = undefined;
+    onEnded?.(why, by);
+  }
+
+  /** Reads the session's record again. Ends the connection and returns false if it no longer has the session. */
+  refresh(): boolean {
+    const { fold, highWatermark } = this.#host.log.runtime.catalog.log;
+    // The catalog is empty while a snapshot replaces it.
+    if (this.#record === undefined || highWatermark <= Math.max(this.epoch, this.#record.version)) return true;
+    const record = fold.clients.get(this.name);
+    if (record?.epoch === this.epoch && record.isConnected) {
+      const hasGrown = record.partitions.length > this.#record.partitions.length;
+      this.#record = record;
+      if (hasGrown) this.onNewInbox?.();
+      return true;
+    }
+    if (record !== undefined && record.epoch > this.epoch) this.end('takenOver', record.from);
+    else this.end(record?.expiryMs ? 'detached' : 'removed');
+    return false;
+  }
+
+  /** Repeats `work` after temporary errors until the connection has ended. */
+  retrying<T>(work: () => Promise<T>): Promise<T> {
+    return retrying(this.#host.log.runtime, () => !this.#isDetached, work);
+  }
+
+  async #changeFilters(added: ReturnType<typeof filterOf>[], removed: string[]): Promise<void> {
+    // The fold ignores the entry if a new topic has changed the version meanwhile. The next round then repeats it.
+    for (let round = 0; this.refresh(); round++) {
+      const filters = changedFilters(this.filters, added, removed);
+      if (isDeepStrictEqual(filters, this.filters)) return;
+      if (round > 1) throw new BrokerError('catalog_unavailable');
+      this.#checkLimits(filters);
+      const { id: session, epoch, version: ifVersion } = this.#record!;
+      await this.#host.log.append({ clientSubscribed: { session, epoch, ifVersion, added, removed } });
+    }
+    throw new BrokerError('stale_lease', { detail: 'The connection no longer has its session.' });
+  }
+
+  #checkLimits(filters: readonly SessionFilter[]): void {
+    const { log } = this.#host;
+    if (filters.length > limits.sessionFiltersMax) {
+      const detail = `A persistent session has at most ${limits.sessionFiltersMax} filters (sessionFiltersMax). Use wildcards.`;
+      throw new BrokerError('limit_reached', { detail });
+    }
+    if (filters.length > this.filters.length) log.mustHaveMemory();
+    const isNewWildcard = collectsFrom(filters, undefined) && !collectsFrom(this.filters, undefined);
+    if (!isNewWildcard || log.catalog.clients.wildcards < limits.wildcardSessionsMax) return;
+    throw tooMany(
+      `${limits.wildcardSessionsMax} sessions have a filter that begins with a wildcard (wildcardSessionsMax).`,
+    );
+  }
+
+  #inboxIn(partition: number): SessionInbox {
+    this.#inboxes ??= new Map();
+    const inbox = this.#inboxes.get(partition) ?? new SessionInbox(this.#host.ports.get(partition)!, this);
+    this.#inboxes.set(partition, inbox);
+    return inbox;
+  }
+}

@@ -1,0 +1,185 @@
+import type { IWill } from '../../../proto/log-messages.ts';
+import type { NewConnection } from '../../cluster/peer-network.ts';
+import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
+import type { InboxCounts } from '../../core/session/inbox.ts';
+import { Batched } from '../../runtime/batched.ts';
+import { withinTime } from '../../runtime/time/clock.ts';
+import type { Directory } from '../directory.ts';
+import type { MqttMessage, MqttTopics } from '../mqtt-topics.ts';
+import type { Actor } from '../router.ts';
+import { ignoreRefusal, retrying } from '../topics/retry.ts';
+import { ClientLog } from './client-log.ts';
+import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
+import { InboxPort } from './inbox-port.ts';
+import { SessionSweeper } from './session-sweeper.ts';
+
+/** The session settings of a CONNECT packet. */
+export interface Attachment {
+  readonly client: string;
+  /** The client's network address. */
+  readonly from: string;
+  readonly cleanStart: boolean;
+  /** How long the session outlives the connection. */
+  readonly expiryMs: number;
+  /** The broker chose the client id, so no other connection has it. */
+  readonly isGeneratedId?: boolean | undefined;
+  readonly will?: { readonly message: MqttMessage; readonly delayMs: number } | undefined;
+  readonly onEnded: OnEnded;
+}
+
+/** How long a new connection waits for the previous one with its id to finish. */
+const takeOverMs = 1_000;
+/** How long a CONNECT waits for the catalog. It outlasts an election, because many clients give up when refused. */
+const attachMs = 15_000;
+
+/** The MQTT sessions of this node's connections. docs/sessions.md explains how they work in a cluster. */
+export class ClientSessions implements SessionHost {
+  readonly log: ClientLog;
+  readonly ports: ReadonlyMap<number, InboxPort>;
+  readonly #directory: Directory;
+  readonly #sweeper: SessionSweeper;
+  /** The newest connection for each `user/client`, until its end is recorded. */
+  readonly #byName = new Map<string, ClientSession>();
+  /** The connections that have a record in the catalog, by epoch. */
+  readonly #byEpoch = new Map<number, ClientSession>();
+  /** The serial numbers of the connections that are being recorded. */
+  readonly #attaching = new Set<number>();
+  /** Connections that were taken over, each with a promise of its recorded end. */
+  readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
+  readonly #announcements = new Batched<NewConnection, undefined>((connections) => this.#announce(connections));
+  #serial = 0;
+  /** The catalog offset up to which the connections have been compared with their records. */
+  #compared = -1;
+
+  constructor(directory: Directory, topics: Pick<MqttTopics, 'publish'>) {
+    const { runtime, ports } = directory;
+    this.#directory = directory;
+    this.log = new ClientLog(runtime, topics);
+    this.ports = new Map(ports.all.map((port) => [port.partition, new InboxPort(port, runtime)]));
+    this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {
+      return this.#byEpoch.has(epoch) || (process === runtime.membership.process && this.#attaching.has(serial));
+    });
+  }
+
+  /**
+   * Begins or resumes a session. An earlier connection with this id is closed first, on any node, and its will is
+   * published if due. The caller must `detach` the result. Rejects with `BrokerError`.
+   */
+  async attach(actor: Actor, attachment: Attachment): Promise<ClientSession> {
+    this.#directory.mustServe();
+    const { now: at, membership } = this.log.runtime;
+    const { client, from, isGeneratedId, onEnded } = attachment;
+    const name = clientName(actor.user, client);
+    const previous = this.#byName.get(name);
+    if (previous !== undefined) await this.#close(previous, from);
+    if (!membership.isAlone && !isGeneratedId) await this.#announcements.add({ name, from, at }, name.length);
+    const serial = ++this.#serial;
+    this.#attaching.add(serial);
+    try {
+      return this.#add(new ClientSession(this, name, await this.#record(actor, attachment, serial), onEnded), from);
+    } finally {
+      this.#attaching.delete(serial);
+    }
+  }
+
+  /** Ends a session with its subscriptions and messages. Its connection is closed, and its will is published. */
+  async remove({ id }: ClientRecord): Promise<void> {
+    // The entry names one connection, and the client may reconnect meanwhile.
+    for (let record = this.log.catalog.clientById(id); record; record = this.log.catalog.clientById(id)) {
+      await this.log.detach(record, { setsExpiry: true, expiryMs: 0 });
+    }
+    this.#refresh();
+  }
+
+  /** The message counts of each session, summed over its partitions. Rejects if one of them is unavailable. */
+  async counts(records: readonly ClientRecord[]): Promise<InboxCounts[]> {
+    const sums = new Map(records.map(({ id }) => [id, { accepted: 0, waiting: 0, inFlight: 0, acked: 0, dropped: 0 }]));
+    const asked = this.#directory.ports.all.map((port) => {
+      const ids = records.filter(({ partitions }) => partitions.includes(port.partition)).map(({ id }) => id);
+      return ids.length === 0 ? [] : port.query({ type: 'inboxCounts', ids });
+    });
+    for (const { id, counts } of (await Promise.all(asked)).flat()) {
+      const sum = sums.get(id)!;
+      for (const key of Object.keys(sum) as (keyof InboxCounts)[]) sum[key] += counts[key];
+    }
+    return records.map(({ id }) => sums.get(id)!);
+  }
+
+  /** Closes this node's connections whose client ids have connected to another node. */
+  async takenOver(connections: readonly NewConnection[]): Promise<undefined> {
+    const closed = connections.map(({ name, from, at }) => {
+      const session = this.#byName.get(name);
+      // A late announcement must not close a later connection. The margin allows for clocks that differ.
+      return session && session.attachedAt < at + takeOverMs / 2 ? this.#close(session, from) : undefined;
+    });
+    await Promise.all(closed);
+  }
+
+  forget(session: ClientSession): void {
+    if (this.#byName.get(session.name) === session) this.#byName.delete(session.name);
+    this.#byEpoch.delete(session.epoch);
+    this.#leaving.get(session)?.resolve();
+    this.#leaving.delete(session);
+  }
+
+  tick(): void {
+    this.#refresh();
+    this.#sweeper.tick();
+  }
+
+  /** Compares the connections with their records, if a session has changed in the catalog. */
+  #refresh(): void {
+    const { fold, highWatermark } = this.log.runtime.catalog.log;
+    if (this.#compared === highWatermark - 1) return;
+    const isUnchanged = fold.clientChanges.since(this.#compared)?.length === 0;
+    this.#compared = highWatermark - 1;
+    if (!isUnchanged) for (const session of this.#byEpoch.values()) session.refresh();
+  }
+
+  #add(session: ClientSession, from: string): ClientSession {
+    this.#byName.get(session.name)?.end('takenOver', from);
+    this.#byName.set(session.name, session);
+    if (session.epoch > 0) this.#byEpoch.set(session.epoch, session);
+    return session;
+  }
+
+  /** Closes a connection that is taken over, and waits briefly until its last acks and its end are recorded. */
+  async #close(session: ClientSession, by: string): Promise<void> {
+    const left = this.#leaving.get(session) ?? Promise.withResolvers<void>();
+    this.#leaving.set(session, left);
+    session.end('takenOver', by);
+    await withinTime(this.log.runtime.after, takeOverMs, (answer) => left.promise.then(answer));
+  }
+
+  /** Tells the other nodes of new connections, and catches up with the catalog. A node that is down only delays it. */
+  async #announce(connections: NewConnection[]): Promise<[]> {
+    const { name, membership, sharedCatalog, after } = this.log.runtime;
+    const others = [...membership.nodes.keys()].filter((node) => node !== name);
+    const calls = others.map((node) => membership.calls.ask(node, { type: 'takeOver', connections }));
+    await withinTime(after, takeOverMs, (answer) =>
+      Promise.allSettled([...calls, sharedCatalog.catchUp()]).then(answer),
+    );
+    return [];
+  }
+
+  /** Writes a connection to the catalog, unless it has no state to keep and no earlier session to end. */
+  async #record({ user, token }: Actor, attachment: Attachment, serial: number): Promise<ClientRecord | undefined> {
+    const { runtime, catalog } = this.log;
+    const { client, from, cleanStart, expiryMs, will } = attachment;
+    const isStateless = expiryMs === 0 && will === undefined;
+    if (isStateless && catalog.clients.get(clientName(user, client)) === undefined) return undefined;
+    const origin = { node: runtime.name, process: runtime.membership.process, serial, from };
+    const stored = will && toWill(will, token?.id);
+    const attach = () => this.log.attach({ user, client, ...origin, cleanStart, expiryMs, will: stored ?? null });
+    // A clean client is let in even while the catalog is unavailable.
+    const isOptional = isStateless && cleanStart;
+    const deadline = runtime.steadyNow + (isOptional ? takeOverMs : attachMs);
+    const recorded = retrying(runtime, () => runtime.steadyNow < deadline, attach);
+    return isOptional ? recorded.catch(ignoreRefusal) : recorded;
+  }
+}
+
+function toWill({ message, delayMs }: NonNullable<Attachment['will']>, token = ''): IWill {
+  const { contentType = '', headers = [], ttlMs = 0 } = message;
+  return { ...message, contentType, headers: [...headers], ttlMs, delayMs, token };
+}

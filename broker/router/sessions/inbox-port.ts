@@ -1,0 +1,110 @@
+import { Entry } from '../../../proto/log-messages.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
+import { Batched } from '../../runtime/batched.ts';
+import type { NodeRuntime } from '../../runtime/node-runtime.ts';
+import type { InboxRead } from '../../runtime/queries/partition-query.ts';
+import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import { storedMessage } from '../read-messages.ts';
+import type { TopicMessage } from '../router.ts';
+import { ignoreRefusal } from '../topics/retry.ts';
+
+export interface SessionMessage extends TopicMessage {
+  /** When a delayed message may be delivered, in ms since 1970. 0 for at once. */
+  readonly dueAt: number;
+  /** The message's topic was private and is deleted, so nobody has a right to it any more. */
+  readonly isWithheld: boolean;
+}
+
+export interface InboxPage {
+  /** The messages, oldest first. Sessions that read at the same time share the objects. */
+  readonly messages: readonly SessionMessage[];
+  /** The offset of the next page. */
+  readonly next: number;
+  readonly hasMore: boolean;
+  /** A newer connection has taken over the session. */
+  readonly isFenced: boolean;
+}
+
+const pollAgainMs = 100;
+
+/** A node's link to the inboxes of one partition. All its sessions share one long poll, and batch their calls. */
+export class InboxPort {
+  readonly partition: number;
+  readonly changes = new Batched<InboxChange, ChangedInbox>(async (changes) => {
+    return expectReply('inboxesChanged', await this.#port.request({ type: 'changeInboxes', changes })).inboxes;
+  });
+  readonly reads = new Batched<InboxRead, InboxPage>((reads) => this.#read(reads));
+  readonly #versions = new Batched<number, undefined>(async (versions) => {
+    const version = Math.max(...versions);
+    await this.#port.applyCatalog(version);
+    this.#applied = Math.max(this.#applied, version);
+    return [];
+  });
+  readonly #port: PartitionPort;
+  readonly #runtime: NodeRuntime;
+  readonly #watchers = new Map<number, () => void>();
+  /** The catalog offset that the partition is known to have applied. */
+  #applied = 0;
+  /** Arrivals below this offset have been reported to the watchers. */
+  #polled = 0;
+  #isPolling = false;
+
+  constructor(port: PartitionPort, runtime: NodeRuntime) {
+    this.partition = port.partition;
+    this.#port = port;
+    this.#runtime = runtime;
+  }
+
+  /** Waits until the partition uses the filters that the catalog had at this offset. */
+  async applyCatalog(version: number): Promise<void> {
+    if (version > this.#applied) await this.#versions.add(version);
+  }
+
+  /** Calls back whenever messages reach the session's inbox. Returns a function that unsubscribes. */
+  watch(session: number, onArrival: () => void): () => void {
+    this.#watchers.set(session, onArrival);
+    if (!this.#isPolling) this.#poll().catch(ignoreRefusal);
+    return () => {
+      if (this.#watchers.get(session) === onArrival) this.#watchers.delete(session);
+    };
+  }
+
+  async #poll(): Promise<void> {
+    this.#isPolling = true;
+    while (this.#watchers.size > 0 && this.#runtime.notServing === undefined) {
+      const reply = await this.#port.request({ type: 'pollInboxes', from: this.#polled });
+      if (reply.type === 'arrivals') {
+        this.#polled = Math.max(this.#polled, reply.end);
+        for (const session of reply.sessions) this.#watchers.get(session)?.();
+      } else await new Promise<void>((resolve) => this.#runtime.after(pollAgainMs, resolve));
+    }
+    this.#isPolling = false;
+  }
+
+  #decode({ offset, bytes }: ReadRow): SessionMessage {
+    const entry = Entry.decode(bytes);
+    const { stream, address, dueAt } = entry.message!;
+    const stored = storedMessage(this.partition, offset, entry);
+    const { fold, highWatermark } = this.#runtime.catalog.log;
+    const isPrivate = address !== stored.address;
+    if (isPrivate && stream! >= highWatermark) throw new BrokerError('catalog_unavailable');
+    return { ...stored, offset, dueAt: dueAt ?? 0, isWithheld: isPrivate && fold.topicById(stream!) === undefined };
+  }
+
+  async #read(reads: InboxRead[]): Promise<InboxPage[]> {
+    const polled = this.#polled;
+    const { pages, rows, end } = await this.#port.query({ type: 'inboxes', reads });
+    // A deposed leader may lack messages whose arrival is already reported.
+    if (end < polled) throw new BrokerError('partition_unavailable');
+    const byOffset = new Map(rows.map((row) => [row.offset, this.#decode(row)]));
+    return pages.map(({ offsets, hasMore, isFenced }, index) => ({
+      // A row is missing if its message was dropped and deleted during the read.
+      messages: offsets.flatMap((offset) => byOffset.get(offset) ?? []),
+      next: offsets.length === 0 ? reads[index]!.from : offsets.at(-1)! + 1,
+      hasMore,
+      isFenced,
+    }));
+  }
+}

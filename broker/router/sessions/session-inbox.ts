@@ -1,0 +1,73 @@
+import { BrokerError } from '../../core/broker-error.ts';
+import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
+import { Batched } from '../../runtime/batched.ts';
+import type { InboxPage, InboxPort } from './inbox-port.ts';
+
+/** Steps of the QoS 1 and 2 handshakes that a connection records. */
+export type InboxSteps = Partial<Pick<InboxChange, 'sent' | 'acked' | 'completed' | 'released'>>;
+
+interface Connection {
+  readonly id: number;
+  readonly epoch: number;
+  retrying<T>(work: () => Promise<T>): Promise<T>;
+  end(why: 'takenOver'): void;
+}
+
+/** An upper bound for the encoded size of one handshake step. */
+const stepBytes = 48;
+
+/**
+ * One connection's handle on its session's inbox in one partition. Calls wait through leader changes. They reject once
+ * the connection has ended, with `stale_lease` if a newer one has taken over.
+ */
+export class SessionInbox {
+  readonly partition: number;
+  readonly #port: InboxPort;
+  readonly #connection: Connection;
+  readonly #steps = new Batched<InboxSteps, ChangedInbox>((steps) => this.#change(steps));
+  #sequence = 0;
+
+  constructor(port: InboxPort, connection: Connection) {
+    this.partition = port.partition;
+    this.#port = port;
+    this.#connection = connection;
+  }
+
+  /** Commits handshake steps, in order. The first call fences older connections, and returns their open packet ids. */
+  record(steps: InboxSteps): Promise<ChangedInbox> {
+    return this.#steps.add(steps);
+  }
+
+  /** Reads up to `max` unacknowledged messages at or after offset `from`. */
+  read(from: number, max: number): Promise<InboxPage> {
+    const { id: session, epoch } = this.#connection;
+    return this.#call(() => this.#port.reads.add({ session, epoch, from, max }));
+  }
+
+  /** Calls back whenever messages arrive. Returns a function that unsubscribes. */
+  watch(onArrival: () => void): () => void {
+    return this.#port.watch(this.#connection.id, onArrival);
+  }
+
+  async #change(steps: InboxSteps[]): Promise<ChangedInbox[]> {
+    const { id: session, epoch } = this.#connection;
+    const lists = {
+      sent: steps.flatMap(({ sent = [] }) => sent),
+      acked: steps.flatMap(({ acked = [] }) => acked),
+      completed: steps.flatMap(({ completed = [] }) => completed),
+      released: steps.flatMap(({ released = [] }) => released),
+    };
+    const bytes = stepBytes * Object.values(lists).reduce((sum, { length }) => sum + length, 0);
+    // A retry has the same number, so a late first try cannot touch a packet id that is in use again.
+    const change = { session, epoch, sequence: ++this.#sequence, ...lists };
+    const changed = await this.#call(() => this.#port.changes.add(change, bytes));
+    return steps.map(() => changed);
+  }
+
+  async #call<T extends { readonly isFenced: boolean }>(work: () => Promise<T>): Promise<T> {
+    const answer = await this.#connection.retrying(work);
+    if (!answer.isFenced) return answer;
+    this.#connection.end('takenOver');
+    throw new BrokerError('stale_lease', { detail: 'A newer connection has taken over the session.' });
+  }
+}

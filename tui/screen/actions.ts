@@ -1,0 +1,127 @@
+import { createDemoResources, removeDemoResources } from '../commands/demo/demo-resources.ts';
+import { runTraffic } from '../commands/demo/traffic.ts';
+import { errorText } from './connection.ts';
+import { openHelp, openPalette } from './dialogs/finder.ts';
+import { openLog } from './dialogs/log.ts';
+import { ask } from './dialogs/question.ts';
+import type { Action, Page } from './page.ts';
+import type { Screen } from './screen.ts';
+import { isTooSmall } from './terminal/box.ts';
+import { counted } from './terminal/numbers.ts';
+import { suspend } from './terminal/programs.ts';
+
+/** All actions of a page, the most specific first. A key runs the first one that is not refused. */
+export function actionsHere(screen: Screen, page: Page = screen.page): Action[] {
+  const job = page.isDialog ? undefined : screen.activity.running;
+  const common = [...paneActions(screen, page), ...(page.isDialog ? [] : globalActions(screen, page))];
+  return [
+    ...(job
+      ? [{ key: 'back', label: 'stop', inFooter: true, isInstant: true, run: () => job.stop.abort() } as const]
+      : []),
+    ...(screen.focused(page)?.actions?.() ?? []),
+    ...(page.actions?.() ?? []),
+    ...common.map((action) => ({ ...action, isInstant: true })),
+    // Leaving the alternate screen and returning to it draws everything again.
+    { key: 'redraw', label: 'redraw', isInstant: true, run: () => screen.terminal.lend(async () => {}) },
+    { key: 'suspend', label: 'suspend', isInstant: true, run: () => screen.terminal.lend(suspend) },
+  ];
+}
+
+function paneActions(screen: Screen, page: Page): Action[] {
+  const panes = screen.focusable(page);
+  const index = panes.indexOf(screen.focused(page)!);
+  const go = (by: number) => () => screen.focus(panes.at((index + by) % panes.length)!);
+  const isZoomed = screen.zoomed === page;
+  const zoom = (): void => {
+    screen.zoomed = isZoomed ? undefined : page;
+  };
+  const actions: (Action | false)[] = [
+    isZoomed && { key: 'back', label: 'shrink pane', inFooter: true, run: zoom },
+    index > 0 && { key: 'back', label: 'back', inFooter: true, run: go(-index) },
+    page !== screen.pages[0] && {
+      key: 'back',
+      label: page.isDialog ? 'cancel' : 'back',
+      inFooter: true,
+      run: () => screen.close(page),
+    },
+    panes.length > 1 && { key: 'nextPane', label: 'next pane', run: go(1) },
+    panes.length > 1 && { key: 'previousPane', label: 'previous pane', run: go(-1) },
+    !page.isDialog && { key: 'zoom', label: isZoomed ? 'shrink pane' : 'enlarge pane', name: 'zoom', run: zoom },
+  ];
+  return actions.filter((action) => action !== false);
+}
+
+function globalActions(screen: Screen, page: Page): Action[] {
+  const { activity, connection, views } = screen;
+  const here = () => actionsHere(screen, page);
+  return [
+    { key: 'undo', label: 'undo', inFooter: activity.undoable !== undefined, run: () => activity.undo() },
+    ...views.map(({ name }, key) => ({ key, label: name, run: () => screen.show(name) })),
+    { key: 'palette', label: 'go to', inFooter: true, run: () => openPalette(screen, here) },
+    { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },
+    { key: 'demo', label: 'demo traffic', name: 'demo', changes: true, run: screen.keep(demoSwitch) },
+    { key: 'refresh', label: 'refresh', run: () => connection.polls.refresh() },
+    { key: 'help', label: 'all keys', name: 'help', inFooter: true, run: () => openHelp(screen, here) },
+    { key: 'quit', label: 'quit', inFooter: true, run: (signal) => quit(screen, signal) },
+  ];
+}
+
+/** Quits. Asks first if that would stop a broker which programs use. */
+async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
+  const { options, terminal } = screen;
+  if (options.startedHere === undefined) return terminal.quit('quit');
+  const isShown = screen.connection.broker.contextName === options.contextName;
+  const programs = await options.client.stats({ scope: 'names' }, { signal, timeoutMs: 2_000 }).then(
+    ({ node }) => node.programs,
+    () => (isShown ? screen.connection.totals().value?.programs : 0),
+  );
+  signal.throwIfAborted();
+  if (!programs) return terminal.quit('quit');
+  const broker = isShown ? 'this broker' : `the broker ${options.contextName}`;
+  const text = `${counted(programs, 'program')} ${programs === 1 ? 'uses' : 'use'} ${broker}.`;
+  if (isTooSmall(screen.size)) throw new Error(`${text} Ctrl-C stops it.`);
+  const keep = {
+    label: 'Keep it running',
+    note: 'npm start joins it again, and chasqui down stops it.',
+    run: () => terminal.quit('keep'),
+  };
+  ask(screen, {
+    title: 'Quit',
+    text,
+    answers: [
+      { label: 'Stop it', note: 'Its data is kept.', run: () => terminal.quit('quit') },
+      ...(options.startedHere === 'node' ? [keep] : []),
+      { label: 'Stay', run: () => {} },
+    ],
+  });
+}
+
+/** Returns a function that starts the demo traffic, or stops it and removes the demo's queues and topics. */
+function demoSwitch({ activity, client, connection }: Screen): () => Promise<void> {
+  let running: { readonly controller: AbortController; readonly ended: Promise<void> } | undefined;
+  const stop = async (): Promise<void> => {
+    running?.controller.abort();
+    await running?.ended;
+  };
+  connection.onLeave.add(stop);
+  return async () => {
+    if (running !== undefined) return await stop();
+    const created = await createDemoResources(client, {});
+    const controller = new AbortController();
+    const ended = runTraffic(client, controller.signal)
+      .finally(() => removeDemoResources(client, created, {}))
+      .then(
+        () => activity.tell('ok', `Demo stopped.${created.length > 0 ? ' Its queues and topics are deleted.' : ''}`),
+        (error: unknown) => activity.tell('error', `Demo stopped: ${errorText(error)}`),
+      )
+      .finally(() => {
+        running = undefined;
+        connection.polls.refresh();
+      });
+    running = { controller, ended };
+    activity.tell('ok', 'Demo traffic runs in the queues and topics named demo.*. T stops it.', {
+      command: 'chasqui demo',
+    });
+    connection.polls.refresh();
+  };
+}

@@ -1,0 +1,137 @@
+/** The sign and the look of each kind of message. */
+export const toneSigns = {
+  ok: ['✔', 'ok'],
+  error: ['✖', 'danger'],
+  note: ['•', 'warn'],
+  busy: ['…', 'muted'],
+} as const;
+export type Tone = keyof typeof toneSigns;
+
+/** A message in the status line or the log. */
+export interface Report {
+  readonly tone: Tone;
+  readonly text: string;
+  /** The shell command that does the same. */
+  readonly command?: string | undefined;
+  /** The id to search for in the node's log. */
+  readonly requestId?: string | undefined;
+}
+
+export interface LogEntry extends Report {
+  readonly id: number;
+  readonly at: number;
+}
+
+/** A command that runs in the background. */
+export interface Job {
+  readonly command: string;
+  readonly stop: AbortController;
+  /** The end of the time for undo. Undefined once the job has started. */
+  dueAt: number | undefined;
+  progress?: { readonly done: number; readonly total: number };
+}
+
+const shownMs = 15_000;
+const logMax = 500;
+const jobsMax = 20;
+
+/** The user's actions: the last answer, the log, and the jobs that still run or can be undone. */
+export class Activity {
+  /** The newest entry comes first. */
+  log: readonly LogEntry[] = [];
+  jobs: readonly Job[] = [];
+  #answer: { report: Report; at: number } | undefined;
+  #notice: { report: Report; at: number } | undefined;
+  #deletedAt: number | undefined;
+  readonly #onChange: () => void;
+
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
+  }
+
+  get answer(): Report | undefined {
+    return ifRecent(this.#answer);
+  }
+
+  get notice(): Report | undefined {
+    return ifRecent(this.#notice);
+  }
+
+  /** Answers the user's action in the status line. An answer with a command also goes into the log. */
+  tell(tone: Tone, text: string, more: Pick<Report, 'command' | 'requestId'> = {}): void {
+    this.#answer = { report: { tone, text, ...more }, at: Date.now() };
+    if (more.command !== undefined) this.record(this.#answer.report);
+    this.#onChange();
+  }
+
+  /** Reports something that the user did not ask for. It never replaces an answer. */
+  notify(text: string, tone: Tone = 'note'): void {
+    this.#notice = { report: { tone, text }, at: Date.now() };
+    this.#onChange();
+  }
+
+  record(report: Report): void {
+    const id = (this.log[0]?.id ?? 0) + 1;
+    this.log = [{ ...report, id, at: Date.now() }, ...this.log.slice(0, logMax - 1)];
+  }
+
+  /** Removes a refusal or an error from the status line. A success stays for its time. */
+  dismiss(): void {
+    if (this.#answer?.report.tone !== 'ok' || this.jobs.length > 0) this.#answer = undefined;
+  }
+
+  /**
+   * Starts a job after `undoMs`. Nothing is sent before then, so undo needs no support in the broker, and a screen that
+   * crashes has deleted nothing. `work` resolves with whether it succeeded.
+   */
+  start(command: string, undoMs: number, work: (job: Job) => Promise<boolean>): void {
+    if (this.jobs.some((job) => job.command === command)) throw new Error('This is already under way.');
+    if (this.jobs.length >= jobsMax) throw new Error(`${jobsMax} jobs are under way. Wait until one has ended.`);
+    const job: Job = { command, stop: new AbortController(), dueAt: undoMs > 0 ? Date.now() + undoMs : undefined };
+    const timer = setTimeout(async () => {
+      job.dueAt = undefined;
+      if (undoMs > 0) this.#deletedAt = Date.now();
+      if (!(await work(job)) && undoMs > 0) this.#deletedAt = undefined;
+      this.#remove(job);
+    }, undoMs);
+    job.stop.signal.addEventListener('abort', () => {
+      clearTimeout(timer);
+      this.#remove(job);
+    });
+    this.jobs = [...this.jobs, job];
+    this.#answer = undefined;
+  }
+
+  get undoable(): Job | undefined {
+    return this.jobs.findLast(({ dueAt }) => dueAt !== undefined);
+  }
+
+  get running(): Job | undefined {
+    return this.jobs.findLast(({ dueAt }) => dueAt === undefined);
+  }
+
+  undo(): void {
+    const job = this.undoable;
+    const seconds = Math.max(1, Math.round((Date.now() - (this.#deletedAt ?? 0)) / 1000));
+    job?.stop.abort();
+    if (job !== undefined) this.tell('ok', `Undone. Did not run: ${job.command}`);
+    else this.tell('note', seconds < 600 ? `Too late, deleted ${seconds} s ago.` : 'Nothing to undo.');
+  }
+
+  /** Stops all jobs, and returns a sentence about each. */
+  stopAll(): string[] {
+    return this.jobs.map(({ command, dueAt, progress, stop }) => {
+      stop.abort();
+      const started = progress ? `Stopped at ${progress.done} of ${progress.total}` : 'Perhaps not done';
+      return `${dueAt === undefined ? started : 'Not done'}, because you quit: ${command}`;
+    });
+  }
+
+  #remove(job: Job): void {
+    this.jobs = this.jobs.filter((each) => each !== job);
+    this.#onChange();
+  }
+}
+
+const ifRecent = (shown: { report: Report; at: number } | undefined): Report | undefined =>
+  shown !== undefined && Date.now() - shown.at < shownMs ? shown.report : undefined;

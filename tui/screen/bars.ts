@@ -1,0 +1,138 @@
+// The four fixed rows of the screen: the top line, the tabs, the status line and the footer.
+import { describeError } from '../commands/print/describe-error.ts';
+import { actionsHere } from './actions.ts';
+import { type Job, type Report, toneSigns } from './activity.ts';
+import { type Connection, errorText, isLoggedOut } from './connection.ts';
+import { keysOf, type Meaning } from './keys.ts';
+import type { Screen } from './screen.ts';
+import { inAndOut, rateLine } from './terminal/charts.ts';
+import { keyLabel } from './terminal/input.ts';
+import { clickable, fitLine, type Line, lineWidth, span, spread } from './terminal/line.ts';
+import { clamp, counted, formatAge, formatCount, formatShort } from './terminal/numbers.ts';
+import { truncateName, truncateText, wrapWords } from './terminal/text.ts';
+
+/** The context, its health and the rates. When space is short, the address goes first, then the charts. */
+export function topLine({ client, connection, options, size: { width } }: Screen): Line {
+  const { color, protected: isProtected } = connection.mark;
+  const name = truncateName(connection.broker.contextName, 24);
+  const context = [
+    span(' chasqui ', 'accent'),
+    color === undefined ? span(name, 'title') : span(` ${name} `, `context-${color}`),
+    span(options.isReadOnly ? ' read-only' : isProtected ? ' protected' : '', 'warn'),
+  ];
+  const { value: totals, error } = connection.totals();
+  const series = totals === undefined || error !== undefined ? [] : inAndOut(totals, undefined);
+  const health = healthLine(connection);
+  const short = [...context, ...health];
+  const long = [...context, span(` ${client.answeringNode.replace(/^http:\/\//, '')}`, 'muted'), ...health];
+  const charts = rateLine(series, width < 100 ? 5 : 8);
+  const left = [long, short].find((line) => lineWidth(line) + lineWidth(charts) < width);
+  const right = left === undefined ? rateLine(series, 0) : charts;
+  return [...fitLine(left ?? short, width - lineWidth(right) - 1), ...right];
+}
+
+function healthLine(connection: Connection): Line {
+  const { value, error } = connection.totals();
+  const cluster = connection.cluster();
+  const problems: string[] = cluster.error ? [] : [];
+  const trouble = span(problems.length === 0 ? '' : `  ✖ ${problems.join(', ')}`, 'danger');
+  if (error === undefined)
+    return [value === undefined ? span('  ○ connecting …', 'warn') : span('  ● live', 'ok'), trouble];
+  if (isLoggedOut(error)) return [span('  ✖ not logged in', 'danger')];
+  const state = describeError(error).code === 'unreachable' ? 'disconnected' : 'unavailable';
+  const age = connection.answeredAt === undefined ? '' : `, data ${formatAge(Date.now() - connection.answeredAt)} old`;
+  return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
+}
+
+/** The tabs. A narrow screen shortens the counts, then drops them, then shortens the names. */
+export function tabsLine(screen: Screen): Line {
+  const totals = screen.connection.totals().value;
+  const counts = screen.views.map((view) => totals && view.count?.(totals));
+  const noCount = () => '';
+  const tabs = (format: (count: number) => string, isTight = false, letters = Infinity): Line =>
+    screen.views.flatMap((view, index) => {
+      const count = counts[index];
+      const name = (view.tab ?? view.name).slice(0, letters);
+      const suffix = count ? ` ${format(count)}`.trimEnd() : '';
+      // In a tight row, the bracket of the open tab replaces the space.
+      const [before, after] = isTight ? [screen.views[index - 1] === screen.view ? '' : ' ', ''] : [' ', ' '];
+      const closed = [span(before + index, 'key'), span(` ${name}`), span(suffix + after, 'muted')];
+      return clickable(view === screen.view ? [span(`[${index} ${name}${suffix}]`, 'tab')] : closed, () =>
+        screen.show(view.name),
+      );
+    });
+  const choices = [
+    tabs(formatCount),
+    tabs(formatShort),
+    tabs(noCount),
+    ...[9, 7, 5, 4].map((letters) => tabs(noCount, true, letters)),
+  ];
+  return choices.find((line) => lineWidth(line) <= screen.size.width) ?? tabs(noCount, true, 3);
+}
+
+/** The most urgent message. A long one takes up to three rows, because its end often names the way out. */
+export function statusLines(
+  { activity, connection, options, size: { width } }: Screen,
+  waiting: number | undefined,
+): Line[] {
+  const { error } = connection.totals();
+  const job = activity.undoable ?? activity.running;
+  const typed = waiting ? ` ${counted(waiting, 'key')} typed ahead.` : '';
+  const reports: (Report | undefined | false)[] = [
+    waiting !== undefined && { tone: 'busy', text: `Waiting for the node.${typed} Esc cancels.` },
+    activity.undoable === undefined || activity.answer?.tone !== 'ok' ? activity.answer : undefined,
+    job && { tone: job.dueAt ? 'note' : 'busy', text: truncateText(jobText(job), width - 4) },
+    activity.notice,
+    error !== undefined && {
+      tone: 'error',
+      text: isLoggedOut(error) ? 'Not logged in. :login logs you in.' : errorText(error),
+    },
+  ];
+  const report = reports.find((each) => !!each);
+  if (report === undefined)
+    return [[span(` ${connection.broker === options ? (options.nodeNote ?? '') : ''}`, 'muted')]];
+  const [sign, token] = toneSigns[report.tone];
+  const lines = wrapWords(report.text.slice(0, 3 * width), width - 4)
+    .slice(0, 3)
+    .map((text, row) => [span(` ${row === 0 ? sign : ' '} ${text}`, token)]);
+  return [
+    ...lines.slice(0, -1),
+    spread(lines.at(-1)!, [span(report.command?.slice(0, width) ?? '', 'muted')], width - 1),
+  ];
+}
+
+function jobText({ command, dueAt, progress }: Job): string {
+  if (dueAt !== undefined)
+    return `In ${Math.max(1, Math.ceil((dueAt - Date.now()) / 1000))} s, unless you press u: ${command}`;
+  if (!progress?.total) return `Running: ${command}`;
+  const bar = '█'.repeat(clamp(Math.round((10 * progress.done) / progress.total), 0, 10)).padEnd(10, '░');
+  return `${bar} ${formatCount(progress.done)} of ${formatCount(progress.total)}. Esc stops: ${command}`;
+}
+
+/** The keys that end the footer and always fit. */
+const lastKeys: readonly Meaning[] = ['undo', 'back', 'help', 'quit'];
+/** The keys that all lists have. They follow those of the page. */
+const commonKeys: readonly Meaning[] = ['copy', 'search', 'palette', ...lastKeys];
+
+/** The most useful keys that work now, as many as fit. */
+export function footerLine(screen: Screen, press: (key: string) => void): Line {
+  const working = actionsHere(screen).filter(
+    (action) => action.key !== undefined && screen.refusalOf(action) === undefined,
+  );
+  const items = working
+    .filter((action) => action.inFooter && working.find(({ key }) => key === action.key) === action)
+    .sort((a, b) => commonKeys.indexOf(a.key!) - commonKeys.indexOf(b.key!))
+    .map(({ key, label }) => {
+      const name = keysOf(key)[0]!;
+      return {
+        isKept: lastKeys.includes(key!),
+        line: clickable([span(` ${keyLabel(name)}`, 'key'), span(` ${label} `)], () => press(name)),
+      };
+    });
+  while (lineWidth(items.flatMap(({ line }) => line)) > screen.size.width)
+    items.splice(
+      items.findLastIndex(({ isKept }) => !isKept),
+      1,
+    );
+  return items.flatMap(({ line }) => line);
+}

@@ -1,0 +1,93 @@
+import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
+import type { Chasqui } from '../client/chasqui.ts';
+import type { ContextMark } from '../client/context-mark.ts';
+import { describeError } from '../commands/print/describe-error.ts';
+import type { NodesHere } from '../commands/up/cluster/cluster-members.ts';
+import { Polls } from './polls.ts';
+
+/** A broker that the screen can show. */
+export interface Broker {
+  readonly client: Chasqui;
+  readonly contextName: string;
+  readonly mark?: ContextMark | undefined;
+  /** Logs in as the admin of a node on this machine, without a password. */
+  readonly logInAsOwner?: (() => Promise<void>) | undefined;
+  /** The nodes of a local cluster that was started with the screen. */
+  readonly nodesHere?: NodesHere | undefined;
+  /** Closes the client, if the screen opened it. */
+  readonly close?: () => Promise<void>;
+}
+
+/** The longest wait for a broker to take back leases and demo queues. */
+const leaveMs = 5_000;
+
+/** The screen's link to one broker. Switching to another context replaces it, and with it all data. */
+export class Connection {
+  readonly broker: Broker;
+  readonly polls: Polls;
+  /** Work to do before the connection closes, such as releasing leases. */
+  readonly onLeave = new Set<() => Promise<unknown>>();
+  mark: ContextMark;
+  /** The local time of the node's last answer. */
+  answeredAt: number | undefined;
+  #clockOffsetMs = 0;
+
+  constructor(broker: Broker, onAnswer: (wasAwaited: boolean) => void) {
+    this.broker = broker;
+    this.mark = broker.mark ?? {};
+    this.polls = new Polls(onAnswer);
+  }
+
+  /** The time on the node's clock. Ages must be computed from it, because this machine's clock may differ. */
+  now(): number {
+    return Date.now() + this.#clockOffsetMs;
+  }
+
+  /** The counts and rates of the whole broker. An error here means that the screen is disconnected. */
+  totals() {
+    const { client, logInAsOwner } = this.broker;
+    return this.polls.read('totals', async ({ signal }) => {
+      const { at, node } = await asOwner(
+        () => client.stats({ scope: 'names' }, { signal, timeoutMs: 4_000 }),
+        logInAsOwner,
+      );
+      this.answeredAt = Date.now();
+      this.#clockOffsetMs = Date.parse(at) - this.answeredAt;
+      return node;
+    });
+  }
+
+  cluster() {
+    return this.polls.read('cluster', (call) => this.broker.client.cluster(call));
+  }
+
+  async leave(): Promise<void> {
+    this.polls.stop();
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = setTimeout(resolve, leaveMs);
+    void Promise.allSettled([...this.onLeave].map((work) => work()))
+      .then(this.broker.close)
+      .then(() => resolve(), resolve);
+    await promise;
+    clearTimeout(timer);
+  }
+}
+
+/** Makes a call. If the session has ended, logs in as the owner of the local node and calls again. */
+export async function asOwner<T>(call: () => Promise<T>, logIn: Broker['logInAsOwner']): Promise<T> {
+  try {
+    return await call();
+  } catch (error) {
+    if (logIn === undefined || !isLoggedOut(error)) throw error;
+    await logIn().catch(() => Promise.reject(error));
+    return await call();
+  }
+}
+
+export function isLoggedOut(error: unknown): boolean {
+  const { code } = describeError(error);
+  return isErrorCode(code) && errorCatalogue[code].status === 401;
+}
+
+/** An error in the words that the commands use. */
+export const errorText = (error: unknown): string => describeError(error).message;

@@ -1,0 +1,241 @@
+// The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
+import { type VerbName, verbs } from '../../commands/verbs.ts';
+import { keysOf, keyTable } from '../keys.ts';
+import { type Column, tableLines } from '../lists/columns.ts';
+import { matcher, remember } from '../lists/search.ts';
+import { type Action, moveActions, type Pane } from '../page.ts';
+import { verbAction } from '../run-verb.ts';
+import type { Screen } from '../screen.ts';
+import type { Size } from '../terminal/box.ts';
+import { keyLabel } from '../terminal/input.ts';
+import { clickable, fitLine, type Line, paragraph, span, spread } from '../terminal/line.ts';
+import { clamp } from '../terminal/numbers.ts';
+import { editField, emptyField, fieldKeys, fieldLine, fieldOf, oneLine } from '../terminal/text-field.ts';
+
+interface Entry {
+  readonly name: string;
+  readonly keys: string;
+  readonly about: string;
+  readonly refusal: string | undefined;
+  readonly run: Action['run'];
+}
+
+interface Finder {
+  readonly title: string;
+  readonly hint: string;
+  readonly columns: readonly Column<Entry>[];
+  entries(typed: string): readonly Entry[];
+  /** The content while there are no entries. */
+  empty(typed: string, size: Size): readonly Line[];
+}
+
+function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Finder): void {
+  const below = screen.focused();
+  let field = emptyField;
+  let chosen = 0;
+  const found = () => entries(field.value.trim());
+  const move = (by: number): void => {
+    chosen = clamp(chosen + by, 0, found().length - 1);
+  };
+  const setField = (edited: typeof field): void => {
+    if (edited.value.length <= 300) field = edited;
+    chosen = 0;
+  };
+  const rows = (all: readonly Entry[], { width, height }: Size): Line[] => {
+    const top = Math.max(0, chosen - height + 1);
+    const [, ...lines] = tableLines(columns, all.slice(top, top + height), width - 3, { search: field.value });
+    return lines.map((cells, row) => {
+      const line = fitLine([span(top + row === chosen ? '▸ ' : '  '), ...cells], width);
+      return top + row === chosen
+        ? line.map((each) => ({ ...each, token: 'selected' }))
+        : clickable(line, () => move(top + row - chosen));
+    });
+  };
+  const pane: Pane = {
+    draw: ({ width, height }) => {
+      const all = found();
+      const size = { width, height: height - 1 };
+      chosen = clamp(chosen, 0, all.length - 1);
+      const entry = all[chosen];
+      const prompt = spread([span(' > ', 'key'), ...fieldLine(field, width - 4)], [span(`${hint} `, 'muted')], width);
+      const spoken = entry && `${entry.name} ${entry.keys}: ${entry.refusal ?? entry.about}`;
+      return {
+        title: [span(title, 'title')],
+        lines: [prompt, ...(entry ? rows(all, size) : empty(field.value.trim(), size))],
+        spoken,
+      };
+    },
+    edit: (edit) => setField(editField(field, oneLine(edit))),
+    isLoading: () => screen.connection.polls.isLoading('palette') || (below?.isLoading?.() ?? false),
+    actions: () => {
+      const entry = found()[chosen];
+      const run: Action['run'] = (signal) => {
+        screen.close();
+        return entry?.run(signal);
+      };
+      return [
+        { key: 'open', label: 'run', inFooter: true, refusal: entry ? entry.refusal : 'Nothing is selected.', run },
+        {
+          key: 'nextPane',
+          label: 'complete',
+          inFooter: !!entry?.name,
+          run: () => entry?.name && setField(fieldOf(entry.name)),
+        },
+        ...moveActions(10, move),
+      ];
+    },
+  };
+  screen.open({ isDialog: true, layout: (area) => [[pane, area]] });
+}
+
+const keysText = ({ key }: Pick<Action, 'key'>): string => keysOf(key).map(keyLabel).join(' ');
+const dimIfRefused = ({ refusal }: Entry) => (refusal === undefined ? undefined : 'muted');
+const keysColumn: Column<Entry> = {
+  title: '',
+  text: ({ keys }) => keys,
+  token: (entry) => dimIfRefused(entry) ?? 'key',
+};
+const moveKeys = new Set<Action['key']>([...moveActions(0, () => {}).map(({ key }) => key), 'back', 'palette']);
+const recentCommands = (): string[] => [];
+
+/** Verbs that need no selection, because their form asks for everything. */
+const formVerbs = (Object.keys(verbs) as VerbName[]).filter((name) =>
+  /^(queue|sub|topic|user|grant|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(name),
+);
+
+/** Everything that has a name: the actions of this page, then those of all views, then the remaining verbs. */
+function namedEntries(screen: Screen, here: readonly Action[], typed: string): Entry[] {
+  const actions = [
+    ...here.filter(({ key }) => !moveKeys.has(key)),
+    ...screen.views.flatMap((view) => view.commands?.(screen, typed) ?? []),
+    ...formVerbs.map((verb) => verbAction(screen, { verb, label: verb, form: {}, isJob: verb.endsWith(' redrive') })),
+  ];
+  return [...Map.groupBy(actions, ({ name, label }) => name ?? label)].map(([name, [action]]) => {
+    const { key, label, run } = action!;
+    const meaning = typeof key === 'number' ? 'Open this view' : key && key !== 'open' && keyTable[key].meaning;
+    const about = Object.hasOwn(verbs, name) ? verbs[name as VerbName].summary : meaning || label;
+    return { name, keys: keysText(action!), about, refusal: screen.refusalOf(action!), run };
+  });
+}
+
+/** How well typed text fits a name. 0 is best, and -1 is no match. */
+function rank(typed: string, { name, about }: Entry): number {
+  const [wanted, text] = [typed.toLowerCase(), name.toLowerCase()];
+  const matches = matcher(typed);
+  let position = 0;
+  const hasLettersInOrder = [...wanted].every((letter) => {
+    position = text.indexOf(letter, position) + 1;
+    return position > 0;
+  });
+  const isExact = text === wanted || (wanted === 'q' && text === 'quit');
+  return [
+    isExact,
+    text.endsWith(` ${wanted}`),
+    text.startsWith(wanted),
+    matches(text),
+    matches(`${text} ${about}`),
+    hasLettersInOrder,
+  ].indexOf(true);
+}
+
+export function openPalette(screen: Screen, here: () => readonly Action[]): void {
+  const recent = screen.keep(recentCommands);
+  const recency = ({ name }: Entry): number => (recent.includes(name) ? recent.indexOf(name) : recent.length);
+  const remembered = (entry: Entry): Entry => ({
+    ...entry,
+    run: (signal) => {
+      remember(recent, entry.name);
+      return entry.run(signal);
+    },
+  });
+  openFinder(screen, {
+    title: 'Go to',
+    hint: 'a command, queue, topic or subscription',
+    columns: [
+      { title: '', cut: 'middle', minWidth: 24, text: ({ name }) => name, token: dimIfRefused },
+      keysColumn,
+      { title: '', cut: 'end', text: ({ about, refusal }) => refusal ?? about, token: dimIfRefused },
+    ],
+    entries: (typed) =>
+      namedEntries(screen, here(), typed || (recent[0] ?? ''))
+        .map((entry) => ({ entry, place: typed === '' ? recency(entry) : rank(typed, entry) }))
+        .filter(({ place }) => place >= 0)
+        .sort((a, b) => a.place - b.place)
+        .map(({ entry }) => remembered(entry)),
+    empty: (typed, { width }) =>
+      paragraph(
+        screen.connection.polls.isLoading('palette') ? 'Searching …' : `No command or name matches "${typed}".`,
+        width,
+      ),
+  });
+}
+
+export function openHelp(screen: Screen, here: () => readonly Action[]): void {
+  const all = (): Entry[] => {
+    const actions = here();
+    const elsewhere = { name: '', refusal: 'This key does nothing here.', run: () => {} };
+    const ofKeys = Object.entries(keyTable).map(([key, { keys, meaning }]) => {
+      const action = actions.find((each) => each.key === key);
+      const entry = { ...elsewhere, keys: keys.map(keyLabel).join(' '), about: meaning };
+      return action === undefined ? entry : { ...entry, refusal: screen.refusalOf(action), run: action.run };
+    });
+    const named = namedEntries(screen, actions, '').filter(({ keys }) => /^\d*$/.test(keys));
+    return [
+      ...ofKeys,
+      ...named.map((entry) => ({ ...entry, keys: `${entry.keys} :${entry.name}`.trim() })),
+      ...fieldKeys.map(({ keys, help }) => ({
+        ...elsewhere,
+        keys: keyLabel(keys[0]!),
+        about: `In a field: ${help.toLowerCase()}`,
+      })),
+    ];
+  };
+  openFinder(screen, {
+    title: 'Keys',
+    hint: 'type to search all keys and commands',
+    columns: [keysColumn, { title: '', cut: 'end', text: ({ about }) => about, token: dimIfRefused }],
+    entries: (typed) => {
+      const isKey = ({ keys }: Entry) => Number(keys.split(' ').includes(typed));
+      const matches = matcher(typed);
+      return typed === ''
+        ? []
+        : all()
+            .filter(({ keys, about }) => matches(`${keys} ${about}`))
+            .sort((a, b) => isKey(b) - isKey(a));
+    },
+    empty: (typed, size) =>
+      typed === '' ? keyColumns(screen, here(), size) : paragraph(`No key matches "${typed}".`, size.width),
+  });
+}
+
+/** The keys of this place in columns. Keys that are refused now are dim, and are left out if space is short. */
+function keyColumns(screen: Screen, actions: readonly Action[], { width, height }: Size): Line[] {
+  const works = (action: Action): boolean => screen.refusalOf(action) === undefined;
+  const all = Object.keys(keyTable).flatMap((key) => {
+    const bound = actions.filter((action) => action.key === key);
+    return bound.find(works) ?? bound.slice(0, 1);
+  });
+  const columnCount = clamp(Math.floor(width / 26), 3, 4);
+  const isShort = all.length >= columnCount * height;
+  const shown = isShort ? all.filter((action) => works(action) && keysOf(action.key)[0]!.length === 1) : all;
+  const cell = (keys: string, label: string, isDim = false): Line =>
+    fitLine(
+      [span(`${keys.padStart(isShort ? 5 : 9)} `, isDim ? 'muted' : 'key'), span(label, isDim ? 'muted' : undefined)],
+      Math.floor(width / columnCount),
+    );
+  const cells = [
+    cell(`0-${screen.views.length - 1}`, 'switch view'),
+    ...shown.map((action) =>
+      cell(
+        keysText(action)
+          .replace(/ \S{2,}/g, '')
+          .replace('Shift-', '⇧'),
+        action.label,
+        !works(action),
+      ),
+    ),
+  ];
+  const rows = Math.ceil(cells.length / columnCount);
+  const lines = Array.from({ length: rows }, (_, row) => cells.filter((_cell, index) => index % rows === row).flat());
+  return rows < height ? [[], ...lines] : lines;
+}

@@ -1,0 +1,264 @@
+import { type Field, FieldError, type Values } from '../../commands/verb.ts';
+import { errorText } from '../connection.ts';
+import type { Action, Page, Pane } from '../page.ts';
+import type { Screen } from '../screen.ts';
+import { type Area, type Box, centered, type Size } from '../terminal/box.ts';
+import { clickable, fitLine, type Line, lineWidth, paragraph, span } from '../terminal/line.ts';
+import { clamp } from '../terminal/numbers.ts';
+import { editInEditor } from '../terminal/programs.ts';
+import { fitText, wrapText } from '../terminal/text.ts';
+import {
+  editField,
+  fieldLine,
+  fieldLines,
+  fieldOf,
+  oneLine,
+  proposedField,
+  type TextEdit,
+  type TextField,
+} from '../terminal/text-field.ts';
+
+export interface FormSpec {
+  readonly title: string;
+  /** A paragraph above the fields. */
+  readonly text?: string | undefined;
+  readonly fields: readonly Field[];
+  /** Start values that replace the fields' defaults. */
+  readonly values?: Values;
+  /** The field in which the cursor starts. */
+  readonly focus?: string | undefined;
+  /** Whether text that is left with Esc comes back when the same form is opened again. */
+  readonly keepsDraft?: boolean;
+  /** Returns the shell command for these values. It may throw while they are incomplete. */
+  command?(values: Values): string;
+  /** Does the work. If it throws, the form stays open and shows the error. A `FieldError` also moves the cursor. */
+  submit(values: Values, signal: AbortSignal): unknown;
+}
+
+/** A field for a form that no verb defines. */
+export function formField(name: string, label: string, hint: string, more: Partial<Field> = {}): Field {
+  return { name, label, hint, kind: 'text', initial: '', required: true, rare: false, ...more };
+}
+
+export function openForm(screen: Screen, spec: FormSpec): Page {
+  const form = new Form(screen, spec);
+  const page: Page = {
+    isDialog: true,
+    layout: (area) => [[form, form.place(area)]],
+    hasUnsentText: () => form.isChanged,
+  };
+  screen.open(page);
+  return page;
+}
+
+const drafts = () => new Map<string, Values>();
+const draftsMax = 20;
+const formWidth = 76;
+/** The rows below the fields: a blank one, and two for the hint or the error. */
+const hintRows = 3;
+
+/** The form model: labels in a column, one hint for the current field, and rare fields behind "more". */
+class Form implements Pane {
+  readonly #screen: Screen;
+  readonly #spec: FormSpec;
+  /** The common fields, then the rare ones. */
+  readonly #fields: readonly Field[];
+  readonly #texts = new Map<string, TextField>();
+  /** The number of visible fields. Moving past them shows the rest. */
+  #shown: number;
+  #index = 0;
+  #error: string | undefined;
+
+  constructor(screen: Screen, spec: FormSpec) {
+    this.#screen = screen;
+    this.#spec = spec;
+    const draft = screen.keep(drafts).get(this.#draftKey);
+    for (const field of spec.fields) {
+      const value = draft?.[field.name] ?? this.#initial(field);
+      this.#texts.set(
+        field.name,
+        field.kind === 'multiline' || value.endsWith('/') ? fieldOf(value) : proposedField(value),
+      );
+    }
+    const common = spec.fields.filter((field) => !field.rare || this.#text(field).value !== field.initial);
+    this.#fields = [...common, ...spec.fields.filter((field) => !common.includes(field))];
+    this.#shown = common.length;
+    this.#goTo(
+      Math.max(
+        0,
+        this.#fields.findIndex(({ name }) => name === spec.focus),
+      ),
+    );
+  }
+
+  get isChanged(): boolean {
+    return this.#fields.some((field) => this.#text(field).value !== this.#initial(field));
+  }
+
+  place(area: Area): Area {
+    const width = Math.min(formWidth, area.width);
+    const rows = this.#intro(width - 2).length + this.#fieldRows(width - 2).flat().length;
+    return centered(area, { width, height: rows + Math.max(hintRows, this.#hint(width - 2).length) + 2 });
+  }
+
+  draw({ width, height }: Size): Box {
+    const hint = this.#hint(width);
+    const blocks = [this.#intro(width), ...this.#fieldRows(width)];
+    const room = height - Math.max(hintRows, hint.length);
+    const top = Math.max(0, blocks.slice(0, this.#index + 2).flat().length - room);
+    return {
+      title: [span(this.#spec.title, 'title')],
+      foot: [span(this.#command(), 'muted')],
+      lines: [...blocks.flat().slice(top, top + room), ...hint],
+    };
+  }
+
+  edit(edit: TextEdit): void {
+    const field = this.#field;
+    const text = this.#text(field);
+    this.#error = undefined;
+    if (field.kind === 'choice') this.#texts.set(field.name, fieldOf(choose(field.choices ?? [], text.value, edit)));
+    else this.#texts.set(field.name, editField(text, field.kind === 'multiline' ? edit : oneLine(edit)));
+  }
+
+  actions(): Action[] {
+    const { length } = this.#fields;
+    const multiline: Action[] = [
+      { key: 'newLine', label: 'new line', inFooter: true, run: () => this.edit({ kind: 'insert', text: '\n' }) },
+      { key: 'editor', label: 'editor', inFooter: true, run: () => this.#useEditor() },
+    ];
+    return [
+      { key: 'open', label: 'confirm', inFooter: true, run: (signal) => this.#submit(signal) },
+      { key: 'nextPane', label: 'next field', inFooter: length > 1, run: () => this.#goTo((this.#index + 1) % length) },
+      { key: 'previousPane', label: 'previous field', run: () => this.#goTo((this.#index || this.#shown) - 1) },
+      { key: 'down', label: 'down', run: () => this.#step('line-down', 1) },
+      { key: 'up', label: 'up', run: () => this.#step('line-up', -1) },
+      ...(this.#field.kind === 'multiline' ? multiline : []),
+      { key: 'back', label: 'cancel', inFooter: true, run: () => this.#cancel() },
+    ];
+  }
+
+  get #field(): Field {
+    return this.#fields[this.#index]!;
+  }
+
+  get #values(): Values {
+    return Object.fromEntries([...this.#texts].map(([name, { value }]) => [name, value]));
+  }
+
+  get #draftKey(): string {
+    return JSON.stringify([this.#spec.title, this.#spec.values]);
+  }
+
+  #initial({ name, initial }: Field): string {
+    return this.#spec.values?.[name] ?? initial;
+  }
+
+  #text({ name }: Field): TextField {
+    return this.#texts.get(name)!;
+  }
+
+  #goTo(index: number): void {
+    this.#index = clamp(index, 0, this.#fields.length - 1);
+    if (this.#index >= this.#shown) this.#shown = this.#fields.length;
+  }
+
+  /** Moves to the next line of the field, or to the next field if there is no such line. */
+  #step(by: 'line-up' | 'line-down', fields: number): void {
+    const text = this.#text(this.#field);
+    if (editField(text, { kind: 'move', by }).cursor === text.cursor) this.#goTo(this.#index + fields);
+    else this.edit({ kind: 'move', by });
+  }
+
+  async #useEditor(): Promise<void> {
+    const field = this.#field;
+    this.#texts.set(field.name, fieldOf(await editInEditor(this.#screen.terminal, this.#text(field).value)));
+  }
+
+  /** Returns false after an error, which drops the keys that were typed ahead. */
+  async #submit(signal: AbortSignal): Promise<boolean> {
+    const { page } = this.#screen;
+    try {
+      await this.#spec.submit(this.#values, signal);
+      this.#screen.keep(drafts).delete(this.#draftKey);
+      this.#screen.close(page);
+      return true;
+    } catch (error) {
+      const index = error instanceof FieldError ? this.#fields.findIndex(({ name }) => name === error.field) : -1;
+      if (index >= 0) this.#goTo(index);
+      this.#error = errorText(error);
+      return false;
+    }
+  }
+
+  #cancel(): void {
+    const kept = this.#screen.keep(drafts);
+    if (this.#spec.keepsDraft) kept.set(this.#draftKey, this.#values);
+    if (kept.size > draftsMax) kept.delete(kept.keys().next().value!);
+    this.#screen.close();
+  }
+
+  #command(): string {
+    try {
+      return this.#spec.command?.(this.#values).slice(0, 2 * formWidth) ?? '';
+    } catch {
+      return '';
+    }
+  }
+
+  #intro(width: number): Line[] {
+    return this.#spec.text === undefined ? [] : [...paragraph(this.#spec.text, width), []];
+  }
+
+  #hint(width: number): Line[] {
+    const { hint, kind } = this.#field;
+    if (this.#error !== undefined) return [[], ...paragraph(`✖ ${this.#error}`, width, 'danger').slice(0, 5)];
+    return [[], ...paragraph(kind === 'choice' ? `${hint} (← → choose)` : hint, width, 'muted').slice(0, 2)];
+  }
+
+  /** The lines of each visible field, then the line for "more". */
+  #fieldRows(width: number): Line[][] {
+    const labelWidth = Math.max(4, ...this.#fields.map(({ label }) => label.length));
+    const rows = (index: number, label: string, lines: readonly Line[]): Line[] => {
+      const isCurrent = index === this.#index;
+      const bar = isCurrent ? span('┃ ', 'accent') : span('│ ', 'border');
+      const start = (row: number) =>
+        span(` ${fitText(row === 0 ? label : '', labelWidth)} `, isCurrent ? 'title' : undefined);
+      return lines.map((line, row) => clickable(fitLine([start(row), bar, ...line], width), () => this.#goTo(index)));
+    };
+    const blocks = this.#fields
+      .slice(0, this.#shown)
+      .map((field, index) =>
+        rows(index, field.label, valueLines(field, this.#text(field), width - labelWidth - 5, index === this.#index)),
+      );
+    const hidden = this.#fields.slice(this.#shown).map(({ label }) => label.toLowerCase());
+    return hidden.length === 0
+      ? blocks
+      : [...blocks, rows(this.#shown, 'more', [[span(`↓ ${hidden.join(', ')}`, 'muted')]])];
+  }
+}
+
+function valueLines({ kind, name, choices = [] }: Field, text: TextField, width: number, isCurrent: boolean): Line[] {
+  if (kind === 'choice') {
+    const all = choices.map((each) =>
+      each === text.value ? span(`● ${each}  `, 'title') : span(`○ ${each}  `, 'muted'),
+    );
+    return [lineWidth(all) <= width + 2 ? all : [span(`← ${text.value} →`, 'title')]];
+  }
+  if (kind !== 'multiline') {
+    const shown = kind === 'secret' ? { ...text, value: '•'.repeat(text.value.length) } : text;
+    return [isCurrent ? fieldLine(shown, width) : [span(shown.value)]];
+  }
+  const start = wrapText(text.value.slice(0, 8 * width), width - 1).map((row) => [span(row.text)]);
+  const height = name === 'payload' ? clamp(start.length, 4, 7) : Math.min(start.length, 3);
+  const lines = isCurrent ? fieldLines(text, width, height) : start;
+  return Array.from({ length: height }, (_, row) => lines[row] ?? []);
+}
+
+/** Applies a key to a choice. Space and the arrows cycle, and a letter picks the choice that starts with it. */
+function choose(choices: readonly string[], value: string, edit: TextEdit): string {
+  if (edit.kind === 'delete') return value;
+  if (edit.kind === 'insert' && edit.text !== ' ') return choices.find((each) => each.startsWith(edit.text)) ?? value;
+  const by = edit.kind === 'move' && edit.by === 'character-left' ? -1 : 1;
+  return choices.at((choices.indexOf(value) + by) % choices.length) ?? value;
+}

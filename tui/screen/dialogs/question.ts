@@ -1,0 +1,64 @@
+import { type Action, moveActions, type Pane } from '../page.ts';
+import type { Screen } from '../screen.ts';
+import { centered } from '../terminal/box.ts';
+import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
+import { clamp } from '../terminal/numbers.ts';
+
+export interface Answer {
+  readonly label: string;
+  /** Replaces the question's text while the cursor is on this answer. */
+  readonly text?: string;
+  /** A dim line below the answers, such as the shell command. */
+  readonly note?: string;
+  readonly run: Action['run'];
+}
+
+export interface Question {
+  readonly title: string;
+  readonly text?: string;
+  readonly answers: readonly Answer[];
+  /** The index of the answer on which the cursor starts. */
+  readonly chosen?: number;
+}
+
+/** Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a question. */
+export function ask(screen: Screen, { title, text, answers, chosen: first = 0 }: Question): void {
+  let chosen = Math.max(0, first);
+  const move = (by: number): void => {
+    chosen = clamp(chosen + by, 0, answers.length - 1);
+  };
+  const answerLine = ({ label }: Answer, index: number, width: number): Line => {
+    const token = index === chosen ? 'selected' : undefined;
+    return clickable(fitLine([span(` ${token ? '▸' : ' '} ${label}`, token)], width, token), () =>
+      move(index - chosen),
+    );
+  };
+  const linesFor = (answer: Answer, width: number, height = Infinity): Line[] => {
+    const question = answer.text ?? text;
+    const above = question === undefined ? [] : [...paragraph(question, width).slice(0, height - 2), []];
+    const top = Math.max(0, above.length + chosen + 1 - height);
+    const below = answer.note === undefined ? [] : [[], [span(` ${answer.note}`, 'muted')]];
+    return [...above, ...answers.map((each, index) => answerLine(each, index, width)).slice(top), ...below];
+  };
+  const confirm: Action['run'] = (signal) => {
+    screen.close();
+    return answers[chosen]!.run(signal);
+  };
+  const pane: Pane = {
+    draw: ({ width, height }) => ({ title: [span(title, 'title')], lines: linesFor(answers[chosen]!, width, height) }),
+    actions: () => [
+      { key: 'open', label: 'confirm', inFooter: true, run: confirm },
+      { key: 'down', label: 'next choice', inFooter: answers.length > 1, run: () => move(1) },
+      { key: 'nextPane', label: 'next choice', run: () => move(1) },
+      ...moveActions(answers.length, move),
+    ],
+  };
+  screen.open({
+    isDialog: true,
+    layout: (area) => {
+      const width = Math.min(area.width, (text ?? answers[0]?.text) === undefined ? 36 : 72);
+      const height = Math.max(...answers.map((answer) => linesFor(answer, width - 2).length)) + 2;
+      return [[pane, centered(area, { width, height })]];
+    },
+  });
+}

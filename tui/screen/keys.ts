@@ -1,0 +1,72 @@
+/**
+ * The table of keys. An action names a meaning from this table and never a key, so a key means the same in every view.
+ * The help and docs/keys.md list the keys in this order.
+ */
+export const keyTable = {
+  open: { keys: ['enter'], meaning: 'Open the selected row, or confirm' },
+  back: { keys: ['escape'], meaning: 'Go back: cancel, close, or clear the search' },
+  down: { keys: ['down', 'j'], meaning: 'Move down' },
+  up: { keys: ['up', 'k'], meaning: 'Move up' },
+  left: { keys: ['left', 'h'], meaning: 'Move left' },
+  right: { keys: ['right', 'l'], meaning: 'Move right' },
+  pageDown: { keys: ['pagedown', 'ctrl-d'], meaning: 'Move a page down' },
+  pageUp: { keys: ['pageup', 'ctrl-u'], meaning: 'Move a page up' },
+  first: { keys: ['g', 'home'], meaning: 'Go to the first row' },
+  last: { keys: ['G', 'end'], meaning: 'Go to the last row' },
+  nextPane: { keys: ['tab'], meaning: 'Go to the next pane or field' },
+  previousPane: { keys: ['shift-tab'], meaning: 'Go to the previous pane or field' },
+  zoom: { keys: ['+'], meaning: 'Enlarge the pane, or shrink it again' },
+  search: { keys: ['/'], meaning: 'Search the list' },
+  sort: { keys: ['s'], meaning: 'Sort the list by a column' },
+  mark: { keys: [' '], meaning: 'Mark or unmark the row' },
+  markAll: { keys: ['*'], meaning: 'Mark or unmark all rows' },
+  copy: { keys: ['y'], meaning: 'Copy the name, payload or command' },
+
+  create: { keys: ['c'], meaning: 'Create an item in the list' },
+  options: { keys: ['O'], meaning: 'Change the options of the selected item' },
+  delete: { keys: ['d'], meaning: 'Remove, after a question: delete, purge, or drain a node' },
+  undo: { keys: ['u'], meaning: 'Undo a deletion within five seconds' },
+  pause: { keys: ['z'], meaning: 'Pause a queue, subscription or feed' },
+  resume: { keys: ['Z'], meaning: 'Resume a queue, subscription, feed or node' },
+  subscribe: { keys: ['S'], meaning: 'Subscribe to the topic' },
+  useContext: { keys: ['U'], meaning: 'Make the context the default of shells' },
+
+  send: { keys: ['p'], meaning: 'Send or publish a message' },
+  receive: { keys: ['r'], meaning: 'Receive a message' },
+  ack: { keys: ['a'], meaning: 'Ack a received message' },
+  nack: { keys: ['x'], meaning: 'Nack a received message: it is retried' },
+  reject: { keys: ['X'], meaning: 'Reject a received message: it becomes a dead letter' },
+  extend: { keys: ['e'], meaning: 'Extend the lease of a received message' },
+  release: { keys: ['b'], meaning: 'Give a received message back without counting an attempt' },
+  deadLetters: { keys: ['D'], meaning: 'Open the dead letters' },
+  redrive: { keys: ['m'], meaning: 'Redrive the selected or marked dead letters' },
+  redriveAll: { keys: ['M'], meaning: 'Redrive all listed dead letters' },
+  resend: { keys: ['E'], meaning: 'Edit and resend the message' },
+  feed: { keys: ['f'], meaning: 'Watch the live feed' },
+  next: { keys: ['n'], meaning: 'Open the next message' },
+  previous: { keys: ['N'], meaning: 'Open the previous message' },
+  format: { keys: ['v'], meaning: 'View the payload as JSON, text or bytes' },
+  save: { keys: ['w'], meaning: 'Write the payload or token to a file' },
+  pager: { keys: ['o'], meaning: 'Open the payload or token in $PAGER' },
+  pipe: { keys: ['|'], meaning: 'Pipe the payload or token to a command' },
+  newLine: { keys: ['alt-enter', 'ctrl-j'], meaning: 'Start a new line in a form' },
+  editor: { keys: ['ctrl-o'], meaning: 'Edit a payload in $EDITOR' },
+
+  palette: { keys: [':'], meaning: 'Go to a name, or run a command' },
+  log: { keys: ['@'], meaning: 'Show your actions as shell commands' },
+  demo: { keys: ['T'], meaning: 'Start or stop demo traffic' },
+  refresh: { keys: ['ctrl-r'], meaning: 'Refresh now' },
+  redraw: { keys: ['ctrl-l'], meaning: 'Redraw the screen' },
+  suspend: { keys: ['ctrl-z'], meaning: 'Suspend to the shell; fg returns' },
+  interrupt: { keys: ['ctrl-c'], meaning: 'Stop a running job, or quit at once' },
+  help: { keys: ['?'], meaning: 'Show the keys' },
+  quit: { keys: ['q'], meaning: 'Quit' },
+} as const;
+
+/** A meaning from the table of keys, or the number of a tab. */
+export type Meaning = keyof typeof keyTable | number;
+
+export function keysOf(meaning: Meaning | undefined): readonly string[] {
+  if (meaning === undefined) return [];
+  return typeof meaning === 'number' ? [String(meaning)] : keyTable[meaning].keys;
+}

@@ -1,0 +1,378 @@
+import { errorText } from '../connection.ts';
+import { ask } from '../dialogs/question.ts';
+import { type Action, moveActions, type Pane } from '../page.ts';
+import type { Fetch, Reading } from '../polls.ts';
+import type { Screen } from '../screen.ts';
+import type { Box, Size } from '../terminal/box.ts';
+import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
+import { clamp, formatCount } from '../terminal/numbers.ts';
+import { truncateText } from '../terminal/text.ts';
+import { type Column, nothing, tableLines } from './columns.ts';
+import { matcher, openPrompt } from './search.ts';
+
+/** A part of a long list. */
+export interface Window<Row> {
+  readonly items: readonly Row[];
+  /** The position of the first item in the whole list. */
+  readonly start: number;
+  readonly total: number;
+}
+
+export interface WindowQuery {
+  readonly search: string;
+  /** The `sort` of the chosen column. Undefined for the list's own order. */
+  readonly sort: string | undefined;
+  readonly at: 'first' | 'last' | { readonly around: string };
+  readonly limit: number;
+}
+
+/** The source of a list's rows. */
+type Source<Row> =
+  | {
+      /** All rows, usually from `screen.read`. A source that loads page by page must supply `wanted` rows. */
+      rows(query: { readonly search: string; readonly wanted: number }): Reading<readonly Row[]>;
+      /** The text that the list searches. Without it, `rows` must apply the search. */
+      searchText?(row: Row): string;
+    }
+  | {
+      /** Fetches the rows near the cursor from a node that searches and sorts. */
+      window(query: WindowQuery, call: Parameters<Fetch<Row>>[0]): Promise<Window<Row>>;
+    };
+
+export type ListSpec<Row> = Source<Row> & {
+  readonly title: string | ((width: number) => Line);
+  /** The word for one row, as in "No queue matches the filter." */
+  readonly noun: string;
+  id(row: Row): string;
+  readonly columns: readonly Column<Row>[] | (() => readonly Column<Row>[]);
+  /** The name of the order in which the source delivers rows, such as `name`. */
+  readonly order?: string;
+  /** The paragraphs of an empty list. One that starts with a key and two spaces teaches that key. */
+  empty(): readonly string[];
+  actions?(row: Row | undefined): readonly Action[];
+  /** The content that `y` copies, and its name in the answer. The default for both is the id. */
+  copy?(row: Row): readonly [content: string | Uint8Array, name: string];
+  /** Names the subject of the list, such as a queue. When it changes, the list starts afresh. */
+  scope?(): string;
+  /** The end at which the cursor stays while rows arrive. Otherwise the cursor stays on its row. */
+  follows?(): 'first' | 'last' | undefined;
+  /** Called before the user moves the cursor. */
+  onMove?(by: number): void;
+  /** The number of rows, if more exist than the source has loaded. */
+  total?(): number | undefined;
+  readonly canMark?: boolean;
+  readonly searchHint?: string;
+};
+
+const noRows = { items: [], start: 0, total: 0 };
+const searchHistory = (): string[] => [];
+let requestCount = 0;
+
+/** The list model of all views: paging, search, order, selection and marks. */
+export class List<Row> implements Pane {
+  readonly #screen: Screen;
+  readonly #spec: ListSpec<Row>;
+  #scope: string | undefined;
+  #search = '';
+  #order: Column<Row> | undefined;
+  #window: Window<Row> = noRows;
+  /** The source's answer that `#window` was made from. */
+  #answer: unknown;
+  /** Identifies the poll of a window. A new number fetches the window again. */
+  #request = ++requestCount;
+  /** The row to select when the next answer arrives. */
+  #target: WindowQuery['at'] | undefined = 'first';
+  /** The cursor, as an index into the window's items. */
+  #index = 0;
+  /** The first visible row, as a position in the whole list. */
+  #top = 0;
+  #height = 10;
+  readonly #marks = new Set<string>();
+
+  constructor(screen: Screen, spec: ListSpec<Row>) {
+    this.#screen = screen;
+    this.#spec = spec;
+  }
+
+  /** The loaded rows that match the search, in their order. */
+  get rows(): readonly Row[] {
+    this.#load();
+    return this.#window.items;
+  }
+
+  get selected(): Row | undefined {
+    return this.rows[this.#index];
+  }
+
+  get marked(): readonly Row[] {
+    return this.rows.filter((row) => this.#marks.has(this.#spec.id(row)));
+  }
+
+  get search(): string {
+    return this.#search;
+  }
+
+  set search(text: string) {
+    if (text.trim() === this.#search) return;
+    this.#search = text.trim();
+    this.#reload(this.#search === '' ? this.#here() : 'first');
+  }
+
+  isLoading(): boolean {
+    const { isLoading = false, error } = this.#load();
+    return isLoading && error === undefined;
+  }
+
+  /** Selects a row as soon as it is loaded. Clears a search that hides the row. */
+  select(id: string): void {
+    if (!this.rows.some((row) => this.#spec.id(row) === id)) this.#search = '';
+    this.#reload({ around: id });
+  }
+
+  move(by: number): void {
+    this.#spec.onMove?.(by);
+    const { length } = this.rows;
+    if (!Number.isFinite(by) && !this.#isLoaded(by)) this.#reload(by < 0 ? 'first' : 'last');
+    else this.#index = clamp(this.#index + by, 0, length - 1);
+    const isNearEdge = !this.#isLoaded(this.#height) || !this.#isLoaded(-this.#height);
+    if (isNearEdge && !this.isLoading()) this.#request = ++requestCount;
+  }
+
+  actions(): Action[] {
+    const { actions, id, noun, canMark, copy = (each: Row) => [id(each), id(each)] as const } = this.#spec;
+    const row = this.selected;
+    const refusal = row === undefined && `No ${noun} is selected.`;
+    const inFooter = row !== undefined;
+    const offered: (Action | false | undefined)[] = [
+      this.#search !== '' && {
+        key: 'back',
+        label: 'clear filter',
+        inFooter: true,
+        isInstant: true,
+        run: () => this.#setSearch(''),
+      },
+      ...(actions?.(row) ?? []),
+      { key: 'copy', label: 'copy', refusal, inFooter, run: () => this.#screen.copy(...copy(row!)) },
+      { key: 'search', label: 'filter', inFooter, isInstant: true, run: () => this.#askSearch() },
+      this.#columns.some(({ sort }) => sort) && {
+        key: 'sort',
+        label: 'sort',
+        isInstant: true,
+        run: () => this.#askOrder(),
+      },
+      canMark && { key: 'mark', label: 'mark', refusal, run: () => this.#mark([row!], 1) },
+      canMark && { key: 'markAll', label: 'mark all', refusal, run: () => this.#mark(this.rows, 0) },
+      ...moveActions(
+        this.#height,
+        (by) => this.move(by),
+        (by) => this.#target === undefined && this.#isLoaded(by),
+      ),
+    ];
+    return offered.filter((action) => !!action);
+  }
+
+  draw({ width, height }: Size, isFocused: boolean): Box {
+    this.#height = Math.max(1, height - 1);
+    const reading = this.#load();
+    const { items, start, total } = this.#window;
+    const title = this.#title(width);
+    if (items.length === 0) return { title, lines: this.#emptyLines(reading, { width, height }) };
+    const cursor = start + this.#index;
+    this.#top = clamp(clamp(this.#top, cursor - this.#height + 1, cursor), start, start + items.length - this.#height);
+    const first = this.#top - start;
+    const visible = items.slice(first, first + this.#height);
+    const [headings, ...lines] = tableLines(this.#columns, visible, width - 3, {
+      search: this.#search,
+      order: this.#order?.title ?? '',
+    });
+    const marks = this.#marks.size === 0 ? '' : `${formatCount(this.marked.length)} marked · `;
+    const position = `${marks}${formatCount(cursor + 1)} of ${formatCount(Math.max(total, this.#spec.total?.() ?? 0))}`;
+    return {
+      title,
+      foot: [reading.error === undefined ? span(position, 'muted') : span(`not current · ${position}`, 'warn')],
+      lines: [
+        [span('  '), ...headings!],
+        ...lines.map((line, at) => this.#rowLine(line, first + at, width, isFocused)),
+      ],
+      spoken: spokenRow(this.#columns, items[this.#index]!),
+    };
+  }
+
+  get #columns(): readonly Column<Row>[] {
+    const { columns } = this.#spec;
+    return typeof columns === 'function' ? columns() : columns;
+  }
+
+  /** Reads the source, and takes over its answer if that is new. */
+  #load(): Reading<unknown> {
+    const scope = this.#spec.scope?.();
+    if (scope !== this.#scope) {
+      this.#scope = scope;
+      this.#search = '';
+      this.#take(noRows);
+      this.#reload('first');
+    }
+    const reading = this.#read();
+    const { value, error, isLoading } = reading;
+    // A target is looked up only in a fresh answer: the row may just have been created.
+    const isTooEarly = isLoading && typeof this.#target === 'object';
+    if (value !== undefined && value !== this.#answer && !isTooEarly) {
+      this.#answer = value;
+      this.#take('items' in value ? value : this.#arrange(value));
+    } else if (error !== undefined && this.#target !== undefined) this.#window = noRows;
+    const end = this.#spec.follows?.();
+    if (end !== undefined) this.#index = end === 'first' ? 0 : Math.max(0, this.#window.items.length - 1);
+    return reading;
+  }
+
+  #read(): Reading<Window<Row> | readonly Row[]> {
+    const spec = this.#spec;
+    const search = this.#search;
+    if ('rows' in spec) return spec.rows({ search, wanted: this.#index + 2 * this.#height });
+    const sort = typeof this.#order?.sort === 'string' ? this.#order.sort : undefined;
+    const limit = () => clamp(4 * this.#height, 40, 500);
+    return this.#screen.read(`list ${this.#request}`, (call) =>
+      spec.window({ search, sort, limit: limit(), at: this.#target ?? this.#here() }, call),
+    );
+  }
+
+  #arrange(all: readonly Row[]): Window<Row> {
+    const searchText = 'rows' in this.#spec && this.#search !== '' ? this.#spec.searchText : undefined;
+    const matches = matcher(this.#search);
+    const items = all.filter((row) => searchText === undefined || matches(searchText(row)));
+    const sort = this.#order?.sort;
+    if (typeof sort === 'function') items.sort((a, b) => compare(sort(a), sort(b)));
+    return { items, start: 0, total: items.length };
+  }
+
+  /** Replaces the rows. The cursor goes to the target, or stays on its row, or goes to the next row that is left. */
+  #take(window: Window<Row>): void {
+    const { id } = this.#spec;
+    const target = this.#target;
+    const indexes = new Map(window.items.map((row, index) => [id(row), index]));
+    const cursor = this.#window.start + this.#index;
+    const candidates = [
+      ...(typeof target === 'object' ? [target.around] : []),
+      ...this.#window.items.slice(this.#index).map(id),
+    ];
+    const kept = candidates.map((each) => indexes.get(each)).find((index) => index !== undefined);
+    const wanted = typeof target === 'string' ? { first: 0, last: Infinity }[target] : (kept ?? cursor - window.start);
+    this.#index = clamp(wanted, 0, window.items.length - 1);
+    if (this.#top > 0) this.#top += window.start + this.#index - cursor;
+    this.#window = window;
+    this.#target = undefined;
+    for (const mark of this.#marks) if (!indexes.has(mark)) this.#marks.delete(mark);
+  }
+
+  #reload(target: WindowQuery['at']): void {
+    this.#target = target;
+    this.#answer = undefined;
+    this.#request = ++requestCount;
+  }
+
+  #here(): WindowQuery['at'] {
+    const row = this.#window.items[this.#index];
+    return row === undefined ? 'first' : { around: this.#spec.id(row) };
+  }
+
+  /** Whether the window contains the row at this distance from the cursor. */
+  #isLoaded(by: number): boolean {
+    const { items, start, total } = this.#window;
+    const position = clamp(start + this.#index + by, 0, total - 1);
+    return total === 0 || (position >= start && position < start + items.length);
+  }
+
+  /** Marks the rows, or unmarks them if all are marked. */
+  #mark(rows: readonly Row[], moveBy: number): void {
+    const ids = rows.map(this.#spec.id);
+    const change = ids.every((id) => this.#marks.has(id)) ? 'delete' : 'add';
+    for (const id of ids) this.#marks[change](id);
+    this.move(moveBy);
+  }
+
+  #setSearch(text: string): void {
+    this.search = text;
+  }
+
+  #askSearch(): void {
+    openPrompt(this.#screen, {
+      sign: '/',
+      hint: this.#spec.searchHint ?? 'all words must match; !word must not',
+      initial: this.#search,
+      history: this.#screen.keep(searchHistory),
+      onChange: (text) => this.#setSearch(text),
+      onCancel: () => this.#setSearch(''),
+      onDown: () => this.move(1),
+    });
+  }
+
+  #askOrder(): void {
+    const { order = 'default' } = this.#spec;
+    const columns = [undefined, ...this.#columns.filter(({ sort, title }) => sort !== undefined && title !== order)];
+    const answers = columns.map((column) => ({
+      label: column?.title ?? order,
+      run: () => {
+        this.#order = column;
+        this.#reload('first');
+      },
+    }));
+    ask(this.#screen, {
+      title: 'Sort by',
+      answers,
+      chosen: columns.findIndex((each) => each?.title === this.#order?.title),
+    });
+  }
+
+  #title(width: number): Line {
+    const { title } = this.#spec;
+    const order = this.#order?.title ?? this.#spec.order;
+    const search = this.#search === '' ? '' : `  / ${truncateText(this.#search, 30)}`;
+    return [
+      ...(typeof title === 'string' ? [span(title, 'title')] : title(width - search.length - 2)),
+      span(search, 'warn'),
+      span(order === undefined || this.#window.total === 0 ? '' : ` ── by ${order}`, 'muted'),
+    ];
+  }
+
+  #rowLine(cells: Line, index: number, width: number, isFocused: boolean): Line {
+    const { id } = this.#spec;
+    const rowId = id(this.#window.items[index]!);
+    const isSelected = index === this.#index;
+    const line = fitLine(
+      [span(isSelected ? '▸' : ' '), span(this.#marks.has(rowId) ? '●' : ' ', 'accent'), ...cells],
+      width,
+    );
+    const styled = line.map(
+      (each) => ({ ...each, token: isFocused ? 'selected' : (each.token ?? 'selected-elsewhere') }) as const,
+    );
+    return clickable(isSelected ? styled : line, () => {
+      const now = this.rows.findIndex((row) => id(row) === rowId);
+      if (now >= 0) this.move(now - this.#index);
+    });
+  }
+
+  #emptyLines({ value, error }: Reading<unknown>, { width, height }: Size): Line[] {
+    if (error !== undefined) return paragraph(errorText(error), width, 'danger');
+    if (value === undefined) return paragraph('Loading …', width, 'muted');
+    const texts =
+      this.#search === '' ? this.#spec.empty() : [`No ${this.#spec.noun} matches the filter.`, 'Esc  clear the filter'];
+    const lines = texts.flatMap((text): Line[] => {
+      const [, key, rest] = /^(\S+)( {2}.*)/.exec(text) ?? [];
+      return key === undefined ? paragraph(text, width) : [[span(` ${key}`, 'key'), span(rest!)]];
+    });
+    return lines.length < height ? [[], ...lines] : lines;
+  }
+}
+
+function compare(a: string | number, b: string | number): number {
+  return typeof a === 'number' ? Number(b) - a : a.localeCompare(String(b), 'en');
+}
+
+/** A row for a screen reader: `name orders, ready 40, dead 2`. */
+function spokenRow<Row>(columns: readonly Column<Row>[], row: Row): string {
+  const cells = columns.map(({ title, text }) => ({ title, value: truncateText(text(row), 200) }));
+  return cells
+    .filter(({ value }) => value !== nothing && /[\p{L}\p{N}]/u.test(value))
+    .map(({ title, value }) => `${title} ${value}`)
+    .join(', ');
+}

@@ -1,0 +1,37 @@
+import { type Action, moveActions, type Pane } from '../page.ts';
+import type { Box, Size } from '../terminal/box.ts';
+import { span } from '../terminal/line.ts';
+import { clamp, formatCount } from '../terminal/numbers.ts';
+
+/** A pane that scrolls through lines, without a cursor. */
+export class TextPane implements Pane {
+  /** The first visible line. */
+  top = 0;
+  #height = 1;
+  #topMax = Infinity;
+  readonly #content: (size: Size) => Box;
+  readonly #actions: () => readonly Action[];
+
+  constructor(content: (size: Size) => Box, actions: () => readonly Action[] = () => []) {
+    this.#content = content;
+    this.#actions = actions;
+  }
+
+  draw(size: Size): Box {
+    const box = this.#content(size);
+    this.#height = size.height;
+    this.#topMax = box.lines.length - size.height;
+    this.top = clamp(this.top, 0, this.#topMax);
+    const end = this.top + size.height;
+    const foot =
+      this.#topMax > 0 ? [span(`line ${formatCount(end)} of ${formatCount(box.lines.length)}`, 'muted')] : [];
+    return { foot, ...box, lines: box.lines.slice(this.top, end) };
+  }
+
+  actions(): Action[] {
+    const scroll = (by: number): void => {
+      this.top = by === -Infinity ? 0 : clamp(this.top + by, 0, this.#topMax);
+    };
+    return [...this.#actions(), ...moveActions(this.#height, scroll)];
+  }
+}

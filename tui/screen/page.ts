@@ -1,0 +1,69 @@
+import type { Meaning } from './keys.ts';
+import type { Area, Box, Size } from './terminal/box.ts';
+import type { TextEdit } from './terminal/text-field.ts';
+
+/** Something that the user can do now. Keys, the footer, the help and `:` are all derived from actions. */
+export interface Action {
+  readonly key?: Meaning | undefined;
+  /** The text in the footer and the help: at most four words, in lower case. */
+  readonly label: string;
+  /** The name under which `:` finds the action, such as `queue purge`. The default is the label. */
+  readonly name?: string;
+  /** The reason why the action cannot run now, as a sentence. */
+  readonly refusal?: string | false | undefined;
+  readonly inFooter?: boolean | undefined;
+  /** Whether the action changes the broker. A read-only or disconnected screen refuses it. */
+  readonly changes?: boolean;
+  /** Whether the action may run while the pane is loading. Other actions wait, so they never act on old rows. */
+  readonly isInstant?: boolean;
+  /**
+   * Runs the action. Further keys wait for a returned promise, and Esc aborts `signal`. An error is shown and drops
+   * those keys. A promise of `false` only drops them.
+   */
+  run(signal: AbortSignal): unknown;
+}
+
+/** A box on the screen. It keeps its own state, and is drawn again after each key and each answer of the node. */
+export interface Pane {
+  /** Returns the content for the space inside the border. */
+  draw(size: Size, isFocused: boolean): Box;
+  /** The actions while the pane has the focus. A pane without this method never gets the focus. */
+  actions?(): readonly Action[];
+  /** Receives typed and pasted text. In a pane with this method, letters do not run actions. */
+  edit?(edit: TextEdit): void;
+  isLoading?(): boolean;
+}
+
+/** A pane and its place. An area of one row has no border. */
+export type Placed = readonly [Pane, Area];
+
+/** An arrangement of panes: a view, or something that is opened over a view. */
+export interface Page {
+  /** Places the panes. The first one that has actions starts with the focus. */
+  layout(area: Area): readonly Placed[];
+  /** The actions that work in all panes of the page. */
+  actions?(): readonly Action[];
+  /** Whether the page below stays visible. The keys for tabs, `:`, `?` and `q` do not work in a dialog. */
+  readonly isDialog?: boolean;
+  /** Selects the row with this name, for a jump from another view. */
+  select?(name: string): void;
+  /** Whether quitting would lose text that the user typed. */
+  hasUnsentText?(): boolean;
+  onClose?(): void;
+}
+
+/** A page that consists of one pane. */
+export const pageOf = (pane: Pane): Page => ({ layout: (area) => [[pane, area]] });
+
+/** The actions that move a cursor or scroll. The first and the last row are an infinite distance away. */
+export function moveActions(pageRows: number, move: (by: number) => void, isInstant = (_by: number) => true): Action[] {
+  const moves = [
+    ['down', 'down', 1],
+    ['up', 'up', -1],
+    ['pageDown', 'page down', pageRows],
+    ['pageUp', 'page up', -pageRows],
+    ['first', 'first row', -Infinity],
+    ['last', 'last row', Infinity],
+  ] as const;
+  return moves.map(([key, label, by]) => ({ key, label, isInstant: isInstant(by), run: () => move(by) }));
+}

@@ -1,0 +1,116 @@
+/** The latest answer to a repeated request. After an error, `value` is still the last good answer. */
+export interface Reading<T> {
+  readonly value: T | undefined;
+  readonly error?: unknown;
+  /** Whether the first answer, or the first one since a refresh, is still missing. */
+  readonly isLoading?: boolean;
+}
+
+/** A request. `call` holds the options for the SDK. */
+export type Fetch<T> = (call: { readonly signal: AbortSignal; readonly timeoutMs: number }) => Promise<T>;
+
+export interface PollOptions {
+  /** The interval between requests. The default is one second. */
+  readonly everyMs?: number;
+  /** The delay before the first request, so that moving through a list does not fetch details of every row. */
+  readonly delayMs?: number;
+  /** If set, the request is repeated only after this value has changed, after an error, or on a refresh. */
+  readonly version?: string;
+}
+
+interface Poll {
+  fetch: Fetch<unknown>;
+  options: PollOptions;
+  reading: Reading<unknown>;
+  isUsed: boolean;
+  fetchedVersion?: string | undefined;
+  request?: AbortController;
+  timer?: NodeJS.Timeout;
+}
+
+const timeoutMs = 10_000;
+
+/**
+ * Keeps the data on the screen current. A pane reads its data while it is drawn. The first read of a key starts a poll,
+ * and the first frame that does not read the key ends it. So panes start and stop nothing, and hidden ones cost nothing.
+ */
+export class Polls {
+  readonly #polls = new Map<string, Poll>();
+  readonly #onAnswer: (wasAwaited: boolean) => void;
+  #isStopped = false;
+
+  constructor(onAnswer: (wasAwaited: boolean) => void) {
+    this.#onAnswer = onAnswer;
+  }
+
+  /** Returns the latest answer. `key` must contain everything that makes the request a different one. */
+  read<T>(key: string, fetch: Fetch<T>, options: PollOptions = {}): Reading<T> {
+    let poll = this.#polls.get(key);
+    if (poll === undefined) {
+      poll = { fetch, options, reading: { value: undefined, isLoading: true }, isUsed: true };
+      this.#polls.set(key, poll);
+      this.#schedule(poll, options.delayMs ?? 0);
+    }
+    Object.assign(poll, { fetch, options, isUsed: true });
+    return poll.reading as Reading<T>;
+  }
+
+  isLoading(keyPrefix = ''): boolean {
+    return [...this.#polls].some(([key, { reading }]) => reading.isLoading && key.startsWith(keyPrefix));
+  }
+
+  /** Repeats all requests now. Answers that are on their way are dropped, because they may predate a change. */
+  refresh(): void {
+    for (const poll of this.#polls.values()) {
+      cancel(poll);
+      poll.reading = { ...poll.reading, isLoading: true };
+      this.#schedule(poll, 0);
+    }
+  }
+
+  /** Draws a frame, and ends the polls that it did not read. */
+  track<T>(draw: () => T): T {
+    for (const poll of this.#polls.values()) poll.isUsed = false;
+    const frame = draw();
+    for (const [key, poll] of this.#polls) {
+      if (poll.isUsed) continue;
+      cancel(poll);
+      this.#polls.delete(key);
+    }
+    return frame;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const poll of this.#polls.values()) cancel(poll);
+  }
+
+  #schedule(poll: Poll, ms: number): void {
+    if (!this.#isStopped) poll.timer = setTimeout(() => void this.#run(poll), ms);
+  }
+
+  async #run(poll: Poll): Promise<void> {
+    const { version, everyMs = 1_000 } = poll.options;
+    const { value, error, isLoading = false } = poll.reading;
+    const isDue = version === undefined || version !== poll.fetchedVersion || isLoading || error !== undefined;
+    if (isDue) {
+      poll.request = new AbortController();
+      const { signal } = poll.request;
+      const reading = await poll.fetch({ signal, timeoutMs }).then(
+        (answer) => ({ value: answer }),
+        (failure: unknown) => ({ value, error: failure }),
+      );
+      if (signal.aborted) return;
+      poll.reading = reading;
+      poll.fetchedVersion = version;
+    }
+    // All polls run on the same beat, so their answers share one frame.
+    this.#schedule(poll, everyMs - (Date.now() % everyMs) + 20);
+    if (isDue) this.#onAnswer(isLoading);
+  }
+}
+
+function cancel({ request, timer }: Poll): void {
+  request?.abort();
+  clearTimeout(timer);
+}

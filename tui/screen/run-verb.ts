@@ -1,0 +1,167 @@
+import { randomUUID } from 'node:crypto';
+import { describeError } from '../commands/print/describe-error.ts';
+import { type Call, type Field, FieldError, type Outcome, type Progress, type Values } from '../commands/verb.ts';
+import { type VerbName, verbs } from '../commands/verbs.ts';
+import type { Job } from './activity.ts';
+import { errorText } from './connection.ts';
+import { formField, openForm } from './dialogs/form.ts';
+import { ask } from './dialogs/question.ts';
+import type { Action } from './page.ts';
+import type { Screen } from './screen.ts';
+
+/** A use of one of the command line's verbs. */
+export interface VerbUse {
+  readonly verb: VerbName;
+  /** The verb's label in the footer and among the answers of its question. */
+  readonly label: string;
+  /** The values that the selection supplies. A form does not show their fields. */
+  readonly values?: Values;
+  /** Asks for the other values first. `values` are suggestions, and `fields` limits the form to these fields. */
+  readonly form?: {
+    readonly title?: string;
+    readonly text?: string;
+    readonly values?: Values;
+    readonly fields?: readonly string[];
+    readonly focus?: string | undefined;
+  };
+  /** Further answers to the verb's question, such as purging instead of deleting. */
+  readonly alternatives?: readonly VerbUse[];
+  /** Skips the verb's question. */
+  readonly isConfirmed?: boolean;
+  /** Runs in the background, with a progress bar. */
+  readonly isJob?: boolean;
+  /** Whether the user must type the name. The default is yes for deletions in a protected context. */
+  readonly isProtected?: boolean;
+  onProgress?(progress: Progress): void;
+  onDone?(outcome: Outcome, values: Values): unknown;
+}
+
+/** An action that runs a verb. `:` finds it under the verb's name. */
+export function verbAction(screen: Screen, use: VerbUse & Omit<Action, 'run'>): Action {
+  return { name: use.verb, changes: true, ...use, run: (signal) => runVerb(screen, use, signal) };
+}
+
+/** Takes a verb through its steps: permission, form, question, time for undo, call and answer. */
+export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
+  const verb = verbs[use.verb];
+  const { form, values: given = {} } = use;
+  const known = { ...form?.values, ...given };
+  const refusal = await verb.refusal(screen.client, known);
+  if (refusal !== undefined) throw new Error(refusal);
+  if (form === undefined) return await confirm(screen, { use, values: given, call: verb.prepare(given) }, signal);
+  const current = await verb.current(screen.client, given);
+  signal.throwIfAborted();
+  const fields = verb.fields.filter(({ name }) => !(name in given) && (form.fields?.includes(name) ?? true));
+  const prepare = ({ repeated: _, ...typed }: Values): Prepared => {
+    const values = { ...current, ...known, ...typed };
+    return { use, values, call: verb.prepare(values, current) };
+  };
+  openForm(screen, {
+    title: form.title ?? verb.summary,
+    text: form.text,
+    focus: form.focus,
+    fields: fields.flatMap((field) => (field.name === 'password' ? [field, repeatedPassword] : [field])),
+    values: { ...current, ...known },
+    keepsDraft: fields.some(({ name }) => name === 'payload'),
+    command: (typed) => prepare(typed).call.shellText,
+    submit: (typed, submitted) => {
+      if (typed.repeated !== typed.password) throw new FieldError('repeated', 'The two passwords differ.');
+      return confirm(screen, prepare(typed), submitted);
+    },
+  });
+}
+
+const repeatedPassword: Field = formField('repeated', 'Repeat', 'The same password again', { kind: 'secret' });
+
+interface Prepared {
+  readonly use: VerbUse;
+  readonly values: Values;
+  readonly call: Call;
+}
+
+/** Asks the verb's question, if it has one, and goes on with the chosen answer. */
+async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Promise<void> {
+  const { alternatives = [], isConfirmed, label } = first.use;
+  const others = alternatives.map((use) => ({
+    use,
+    values: use.values ?? {},
+    call: verbs[use.verb].prepare(use.values ?? {}),
+  }));
+  const choices = [first, ...others];
+  const questions = isConfirmed ? [] : await Promise.all(choices.map(({ call }) => call.question(screen.client)));
+  signal.throwIfAborted();
+  if (questions[0] === undefined) return await guard(screen, first, '', signal);
+  const answers = choices.map((choice, index) => ({
+    label: capitalized(choice.use.label),
+    text: questions[index] ?? '',
+    note: choice.call.shellText,
+    run: (confirmed: AbortSignal) => guard(screen, choice, questions[index] ?? '', confirmed),
+  }));
+  ask(screen, { title: capitalized(label), answers });
+}
+
+/** Makes the user type the name first, if the verb is protected. */
+async function guard(screen: Screen, prepared: Prepared, question: string, signal: AbortSignal): Promise<void> {
+  const { use, values, call } = prepared;
+  const { destroys, fields } = verbs[use.verb];
+  if (!(use.isProtected ?? (destroys && screen.connection.mark.protected)))
+    return await start(screen, prepared, signal);
+  const name = values[fields[0]!.name];
+  openForm(screen, {
+    title: capitalized(use.label),
+    text: `${question}${use.isProtected ? '' : ' This context is protected.'}`.trim(),
+    fields: [formField('name', 'Name', `Type ${name} to confirm.`)],
+    command: () => call.shellText,
+    submit: (typed, submitted) => {
+      if (typed.name?.trim() !== name) throw new Error(`Type ${name} to confirm, or press Esc.`);
+      return start(screen, prepared, submitted);
+    },
+  });
+}
+
+async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): Promise<void> {
+  const { activity, options } = screen;
+  const { destroys } = verbs[prepared.use.verb];
+  if (!destroys && !prepared.use.isJob) return await execute(screen, prepared, signal);
+  activity.start(prepared.call.shellText, destroys ? (options.undoMs ?? 5_000) : 0, async (job) => {
+    try {
+      await execute(screen, prepared, job.stop.signal, job);
+      return true;
+    } catch (error) {
+      activity.tell(
+        'error',
+        job.stop.signal.aborted ? 'Stopped. The node may have done it already.' : errorText(error),
+      );
+      return false;
+    }
+  });
+}
+
+async function execute(screen: Screen, { use, values, call }: Prepared, signal: AbortSignal, job?: Job): Promise<void> {
+  const { activity, client, connection } = screen;
+  const command = call.shellText;
+  const requestId = randomUUID();
+  const onProgress = (progress: Progress): void => {
+    if (job !== undefined) job.progress = progress;
+    use.onProgress?.(progress);
+    screen.redraw();
+  };
+  const options = { signal, onProgress, requestId };
+  const outcome = await call
+    .run(client, options)
+    .catch((error: unknown) => {
+      const report = describeError(error);
+      activity.record({ tone: 'error', text: report.message, command, requestId: report.requestId });
+      throw error;
+    })
+    // Further actions wait for the fresh rows, so none can act on a row that this call removed.
+    .finally(() => connection.polls.refresh());
+  const isLocal = use.verb.startsWith('context ');
+  activity.tell(outcome.complete ? 'ok' : 'note', outcome.sentence, {
+    command,
+    requestId: isLocal ? undefined : requestId,
+  });
+  if (screen.connection === connection) await use.onDone?.(outcome, values);
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

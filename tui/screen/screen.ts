@@ -1,0 +1,182 @@
+import type { Chasqui, Stats } from '../client/client.ts';
+import type { NamedContext } from '../commands/connection/context-of.ts';
+import { Activity } from './activity.ts';
+import { type Broker, Connection, errorText } from './connection.ts';
+import type { Action, Page, Pane, Placed } from './page.ts';
+import type { Fetch, PollOptions, Reading } from './polls.ts';
+import type { Area, Size } from './terminal/box.ts';
+
+/** A tab of the screen. */
+export interface View {
+  /** The name for `--view` and `:`. */
+  readonly name: string;
+  /** A shorter name for the tab. */
+  readonly tab?: string;
+  /** The number that the tab shows after its name. */
+  count?(totals: Stats['node']): number | undefined;
+  /** Runs before each frame, whichever view is open. */
+  watch?(screen: Screen): void;
+  /** Creates the view's page. It lives until the screen connects to another broker. */
+  open(screen: Screen): Page;
+  /** The entries that `:` offers in every view for the text typed so far. Their polls have keys that start with `palette`. */
+  commands?(screen: Screen, typed: string): readonly Action[];
+}
+
+/** The things that only a real terminal can do. */
+export interface Terminal {
+  copy(bytes: Uint8Array): void;
+  /** Hands the terminal to another program while `work` runs. */
+  lend(work: () => Promise<void>): Promise<void>;
+  /** Closes the screen. With `keep`, a broker that was started with the screen keeps running. */
+  quit(reason: 'quit' | 'keep'): void;
+}
+
+export interface ScreenOptions extends Broker {
+  /** The first view. The default is home, or queues if the broker is empty. */
+  readonly view?: string | undefined;
+  readonly isReadOnly?: boolean | undefined;
+  /** The connection that the screen opens with. If it is not saved yet, a login saves it. */
+  readonly unsaved?: NamedContext | undefined;
+  /** The text of the status line while there is nothing else to say. */
+  readonly nodeNote?: string | undefined;
+  /** The kind of broker that was started with the screen, and stops with it. */
+  readonly startedHere?: 'node' | 'cluster' | undefined;
+  /** How long a deletion can be undone. The default is five seconds. */
+  readonly undoMs?: number;
+}
+
+/** The largest text that terminals reliably accept for the clipboard. */
+const copyBytesMax = 512 * 1024;
+
+/** The state that all views share: the connection, the open pages, the focus and the user's activity. */
+export class Screen {
+  readonly views: readonly View[];
+  readonly options: ScreenOptions;
+  readonly terminal: Terminal;
+  readonly activity = new Activity(() => this.redraw());
+  /** Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come ten times a second. */
+  readonly redraw: (isUrgent?: boolean) => void;
+  size: Size = { width: 80, height: 24 };
+  connection: Connection;
+  /** The open tab. Undefined until the first answer decides between home and queues. */
+  view: View | undefined;
+  /** The page whose focused pane fills the screen. */
+  zoomed: Page | undefined;
+  #opened: Page[] = [];
+  readonly #kept = new Map<unknown, unknown>();
+  readonly #focus = new WeakMap<Page, Pane>();
+  #leaving: Promise<unknown> = Promise.resolve();
+
+  constructor(views: readonly View[], options: ScreenOptions, terminal: Terminal, redraw: Screen['redraw']) {
+    this.views = views;
+    this.options = options;
+    this.terminal = terminal;
+    this.redraw = redraw;
+    this.connection = new Connection(options, redraw);
+    this.view = views.find(({ name }) => name === options.view);
+  }
+
+  get client(): Chasqui {
+    return this.connection.broker.client;
+  }
+
+  /** Reads data from the node, and keeps it current for as long as each frame reads it. See `Polls`. */
+  read<T>(key: string, fetch: Fetch<T>, options?: PollOptions): Reading<T> {
+    return this.connection.polls.read(key, fetch, options);
+  }
+
+  /** Returns state that lasts as long as the connection. `create` runs once, and also identifies the state. */
+  keep<T>(create: (screen: Screen) => T): T {
+    if (!this.#kept.has(create)) this.#kept.set(create, create(this));
+    return this.#kept.get(create) as T;
+  }
+
+  /** The view's page, then the pages that are open over it. */
+  get pages(): readonly Page[] {
+    return [this.view === undefined ? blank : this.keep(this.view.open), ...this.#opened];
+  }
+
+  /** The page that gets the keys. */
+  get page(): Page {
+    return this.pages.at(-1)!;
+  }
+
+  /** Switches to a view, and optionally selects a row in it. */
+  show(viewName: string, rowName?: string): void {
+    this.#closeAll();
+    this.view = this.views.find(({ name }) => name === viewName);
+    this.#focus.delete(this.page);
+    if (rowName !== undefined) this.page.select?.(rowName);
+  }
+
+  /** Opens a page over the current one. Esc closes it. */
+  open(page: Page): void {
+    this.#opened.push(page);
+  }
+
+  close(page: Page = this.page): void {
+    if (!this.#opened.includes(page)) return;
+    this.#opened = this.#opened.filter((each) => each !== page);
+    page.onClose?.();
+  }
+
+  /** The space for pages: everything but two rows at the top and two at the bottom. */
+  get body(): Area {
+    return { left: 0, top: 2, width: this.size.width, height: this.size.height - 4 };
+  }
+
+  /** The visible panes of a page. */
+  layout(page: Page): readonly Placed[] {
+    const pane = this.zoomed === page ? this.focused(page) : undefined;
+    return pane === undefined ? page.layout(this.body) : [[pane, this.body]];
+  }
+
+  focusable(page: Page = this.page): Pane[] {
+    return page.layout(this.body).flatMap(([pane]) => (pane.actions === undefined ? [] : [pane]));
+  }
+
+  focused(page: Page = this.page): Pane | undefined {
+    const panes = this.focusable(page);
+    return panes.find((pane) => pane === this.#focus.get(page)) ?? panes[0];
+  }
+
+  focus(pane: Pane): void {
+    const page = this.pages.findLast((each) => this.focusable(each).includes(pane));
+    if (page !== undefined) this.#focus.set(page, pane);
+  }
+
+  /** The reason why an action cannot run now, if there is one. */
+  refusalOf({ changes, refusal }: Action): string | undefined {
+    if (changes && this.options.isReadOnly) return 'This screen is read-only: it was started with --read-only.';
+    const { error } = this.connection.totals();
+    if (changes && error !== undefined && this.connection.cluster().error !== undefined) return errorText(error);
+    return refusal || undefined;
+  }
+
+  /** Puts text on the clipboard, and answers "Copied `name`." */
+  copy(content: string | Uint8Array, name: string): void {
+    const bytes = Buffer.from(content);
+    if (bytes.length > copyBytesMax) throw new Error('Too large to copy: the limit is 512 KiB. Save it as a file.');
+    this.terminal.copy(bytes);
+    this.activity.tell('ok', `Copied ${name}.`);
+  }
+
+  /** Switches to another broker. Only the log is kept, so no key can act on data of the previous one. */
+  connect(broker: Broker): void {
+    void this.disconnect();
+    this.#kept.clear();
+    this.connection = new Connection(broker, this.redraw);
+  }
+
+  async disconnect(): Promise<void> {
+    this.#closeAll();
+    this.#leaving = Promise.all([this.#leaving, this.connection.leave()]);
+    await this.#leaving;
+  }
+
+  #closeAll(): void {
+    for (const page of this.#opened.toReversed()) this.close(page);
+  }
+}
+
+const blank: Page = { layout: () => [] };

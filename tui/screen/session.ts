@@ -1,0 +1,231 @@
+import { actionsHere } from './actions.ts';
+import { errorText } from './connection.ts';
+import { drawFrame, type Frame } from './frame.ts';
+import { keysOf } from './keys.ts';
+import type { Action } from './page.ts';
+import { Screen, type ScreenOptions, type Terminal, type View } from './screen.ts';
+import { contains, isTooSmall } from './terminal/box.ts';
+import type { Input, KeyEvent, MouseEvent } from './terminal/input.ts';
+import { sliceLine } from './terminal/line.ts';
+import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
+
+/** A wait shorter than this is not shown, and Esc does not end it. */
+const patienceMs = 500;
+const typedAheadMax = 10_000;
+
+/** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
+export class Session {
+  readonly screen: Screen;
+  readonly #onFrame: (frame: Frame) => void;
+  readonly #clock = setInterval(() => this.#redraw(), 1_000);
+  #frame: Frame | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  /** Input that waits for the node. Each key acts on the result of the one before. */
+  #typedAhead: Input[] = [];
+  /** Aborts the action that is running. */
+  #running: AbortController | undefined;
+  #waitingSince: number | undefined;
+  #inputCount = 0;
+  #isWarnedOfLoss = false;
+  #isOver = false;
+
+  constructor(views: readonly View[], options: ScreenOptions, terminal: Terminal, onFrame: (frame: Frame) => void) {
+    const quit: Terminal['quit'] = (reason) => {
+      this.#isOver = true;
+      terminal.quit(reason);
+    };
+    this.screen = new Screen(views, options, { ...terminal, quit }, (isUrgent) => this.#redraw(isUrgent));
+    this.#onFrame = onFrame;
+  }
+
+  /** Whether all input is handled and everything on the screen is loaded. */
+  get isSettled(): boolean {
+    return this.#waitingSince === undefined && !this.screen.connection.polls.isLoading();
+  }
+
+  input(inputs: readonly Input[]): void {
+    for (const input of inputs) {
+      const name = 'name' in input ? input.name : '';
+      if (name === 'ctrl-c') this.#interrupt();
+      else if (name === 'escape' && this.#isKeptWaiting) this.#stopWaiting();
+      else if (this.#typedAhead.length < typedAheadMax) this.#typedAhead.push(input);
+      this.#isWarnedOfLoss &&= name === 'ctrl-c';
+      this.#handleInput();
+    }
+    this.update();
+  }
+
+  /** Handles the input that can be handled now, and draws a frame. */
+  update(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const { screen } = this;
+    screen.view ??= firstView(screen);
+    if (
+      this.#typedAhead.length > 0 &&
+      !this.#running &&
+      screen.connection.answeredAt === undefined &&
+      screen.connection.totals().error
+    )
+      this.#typedAhead = [];
+    this.#handleInput();
+    if (this.#isOver) return;
+    const waiting = this.#isKeptWaiting ? this.#typedAhead.length : undefined;
+    const press = (name: string) => void this.#typedAhead.unshift({ name, text: '' });
+    this.#frame = screen.connection.polls.track(() => {
+      for (const view of screen.views) view.watch?.(screen);
+      return drawFrame(screen, { waiting, press, inputCount: this.#inputCount });
+    });
+    this.#onFrame(this.#frame);
+  }
+
+  /** Ends the session. Returns a sentence for each job that was not finished. */
+  async stop(): Promise<string[]> {
+    this.#isOver = true;
+    clearInterval(this.#clock);
+    clearTimeout(this.#timer);
+    this.#running?.abort();
+    const unfinished = this.screen.activity.stopAll();
+    await this.screen.disconnect();
+    return unfinished;
+  }
+
+  get #isKeptWaiting(): boolean {
+    return this.#waitingSince !== undefined && performance.now() - this.#waitingSince > patienceMs;
+  }
+
+  #redraw(isUrgent = false): void {
+    if (this.#isOver || (this.#timer !== undefined && !isUrgent)) return;
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.update(), isUrgent ? 0 : 100);
+  }
+
+  #handleInput(): void {
+    while (this.#typedAhead.length > 0 && this.#running === undefined && !this.#isOver) {
+      const input = this.#typedAhead.shift()!;
+      if (!this.#handle(input)) {
+        this.#typedAhead.unshift(input);
+        break;
+      }
+      this.#inputCount += 1;
+      this.#waitingSince = undefined;
+    }
+    const isWaiting = this.#typedAhead.length > 0 || this.#running !== undefined;
+    this.#waitingSince = isWaiting ? (this.#waitingSince ?? performance.now()) : undefined;
+  }
+
+  /** Returns false if the input must wait for data. */
+  #handle(input: Input): boolean {
+    const { screen } = this;
+    if (isTooSmall(screen.size) && !('name' in input && ['q', 'escape'].includes(input.name))) return true;
+    screen.activity.dismiss();
+    if ('name' in input) return this.#press(input);
+    const pane = screen.focused();
+    if ('mouse' in input) this.#point(input);
+    else if (pane?.edit) pane.edit({ kind: 'insert', text: input.pasted.replace(/\r\n?/g, '\n') });
+    else screen.activity.tell('note', 'Pasted text was ignored, because no field is open.');
+    return true;
+  }
+
+  #press(key: KeyEvent): boolean {
+    const { screen } = this;
+    const pane = screen.focused();
+    const edit = pane?.edit && editOf(key);
+    if (edit !== undefined) {
+      pane?.edit?.(edit);
+      return true;
+    }
+    const matching = actionsHere(screen).filter((each) => keysOf(each.key).includes(key.name));
+    const action = matching.find((each) => screen.refusalOf(each) === undefined) ?? matching[0];
+    if (!action?.isInstant && (screen.view === undefined || pane?.isLoading?.())) return false;
+    if (action !== undefined) this.#run(action);
+    else this.#typedAhead.unshift(...otherReading(key));
+    if (action === undefined && key.text !== '' && screen.page.isDialog)
+      screen.activity.tell('note', 'Enter confirms, Esc cancels.');
+    return true;
+  }
+
+  #point({ mouse, column, row }: MouseEvent): void {
+    const { screen } = this;
+    const [pane] = screen.layout(screen.page).find(([, area]) => contains(area, column, row)) ?? [];
+    const isOnFooter = row === screen.size.height - 1;
+    if (screen.page.isDialog && pane === undefined && !isOnFooter) return;
+    if (pane !== undefined) screen.focus(pane);
+    if (mouse === 'click') sliceLine(this.#frame?.rows[row] ?? [], column, column + 1)[0]?.onClick?.();
+    else this.#typedAhead.unshift(...Array(screen.page.isDialog ? 1 : 3).fill({ name: mouse, text: '' }));
+  }
+
+  #run(action: Action): void {
+    const running = new AbortController();
+    const refusal = this.screen.refusalOf(action);
+    try {
+      const result = refusal === undefined ? action.run(running.signal) : this.screen.activity.tell('note', refusal);
+      if (result instanceof Promise) void this.#await(result, running);
+    } catch (error) {
+      this.#fail(errorText(error));
+    }
+  }
+
+  async #await(result: Promise<unknown>, running: AbortController): Promise<void> {
+    this.#running = running;
+    const failure = await result.then((value) => (value === false ? '' : undefined), errorText);
+    if (this.#running === running) {
+      this.#running = undefined;
+      if (failure !== undefined) this.#fail(failure);
+    }
+    this.#redraw(true);
+  }
+
+  /** Shows an error, and drops the keys that were typed in expectation of success. */
+  #fail(sentence: string): void {
+    const text = `${sentence} ${this.#typedAhead.length > 0 ? 'Keys typed since were dropped.' : ''}`.trim();
+    this.#typedAhead = [];
+    if (text !== '') this.screen.activity.tell('error', text);
+  }
+
+  #stopWaiting(): void {
+    const text = this.#running
+      ? 'Stopped waiting. The node may still do it.'
+      : 'Dropped the keys that you typed ahead.';
+    this.#typedAhead = [];
+    this.#running?.abort();
+    this.#running = undefined;
+    this.screen.activity.tell('note', text);
+  }
+
+  #interrupt(): void {
+    const { activity, page, terminal } = this.screen;
+    if (activity.running !== undefined) activity.running.stop.abort();
+    else if (this.#isWarnedOfLoss || !page.hasUnsentText?.()) terminal.quit('quit');
+    else {
+      this.#isWarnedOfLoss = true;
+      activity.tell('note', 'Your text is not sent. Press Ctrl-C again to quit.');
+    }
+  }
+}
+
+/** Chooses home, or queues for an empty broker, because that view shows the first steps. */
+function firstView({ connection, views }: Screen): View | undefined {
+  const { value, isLoading } = connection.totals();
+  const name = views.some((view) => value !== undefined && view.count?.(value)) ? 'home' : 'queues';
+  return isLoading ? undefined : (views.find((view) => view.name === name) ?? views[0]);
+}
+
+function editOf({ name, text }: KeyEvent): TextEdit | undefined {
+  return text === '' ? fieldKeys.find(({ keys }) => keys.includes(name))?.edit : { kind: 'insert', text };
+}
+
+/**
+ * The keys that send the same bytes as a key without a meaning. Alt-X is Esc and X, typed fast. Ctrl-J is an Enter that
+ * was typed before the screen had started.
+ */
+function otherReading({ name }: KeyEvent): KeyEvent[] {
+  if (name === 'ctrl-j') return [{ name: 'enter', text: '' }];
+  const [, rest] = /^alt-(.+)$/s.exec(name) ?? [];
+  return rest === undefined
+    ? []
+    : [
+        { name: 'escape', text: '' },
+        { name: rest, text: [...rest].length === 1 ? rest : '' },
+      ];
+}

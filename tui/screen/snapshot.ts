@@ -1,0 +1,34 @@
+import { usageError } from '../commands/command-error.ts';
+import type { Frame } from './frame.ts';
+import type { ScreenOptions, Terminal } from './screen.ts';
+import { Session } from './session.ts';
+import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
+import { lineText, paintLine } from './terminal/line.ts';
+import { views } from './views/views.ts';
+
+const noTerminal: Terminal = { copy: () => {}, lend: async () => {}, quit: () => {} };
+
+/** Returns the first complete frame as text. Rejects if the node does not answer. */
+export async function takeSnapshot(
+  options: ScreenOptions,
+  size: Size,
+  hasColor: boolean,
+  signal: AbortSignal,
+): Promise<string> {
+  if (isTooSmall(size)) throw usageError(`The smallest size is ${smallestSize.width}x${smallestSize.height}.`);
+  const { promise, resolve, reject } = Promise.withResolvers<Frame>();
+  const session: Session = new Session(views, options, noTerminal, (frame) => {
+    const { connection } = session.screen;
+    const { error } = options.view === 'cluster' ? connection.cluster() : connection.totals();
+    if (error !== undefined && options.view !== 'contexts') reject(error);
+    else if (session.isSettled) resolve(frame);
+  });
+  signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+  try {
+    session.screen.size = size;
+    session.update();
+    return (await promise).rows.map((line) => (hasColor ? paintLine(line, true) : lineText(line)).trimEnd()).join('\n');
+  } finally {
+    await session.stop();
+  }
+}

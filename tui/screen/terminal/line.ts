@@ -1,0 +1,108 @@
+import { graphemes, rowText, textWidth, truncateText, wrapWords } from './text.ts';
+import { styleSequence, type Token } from './theme.ts';
+
+/** A piece of one row. */
+export interface Span {
+  readonly text: string;
+  readonly token?: Token | undefined;
+  /** Whether the text matches the search. Matches are underlined. */
+  readonly isMatch?: boolean;
+  readonly onClick?: () => void;
+}
+
+/** One row of the screen. */
+export type Line = readonly Span[];
+
+export function span(text: string, token?: Token): Span {
+  return { text: rowText(text), token };
+}
+
+export function lineWidth(line: Line): number {
+  return line.reduce((width, { text }) => width + textWidth(text), 0);
+}
+
+/** Cuts or pads a line to exactly `width` columns. */
+export function fitLine(line: Line, width: number, padding?: Token): Line {
+  const fitted: Span[] = [];
+  let left = width;
+  for (const each of line) {
+    const wide = textWidth(each.text);
+    if (wide <= left) {
+      fitted.push(each);
+      left -= wide;
+      continue;
+    }
+    const text = truncateText(each.text, left);
+    fitted.push({ ...each, text });
+    left -= textWidth(text);
+    break;
+  }
+  return left > 0 ? [...fitted, span(' '.repeat(left), padding)] : fitted;
+}
+
+/** Joins as many facts as fit. The most important one comes first, and is always shown. */
+export function joinFacts(facts: readonly Line[], width: number): Line {
+  const joined = facts.flatMap((fact, index) => (index === 0 ? fact : [span(' · ', 'muted'), ...fact]));
+  return facts.length > 1 && lineWidth(joined) > width ? joinFacts(facts.slice(0, -1), width) : joined;
+}
+
+/** Draws `over` on top of `line`, from column `left` on. */
+export function overlayLine(line: Line, left: number, over: Line): Line {
+  const right = left + lineWidth(over);
+  return [...sliceLine(line, 0, left), ...over, ...sliceLine(line, right, Number.POSITIVE_INFINITY)];
+}
+
+/** The part of a line between two columns. */
+export function sliceLine(line: Line, from: number, to: number): Span[] {
+  const kept: Span[] = [];
+  let column = 0;
+  for (const each of line) {
+    const start = column;
+    column += textWidth(each.text);
+    if (column <= from || start >= to) continue;
+    const whole = start >= from && column <= to;
+    kept.push(whole ? each : { ...each, text: sliceText(each.text, from - start, to - start) });
+  }
+  return kept;
+}
+
+/** The part of a text between two columns. A wide character that is cut becomes blanks. */
+function sliceText(text: string, from: number, to: number): string {
+  let sliced = '';
+  let column = 0;
+  for (const grapheme of graphemes(text)) {
+    const start = column;
+    column += textWidth(grapheme);
+    if (column <= from || start >= to) continue;
+    const whole = start >= from && column <= to;
+    sliced += whole ? grapheme : ' '.repeat(Math.min(column, to) - Math.max(start, from));
+  }
+  return sliced;
+}
+
+/** Converts a line to terminal output. All text passes through here, and no control character gets past. */
+export function paintLine(line: Line, hasColor: boolean): string {
+  const reset = styleSequence('plain', false, false);
+  let painted = '';
+  let last = reset;
+  for (const { text, token = 'plain', isMatch = false } of line) {
+    const style = styleSequence(token, isMatch, hasColor);
+    painted += (style === last ? '' : style) + rowText(text);
+    last = style;
+  }
+  return last === reset ? painted : painted + reset;
+}
+
+export const lineText = (line: Line): string => line.map(({ text }) => text).join('');
+
+export const clickable = (line: Line, onClick: () => void): Line => line.map((each) => ({ ...each, onClick }));
+
+/** Wraps prose to `width` columns, with a margin of one column on both sides. */
+export const paragraph = (text: string, width: number, token?: Token): Line[] =>
+  wrapWords(text, width - 2).map((row) => [span(` ${row}`, token)]);
+
+/** Puts `right` at the end of the line, if both parts fit. */
+export function spread(left: Line, right: Line, width: number): Line {
+  const gap = width - lineWidth(left) - lineWidth(right);
+  return gap < 2 ? left : [...left, span(' '.repeat(gap)), ...right];
+}

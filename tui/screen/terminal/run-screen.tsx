@@ -1,0 +1,195 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Box, render, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
+import { useEffect, useRef, useState } from 'react';
+import { CommandError } from '../../commands/command-error.ts';
+import type { Frame } from '../frame.ts';
+import type { ScreenOptions, Terminal } from '../screen.ts';
+import { Session } from '../session.ts';
+import { views } from '../views/views.ts';
+import { mouseEvents, splitKeys } from './input.ts';
+import { paintLine } from './line.ts';
+import { RowStandIns } from './row-stand-ins.ts';
+
+export interface RunOptions extends ScreenOptions {
+  readonly noMouse?: boolean | undefined;
+  /** Prints a sentence after the screen has closed. */
+  readonly note: (sentence: string) => void;
+}
+
+const { stdin, stdout, stderr } = process;
+
+/** The parts of Ink that exist only inside a component. */
+interface InkLink {
+  show(frame: Frame): void;
+  suspend(work: () => Promise<void>): Promise<void>;
+}
+
+/** Runs the screen until the user quits. The terminal is restored however the screen ends. */
+export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
+  const ending = Promise.withResolvers<'quit' | 'keep'>();
+  const ink: InkLink = { show: () => {}, suspend: (work) => work() };
+  const terminal: Terminal = {
+    quit: ending.resolve,
+    // OSC 52 reaches the clipboard of the user's own machine, also over ssh.
+    copy: (bytes) => void stdout.write(`\u001b]52;c;${Buffer.from(bytes).toString('base64')}\u0007`),
+    lend: (work) => ink.suspend(() => lend(modes, work)),
+  };
+  const session = new Session(views, options, terminal, (frame) => ink.show(frame));
+  const modes = terminalModes(session, !options.noMouse);
+  const standIns = new RowStandIns();
+  const undos = [listen(session, ending.reject), holdStderr(session), rewriteOutput(standIns)];
+  // Ink sets raw mode only after its first frame. Until then, typed keys would be echoed.
+  stdin.setRawMode(true);
+  modes.set();
+  const instance = render(<App session={session} ink={ink} standIns={standIns} />, {
+    alternateScreen: true,
+    incrementalRendering: true,
+    // The session limits the frames for new data. The frame for a key must not wait.
+    maxFps: 1_000,
+    patchConsole: false,
+    exitOnCtrlC: false,
+    interactive: true,
+  });
+  instance
+    .waitUntilExit()
+    .then(() => ending.reject(new CommandError('failure', 'The screen closed unexpectedly.')), ending.reject);
+  try {
+    return await ending.promise;
+  } finally {
+    const stopped = session.stop();
+    modes.reset();
+    instance.unmount();
+    stdin.setRawMode(false);
+    for (const undo of undos) undo();
+    for (const sentence of await stopped) options.note(sentence);
+  }
+}
+
+function App({ session, ink, standIns }: { session: Session; ink: InkLink; standIns: RowStandIns }) {
+  const [frame, show] = useState<Frame>();
+  const { suspendTerminal } = useApp();
+  const isSpoken = useIsScreenReaderEnabled();
+  const spoken = useRef({ moment: '', text: '' });
+  useInput((input, key) => session.input(splitKeys(input, key)));
+  usePaste((pasted) => session.input([{ pasted }]));
+  useEffect(() => {
+    ink.show = show;
+    ink.suspend = suspendTerminal;
+    resize(session);
+  }, [ink, session, suspendTerminal]);
+  if (frame === undefined) return null;
+  if (isSpoken) {
+    if (spoken.current.moment !== frame.moment) spoken.current = { moment: frame.moment, text: frame.spoken() };
+    return <Text>{spoken.current.text}</Text>;
+  }
+  const hasColor = !process.env.NO_COLOR;
+  return (
+    <Box {...session.screen.size} flexShrink={0}>
+      <Text>{standIns.of(frame.rows.map((line) => paintLine(line, hasColor)))}</Text>
+    </Box>
+  );
+}
+
+function resize(session: Session): void {
+  session.screen.size = { width: stdout.columns || 80, height: stdout.rows || 24 };
+  session.update();
+}
+
+/**
+ * Switches the modes that Ink does not know. Line wrap is off, so that a character of unexpected width cannot shift the
+ * rows below. Mouse reports are read here, because Ink drops them.
+ */
+function terminalModes(session: Session, hasMouse: boolean) {
+  const onData = (data: Buffer | string): void => {
+    const events = mouseEvents(String(data));
+    if (events.length > 0) session.input(events);
+  };
+  return {
+    set: (): void => {
+      stdout.write(`\r\u001b[K\u001b[?7l${hasMouse ? '\u001b[?1000h\u001b[?1006h' : ''}`);
+      // A paused stream emits only the data that Ink reads.
+      if (hasMouse) stdin.pause().on('data', onData);
+    },
+    reset: (): void => {
+      stdout.write(`\u001b[?7h${hasMouse ? '\u001b[?1006l\u001b[?1000l' : ''}`);
+      stdin.off('data', onData);
+    },
+  };
+}
+
+/** Leaves the keyboard to another program, including Ctrl-C, which the terminal sends to the whole process group. */
+async function lend(modes: ReturnType<typeof terminalModes>, work: () => Promise<void>): Promise<void> {
+  const listeners = process.listeners('SIGINT');
+  let wasInterrupted = false;
+  const ignore = (): void => {
+    wasInterrupted = true;
+  };
+  process.on('SIGINT', ignore);
+  for (const listener of listeners) process.off('SIGINT', listener);
+  modes.reset();
+  // A pause works only after Node has noticed that Ink stopped listening, and reading ends one tick later.
+  await new Promise(setImmediate);
+  stdin.resume().pause();
+  await new Promise(setImmediate);
+  try {
+    await work();
+  } finally {
+    // npm forwards the signal, so it arrives a second time.
+    if (wasInterrupted) await sleep(50);
+    for (const listener of listeners) process.on('SIGINT', listener);
+    process.off('SIGINT', ignore);
+    modes.set();
+  }
+}
+
+/** Listens for signals, resizing, a closed terminal and uncaught errors. Returns a function that stops listening. */
+function listen(session: Session, fail: (error: unknown) => void): () => void {
+  const signalled = (signal: string) => fail(new CommandError('interrupted', `${signal} ended the screen.`));
+  const gone = (error?: Error) =>
+    fail(new CommandError('failure', `The terminal has gone: ${error?.message ?? 'its input has ended'}.`));
+  const uncaught = (error: unknown) => fail(error ?? new CommandError('failure', 'An unknown error ended the screen.'));
+  const listeners = [
+    [process, 'SIGTERM', signalled],
+    [process, 'SIGHUP', signalled],
+    [process, 'SIGINT', signalled],
+    [process, 'uncaughtException', uncaught],
+    [process, 'unhandledRejection', uncaught],
+    [stdin, 'end', gone],
+    [stdin, 'error', gone],
+    [stdout, 'error', gone],
+    [stdout, 'resize', () => resize(session)],
+  ] as const;
+  for (const [emitter, event, listener] of listeners) emitter.on(event, listener);
+  return () => {
+    for (const [emitter, event, listener] of listeners) emitter.off(event, listener);
+  };
+}
+
+/** Shows this process's stderr in the status line and the log, because it would tear the screen. Returns the undo. */
+function holdStderr({ screen: { activity } }: Session): () => void {
+  if (!stderr.isTTY) return () => {};
+  const { write } = stderr;
+  stderr.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
+    const text = Buffer.from(chunk).toString().trim();
+    const done = rest.at(-1);
+    if (text !== '') {
+      activity.notify(text);
+      activity.record({ tone: 'note', text });
+    }
+    if (typeof done === 'function') process.nextTick(done);
+    return true;
+  };
+  return () => {
+    stderr.write = write;
+  };
+}
+
+/** Replaces the stand-ins in Ink's output with their rows. Returns the undo. */
+function rewriteOutput(standIns: RowStandIns): () => void {
+  const { write } = stdout;
+  stdout.write = (chunk: string | Uint8Array, ...rest: never[]): boolean =>
+    write.call(stdout, typeof chunk === 'string' ? standIns.replacedIn(chunk) : chunk, ...rest);
+  return () => {
+    stdout.write = write;
+  };
+}

@@ -1,0 +1,170 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import type { Chasqui } from '../../client/client.ts';
+import { type NodeUnderTest, withNodeAndClient } from '../../client/test/with-node.ts';
+import type { Frame } from '../frame.ts';
+import type { Screen, ScreenOptions, View } from '../screen.ts';
+import { Session } from '../session.ts';
+import type { KeyEvent } from '../terminal/input.ts';
+import { lineText, lineWidth, paintLine } from '../terminal/line.ts';
+import { views } from '../views/views.ts';
+
+export interface Setup extends Partial<ScreenOptions> {
+  readonly views?: readonly View[];
+  /** Replaces times, rates and ports in the node's answers with fixed ones, for recorded frames. */
+  readonly isSteady?: boolean;
+}
+
+const framesFolder = join(import.meta.dirname, '../../../../tui/screen/test/frames');
+
+/** A screen of 120×40 without a terminal. */
+export class TestScreen implements AsyncDisposable {
+  readonly session: Session;
+  readonly screen: Screen;
+  readonly copied: string[] = [];
+  quitReason: string | undefined;
+  frame!: Frame;
+
+  constructor(client: Chasqui, setup: Setup = {}) {
+    const terminal = {
+      copy: (bytes: Uint8Array) => void this.copied.push(Buffer.from(bytes).toString()),
+      lend: (work: () => Promise<void>) => work(),
+      quit: (reason: string) => {
+        this.quitReason = reason;
+      },
+    };
+    const options = { client, contextName: 'local', undoMs: 1, ...setup };
+    this.session = new Session(setup.views ?? views, options, terminal, (frame) => {
+      this.frame = frame;
+    });
+    this.screen = this.session.screen;
+    if (setup.isSteady) makeSteady(this.screen);
+    this.screen.size = { width: 120, height: 40 };
+    this.session.update();
+  }
+
+  get text(): string {
+    return this.frame.rows.map((line) => lineText(line).trimEnd()).join('\n');
+  }
+
+  /** Types keys at once, such as `corders<enter>` or `<ctrl-r>`. Returns the text once the screen has settled. */
+  press(keys: string): Promise<string> {
+    this.session.input(keyEvents(keys));
+    return this.until(/./);
+  }
+
+  /** Clicks on the last occurrence of a text, or turns the wheel there. */
+  click(text: string, mouse: 'click' | 'up' | 'down' = 'click'): Promise<string> {
+    const rows = this.text.split('\n');
+    const row = rows.findLastIndex((each) => each.includes(text));
+    assert.ok(row >= 0, `${text} is not in\n${this.text}`);
+    this.session.input([{ mouse, row, column: rows[row]!.indexOf(text) }]);
+    return this.until(/./);
+  }
+
+  /** Waits until the screen has settled and matches. SCREEN_PATIENCE_MS shortens the wait while you write a test. */
+  until(pattern: RegExp): Promise<string> {
+    const check = (): string => {
+      if ((this.session.isSettled || this.quitReason) && pattern.test(this.text)) {
+        this.session.update();
+        if (this.session.isSettled || this.quitReason) return this.text;
+      }
+      throw new Error(`\n${this.text}`);
+    };
+    return waitUntil(`the screen shows ${pattern}`, check, {
+      everyMs: 5,
+      deadlineMs: Number(process.env.SCREEN_PATIENCE_MS ?? 120_000),
+    });
+  }
+
+  resize(width: number, height: number): Promise<string> {
+    this.screen.size = { width, height };
+    return this.press('');
+  }
+
+  /**
+   * Compares the screen with its recorded frames. UPDATE_FRAMES=1 records them anew. FRAME_PICTURES=FOLDER also writes
+   * them there with colours.
+   */
+  async expectFrames(name: string, sizes = ['80x24', '120x40', '200x60']): Promise<void> {
+    const before = this.screen.size;
+    for (const size of sizes) {
+      const [width, height] = size.split('x').map(Number) as [number, number];
+      const text = `${await this.resize(width, height)}\n`.replace(/\d\d:\d\d:\d\d/g, '12:00:00');
+      const file = join(framesFolder, `${name}-${size}.txt`);
+      const { UPDATE_FRAMES, FRAME_PICTURES } = process.env;
+      assert.ok(
+        this.frame.rows.every((line) => lineWidth(line) === width),
+        `a row has the wrong width in\n${text}`,
+      );
+      if (UPDATE_FRAMES) mkdirSync(framesFolder, { recursive: true });
+      if (UPDATE_FRAMES) writeFileSync(file, text);
+      if (FRAME_PICTURES)
+        writeFileSync(
+          join(FRAME_PICTURES, `${name}-${size}.ansi`),
+          this.frame.rows.map((line) => paintLine(line, true)).join('\n'),
+        );
+      assert.snapshot(text, readFileSync(file, 'utf8'), `${name}-${size}`);
+    }
+    await this.resize(before.width, before.height);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.session.stop();
+  }
+}
+
+/** Runs a test with a real node, its admin's client and a screen. `given` runs before the screen opens. */
+export function withScreen(
+  setup: Setup & { given?(client: Chasqui): Promise<unknown> },
+  body: (ui: TestScreen, client: Chasqui, node: NodeUnderTest) => Promise<void>,
+): Promise<void> {
+  return withNodeAndClient(async (client, node) => {
+    await setup.given?.(client);
+    await using ui = new TestScreen(client, setup);
+    await ui.until(/● live/);
+    await body(ui, client, node);
+  });
+}
+
+export const keyEvents = (keys: string): KeyEvent[] =>
+  [...keys.matchAll(/<([a-z-]+)>|./gsu)].map(([text, name]) => (name ? { name, text: '' } : { name: text, text }));
+
+const steadyNow = Date.parse('2030-01-01T12:00:00Z');
+
+function makeSteady({ client, connection }: Screen): void {
+  const read = connection.polls.read.bind(connection.polls);
+  connection.polls.read = (key, fetch, options) =>
+    read(key, async (call) => steady(await fetch(call)) as never, options);
+  connection.now = () => steadyNow;
+  Object.defineProperty(client, 'answeringNode', { value: 'http://127.0.0.1:7470', configurable: true });
+}
+
+/** Copies an answer. Past times become 90 seconds ago, future ones lie 25 seconds ahead, and traffic is a wave. */
+function steady(value: unknown, key = ''): unknown {
+  if (key === 'traffic') {
+    const wave = (shift: number) =>
+      Array.from({ length: 100 }, (_, second) => Math.round(5 + 3 * Math.sin((second + shift) / 4)));
+    return { in: wave(0), out: wave(-2) };
+  }
+  if (typeof value === 'string') return steadyText(value, key);
+  if (typeof value === 'number') return steadyNumber(value, key);
+  if (Array.isArray(value)) return value.map((each) => steady(each));
+  if (value?.constructor !== Object) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, steady(each, name)]));
+}
+
+const steadyTime = (ms: number): number => steadyNow + (ms > Date.now() + 1_000 ? 25_000 : -90_000);
+
+function steadyText(text: string, key: string): string {
+  if (/^\d{4}-\d\d-\d\dT/.test(text)) return new Date(steadyTime(Date.parse(text))).toISOString();
+  return key === 'sentence' ? text.replace(/\b\d+[sm]\b/g, '90s') : text.replace(/127\.0\.0\.1:\d+/g, '127.0.0.1:7470');
+}
+
+function steadyNumber(number: number, key: string): number {
+  if (key.endsWith('PerSecond')) return 5;
+  if (/^(rss|free|used|store)Bytes$/.test(key)) return 2 ** 31;
+  return /At$|Until$/.test(key) && number > 1e12 ? steadyTime(number) : number;
+}

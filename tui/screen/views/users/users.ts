@@ -1,0 +1,100 @@
+import type { User } from '../../../../proto/http/users.ts';
+import type { VerbName } from '../../../commands/verbs.ts';
+import { allPages } from '../../lists/all-pages.ts';
+import { nameColumn } from '../../lists/columns.ts';
+import { List } from '../../lists/list.ts';
+import { type Action, pageOf } from '../../page.ts';
+import type { Fetch } from '../../polls.ts';
+import { type VerbUse, verbAction } from '../../run-verb.ts';
+import type { Screen, View } from '../../screen.ts';
+import { span } from '../../terminal/line.ts';
+import { formatAge } from '../../terminal/numbers.ts';
+import { createToken, openGrants, openTokens } from './access.ts';
+
+export const usersView: View = {
+  name: 'users',
+  open: (screen) => {
+    const list = userList(screen);
+    return { ...pageOf(list), select: (name) => list.select(name) };
+  },
+  commands: (screen) => [
+    { name: 'tokens', label: 'List your tokens for programs', run: () => openTokens(screen) },
+    {
+      name: 'grants',
+      label: 'List your grants',
+      run: async (signal) => openGrants(screen, (await screen.client.users.me({ signal })).username),
+    },
+    createToken(screen),
+  ],
+};
+
+const roleOf = ({ admin, disabled }: User): string => (disabled ? '✖ disabled' : admin ? '★ admin' : '● user');
+
+function userList(screen: Screen): List<User> {
+  const { users } = screen.client;
+  let me: User | undefined;
+  const fetchUsers: Fetch<User[]> = async (call) => {
+    me = await users.me(call);
+    return me.admin
+      ? allPages((page) => users.list(page, call).then(({ users: rows, cursor }) => ({ rows, cursor })))
+      : [me];
+  };
+  return new List<User>(screen, {
+    title: () => [
+      span('Users', 'title'),
+      span(me?.admin === false ? '  Only admins see other users' : '  :user lists more commands', 'muted'),
+    ],
+    noun: 'user',
+    order: 'name',
+    id: ({ username }) => username,
+    rows: () => screen.read('users', fetchUsers, { everyMs: 5_000 }),
+    searchText: (user) => `${user.username} ${roleOf(user)}`,
+    columns: [
+      nameColumn(({ username }) => username),
+      {
+        title: 'role',
+        text: roleOf,
+        sort: roleOf,
+        token: ({ admin, disabled }) => (disabled ? 'danger' : admin ? 'accent' : undefined),
+      },
+      {
+        title: 'created',
+        text: ({ createdAt }) =>
+          `${createdAt.slice(0, 10)}, ${formatAge(screen.connection.now() - Date.parse(createdAt))} ago`,
+        sort: ({ createdAt }) => Date.parse(createdAt),
+      },
+    ],
+    empty: () => ['No users yet.'],
+    actions: (user) => (user === undefined || me === undefined ? [] : userActions(screen, user, me)),
+  });
+}
+
+function userActions(screen: Screen, { username, admin, disabled }: User, me: User): Action[] {
+  const notAdmin = !me.admin && 'Only admins can do this.';
+  const change = (verb: VerbName, label: string, refusal: string | false, more: Partial<VerbUse> = {}) =>
+    verbAction(screen, { verb, label, values: { username }, refusal: notAdmin || refusal, ...more });
+  const fields = me.admin ? ['password'] : ['currentPassword', 'password'];
+  return [
+    { key: 'open', label: 'grants', inFooter: true, run: () => openGrants(screen, username) },
+    verbAction(screen, {
+      verb: 'user create',
+      key: 'create',
+      label: 'create',
+      inFooter: true,
+      refusal: notAdmin,
+      form: {},
+      onDone: (_, values) => screen.show('users', values.username?.trim()),
+    }),
+    verbAction(screen, {
+      verb: 'user passwd',
+      label: 'set password',
+      values: { username },
+      form: { title: `New password for ${username}`, fields },
+    }),
+    change('user promote', 'make admin', admin && `${username} is already an admin.`),
+    change('user demote', 'remove admin rights', !admin && `${username} is not an admin.`),
+    change('user disable', 'disable', !!disabled && `${username} is already disabled.`),
+    change('user enable', 'enable', !disabled && `${username} is not disabled.`),
+    change('user handover', 'hand over', false, { form: {} }),
+  ];
+}

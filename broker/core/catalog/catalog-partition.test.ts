@@ -75,6 +75,48 @@ test('a removal that the fold will ignore ends no grants', () => {
   assert.equal(leader.granted, ['bob/bills']);
 });
 
+const topic: IEntry = { topicDefined: { name: 'bills', owner: 'eve', partitions: 1 } };
+const subscription = queue({ name: 'audit', filter: 'bills/#' });
+
+for (const { title, stored, uncommitted, granted } of [
+  {
+    title: 'keeps its grants if an uncommitted subscription saves it',
+    stored: [],
+    uncommitted: subscription,
+    granted: ['bob/bills'],
+  },
+  {
+    title: 'loses its grants if the removal of its last subscription is uncommitted',
+    stored: [subscription],
+    uncommitted: { groupRemoved: { id: 3 } },
+    granted: [],
+  },
+]) {
+  test(`a topic that is being removed ${title}`, () => {
+    const leader = new Leader();
+    for (const entry of [topic, grant('bob'), ...stored]) leader.append(entry);
+    leader.commit();
+    for (const entry of [uncommitted, { topicRemoved: { id: 1 } }]) leader.append(entry);
+    leader.commit();
+    assert.is(leader.fold.topics.size, granted.length);
+    assert.equal(leader.granted, granted);
+  });
+}
+
+test('a private queue cannot share its name with a granted topic of another owner, even an uncommitted one', () => {
+  for (const [stored, uncommitted] of [
+    [topic, grant('bob')],
+    [grant('bob'), topic],
+  ] as const) {
+    const leader = new Leader();
+    leader.append(stored);
+    leader.commit();
+    leader.append(uncommitted);
+    const reply = leader.replyTo(leader.append(queue({ options: { private: true } })));
+    assert.is(reply?.type === 'refused' && reply.refused, 'forbidden');
+  }
+});
+
 test('of two new users whose names differ only by case the second is refused, also while the first is being stored', () => {
   const leader = new Leader();
   leader.append({ userDefined: { name: 'lead' } });

@@ -2,29 +2,36 @@ import type { IEntry } from '../../../proto/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { Refused } from '../partition/partition-input.ts';
 import type { CatalogFold } from './catalog-fold.ts';
+import { type GroupRecord, groupOf, type TopicRecord, topicOf } from './catalog-record.ts';
 
 /** Validates a catalog change. Returns a refusal, or further entries to append with it, such as revoked grants. */
 export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | Refused {
-  // These rules run before the append, because nodes of every release must replay the same log alike. The rules for
-  // user names and ended grants also read uncommitted entries, because writers at other nodes can race.
+  // These rules run before the append, because nodes of every release must replay the same log alike. They
+  // also read uncommitted entries, because writers at other nodes can race.
   const { userDefined, groupRemoved, topicRemoved } = entry;
   if (userDefined && !userDefined.id) return refuseTakenName(log, userDefined.name ?? '') ?? [];
   // An unused automatic topic comes back with its next message, so its grants stay.
   if (topicRemoved?.ifDefinedAt) return [];
   if (groupRemoved || topicRemoved) return endedGrants(log, entry);
-  return refuseSharedName(log.fold, entry.groupDefined ?? entry.topicDefined) ?? [];
+  return refuseSharedName(log, entry.groupDefined ?? entry.topicDefined) ?? [];
 }
 
 /**
  * Refuses to make a queue, topic or subscription private if its name has grants and another owner uses that name too.
  * Grants apply by name, so the other owner's grants would open it.
  */
-function refuseSharedName(fold: CatalogFold, definition: IEntry['groupDefined'] | IEntry['topicDefined']) {
+function refuseSharedName(log: PartitionLog<CatalogFold>, definition: IEntry['groupDefined'] | IEntry['topicDefined']) {
   const { id, name = '', options } = definition ?? {};
-  if (!options?.private || !name || fold.grants.withKey(name).length === 0) return undefined;
+  if (!options?.private || !name) return undefined;
+  const { fold } = log;
+  const appended = log.suffix().map(({ entry }) => entry);
+  const isGranted = ({ grantDefined }: IEntry) =>
+    grantDefined?.grant?.pattern === name && grantDefined.grant.rights?.length;
+  if (fold.grants.withKey(name).length === 0 && !appended.some(isGranted)) return undefined;
   const existing = id ? (fold.groupById(id) ?? fold.topicById(id)) : undefined;
   const owner = existing?.owner || definition?.owner;
-  const other = fold.named(name).find((record) => record.owner !== owner && record.owner !== '');
+  const namesakes = [...fold.named(name), ...createdBy(appended).filter((record) => record.name === name)];
+  const other = namesakes.find((record) => record.owner !== owner && record.owner !== '');
   if (other === undefined || existing?.options.private) return undefined;
   const detail = `${other.owner} has a ${other.kind} with this name, and people have rights to it. They would apply here too: choose another name.`;
   return { refused: 'forbidden', detail } as const;
@@ -58,11 +65,29 @@ function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly 
 
 /** Whether a deletion will have no effect, because the queue or subscription has changed or the topic is in use. */
 function isVoid(fold: CatalogFold, appended: readonly IEntry[], { groupRemoved, topicRemoved }: IEntry): boolean {
-  if (topicRemoved) return fold.subscriptionOf(fold.topicById(topicRemoved.id ?? 0)?.name ?? '') !== undefined;
+  if (topicRemoved) return isSubscribed(fold, appended, fold.topicById(topicRemoved.id ?? 0)?.name ?? '');
   const { id, ifDefinedAt } = groupRemoved!;
   if (!ifDefinedAt) return false;
   const isAltered = appended.some(({ groupDefined, ownerChanged }) => (groupDefined ?? ownerChanged)?.id === id);
   return isAltered || fold.groupById(id ?? 0)?.catalogOffset !== ifDefinedAt;
+}
+
+/** Whether a topic will have a subscription once the `appended` entries are applied. */
+function isSubscribed({ subscriptions }: CatalogFold, appended: readonly IEntry[], topic: string): boolean {
+  const stays = (record: { readonly id: number } | undefined) =>
+    record !== undefined && !isRemoved(appended, record.id);
+  const created = createdBy(appended).filter(
+    (one) => one.kind === 'subscription' && one.filter.split('/')[0] === topic,
+  );
+  return subscriptions.withKey(topic).some(stays) || created.some(({ name }) => !stays(subscriptions.get(name)));
+}
+
+/** The queues, topics and subscriptions that these entries ask to create. */
+function createdBy(entries: readonly IEntry[]): (GroupRecord | TopicRecord)[] {
+  return entries.flatMap<GroupRecord | TopicRecord>(({ groupDefined, topicDefined }) => {
+    if (groupDefined && !groupDefined.id) return groupOf(groupDefined, 0, 0);
+    return topicDefined && !topicDefined.id ? topicOf(topicDefined, 0, 0) : [];
+  });
 }
 
 const isRemoved = (appended: readonly IEntry[], id: number): boolean =>

@@ -52,8 +52,10 @@ export class ClientLog {
     const record = this.catalog.clients.get(name);
     if (record?.isConnected && record.process === connection.process && record.serial === connection.serial)
       return record;
+    const hasLost =
+      record?.isConnected || (record?.process === connection.process && record!.serial >= connection.serial!);
     const detail = 'Another connection is using this client id.';
-    throw new BrokerError(record?.isConnected ? 'stale_lease' : 'too_many_requests', { detail });
+    throw new BrokerError(hasLost ? 'stale_lease' : 'too_many_requests', { detail });
   }
 
   /** Records the end of a connection, and publishes its will if that is due. Does nothing after a newer connection. */

@@ -16,7 +16,7 @@ import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { NodeRouter } from './router/node-router.ts';
 import type { Router } from './router/router.ts';
-import { EventLog } from './runtime/events/event-log.ts';
+import { openEventLog } from './runtime/events/event-file.ts';
 import { queueFigures } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
@@ -140,7 +140,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     () => runtime.figures,
     (query) => queueFigures(runtime, max, query),
   );
-  const events = new EventLog(settings.node, clock, ({ level, code, text, facts }) =>
+  const { events, eventsSaved } = await openEventLog(settings, clock, ({ level, code, text, facts }) =>
     log[level]({ event: code, ...facts, help: `docs/${eventHelp(code)}` }, text),
   );
   const certificates = new CertificateRenewal(log, (code, facts) => events.note(code, facts));
@@ -162,7 +162,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     for (const stop of watchers) stop();
   };
   const services = { clock, log, guard, runtime, metrics, certificates };
-  return { ...services, settings, files, listeners, failed, version, addresses, stopWatching };
+  return { ...services, settings, files, listeners, failed, version, addresses, stopWatching, eventsSaved };
 }
 
 /** Records a store failure for the next start. It has a timeout, because the disk may hang. */
@@ -283,6 +283,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
       throw error;
     });
     node.stopWatching();
+    await node.eventsSaved();
     // The store may have failed during the stop. Waits until that is recorded.
     if (runtime.hasFailed) await failed;
     log.info('stopped');

@@ -1,6 +1,9 @@
+import { writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventHelp, eventTable } from '../../../proto/event-table.ts';
+import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { openEventLog } from './event-file.ts';
 import { EventLog, type NodeEvent } from './event-log.ts';
 
 const clock = { now: () => 1_000 };
@@ -49,5 +52,22 @@ test('the newest thousand events are kept', () => {
 test('every event has a section in the troubleshooting page', () => {
   for (const code of Object.keys(eventTable)) assert.ok(eventHelp(code), code);
 });
+
+test('the events of the last day survive a restart and a flood of dead letters, and a damaged file is ignored', () =>
+  withTemporaryFolder(async (data) => {
+    const openAt = (hour: number) => openEventLog({ node: 'n1', data }, { now: () => hour * 3_600_000 }, () => {});
+    const { events, eventsSaved } = await openAt(1);
+    events.note('node_down', { peer: 'n2' });
+    for (let n = 0; n < 1_100; n++) events.note('dead_letters', { count: 10, kind: 'queue', name: 'q' });
+    await eventsSaved();
+    const restarted = (await openAt(2)).events;
+    assert.is(restarted.since().events[0]!.code, 'node_down');
+    assert.equal(restarted.since(events.since()).events, [], 'a reader that follows gets nothing twice');
+    assert.equal((await openAt(26)).events.since().events, []);
+    for (const damaged of ['[{"at":', '[null,{"at":7200000}]']) {
+      await writeFile(`${data}/events.json`, damaged);
+      assert.equal((await openAt(2)).events.since().events, []);
+    }
+  }));
 
 test.run();

@@ -25,6 +25,8 @@ export interface EventPage extends EventPosition {
 }
 
 const eventsMax = 1_000;
+/** Bursts of dead letters may fill only a part of the log, so that they do not push out an election. */
+const burstsMax = 500;
 
 /** Keeps this node's newest events for operators, such as a lost peer or a full disk, in memory. */
 export class EventLog {
@@ -32,7 +34,8 @@ export class EventLog {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #write: (event: NodeEvent) => void;
   readonly #run: string;
-  #events: NodeEvent[] = [];
+  /** The events with their sequence numbers. Events from before the start have -1. */
+  #events: { readonly sequence: number; readonly event: NodeEvent }[] = [];
   /** The sequence number of the next event in this node's event log. */
   #next = 0;
 
@@ -44,22 +47,27 @@ export class EventLog {
     this.#run = clock.now().toString(36);
   }
 
+  /** Adds the events from before this process started. */
+  restore(earlier: readonly NodeEvent[]): void {
+    this.#events.unshift(...earlier.slice(-eventsMax).map((event) => ({ sequence: -1, event })));
+  }
+
   /** Records an event. Nodes that see the same thing pass the same `occurrence`, so that it is listed once. */
   note<Code extends EventCode>(code: Code, facts: EventFacts<Code>, occurrence?: string): void {
     const id = occurrence === undefined ? `${this.#node}:${this.#run}:${this.#next}` : `${code}:${occurrence}`;
     const { level } = eventTable[code];
     const event = { id, at: this.#clock.now(), node: this.#node, code, level, text: eventText(code, facts), facts };
-    this.#next += 1;
-    this.#events.push(event);
-    // Trimming in bulk avoids a copy for each event.
-    if (this.#events.length >= 2 * eventsMax) this.#events = this.#events.slice(-eventsMax);
+    this.#events.push({ sequence: this.#next++, event });
+    const bursts = this.#events.filter((kept) => kept.event.code === 'dead_letters');
+    if (bursts.length > burstsMax) this.#events.splice(this.#events.indexOf(bursts[0]!), 1);
+    if (this.#events.length > eventsMax) this.#events.shift();
     this.#write(event);
   }
 
-  /** Returns up to 1,000 of the newest events after `position`. A position from before a restart is ignored. */
+  /** Returns up to 1,000 of the newest events after `position`. A position from before a restart means its start. */
   since(position?: EventPosition): EventPage {
-    const known = position?.run === this.#run ? position.next : 0;
-    const count = Math.min(this.#next - known, eventsMax);
-    return { run: this.#run, next: this.#next, events: count > 0 ? this.#events.slice(-count) : [] };
+    const first = position?.run === this.#run ? position.next : position?.run ? 0 : -1;
+    const events = this.#events.filter(({ sequence }) => sequence >= first).map(({ event }) => event);
+    return { run: this.#run, next: this.#next, events };
   }
 }

@@ -23,7 +23,8 @@ const line = ({ at, node, level, text }: Event): string => `${at}  ${node.padEnd
 export const events = defineCommand({
   name: 'cluster events',
   summary: 'Show what happened to nodes, leaders and copies; for admins',
-  details: 'The newest thousand events of each node since it started. The page docs/events.md lists all kinds.',
+  details:
+    'The newest thousand events of each node. A restart keeps those of the last day. The page docs/events.md lists all kinds.',
   arguments: {},
   options: { follow: flag('Also show what happens from now on, until Ctrl-C') },
   examples: [

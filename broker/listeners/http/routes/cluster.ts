@@ -47,7 +47,7 @@ export const clusterRoutes = [
   route('GET /v1/cluster/events', 'clusterEvents', {
     summary: 'List events of nodes, leaders and replicas',
     description:
-      'The newest thousand events of each node that answers, oldest first. Events are kept in memory, so a restart clears them. Pass the `cursor` of the last answer to get only newer events.',
+      'The newest thousand events of each node that answers, oldest first. A restart keeps the events of the last day. Pass the `cursor` of the last answer to get only newer events.',
     permission: 'an admin',
     querystring: ClusterEventsQuery,
     answers: { 200: { description: 'The events of all reachable nodes', schema: ClusterEvents } },

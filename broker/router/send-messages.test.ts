@@ -3,9 +3,12 @@ import * as assert from 'uvu/assert';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PublishMessage } from '../core/partition/partition-input.ts';
+import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { Directory } from './directory.ts';
+import { NodeRouter } from './node-router.ts';
 import type { OutgoingMessage, SendResult } from './router.ts';
 import { sendMessages } from './send-messages.ts';
+import { override } from './test/override.ts';
 
 const recordOf = (name: string, id: number) => ({ id, name, owner: 'ann', options: { private: false } });
 
@@ -76,5 +79,30 @@ test('no queue is reported missing while the node or its partition is behind', a
   const early = staleNode([3], { kept: 3, fresh: 9 }, { kept: 3, fresh: 9 });
   assert.equal(await sendTo(early, 'kept', 'fresh'), ['partition_unavailable', 'partition_unavailable']);
 });
+
+test('the key a/t of a queue is not the key a of the topic t, and a retry across an upgrade is recognised', () =>
+  withRuntime(async ({ router, runtime }) => {
+    const ann = { user: 'ann', admin: false };
+    const { partition } = await router.createQueue(ann, 't', {});
+    assert.equal((await router.topics.create(ann, 't', {})).partitions, [partition]);
+    const blank = {
+      payload: new Uint8Array(),
+      contentType: 'text/plain',
+      headers: [],
+      key: '',
+      dueAt: 0,
+      sequence: undefined,
+    };
+    const send = async (idempotencyKey: string, to: Pick<OutgoingMessage, 'queue' | 'topic'>, through = router) => {
+      const result = (await through.send(ann, [{ ...blank, ...to }], { idempotencyKey }))[0]!;
+      return 'error' in result ? result.error.code : result.duplicate;
+    };
+    for (const isRetry of [false, true]) {
+      assert.is(await send('a', { queue: '', topic: { name: 't', path: '' } }), isRetry);
+      assert.is(await send('a/t', { queue: 't' }), isRetry);
+    }
+    const old = new NodeRouter(override(runtime, { featureLevel: { current: 2 } }), 'memory');
+    assert.equal([await send('b/c', { queue: 't' }, old), await send('b/c', { queue: 't' })], [false, true]);
+  }));
 
 test.run();

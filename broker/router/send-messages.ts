@@ -4,6 +4,7 @@ import { hashText, partitionOfTopicMessage } from '../../proto/partition-hash.ts
 import { BrokerError } from '../core/broker-error.ts';
 import { may } from '../core/catalog/may.ts';
 import type { Producer, PublishMessage, PublishOutcome } from '../core/partition/partition-input.ts';
+import { escapedSlash } from '../core/partition/publishing.ts';
 import { isAddress, markPrivate, topicRefusal } from '../core/routing/filter.ts';
 import { formatMessageId } from '../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../runtime/store/journal.ts';
@@ -32,7 +33,7 @@ export async function sendMessages(
 ): Promise<readonly SendResult[]> {
   requireJournalCapacity(directory.runtime);
   const results = new Array<SendResult>(messages.length);
-  const producer = producerOf(actor, messages, identity);
+  const producer = producerOf(directory, actor, messages, identity);
   let hasPublished = false;
   const attempt = async (isCaughtUp: boolean) => {
     const routes = messages.map((message, index) => (results[index] ? undefined : routeOf(directory, actor, message)));
@@ -165,7 +166,9 @@ function batchFor(
   const key = isSeparate ? `${port.partition}/${topic.name}` : port.partition;
   let batch = batches.get(key);
   if (batch === undefined) {
-    const numbering = isSeparate ? { ...producer, id: `${producer.id}/${topic.name}` } : producer;
+    const numbering = isSeparate
+      ? { ...producer, id: `${producer.id.replaceAll(escapedSlash, '/')}/${topic.name}` }
+      : producer;
     batch = { port, producer: numbering, messages: [], indexes: [] };
     batches.set(key, batch);
   }
@@ -185,13 +188,16 @@ function toEntry(message: OutgoingMessage, { stream, address: plain, isPrivate }
  * user, whose messages are numbered by their position in the batch.
  */
 function producerOf(
+  { runtime }: Directory,
   { user }: Actor,
   messages: readonly OutgoingMessage[],
   { producerId, idempotencyKey }: SendIdentity,
 ): Producer | undefined {
   if (producerId !== undefined) return { id: producerId, oneShot: false, fingerprint: 0 };
   if (idempotencyKey === undefined) return undefined;
-  return { id: `${user}/${idempotencyKey}`, oneShot: true, fingerprint: fingerprintOf(messages) };
+  // Below feature level 3, a retry may pass through a node that does not escape.
+  const key = runtime.featureLevel.current < 3 ? idempotencyKey : idempotencyKey.replaceAll('/', escapedSlash);
+  return { id: `${user}/${key}`, oneShot: true, fingerprint: fingerprintOf(messages) };
 }
 
 function fingerprintOf(messages: readonly OutgoingMessage[]): number {

@@ -22,6 +22,12 @@ const tooManyRetained: Refused = {
     'The topic cannot retain more addresses (retainedMax, retainedIndexBytesMax). Clear some with an empty retained message.',
 };
 
+/**
+ * Stands for a slash of an Idempotency-Key in the producer id of messages to queues. Otherwise the key `a/t` would
+ * have the id of the key `a` in the topic `t`. No key contains this character.
+ */
+export const escapedSlash = '\x1f';
+
 /** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
 
@@ -102,7 +108,15 @@ export class Publishing {
     return { refused: 'partition_unavailable', detail: `The ${kind} is being created.` };
   }
 
-  #admit({ id, messages, producer }: InputOf<'publish'>): void {
+  /** Returns the id under which an older release stored the same request, if it did, so that a retry is recognised. */
+  #asFirstSent(producer: Producer | undefined): Producer | undefined {
+    if (!producer?.oneShot || !producer.id.includes(escapedSlash)) return producer;
+    const id = producer.id.replaceAll(escapedSlash, '/');
+    return this.#oneShots.fingerprint(id) === producer.fingerprint ? { ...producer, id } : producer;
+  }
+
+  #admit({ id, messages, producer: given }: InputOf<'publish'>): void {
+    const producer = this.#asFirstSent(given);
     const { log } = this.#leader;
     this.#dedup.forget(({ offset }) => offset < log.highWatermark);
     const judge = producer && this.#sequenceJudge(producer);

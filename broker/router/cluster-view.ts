@@ -4,7 +4,61 @@ import { catalogPartition } from '../../proto/partition-hash.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
 import type { ClusterDescription } from '../runtime/membership/membership.ts';
 import type { LedPartition } from '../runtime/membership/node-description.ts';
-import type { ClusterView } from './router.ts';
+
+export interface ClusterView {
+  readonly id: string;
+  /** The kind of cluster coordinator, as the scheme of its URL: for example `zookeeper`. */
+  readonly coordinator: string;
+  /** Whether this node can reach the coordinator. Without it, leaders keep working but cannot be replaced. */
+  readonly coordinatorReachable: boolean;
+  /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
+  readonly controller: string | undefined;
+  /** The replication factor: the configured number of replicas per partition, or fewer if there are too few nodes. */
+  readonly copies: number;
+  /** The version number that decides which features and stored formats the cluster's nodes may use. */
+  readonly featureLevel?: number;
+  readonly nodes: readonly {
+    readonly name: string;
+    /** The node's network address. Empty if the node does not answer. */
+    readonly address: string;
+    readonly version: string;
+    readonly startedAt: number | undefined;
+    /** The highest feature level that the node understands. */
+    readonly featureLevel?: number;
+    readonly live: boolean;
+    readonly draining: boolean;
+    /** The number of partitions that the node leads. */
+    readonly leads: number;
+    readonly replicas: number;
+    /** Free space in the node's store, if known. */
+    readonly freeBytes: number | undefined;
+  }[];
+  readonly partitions: readonly {
+    readonly partition: number;
+    /** The name of the node that leads the partition. Empty while it has no leader. */
+    readonly leader: string;
+    readonly leaderEpoch: number;
+    readonly replicas: readonly string[];
+    /** For each replica, the number of entries missing on its disk. Undefined if the leader has not heard from it. */
+    readonly lag: readonly (number | undefined)[];
+    readonly target: readonly string[] | undefined;
+    readonly inSync: readonly string[];
+    readonly minInSync: number;
+    /** The partition has no leader, too few live replicas or too little disk space. */
+    readonly refusesSends: boolean;
+    readonly highWatermark: number;
+    readonly logEnd: number;
+  }[];
+  /** The store of the node that answered. */
+  readonly storage: {
+    readonly kind: string;
+    readonly bytes: number;
+    readonly freeBytes: number | undefined;
+    /** The store is nearly full. Sends are refused, because the remaining space is reserved for acks and the like. */
+    readonly full: boolean;
+    readonly durability: Readonly<Record<string, string>>;
+  };
+}
 
 type Topology = Omit<ClusterView, 'id' | 'storage'>;
 type Placement = Omit<ClusterView['partitions'][number], 'refusesSends'>;

@@ -2,13 +2,14 @@ import { BrokerError } from '../core/broker-error.ts';
 import { isShownTo } from '../core/catalog/allowed.ts';
 import type { QueueRecord } from '../core/catalog/catalog-record.ts';
 import type { QueryOf, RankedPart, RankedQueue, Ranking, RankPlace } from '../runtime/queries/partition-query.ts';
-import { isBefore, Nearest } from '../runtime/queries/rank-queues.ts';
+import { isBefore, Nearest, type RankWindow } from '../runtime/queries/rank-queues.ts';
 import { waitFor } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor, parseNumberCursor } from './cursor.ts';
 import type { Directory } from './directory.ts';
 import { pageOfNames } from './page-of-names.ts';
-import { type PartitionPorts, plainActor } from './partition-ports.ts';
+import { plainActor } from './partition-ports.ts';
 import type { Actor, ListMeasure, ListPage, ListQueues, QueueView, StatsQuery, StatsView } from './router.ts';
+import { Survey } from './survey.ts';
 import { queueViews, sumFields } from './views.ts';
 
 /** Lists a page of queues. A cursor holds a sort value, not an index, so it stays valid while queues change. */
@@ -48,15 +49,15 @@ async function rankOf({ catalog, ports }: Directory, actor: Actor, name: string,
   return value === undefined ? 'first' : { value, name };
 }
 
-function parseRank(by: ListMeasure, cursor: string | undefined): RankPlace {
+export function parseRank(by: string, cursor: string | undefined): RankPlace {
   if (cursor === undefined) return 'first';
   const [, value = '', name = ''] = / (\S+) (\S+)$/.exec(parseCursor(by, cursor)) ?? [];
   if (name === '' || !Number.isFinite(Number(value))) throw new BrokerError('invalid_cursor');
   return { value: Number(value), name };
 }
 
-interface RankedPage {
-  readonly records: readonly QueueRecord[];
+interface RankedPage<R> {
+  readonly records: readonly R[];
   /** The number of queues before this page. */
   readonly start: number;
   readonly total: number;
@@ -68,18 +69,36 @@ interface RankedPage {
  * Returns a page of queues sorted by a statistic such as depth, starting at a given position or centred on it. Queues
  * that are still being created are left out.
  */
-export async function rankedQueues(
+export function rankedQueues(
   { catalog, ports }: Directory,
   ranking: Ranking,
-  { from, limit, isCentred = false }: { from: RankPlace; limit: number; isCentred?: boolean },
-): Promise<RankedPage> {
-  const query = { type: 'ranking', ...ranking, shownTo: plainActor(ranking.shownTo), from } as const;
+  page: PageWish,
+): Promise<RankedPage<QueueRecord>> {
+  const query = { type: 'ranking', ...ranking, shownTo: plainActor(ranking.shownTo) } as const;
+  const rankers = ports.all.map(
+    (port): Ranker =>
+      (window) =>
+        port.query({ ...query, ...window }),
+  );
+  return rankedPage(rankers, (name) => catalog.queues.get(name), { ...page, order: ranking.order });
+}
+
+/** Ranks one share of a list, such as the queues of one partition. */
+export type Ranker = (window: RankWindow) => Promise<RankedPart>;
+type PageWish = { readonly from: RankPlace; readonly limit: number; readonly isCentred?: boolean };
+
+/** Merges the shares of a sorted list into one page. `find` looks up a name in the catalog. */
+export async function rankedPage<R extends { readonly id: number }>(
+  rankers: readonly Ranker[],
+  find: (name: string) => R | undefined,
+  { order, from, limit, isCentred = false }: PageWish & Pick<Ranking, 'order'>,
+): Promise<RankedPage<R>> {
   const wanted = { before: isCentred || from === 'last' ? limit : 0, after: limit + 1 };
-  const { before, after, preceding, total } = await nearestOf(ports, query, wanted);
+  const { before, after, preceding, total } = await nearestOf(rankers, { order, from }, wanted);
   const lead = Math.min(before.length, Math.max(Math.floor(limit / 2), limit - after.length));
   const chosen = [...before.slice(0, lead).reverse(), ...after.slice(0, limit - lead)];
   const records = chosen.flatMap(({ id, name }) => {
-    const record = catalog.queues.get(name);
+    const record = find(name);
     return record?.id === id ? [record] : [];
   });
   return { records, start: preceding - lead, total, next: after[limit - lead] };
@@ -89,15 +108,15 @@ type Counts = Pick<QueryOf<'ranking'>, 'before' | 'after'>;
 
 /** Collects from all partitions the queues just before and after a position in the list sorted by a statistic. */
 async function nearestOf(
-  ports: PartitionPorts,
-  query: Omit<QueryOf<'ranking'>, keyof Counts>,
+  rankers: readonly Ranker[],
+  query: Omit<RankWindow, keyof Counts>,
   wanted: Counts,
 ): Promise<RankedPart> {
   // Queues are spread evenly, so each partition is first asked for a generous share of the page. A partition whose
   // whole share is used is asked again for more.
-  const shareOf = (count: number): number => Math.min(count, 3 * Math.ceil(count / ports.all.length) + 10);
+  const shareOf = (count: number): number => Math.min(count, 3 * Math.ceil(count / rankers.length) + 10);
   const share = { before: shareOf(wanted.before), after: shareOf(wanted.after) };
-  const parts = await Promise.all(ports.all.map((port) => port.query({ ...query, ...share })));
+  const parts = await Promise.all(rankers.map((rank) => rank({ ...query, ...share })));
   const nearest = mergeRankings(parts, { ...query, ...wanted });
   const mayHaveMore = (part: RankedPart): boolean =>
     (['before', 'after'] as const).some((side) => {
@@ -105,9 +124,7 @@ async function nearestOf(
       return isCut && nearest[side].includes(part[side].at(-1)!);
     });
   if (!parts.some(mayHaveMore)) return nearest;
-  const whole = parts.map((part, index) =>
-    mayHaveMore(part) ? ports.all[index]!.query({ ...query, ...wanted }) : part,
-  );
+  const whole = parts.map((part, index) => (mayHaveMore(part) ? rankers[index]!({ ...query, ...wanted }) : part));
   return mergeRankings(await Promise.all(whole), { ...query, ...wanted });
 }
 
@@ -135,7 +152,10 @@ export async function statistics(
   }
   // Take the version before asking the partitions, so that the next call sees any change made meanwhile.
   const { now, version } = runtime;
-  const [node, queues] = await Promise.all([nodeTotals(directory, actor), chosenQueues(directory, actor, query)]);
+  const [node, queues] = await Promise.all([
+    nodeTotals(directory, actor, query.seconds),
+    chosenQueues(directory, actor, query),
+  ]);
   return { cursor: formatCursor('v', version), at: now, node, queues: await queueViews(directory.ports, queues) };
 }
 
@@ -153,11 +173,29 @@ async function chosenQueues(
   return (await rankedQueues(directory, ranking, { from: 'first', limit })).records;
 }
 
-async function nodeTotals({ catalog, ports }: Directory, actor: Actor): Promise<StatsView['node']> {
-  const totals = await Promise.all(ports.all.map((port) => port.query({ type: 'totals' })));
+/** Adds up what the actor may see. With `seconds`, partitions without a leader are left out and counted. */
+async function nodeTotals(directory: Directory, actor: Actor, seconds: number | undefined): Promise<StatsView['node']> {
+  const { catalog, ports } = directory;
+  const survey = new Survey(directory, seconds);
+  const isShown = isShownTo(catalog, actor);
+  const hidden = new Map(ports.all.map((port) => [port, [] as number[]]));
+  const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
+    const records = directory.records(kind);
+    const others = actor.admin && actor.scope === undefined ? [] : records.sorted().filter((one) => !isShown(one));
+    for (const record of others) for (const port of ports.ofRecord(record)) hidden.get(port)!.push(record.id);
+    return records.size - others.length;
+  };
+  const [queues, topics, subscriptions] = [countShown('queue'), countShown('topic'), countShown('subscription')];
+  const answers = ports.all.map((port) => {
+    const query = { type: 'totals', hidden: hidden.get(port)!, span: survey.span } as const;
+    return seconds === undefined ? port.query(query) : survey.ask(port, query);
+  });
+  const totals = (await Promise.all(answers)).filter((answer) => answer !== undefined);
+  const traffic = survey.traffic(totals, ports.all.length);
   return {
-    queues: catalog.queues.sorted().filter(isShownTo(catalog, actor)).length,
+    queues,
     ...sumFields(totals, ['messages', 'dead', 'inPerSecond', 'outPerSecond', 'redeliveredPerSecond']),
     rssBytes: process.memoryUsage.rss(),
+    ...(seconds !== undefined && { topics, subscriptions, traffic, missingPartitions: survey.missing.size }),
   };
 }

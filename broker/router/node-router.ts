@@ -13,6 +13,7 @@ import { type FeedNodes, gatherFeed } from './gather-feed.ts';
 import { checkSend } from './input-checks.ts';
 import { listQueues, statistics } from './list-queues.ts';
 import { MqttTopics } from './mqtt-topics.ts';
+import { Overview } from './overview.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
 import { feedName, mustReadFeed, pollFeed } from './poll-feed.ts';
 import { messageStatus } from './read-messages.ts';
@@ -37,6 +38,7 @@ export class NodeRouter implements api.Router {
   readonly queues: api.GroupCalls;
   readonly subscriptions: api.SubscriptionCalls;
   readonly topics: api.TopicCalls;
+  readonly overview: api.OverviewCalls;
 
   /** Creates the node's request router. `storageKind` is the store's URL scheme, shown in the cluster status. */
   constructor(runtime: NodeRuntime, storageKind: string) {
@@ -50,6 +52,7 @@ export class NodeRouter implements api.Router {
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.topics = new RoutedTopics(this.#directory);
+    this.overview = new Overview(this.#directory);
     runtime.answerFeed = ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal);
   }
 

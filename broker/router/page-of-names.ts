@@ -16,10 +16,9 @@ export function pageOfNames<R extends Listed>(
   query: ListNames & { readonly order?: Order },
   isShown: (record: R) => boolean = () => true,
 ): ListPage<R> {
-  const { cursor, limit, order = 'asc', part, prefix = '', owner, match } = query;
-  const fits = match === undefined ? undefined : nameMatcher(match);
-  const isWanted = (record: R) =>
-    (owner === undefined || record.owner === owner) && (fits === undefined || fits(record.name)) && isShown(record);
+  const { cursor, limit, order = 'asc', part, prefix = '' } = query;
+  const fits = nameFilter(query);
+  const isWanted = (record: R) => fits(record) && isShown(record);
   const [from, to] = rangeOf(records, prefix);
   if (part !== undefined) {
     const found = records.sorted().slice(from, to).filter(isWanted);
@@ -37,6 +36,13 @@ export function pageOfNames<R extends Listed>(
     items.push(record);
   }
   return { items, cursor: undefined };
+}
+
+/** Returns a test for the `prefix`, `owner` and `match` of a list query. */
+export function nameFilter({ prefix = '', owner, match }: ListNames): (record: Listed) => boolean {
+  const fits = match === undefined ? undefined : nameMatcher(match);
+  return (record) =>
+    record.name.startsWith(prefix) && (owner === undefined || record.owner === owner) && (fits?.(record.name) ?? true);
 }
 
 /** The index range of the names that have this prefix. */

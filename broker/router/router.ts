@@ -1,5 +1,9 @@
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
+import type { Traffic } from '../../proto/http/shared.ts';
+import type { Rights, RightsQuery } from '../../proto/http/users.ts';
+import type { ListSort } from '../../proto/list-search.ts';
 import type { GroupOptions, TopicOptions } from '../../proto/options.ts';
+import type { Reason } from '../../proto/verdict.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { NodeEvent } from '../runtime/events/event-log.ts';
 import type {
@@ -9,10 +13,11 @@ import type {
   QueueMeasure,
   StatusInGroup,
 } from '../runtime/queries/partition-query.ts';
+import type { ClusterView } from './cluster-view.ts';
 
 export type { Actor } from '../core/catalog/may.ts';
 export type { BrowseState, GroupCounts, MessageState } from '../runtime/queries/partition-query.ts';
-export type { GroupOptions, TopicOptions };
+export type { ClusterView, GroupOptions, TopicOptions };
 
 export interface GroupView {
   readonly name: string;
@@ -308,6 +313,8 @@ export interface FeedView {
 }
 
 export interface StatsQuery {
+  /** Adds the traffic of this many seconds, and the optional totals. */
+  readonly seconds?: number | undefined;
   readonly scope: 'top' | 'names';
   readonly names: readonly string[];
   readonly limit: number;
@@ -330,63 +337,12 @@ export interface StatsView {
     /** Deliveries of messages that had been delivered before. */
     readonly redeliveredPerSecond: number;
     readonly rssBytes: number;
+    readonly topics?: number;
+    readonly subscriptions?: number;
+    readonly missingPartitions?: number;
+    readonly traffic?: Traffic | undefined;
   };
   readonly queues: readonly QueueView[];
-}
-
-export interface ClusterView {
-  readonly id: string;
-  /** The kind of cluster coordinator, as the scheme of its URL: for example `zookeeper`. */
-  readonly coordinator: string;
-  /** Whether this node can reach the coordinator. Without it, leaders keep working but cannot be replaced. */
-  readonly coordinatorReachable: boolean;
-  /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
-  readonly controller: string | undefined;
-  /** The replication factor: the configured number of replicas per partition, or fewer if there are too few nodes. */
-  readonly copies: number;
-  /** The version number that decides which features and stored formats the cluster's nodes may use. */
-  readonly featureLevel?: number;
-  readonly nodes: readonly {
-    readonly name: string;
-    /** The node's network address. Empty if the node does not answer. */
-    readonly address: string;
-    readonly version: string;
-    readonly startedAt: number | undefined;
-    /** The highest feature level that the node understands. */
-    readonly featureLevel?: number;
-    readonly live: boolean;
-    readonly draining: boolean;
-    /** The number of partitions that the node leads. */
-    readonly leads: number;
-    readonly replicas: number;
-    /** Free space in the node's store, if known. */
-    readonly freeBytes: number | undefined;
-  }[];
-  readonly partitions: readonly {
-    readonly partition: number;
-    /** The name of the node that leads the partition. Empty while it has no leader. */
-    readonly leader: string;
-    readonly leaderEpoch: number;
-    readonly replicas: readonly string[];
-    /** For each replica, the number of entries missing on its disk. Undefined if the leader has not heard from it. */
-    readonly lag: readonly (number | undefined)[];
-    readonly target: readonly string[] | undefined;
-    readonly inSync: readonly string[];
-    readonly minInSync: number;
-    /** The partition has no leader, too few live replicas or too little disk space. */
-    readonly refusesSends: boolean;
-    readonly highWatermark: number;
-    readonly logEnd: number;
-  }[];
-  /** The store of the node that answered. */
-  readonly storage: {
-    readonly kind: string;
-    readonly bytes: number;
-    readonly freeBytes: number | undefined;
-    /** The store is nearly full. Sends are refused, because the remaining space is reserved for acks and the like. */
-    readonly full: boolean;
-    readonly durability: Readonly<Record<string, string>>;
-  };
 }
 
 /** Cluster events, oldest first. */
@@ -443,6 +399,28 @@ export interface SubscriptionCalls extends GroupCalls {
   delete(actor: Actor, name: string): Promise<void>;
 }
 
+export interface ListOverview extends ListNames {
+  readonly search?: string;
+  readonly sort?: ListSort;
+  readonly order?: 'asc' | 'desc';
+  /** Adds the traffic of this many seconds to each item. */
+  readonly seconds?: number;
+}
+
+type Charted = { readonly why?: readonly Reason[]; readonly traffic?: Traffic };
+export type ViewsByKind = {
+  queue: QueueView & Charted;
+  subscription: SubscriptionView & Charted;
+  topic: TopicView & Charted;
+};
+
+/** The calls behind user interfaces. `why` and `list` also answer while partitions have no leader. */
+export interface OverviewCalls {
+  why(actor: Actor, kind: 'queue' | 'subscription', name: string): Promise<readonly Reason[]>;
+  list<K extends keyof ViewsByKind>(actor: Actor, kind: K, query: ListOverview): Promise<ListPage<ViewsByKind[K]>>;
+  rights(actor: Actor, query: RightsQuery): Promise<Rights>;
+}
+
 export interface TopicCalls {
   create(actor: Actor, name: string, options: CreateTopic): Promise<TopicView>;
   get(actor: Actor, name: string): Promise<TopicView>;
@@ -465,6 +443,7 @@ export interface Router {
   readonly queues: GroupCalls;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;
+  readonly overview: OverviewCalls;
 
   createQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
   getQueue(actor: Actor, name: string): Promise<QueueView>;

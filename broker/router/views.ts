@@ -63,16 +63,19 @@ async function groupViews<R extends GroupRecord, V extends GroupView>(
 }
 
 /** Asks each partition once about the given queues, topics or subscriptions in it, and groups the answers by id. */
-async function queryById<P extends { readonly id: number }>(
+export async function queryById<P extends { readonly id: number }>(
   ports: PartitionPorts,
   records: readonly (GroupRecord | TopicRecord)[],
-  ask: (port: PartitionPort, ids: readonly number[]) => Promise<readonly P[]>,
+  ask: (port: PartitionPort, ids: readonly number[]) => Promise<readonly P[] | undefined>,
 ): Promise<ReadonlyMap<number, readonly P[]>> {
   const pairs = records.flatMap((record) => ports.ofRecord(record).map((port) => ({ port, id: record.id })));
   const byPort = Map.groupBy(pairs, ({ port }) => port);
   const idOf = ({ id }: { readonly id: number }) => id;
   const answers = await Promise.all(Array.from(byPort, ([port, own]) => ask(port, own.map(idOf))));
-  return Map.groupBy(answers.flat(), idOf);
+  return Map.groupBy(
+    answers.flatMap((answer) => answer ?? []),
+    idOf,
+  );
 }
 
 /**
@@ -82,7 +85,7 @@ export function queueView(ports: PartitionPorts, record: QueueRecord, parts: rea
   return { ...groupView(record, parts, 1), partition: ports.ofQueue(record).partition };
 }
 
-function subscriptionView(
+export function subscriptionView(
   ports: PartitionPorts,
   record: SubscriptionRecord,
   parts: readonly GroupPart[],

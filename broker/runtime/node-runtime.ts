@@ -15,6 +15,7 @@ import { OldSeals } from './catalog/old-seals.ts';
 import { SharedCatalog } from './catalog/shared-catalog.ts';
 import { UnusedTopics } from './catalog/unused-topics.ts';
 import { countOf } from './count-of.ts';
+import { ActivityWatch } from './events/activity-watch.ts';
 import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
@@ -83,6 +84,7 @@ export class NodeRuntime {
   readonly #maintenance: Maintenance;
   readonly #spaceWatch: SpaceWatch;
   readonly #eventWatch: EventWatch;
+  readonly #activityWatch: ActivityWatch;
   readonly #oldSeals: OldSeals;
   readonly #watchers = new Set<() => void>();
   #stopTicking = () => {};
@@ -103,6 +105,7 @@ export class NodeRuntime {
     this.featureLevel = new FeatureLevel(this, options.maxFeatureLevel);
     this.events = options.events ?? new EventLog(name, clock);
     this.#eventWatch = new EventWatch(name, this.events);
+    this.#activityWatch = new ActivityWatch(this.events);
     this.feeds = new FeedHub(clock, (input) => {
       for (const runner of this.#hosted.data) runner.tell(input);
     });
@@ -418,6 +421,7 @@ export class NodeRuntime {
     this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
     this.#oldSeals.tick(steadyNow, this.now);
     this.unusedTopics.tick(steadyNow);
+    this.#activityWatch.tick(this.#hosted.data, steadyNow, this.now);
     this.feeds.tick();
     this.sessions?.tick();
   }

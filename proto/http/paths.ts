@@ -28,6 +28,7 @@ function groupPaths(root: string) {
     purge: (name: string) => `${one(name)}/purge`,
     pause: (name: string) => `${one(name)}/pause`,
     resume: (name: string) => `${one(name)}/resume`,
+    why: (name: string) => `${one(name)}/why`,
     consumers: (name: string) => `${one(name)}/consumers`,
     messages: (name: string) => `${one(name)}/messages`,
     message: (name: string, id: string) => `${one(name)}/messages/${segment(id)}`,

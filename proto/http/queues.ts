@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
+import { groupSorts } from '../list-search.ts';
 import { groupOptions } from '../options.ts';
 import {
   Counter,
@@ -14,7 +15,9 @@ import {
   optionalString,
   optionInputs,
   optionOutputs,
+  overviewQuery,
   QueueName,
+  Traffic,
 } from './shared.ts';
 
 export const QueueOptionsPatch = component('QueueOptionsPatch', optionInputs(groupOptions));
@@ -36,6 +39,23 @@ export const Counts = exact(
   { $id: 'Counts', description: 'accepted is the sum of all the others, exactly.' },
 );
 
+export const Verdict = Type.Array(
+  exact({
+    cause: Type.String({
+      description:
+        'no_leader, not_enough_copies, full, paused, no_consumers, held_too_long, falling_behind, dead_letters or keeping_up. More may be added',
+    }),
+    since: Type.Unsafe<string | null>({ type: ['string', 'null'], description: 'An instant, or null if unknown' }),
+    facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()])),
+    sentence: Type.String(),
+  }),
+  {
+    examples: [
+      [{ cause: 'paused', since: '2030-01-31T12:00:00.000Z', facts: { ready: 9 }, sentence: 'Paused, 9 waiting.' }],
+    ],
+  },
+);
+
 /** The response fields that queues and subscriptions share. */
 export const groupView = {
   name: Type.String(),
@@ -48,6 +68,8 @@ export const groupView = {
   consumers: Counter,
   paused: Type.Boolean({ description: 'Delivery is paused. Existing leases can still be settled' }),
   pending: Type.Boolean(),
+  why: Type.Optional(Verdict),
+  traffic: Type.Optional(Traffic),
   oldestAt: Type.Optional({
     ...Instant,
     description: 'When the oldest unsettled message was published. Lists include it only with `oldest=true`',
@@ -63,19 +85,23 @@ export type Queue = Static<typeof Queue>;
 
 /** The query fields that lists of queues and of subscriptions share. */
 export const listGroupsQuery = {
+  sort: Type.Optional(
+    oneOf(
+      [...groupSorts],
+      'depth and bytes: unsettled messages. ready, leased, scheduled, dead: messages in that state. in, out, and rate for both: messages per second. trouble: the worst cause of `why`, then the backlog',
+    ),
+  ),
+  ...overviewQuery,
+  why: optionalBoolean({
+    description:
+      'true: include `why` and `oldestAt`, and answer even if partitions have no leader. `search`, `seconds` and `sort=trouble` imply it',
+  }),
   oldest: optionalBoolean({ description: 'true: include `oldestAt`. The node may have to read messages for it' }),
 };
 
 export const ListQueuesQuery = exact({
   owner: optionalString({ maxLength: limits.usernameLengthMax, description: '`me` or a user name' }),
   prefix: optionalString({ maxLength: limits.nameLengthMax }),
-  sort: Type.Optional(
-    oneOf(
-      ['name', 'depth', 'bytes', 'ready', 'leased', 'scheduled', 'dead', 'consumers', 'rate', 'in', 'out'],
-      'depth and bytes: unsettled messages. ready, leased, scheduled, dead: messages in that state. in, out, and rate for both: messages per second',
-    ),
-  ),
-  order: Type.Optional(oneOf(['asc', 'desc'])),
   ...listGroupsQuery,
   ...ListQuery,
 });
@@ -111,6 +137,7 @@ export const StatsQuery = exact({
   ),
   limit: optionalInteger({ minimum: 1, maximum: limits.pageLimitMax }),
   cursor: optionalString({ maxLength: 512 }),
+  seconds: overviewQuery.seconds,
   waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax }),
 });
 export type StatsQuery = Static<typeof StatsQuery>;
@@ -125,6 +152,10 @@ export const Stats = component('Stats', {
     outPerSecond: Type.Number(),
     redeliveredPerSecond: Type.Number({ description: 'Deliveries of messages that had been delivered before' }),
     rssBytes: Counter,
+    topics: optionalInteger({ description: 'With `seconds`' }),
+    subscriptions: optionalInteger({ description: 'With `seconds`' }),
+    missingPartitions: optionalInteger({ description: 'With `seconds`: leaderless partitions, which the totals omit' }),
+    traffic: Type.Optional(Traffic),
     programs: optionalInteger({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
   }),
   queues: Type.Array(Type.Ref('Queue')),

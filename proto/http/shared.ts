@@ -10,6 +10,7 @@ import {
   Type,
 } from 'typebox';
 import { limits } from '../limits.ts';
+import { listSearchHelp, trafficSecondsMax } from '../list-search.ts';
 import {
   type AlwaysSet,
   mapOptions,
@@ -173,3 +174,22 @@ export const MessageFields = {
   payloadBase64: optionalString(),
   payloadText: optionalString({ description: 'With `payloadText=true`' }),
 };
+
+/** The query fields that lists of queues, subscriptions and topics share. */
+export const overviewQuery = {
+  search: optionalString({ maxLength: 512, description: listSearchHelp }),
+  order: Type.Optional(oneOf(['asc', 'desc'])),
+  seconds: optionalInteger({
+    minimum: 0,
+    maximum: trafficSecondsMax,
+    description: 'Include the `traffic` of this many seconds',
+  }),
+};
+
+const perSecond = (description: string) =>
+  Type.Array(Type.Unsafe<number | null>({ type: ['integer', 'null'] }), { description });
+export const Traffic = exact(
+  { until: Instant, in: perSecond('Accepted messages'), out: perSecond('Acked messages; empty for a topic') },
+  { description: 'A count for each second before `until`, oldest first. null: unknown, as before a change of leader' },
+);
+export type Traffic = Static<typeof Traffic>;

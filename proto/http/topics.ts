@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
+import { topicSorts } from '../list-search.ts';
 import { changeableTopicOptions, newTopicOptions, topicOptions } from '../options.ts';
 import {
   Counter,
@@ -16,10 +17,12 @@ import {
   optionalString,
   optionInputs,
   optionOutputs,
+  overviewQuery,
   PageQuery,
   PayloadText,
   QueueName,
   SearchQuery,
+  Traffic,
 } from './shared.ts';
 
 export const TopicOptionsPatch = component('TopicOptionsPatch', optionInputs(changeableTopicOptions));
@@ -43,6 +46,7 @@ export const Topic = component('Topic', {
   }),
   inPerSecond: Type.Number(),
   pending: Type.Boolean(),
+  traffic: Type.Optional(Traffic),
 });
 export type Topic = Static<typeof Topic>;
 export const TopicPage = component('TopicPage', { topics: Type.Array(Type.Ref('Topic')), ...ListPlace });
@@ -53,7 +57,11 @@ export const listNamesQuery = {
   prefix: optionalString({ maxLength: limits.nameLengthMax }),
   ...ListQuery,
 };
-export const ListNamesQuery = exact(listNamesQuery);
+export const ListNamesQuery = exact({
+  ...listNamesQuery,
+  ...overviewQuery,
+  sort: Type.Optional(oneOf([...topicSorts])),
+});
 export type ListNamesQuery = Static<typeof ListNamesQuery>;
 
 export const ReadTopicQuery = exact({

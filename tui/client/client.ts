@@ -36,6 +36,7 @@ export type {
   Stats,
   StatsQuery,
 } from '../../proto/http/queues.ts';
+export type { Traffic } from '../../proto/http/shared.ts';
 export type {
   ListSubscriptionsQuery,
   PutSubscription,
@@ -58,11 +59,13 @@ export type {
   AlteredUser,
   Credentials,
   PasswordChange,
+  Rights,
   Tokens,
   User,
   UserPage,
   UserPatch,
 } from '../../proto/http/users.ts';
+export type { Cause, Reason } from '../../proto/verdict.ts';
 export type { Backoff } from './backoff.ts';
 export type { Issue } from './chasqui-error.ts';
 export type { ConnectOptions } from './connect.ts';

@@ -9,6 +9,7 @@ import type {
 } from '../../proto/http/messages.ts';
 import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../proto/http/queues.ts';
 import { limits } from '../../proto/limits.ts';
+import type { Reason } from '../../proto/verdict.ts';
 import type { Backoff } from './backoff.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import type { SearchOptions } from './group-messages.ts';
@@ -134,6 +135,11 @@ export class GroupClient<View extends GroupFacts> {
     } finally {
       this.#receiving.leaving.delete(leave);
     }
+  }
+
+  /** Says why it is stuck: at least one finding, worst first. */
+  why(options?: CallOptions): Promise<Reason[]> {
+    return this.#groups.why(this.name, options);
   }
 
   info(options?: CallOptions): Promise<View> {

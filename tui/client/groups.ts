@@ -1,5 +1,6 @@
 import type { GroupPaths } from '../../proto/http/paths.ts';
 import type { Consumer, ConsumerList, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../proto/http/queues.ts';
+import type { Reason } from '../../proto/verdict.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import { encodeJson } from './encode-json.ts';
 import { GroupMessages } from './group-messages.ts';
@@ -24,6 +25,11 @@ export class Groups<View> {
    */
   info(name: string, options: CallOptions = {}): Promise<View> {
     return this.calls.ask({ ...options, method: 'GET', path: this.paths.one(name), repeatable: true });
+  }
+
+  /** Says why a queue or subscription is stuck: at least one finding, worst first. */
+  why(name: string, options: CallOptions = {}): Promise<Reason[]> {
+    return this.calls.ask({ ...options, method: 'GET', path: this.paths.why(name), repeatable: true });
   }
 
   /** Pauses delivery. Sending still works. @throws ChasquiError `forbidden`. */

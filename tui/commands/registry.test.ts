@@ -131,6 +131,7 @@ test('bash completes nouns, verbs, options and choices', () => {
     'rate',
     'in',
     'out',
+    'trouble',
   ]);
   assert.equal(completed('chasqui completion z'), ['zsh']);
   assert.equal(completed('chasqui whoami --ver'), []);

@@ -34,6 +34,7 @@ function groupCommands(noun: string, kind: () => Promise<GroupKind>): Loaders {
   const manage = () => import('./group/manage-commands.ts');
   return {
     ...shared(resources, 'ls', 'info', 'update', 'rm'),
+    ...shared(() => import('./group/why.ts'), 'why'),
     ...shared(manage, 'purge', 'pause', 'resume', 'consumers'),
     ...shared(() => import('./group/receive.ts'), 'receive'),
     ...shared(() => import('./group/settle-commands.ts'), 'ack', 'nack', 'reject', 'extend', 'release'),

@@ -1,6 +1,8 @@
 // The commands that queues, subscriptions and topics share.
+
 import type { Action } from '../../proto/access-table.ts';
 import { limits } from '../../proto/limits.ts';
+import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.ts';
 import type { OptionTable } from '../../proto/options.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { defineCommand, type Need } from './command.ts';
@@ -9,7 +11,7 @@ import { confirmFlag } from './confirm.ts';
 import { hasCode } from './connection/has-code.ts';
 import { pageByPage } from './connection/page-by-page.ts';
 import { namesOptions } from './names-options.ts';
-import { type Argument, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
+import { type Argument, choice, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
 import { flagsOf, optionSummary, readFlags, typedValues } from './option-flags.ts';
 import { defined } from './parse/defined.ts';
 import { type TableView, text } from './print/view.ts';
@@ -105,6 +107,9 @@ export const ls = (kind: ResourceKind) =>
     options: {
       ...namesOptions,
       owner: textOption('user', `Only ${kind.word}s of this user; me for your own`),
+      search: textOption('words', listSearchHelp),
+      sort: choice('by', kind.noun === 'topic' ? topicSorts : groupSorts, 'Order by; default name'),
+      order: choice('way', ['asc', 'desc'], 'Smallest or largest first'),
       ...kind.ls.options,
       count: integer('Maximum number to list'),
     },

@@ -39,6 +39,8 @@ export class FieldError extends Error {
 export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** The id under which the node logs the requests. */
+  readonly requestId?: string | undefined;
   /** The saved connection to log in or register at. With `url`, a login saves it under this name. */
   readonly context?: string | undefined;
   readonly url?: string | undefined;
@@ -98,7 +100,9 @@ export class Verb {
   /** The values that a form starts with: the defaults, then `values`, then the present state of what it changes. */
   async current(client: Client, values: Values): Promise<Values> {
     const defaults = Object.fromEntries(this.fields.map(({ name, initial }) => [name, initial]));
-    return { ...defaults, ...values, ...(await this.#command.current?.(values, screenContext(client, values))) };
+    const isNamed = this.fields.every(({ name, required }) => !required || values[name]);
+    const present = isNamed && (await this.#command.current?.(values, screenContext(client, values)));
+    return { ...defaults, ...values, ...present };
   }
 
   /** Checks a form. Values that still equal `current` are not sent, so another user's change stays. @throws FieldError */
@@ -207,13 +211,13 @@ async function runOnScreen(command: AnyCommand, parsed: Parsed, base: CommandCon
 }
 
 function screenContext(client: Client, values: Values, options: RunOptions = {}): CommandContext {
-  const { signal = new AbortController().signal, onProgress, context, url } = options;
+  const { signal = new AbortController().signal, onProgress, requestId, context, url } = options;
   return {
     shell: silentShell(),
     common: { json: false, quiet: true, context, url, ca: options.ca, token: undefined, timeout: undefined },
     signal,
     forced: signal,
-    call: { signal },
+    call: { signal, requestId },
     screen: { values, onProgress },
     client: async () => client ?? Promise.reject(new CommandError('not_logged_in', 'Log in first.')),
     note: () => {},

@@ -17,6 +17,8 @@ export interface LeaseHolder {
 /** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
 export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly consumer: string;
+  /** When this leader granted the lease. Absent if an earlier leader did. */
+  readonly grantedAt?: number;
   deadline: number;
   /** The action that finishes this lease, such as an ack, while its log entry is uncommitted. */
   settling: { readonly action: string; readonly entryOffset: number } | undefined;
@@ -440,6 +442,7 @@ export class GroupDispatcher {
       user: waiter.user,
       token: waiter.token,
       isReturned: returned !== undefined,
+      grantedAt: now,
       deadline: now + (waiter.leaseMs ?? this.group.definition.leaseMs),
       settling: undefined,
     };

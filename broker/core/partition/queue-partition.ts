@@ -12,6 +12,7 @@ import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { Activity } from './activity.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
@@ -28,11 +29,6 @@ import { Seeking } from './seeking.ts';
 import { endLeases, expireLeases, settle } from './settling.ts';
 import { TopicOperations } from './topic-operations.ts';
 
-export interface GroupRates {
-  readonly in: RateMeter;
-  readonly out: RateMeter;
-}
-
 /** Counts of dead-lettered, expired and dropped messages. Excludes purges, seeks and deletions of whole queues. */
 export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
 
@@ -43,6 +39,7 @@ export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
 export class QueuePartition {
   /** Message rates and failure counts, summed over the partition's queues and subscriptions. */
   readonly totals = { in: new RateMeter(), out: new RateMeter(), failures: { dead: 0, expired: 0, dropped: 0 } };
+  readonly activity = new Activity();
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
   readonly #publishing: Publishing;
@@ -57,7 +54,6 @@ export class QueuePartition {
   readonly #expiry: Expiry;
   /** Ids of the queues and subscriptions that live message feeds watch. `addresses` stands for all topics. */
   readonly #watched = new Set<number | 'addresses'>();
-  readonly #rates = new Map<number, GroupRates>();
 
   /** Creates a partition's leader. `log` must already contain everything that earlier leaders committed. */
   constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
@@ -119,6 +115,7 @@ export class QueuePartition {
   /** Starts serving. Call this once the first entry of the leader epoch is committed. */
   becomeLeader(now: number): PartitionEffect[] {
     this.#leader.now = now;
+    this.activity.begin(this.#leader.now, this.totals);
     this.#handOver.adopt();
     this.#schedule.restore();
     this.#expiry.restore();
@@ -158,7 +155,7 @@ export class QueuePartition {
   }
 
   rates(group: number, now: number): { inPerSecond: number; outPerSecond: number } {
-    const rates = this.#rates.get(group);
+    const rates = this.activity.meters.get(group);
     return { inPerSecond: rates?.in.rate(now) ?? 0, outPerSecond: rates?.out.rate(now) ?? 0 };
   }
 
@@ -189,9 +186,13 @@ export class QueuePartition {
     clockSet: ({ byMs }) => this.#clockSet(byMs),
     room: ({ freeBytes }) => {
       this.#publishing.isDiskFull = lacksDiskSpace(freeBytes);
+      if (this.#publishing.isDiskFull) this.activity.diskFullSince ??= this.#leader.now;
+      else this.activity.diskFullSince = undefined;
     },
     replicas: ({ areEnough }) => {
       this.#publishing.lacksReplicas = !areEnough;
+      if (areEnough) this.activity.lacksCopiesSince = undefined;
+      else this.activity.lacksCopiesSince ??= this.#leader.now;
     },
   };
 
@@ -242,7 +243,7 @@ export class QueuePartition {
     else if (entry.filled) this.#filledCommitted(entry.filled.group, entry.filled.messages);
     else if (entry.sought) this.#filledCommitted(entry.sought.group, entry.sought.again);
     else if (entry.groupRemoved) this.#groupRemoved(entry.groupRemoved.id!);
-    else if (entry.topicRemoved) this.#rates.delete(entry.topicRemoved.id!);
+    else if (entry.topicRemoved) this.activity.meters.delete(entry.topicRemoved.id!);
   }
 
   /** Reports a newly committed message to the live feeds that watch its queue, subscription or topic. */
@@ -256,12 +257,12 @@ export class QueuePartition {
   #messageCommitted(offset: number, { stream, address, dueAt, expiresAt }: IMessage, publishedAt: number): void {
     this.totals.in.add(1, this.#leader.now);
     if (address) {
-      this.#ratesOf(stream ?? 0).in.add(1, this.#leader.now);
+      this.activity.of(stream ?? 0).in.add(1, this.#leader.now);
       this.#inboxes.committed(offset);
     }
     for (const group of this.#leader.fold.reached) {
       const { id } = group;
-      this.#ratesOf(id).in.add(1, this.#leader.now);
+      this.activity.of(id).in.add(1, this.#leader.now);
       if (dueAt) this.#schedule.add(dueAt, id, offset);
       else this.#wakeGroup(id);
       this.#expiry.accepted(group, publishedAt, expiresAt ?? 0);
@@ -272,9 +273,10 @@ export class QueuePartition {
     if (outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) return;
     if (outcome !== Outcome.ACKED) {
       this.totals.failures[failureOf(outcome)] += count ?? 0;
+      if (outcome === Outcome.DEAD) this.activity.addDeadLetters(group ?? 0, count ?? 0);
       return;
     }
-    this.#ratesOf(group ?? 0).out.add(count ?? 0, this.#leader.now);
+    this.activity.of(group ?? 0).out.add(count ?? 0, this.#leader.now);
     this.totals.out.add(count ?? 0, this.#leader.now);
   }
 
@@ -315,14 +317,14 @@ export class QueuePartition {
   #filledCommitted(id: number | null | undefined, messages: readonly IFilledMessage[] | null | undefined): void {
     const group = this.#leader.fold.groups.get(id ?? 0);
     if (group === undefined) return;
-    this.#ratesOf(group.id).in.add(messages?.length ?? 0, this.#leader.now);
+    this.activity.of(group.id).in.add(messages?.length ?? 0, this.#leader.now);
     for (const { offset, dueAt } of messages ?? []) if (dueAt) this.#schedule.add(dueAt, group.id, offset ?? 0);
     this.#expiry.changed(group);
     this.#wakeGroup(group.id);
   }
 
   #groupRemoved(group: number): void {
-    this.#rates.delete(group);
+    this.activity.meters.delete(group);
     if (this.#watched.delete(group)) this.#leader.emit({ type: 'watchEnded', group });
     this.#leader.headChecks.delete(group);
     this.#leader.limited.removed(group);
@@ -380,21 +382,13 @@ export class QueuePartition {
     // A partition knows only the date, because the log and most decisions need dates. With a second clock, every line
     // would have to choose between the two.
     this.#leader.clockSet(byMs);
+    this.activity.begin(this.#leader.now, this.totals);
     this.#schedule.clockSet(byMs);
     this.#expiry.clockSet(byMs);
     this.#topics.clockSet(byMs);
     this.#inboxes.clockSet(byMs);
     this.#publishing.clockSet(byMs);
     for (const part of [this.#filling, this.#seeking, this.#handOver]) part.next += byMs;
-  }
-
-  #ratesOf(group: number): GroupRates {
-    let rates = this.#rates.get(group);
-    if (rates === undefined) {
-      rates = { in: new RateMeter(), out: new RateMeter() };
-      this.#rates.set(group, rates);
-    }
-    return rates;
   }
 }
 

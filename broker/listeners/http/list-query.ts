@@ -7,7 +7,10 @@ import type { ListGroups, ListPage } from '../../router/router.ts';
 import { withInstants } from './instant.ts';
 
 /** Converts the query string of a REST list request into filter and paging options. `owner=me` means the caller. */
-export function toListQuery({ owner, around, ...rest }: ListSubscriptionsQuery, { user }: Identity): ListGroups {
+export function toListQuery(
+  { owner, around, ...rest }: Omit<ListSubscriptionsQuery, 'sort'>,
+  { user }: Identity,
+): ListGroups {
   checkMatch(rest.match);
   if ([around, rest.cursor, rest.part].filter((given) => given !== undefined).length > 1)
     throw invalidField('/query/part', 'goes with neither a cursor nor around, nor these together');
@@ -17,6 +20,11 @@ export function toListQuery({ owner, around, ...rest }: ListSubscriptionsQuery, 
     ...(owner !== undefined && { owner: owner === 'me' ? user : owner }),
     ...(around !== undefined && { part: { around } }),
   };
+}
+
+/** Whether a list request needs more than names and counts: a search, verdicts or traffic. */
+export function needsOverview({ search, why, seconds }: Omit<ListSubscriptionsQuery, 'sort'>): boolean {
+  return why === true || (search ?? seconds) !== undefined;
 }
 
 /** Throws unless `match` is a valid name pattern. */

@@ -4,7 +4,7 @@ import { locateMessage, messageStatus } from './message-status.ts';
 import { consumersOf, groupParts, oldestMessages, partitionTotals, topicParts } from './partition-counts.ts';
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
-import { measureQueue, rankQueues } from './rank-queues.ts';
+import { answerRanking, measureQueue } from './rank-queues.ts';
 import { inboxCounts, readInboxes } from './read-inboxes.ts';
 import { readRetained } from './retained-pages.ts';
 import { readNewest, readTopicPage } from './topic-pages.ts';
@@ -16,7 +16,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   topics: topicParts,
   inboxes: readInboxes,
   inboxCounts,
-  ranking: rankQueues,
+  ranking: answerRanking,
   measure: measureQueue,
   totals: partitionTotals,
   consumers: consumersOf,

@@ -1,6 +1,7 @@
 import type { GroupDispatcher } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { waitingInOrder } from './find-matches.ts';
+import { isCalm, loadLastDead, symptomsOf, trafficOf } from './group-health.ts';
 import type {
   Answers,
   ConsumerPart,
@@ -12,14 +13,23 @@ import type {
 } from './partition-query.ts';
 import { groupIn, type QuerySource, readEntries } from './query-source.ts';
 
-/** The message counts of these queues and subscriptions in this partition. It never reads the store. */
-export function groupParts(source: QuerySource, { ids }: QueryOf<'groups'>): GroupPart[] {
-  const { groups } = source.log.fold;
-  const { now } = source;
-  return ids.flatMap((id) => {
-    const group = groups.get(id);
-    return group === undefined ? [] : [partOf(source, group, now)];
-  });
+/** The message counts of these queues and subscriptions in this partition. Only `symptoms` may read the store. */
+export async function groupParts(
+  source: QuerySource,
+  { ids, symptoms, skipIdle, span }: QueryOf<'groups'>,
+): Promise<GroupPart[]> {
+  const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []);
+  if (symptoms) await loadLastDead(source, groups);
+  const { now, leader } = source;
+  const isActive = (group: DeliveryGroup) => {
+    const { inPerSecond = 0, outPerSecond = 0 } = leader?.rates(group.id, now) ?? {};
+    return !isCalm(source, group) || leader?.dispatcher(group.id) !== undefined || inPerSecond + outPerSecond > 0.001;
+  };
+  return (skipIdle ? groups.filter(isActive) : groups).map((group) => ({
+    ...partOf(source, group, now),
+    ...(symptoms && { symptoms: symptomsOf(source, group) }),
+    ...(span && { traffic: trafficOf(source, leader?.activity.meters.get(group.id), span) }),
+  }));
 }
 
 function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
@@ -53,7 +63,8 @@ function countsOf(group: DeliveryGroup, leased: number): GroupCounts {
 }
 
 /** The counts of these topics in this partition. It never reads the store. */
-export function topicParts({ log, leader, now }: QuerySource, { ids }: QueryOf<'topics'>): TopicPart[] {
+export function topicParts(source: QuerySource, { ids, span }: QueryOf<'topics'>): TopicPart[] {
+  const { log, leader, now } = source;
   return ids.flatMap((id) => {
     const stream = log.fold.topics.get(id);
     if (stream === undefined) return [];
@@ -61,19 +72,49 @@ export function topicParts({ log, leader, now }: QuerySource, { ids }: QueryOf<'
     const inPerSecond = leader?.rates(id, now).inPerSecond ?? 0;
     const retained = log.fold.retained.count(id);
     const { catalogOffset } = definition;
-    return [{ id, catalogOffset, accepted, kept, bytes: keptBytes, inPerSecond, ...(retained > 0 && { retained }) }];
+    const charted = span && { traffic: trafficOf(source, leader?.activity.meters.get(id), span) };
+    return [
+      {
+        ...charted,
+        id,
+        catalogOffset,
+        accepted,
+        kept,
+        bytes: keptBytes,
+        inPerSecond,
+        ...(retained > 0 && { retained }),
+      },
+    ];
   });
 }
 
-export function partitionTotals({ log, leader, now, redelivered }: QuerySource): Answers['totals'] {
-  let dead = 0;
+export function partitionTotals(source: QuerySource, { hidden = [], span }: QueryOf<'totals'>): Answers['totals'] {
+  const { log, leader, now, redelivered } = source;
+  let [messages, dead] = [log.fold.liveTotal, 0];
   for (const group of log.fold.groups.values()) dead += group.dead.count;
+  const rates = { in: leader?.totals.in.rate(now) ?? 0, out: leader?.totals.out.rate(now) ?? 0 };
+  const traffic = span && trafficOf(source, leader?.totals, span);
+  const leaveOut = (id: number, side: 'in' | 'out') => {
+    const meter = leader?.activity.meters.get(id)?.[side];
+    if (meter === undefined) return;
+    rates[side] = Math.max(0, rates[side] - meter.rate(now));
+    if (traffic) for (const [i, count] of meter.history(span.from, span.until).entries()) traffic[side][i]! -= count;
+  };
+  for (const id of hidden) {
+    const group = log.fold.groups.get(id);
+    messages -= group?.live ?? 0;
+    dead -= group?.dead.count ?? 0;
+    // A published message is counted once, for its topic.
+    if (!group?.isSubscription) leaveOut(id, 'in');
+    leaveOut(id, 'out');
+  }
   return {
-    messages: log.fold.liveTotal,
+    messages,
     dead,
-    inPerSecond: leader?.totals.in.rate(now) ?? 0,
-    outPerSecond: leader?.totals.out.rate(now) ?? 0,
+    inPerSecond: rates.in,
+    outPerSecond: rates.out,
     redeliveredPerSecond: redelivered.rate(now),
+    ...(traffic && { traffic }),
   };
 }
 

@@ -1,3 +1,5 @@
+import type { GroupSort } from '../../../proto/list-search.ts';
+import type { Symptoms } from '../../../proto/verdict.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
@@ -28,7 +30,9 @@ export type RankPlace = 'first' | 'last' | { readonly value: number; readonly na
 /** Selects and sorts queues. Ties are sorted by name. */
 export interface Ranking {
   readonly by: QueueMeasure;
-  readonly order: 'asc' | 'desc';
+  readonly order: 'asc' | 'desc' | 'reverseNames';
+  /** Replaces `by`, and adds a search. Older releases ignore it. */
+  readonly overview?: { readonly sort: GroupSort; readonly search: string };
   /** The caller. Queues that they may not see are left out. */
   readonly shownTo: Actor;
   readonly owner: string | undefined;
@@ -50,10 +54,33 @@ export interface TopicSelection {
 /** Asks for up to `max` unacknowledged messages of an MQTT session, from offset `from` on. */
 export type InboxRead = Readonly<Record<'session' | 'epoch' | 'from' | 'max', number>>;
 
-/** A read-only question to one partition. Queries and answers are plain data, because they travel between nodes. */
+/** The seconds from `from` to before `until`, counted since 1970. */
+export interface TrafficSpan {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** The messages accepted and acked in each second of a span. An empty list stands for zeros. */
+export interface TrafficPart {
+  readonly known: TrafficSpan;
+  readonly in: number[];
+  readonly out: number[];
+}
+
+/**
+ * A read-only question to one partition. Queries and answers are plain data, because they travel between nodes. An
+ * older release ignores the fields that it does not know.
+ */
 export type PartitionQuery =
-  | { readonly type: 'groups'; readonly ids: readonly number[] }
-  | { readonly type: 'topics'; readonly ids: readonly number[] }
+  | {
+      readonly type: 'groups';
+      readonly ids: readonly number[];
+      readonly symptoms?: true;
+      /** Leaves out the groups without messages, consumers, traffic and trouble. */
+      readonly skipIdle?: true;
+      readonly span?: TrafficSpan | undefined;
+    }
+  | { readonly type: 'topics'; readonly ids: readonly number[]; readonly span?: TrafficSpan | undefined }
   /** Gets a page of the sorted queue list around the cursor `from`. `before` and `after` count the queues per side. */
   | (Ranking & {
       readonly type: 'ranking';
@@ -63,7 +90,8 @@ export type PartitionQuery =
     })
   /** Gets the sort value of one queue, or undefined if the queue is not here. */
   | { readonly type: 'measure'; readonly group: number; readonly by: QueueMeasure }
-  | { readonly type: 'totals' }
+  /** Gets sums over the partition, without the `hidden` queues, subscriptions and topics. */
+  | { readonly type: 'totals'; readonly hidden?: readonly number[]; readonly span?: TrafficSpan | undefined }
   | { readonly type: 'inboxes'; readonly reads: readonly InboxRead[] }
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'consumers'; readonly group: number }
@@ -143,6 +171,8 @@ export interface GroupPart {
   readonly consumers: readonly string[];
   readonly filling: boolean;
   readonly seeking: boolean;
+  readonly symptoms?: Symptoms;
+  readonly traffic?: TrafficPart;
 }
 
 export interface OldestMessage {
@@ -161,6 +191,7 @@ export interface TopicPart {
   readonly retained?: number;
   readonly bytes: number;
   readonly inPerSecond: number;
+  readonly traffic?: TrafficPart;
 }
 
 export interface RankedQueue {
@@ -176,6 +207,8 @@ export interface RankedPart {
   /** The number of all queues that sort before the page cursor. */
   readonly preceding: number;
   readonly total: number;
+  /** Whether the query's `overview` was applied. */
+  readonly isOverview?: true;
 }
 
 export interface ConsumerPart {
@@ -258,6 +291,7 @@ export interface Answers {
     readonly inPerSecond: number;
     readonly outPerSecond: number;
     readonly redeliveredPerSecond: number;
+    readonly traffic?: TrafficPart;
   };
   readonly consumers: readonly ConsumerPart[];
   readonly oldest: readonly OldestMessage[];

@@ -19,7 +19,7 @@ export interface QuerySource {
   readonly partition: number;
   readonly log: Pick<PartitionLog<GroupFold>, 'floor' | 'fold' | 'highWatermark'>;
   /** The state that only the partition's leader has: leases, waiting consumers and rates. Undefined on a follower. */
-  readonly leader: Pick<QueuePartition, 'dispatcher' | 'rates' | 'totals'> | undefined;
+  readonly leader: Pick<QueuePartition, 'activity' | 'dispatcher' | 'rates' | 'totals'> | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'read' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
   readonly now: number;

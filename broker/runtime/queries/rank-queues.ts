@@ -1,32 +1,51 @@
+import { type GroupSort, parseListSearch } from '../../../proto/list-search.ts';
 import { nameMatcher } from '../../../proto/name-matcher.ts';
+import { troubleScore } from '../../../proto/verdict.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { GroupDefinition } from '../../core/group/group-definition.ts';
+import { isCalm, loadLastDead, queueHealth } from './group-health.ts';
 import { consumerNames } from './partition-counts.ts';
 import type { Answers, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
 /** Returns one page of a partition's queues, sorted by a metric such as depth. */
 export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): RankedPart {
-  // Only the queues near the cursor are sorted, so all pages cost the same.
-  const { order, from } = query;
+  const { overview } = query;
+  const { now } = source;
   const isWanted = wantedBy(query);
-  const measure = measureOf(source, query.by);
-  const before = new Nearest(query.before, (a, b) => isBefore(b, a, order));
-  const after = new Nearest(query.after, (a, b) => isBefore(a, b, order));
-  const preceding: RankedQueue[] = [];
-  let total = 0;
+  const search = overview?.search ? parseListSearch(overview.search) : undefined;
+  const measure = measureOf(source, overview?.sort ?? query.by);
+  const queues: RankedQueue[] = [];
   for (const group of source.log.fold.groups.values()) {
-    if (group.isSubscription || !isWanted(group.definition)) continue;
     const { id, name } = group.definition;
-    const queue = { id, name, value: measure(group) };
-    total += 1;
+    if (group.isSubscription || search?.matches(name) === false || !isWanted(group.definition)) continue;
+    if (search?.states.length && !search.hasStates(queueHealth(source, group, now))) continue;
+    queues.push({ id, name, value: measure(group) });
+  }
+  return { ...rankAround(queues, query), ...(overview && { isOverview: true }) };
+}
+
+/** Ranks a partition's queues, after reading what the order by trouble needs. */
+export async function answerRanking(source: QuerySource, query: QueryOf<'ranking'>): Promise<RankedPart> {
+  if (query.overview?.sort === 'trouble') await loadLastDead(source, source.log.fold.groups.values());
+  return rankQueues(source, query);
+}
+
+export type RankWindow = Pick<QueryOf<'ranking'>, 'order' | 'from' | 'before' | 'after'>;
+
+/** Picks the items next to a position in a sorted list. Only these are sorted, so all pages cost the same. */
+export function rankAround(queues: readonly RankedQueue[], { order, from, ...count }: RankWindow): RankedPart {
+  const before = new Nearest(count.before, (a, b) => isBefore(b, a, order));
+  const after = new Nearest(count.after, (a, b) => isBefore(a, b, order));
+  const preceding: RankedQueue[] = [];
+  for (const queue of queues) {
     if (from === 'first' || (from !== 'last' && !isBefore(queue, from, order))) after.offer(queue);
     else preceding.push(queue);
   }
   // Queues are often created in name order. Going backwards then rejects most of them with one comparison.
   for (const queue of preceding.reverse()) before.offer(queue);
-  return { before: before.all(), after: after.all(), preceding: preceding.length, total };
+  return { before: before.all(), after: after.all(), preceding: preceding.length, total: queues.length };
 }
 
 export function measureQueue(source: QuerySource, { group, by }: QueryOf<'measure'>): Answers['measure'] {
@@ -38,7 +57,7 @@ type Rank = Pick<RankedQueue, 'value' | 'name'>;
 
 export function isBefore(a: Rank, b: Rank, order: Ranking['order']): boolean {
   if (a.value !== b.value) return a.value < b.value === (order === 'asc');
-  return a.name < b.name;
+  return order === 'reverseNames' ? a.name > b.name : a.name < b.name;
 }
 
 /** A top-N collector: keeps the first `count` queues in a given sort order, without sorting all of them. */
@@ -79,11 +98,15 @@ function wantedBy({ shownTo, owner, prefix, match }: Ranking): (definition: Grou
   };
 }
 
-function measureOf({ leader, now }: QuerySource, by: QueueMeasure): (group: DeliveryGroup) => number {
+function measureOf(source: QuerySource, by: QueueMeasure | GroupSort): (group: DeliveryGroup) => number {
+  const { leader, now } = source;
   const rates = ({ id }: DeliveryGroup) => leader?.rates(id, now) ?? { inPerSecond: 0, outPerSecond: 0 };
   // Most queues are empty, so skip the lease lookup for them.
   const leased = ({ id, live }: DeliveryGroup) => (live === 0 ? 0 : (leader?.dispatcher(id)?.leases.size ?? 0));
-  const measures: Record<QueueMeasure, (group: DeliveryGroup) => number> = {
+  const measures: Record<typeof by, (group: DeliveryGroup) => number> = {
+    name: () => 0,
+    trouble: (group) =>
+      isCalm(source, group) ? 0 : troubleScore(queueHealth(source, group, now), group.live + group.dead.count),
     depth: ({ live }) => live,
     held: ({ live, dead }) => live + dead.count,
     bytes: ({ liveBytes }) => liveBytes,

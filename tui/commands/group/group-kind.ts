@@ -17,7 +17,14 @@ export interface GroupKind extends ResourceKind<GroupView> {
   group(client: Chasqui, name: string): QueueClient | SubscriptionClient;
 }
 
-export const oldest = flag('Add the age of the oldest message; the node may have to read it from disk');
+export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
+  options: {
+    oldest: flag('Add the age of the oldest message; the node may have to read it from disk'),
+    // Left out of the request unless it is given, because an older node would refuse it.
+    why: { ...flag('Add the worst cause of trouble'), absent: undefined },
+  },
+  examples: [`chasqui ${noun} ls --sort trouble --count 10`, `chasqui ${noun} ls --search 'billing is:dead'`],
+});
 
 export const waitingIn = ({ counts }: GroupView): number => counts.ready + counts.leased + counts.scheduled;
 export const groupContent = (view: GroupView): string => countText(waitingIn(view) + view.counts.dead, 'message');
@@ -39,10 +46,13 @@ export function groupTable<View extends GroupView>(empty: string, own: readonly 
       { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
       { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
       { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
+      ...(options.why || options.sort === 'trouble' ? [whyColumn] : []),
       ...optionColumns(groupOptions),
       ...(options.oldest ? [{ title: 'OLDEST', align: 'right', cell: ageText } as const] : []),
     ]);
 }
+
+const whyColumn: Column<GroupView> = { title: 'WHY', cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '' };
 
 function ageText({ oldestAt }: GroupView): string {
   if (oldestAt === undefined) return '';

@@ -1,18 +1,13 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { Queue } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
-import { countColumn, type GroupKind, groupContent, groupDetails, groupTable, oldest } from '../group/group-kind.ts';
+import { countColumn, type GroupKind, groupContent, groupDetails, groupList, groupTable } from '../group/group-kind.ts';
 import { payloadArgument, sendOptions } from '../message/send-options.ts';
 import { receiptView, sendPayloads } from '../message/send-payloads.ts';
-import { type Argument, choice, flag, one } from '../option.ts';
+import { type Argument, flag, one } from '../option.ts';
 import type { Creatable } from '../resource-commands.ts';
 
 const queueArgument: Argument<string> = one('Name of the queue', 'queue');
-
-const sorts = [
-  ...(['name', 'depth', 'bytes', 'ready', 'leased', 'scheduled', 'dead'] as const),
-  ...(['consumers', 'rate', 'in', 'out'] as const),
-] as const;
 
 export const queueKind: GroupKind & Creatable = {
   noun: 'queue',
@@ -29,14 +24,7 @@ export const queueKind: GroupKind & Creatable = {
       'chasqui queue create news --max-length 1000 --overflow drop-oldest',
     ],
   },
-  ls: {
-    options: {
-      sort: choice('by', sorts, 'Order by; default name'),
-      order: choice('way', ['asc', 'desc'], 'Smallest or largest first'),
-      oldest,
-    },
-    examples: ['chasqui queue ls --sort depth --order desc --count 10'],
-  },
+  ls: groupList('queue'),
   update: { table: groupOptions },
   rm: { options: { ifEmpty: flag('Refuse while it holds messages', { shellOnly: true }) } },
   calls: (client) => client.queues,

@@ -9,8 +9,8 @@ import {
   type GroupKind,
   groupContent,
   groupDetails,
+  groupList,
   groupTable,
-  oldest,
   waitingIn,
 } from '../group/group-kind.ts';
 import { storedForm } from '../message/send-options.ts';
@@ -40,7 +40,7 @@ export const subscriptionKind: GroupKind = {
   Word: 'Subscription',
   argument: one('Name of the subscription', 'sub'),
   example: 'eu-orders',
-  ls: { options: { oldest } },
+  ls: groupList('sub'),
   update: { table: groupOptions, options: flags },
   rm: {},
   calls: (client) => client.subscriptions,

@@ -1,4 +1,5 @@
 import * as schemas from '../../../../proto/http/access.ts';
+import { Rights, RightsQuery } from '../../../../proto/http/users.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
@@ -8,6 +9,15 @@ const route = routesOf('access');
 
 /** The routes for grants and service tokens. */
 export const accessRoutes = [
+  route('GET /v1/me/rights', 'myRights', {
+    summary: 'List the actions that you may do',
+    description: 'With `kind` and `name`, the list includes the actions on that queue, subscription or topic.',
+    querystring: RightsQuery,
+    answers: { 200: { description: 'Your rights', schema: Rights } },
+    errors: ['invalid_name', 'queue_not_found', 'subscription_not_found', 'topic_not_found'],
+    handle: ({ router }, { identity, query }) => router.overview.rights(identity, query),
+  }),
+
   route('GET /v1/grants', 'listGrants', {
     summary: 'List grants',
     description: 'With `name`, lists the grants that apply to the queue, topic or subscription of that name.',

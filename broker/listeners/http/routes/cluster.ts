@@ -29,16 +29,16 @@ export const clusterRoutes = [
   route('GET /v1/stats', 'stats', {
     summary: 'Poll queue depths and rates',
     description:
-      'The deepest queues, or those that `names` lists. With the `cursor` of the last answer the call waits up to `waitMs` until something changed. Unknown names are left out.',
+      'The deepest queues, or those that `names` lists. With the `cursor` of the last answer the call waits up to `waitMs` until something changed. Unknown names are left out. The totals cover what you may see.',
     querystring: StatsQuery,
     answers: { 200: { description: 'The current statistics', schema: Stats } },
     errors: ['invalid_name', 'invalid_cursor'],
     handle: async ({ router, waiting, programs }, request, reply) => {
-      const { names = [], cursor, limit = limits.pageLimitDefault, waitMs = 0 } = request.query;
+      const { names = [], seconds, cursor, limit = limits.pageLimitDefault, waitMs = 0 } = request.query;
       const scope = request.query.scope ?? (names.length === 0 ? 'top' : 'names');
       if (scope === 'top' && names.length > 0) throw invalidField('/query/names', 'does not go with scope=top');
       using call = waiting.begin(reply, request.identity, waitMs);
-      const view = await router.stats(request.identity, { scope, names, limit, cursor, waitMs }, call.signal);
+      const view = await router.stats(request.identity, { scope, names, limit, cursor, waitMs, seconds }, call.signal);
       const node = { ...view.node, programs: programs.countOthers(request) };
       return { ...withInstants(view), node, queues: view.queues.map(withInstants) };
     },

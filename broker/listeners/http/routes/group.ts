@@ -3,7 +3,7 @@ import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
-import { ConsumerList, PurgeRequest, PurgeResult } from '../../../../proto/http/queues.ts';
+import { ConsumerList, PurgeRequest, PurgeResult, Verdict } from '../../../../proto/http/queues.ts';
 import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { checkSettle } from '../../../router/input-checks.ts';
@@ -146,6 +146,14 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): Route[] {
   const route = routesOf(tag);
   const owner = `the owner of the ${noun} or an admin`;
   return [
+    route(`GET /v1/${tag}/:name/why`, `explain${Noun}`, {
+      summary: `Say why a ${noun} is stuck`,
+      description:
+        'Also answers while the partition has no leader. The error of a dead letter is shown only to callers who may read the messages.',
+      answers: { 200: { description: 'At least one finding, worst first', schema: Verdict } },
+      handle: ({ router }, { identity, params }) => router.overview.why(identity, noun, params.name),
+    }),
+
     route(`GET /v1/${tag}/:name/consumers`, `list${Noun}Consumers`, {
       summary: `List the consumers of a ${noun}`,
       answers: { 200: { description: 'Consumers that wait or hold leases', schema: ConsumerList } },

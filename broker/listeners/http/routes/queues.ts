@@ -1,7 +1,7 @@
 import * as schemas from '../../../../proto/http/queues.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
-import { toListJson, toListQuery } from '../list-query.ts';
+import { needsOverview, toListJson, toListQuery } from '../list-query.ts';
 
 const route = routesOf('queues');
 
@@ -22,10 +22,15 @@ export const queueRoutes = [
     description: 'The default order is by name, ascending. Other sort keys default to descending.',
     querystring: schemas.ListQueuesQuery,
     answers: { 200: { description: 'A page', schema: schemas.QueuePage } },
-    errors: ['invalid_cursor'],
+    errors: ['invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, query }) => {
       const { sort = 'name', order = sort === 'name' ? 'asc' : 'desc' } = query;
-      return toListJson('queues', await router.listQueues(identity, { ...toListQuery(query, identity), sort, order }));
+      const list = { ...toListQuery(query, identity), order };
+      const page =
+        sort === 'trouble' || needsOverview(query)
+          ? router.overview.list(identity, 'queue', list)
+          : router.listQueues(identity, { ...list, sort });
+      return toListJson('queues', await page);
     },
   }),
 

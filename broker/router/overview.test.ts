@@ -1,0 +1,238 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
+import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
+import { refusalOf } from '../test/rig/refusal-of.ts';
+import { NodeRouter } from './node-router.ts';
+import type { Actor, GroupOptions, ListOverview, OutgoingMessage } from './router.ts';
+import { override } from './test/override.ts';
+
+const ann = { user: 'ann', admin: false };
+const bob = { user: 'bob', admin: false };
+const { signal } = new AbortController();
+const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
+const blank = {
+  payload: Buffer.from('0123456789'),
+  contentType: 'text/plain',
+  headers: [],
+  dueAt: 0,
+  sequence: undefined,
+};
+const messages = (count: number, to: Partial<OutgoingMessage>): OutgoingMessage[] =>
+  Array.from({ length: count }, (_, n) => ({ ...blank, queue: '', key: String(n), ...to }));
+const shop = { topic: { name: 'shop', path: '' } };
+
+function tools({ router }: Pick<RuntimeRig, 'router'>) {
+  const send = (queue: string, count: number) => router.send(ann, messages(count, { queue }), {});
+  const take = (name: string, max: number) =>
+    router.queues.receive(ann, name, { max, waitMs: 0, leaseMs: 3_600_000, consumer: 'worker-7' }, signal);
+  const leases = async (name: string, max: number) => (await take(name, max)).map(({ lease }) => lease);
+  const list = (query: Partial<ListOverview>, kind: 'queue' | 'subscription' | 'topic' = 'queue', actor: Actor = ann) =>
+    router.overview.list(actor, kind, { limit: 100, ...query });
+  return {
+    send,
+    take,
+    list,
+    async queue(name: string, count: number, options: Partial<GroupOptions> = {}) {
+      await router.createQueue(ann, name, options);
+      if (count > 0) await send(name, count);
+    },
+    ack: async (name: string, max: number) =>
+      router.queues.settle(ann, name, { ...nothing, ack: await leases(name, max) }),
+    async reject(name: string, max: number, reason = 'card declined') {
+      const reject = (await leases(name, max)).map((lease) => ({ lease, reason }));
+      await router.queues.settle(ann, name, { ...nothing, reject });
+    },
+    why: async (name: string, actor: Actor = ann) =>
+      (await router.overview.why(actor, 'queue', name)).map(({ cause, sentence }) => `${cause}: ${sentence}`),
+    names: async (...query: Parameters<typeof list>) => (await list(...query)).items.map(({ name }) => name).join(' '),
+    totals: async (actor: Actor) =>
+      (
+        await router.stats(
+          actor,
+          { scope: 'names', names: [], limit: 1, cursor: undefined, waitMs: 0, seconds: 3 },
+          signal,
+        )
+      ).node,
+  };
+}
+
+const scenario = (title: string, body: (rig: RuntimeRig & ReturnType<typeof tools>) => Promise<void>) =>
+  test(title, () => withRuntime((rig) => body({ ...rig, ...tools(rig) })));
+
+scenario(
+  'a full, paused queue without consumers has three causes, worst first',
+  async ({ queue, send, why, router, clock }) => {
+    await queue('q', 0, { maxLength: 5 });
+    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    await send('q', 5);
+    const sentAt = new Date(clock.now()).toISOString();
+    await router.queues.pause(ann, 'q', true);
+    clock.tick(17 * 60_000);
+    assert.equal(await why('q'), [
+      'full: Full: 5 of 5, refuses new messages.',
+      'paused: Paused, 5 waiting.',
+      'no_consumers: No consumers, 5 waiting, oldest 17m.',
+    ]);
+    assert.equal(
+      (await router.overview.why(ann, 'queue', 'q')).map(({ since }) => since),
+      [sentAt, sentAt, sentAt],
+    );
+  },
+);
+
+scenario('a queue is also full by bytes, and when the disk is full', async ({ queue, why, runtime }) => {
+  await queue('q', 200, { maxBytes: 1024 });
+  assert.match((await why('q'))[0]!, /^full: Full: [\d,]+ of 1,024 bytes, refuses/);
+  for (const runner of runtime.queueRunners) runner.tell({ type: 'room', freeBytes: 0 });
+  assert.is((await why('q'))[0], 'full: Full disk: refuses new messages.');
+});
+
+scenario('a message that is held for twice the lease time names its consumer', async ({ queue, take, why, clock }) => {
+  await queue('q', 2);
+  clock.tick(600_000);
+  const [held] = await take('q', 1);
+  clock.tick(59_000);
+  await take('q', 1);
+  assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+  clock.tick(2_000);
+  assert.equal(await why('q'), [`held_too_long: worker-7 has held ${held!.id} for 1m.`]);
+});
+
+scenario(
+  'a queue falls behind a slow consumer, and catches up when the sends end',
+  async ({ queue, ack, why, clock }) => {
+    await queue('q', 500);
+    await ack('q', 60);
+    assert.equal(await why('q'), ['falling_behind: Falling behind: in 100/s, out 12/s.']);
+    clock.tick(60_000);
+    await ack('q', 60);
+    assert.equal(await why('q'), ['keeping_up: Catching up: 380 waiting, out 12/s.']);
+  },
+);
+
+test('dead letters lead for an hour, also after a restart, and only readers see their error', async () => {
+  const node = { storage: new MemoryStorageAdapter(), clock: new TestClock() };
+  await withRuntime(async (rig) => {
+    const { queue, reject, why } = tools(rig);
+    await queue('q', 3);
+    await reject('q', 1, 'timeout');
+    assert.is((await why('q'))[1], 'dead_letters: 1 dead letter: timeout.');
+    await reject('q', 2, 'card declined\n  at charge()');
+    assert.equal(await why('q'), ['dead_letters: 3 dead letters: card declined.']);
+  }, node);
+  await withRuntime(async (rig) => {
+    const { why } = tools(rig);
+    assert.equal(await why('q', { ...ann, scope: { pattern: '*', rights: ['publish'] } }), [
+      'dead_letters: 3 dead letters.',
+    ]);
+    node.clock.tick(3_600_000);
+    assert.equal(await why('q'), ['keeping_up: Keeps up.', 'dead_letters: 3 dead letters: card declined.']);
+  }, node);
+});
+
+scenario('queues are sorted by trouble, searched and paged, also if older nodes lead', async (rig) => {
+  for (const [name, count] of Object.entries({ 'a.idle': 0, 'b.few': 1, 'c.many': 9, 'd.dead': 20, 'e.paused': 1 }))
+    await rig.queue(name, count);
+  await rig.queue('f.full', 1, { maxLength: 1 });
+  await rig.reject('d.dead', 20);
+  await rig.router.queues.pause(ann, 'e.paused', true);
+  const query = (runner: never, { overview, symptoms, skipIdle, span, ...known }: Record<string, unknown>) =>
+    rig.runtime.query(runner, known as never);
+  const old = tools({ router: new NodeRouter(override(rig.runtime, { query }), 'memory') });
+  for (const { names, list } of [rig, old]) {
+    const sort = 'trouble';
+    assert.is(await names({ sort }), 'f.full e.paused c.many b.few d.dead a.idle');
+    assert.is(await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }), 'c.many b.few');
+    assert.equal((await list({ sort, limit: 3, part: { around: 'b.few' } })).place, { start: 2, total: 6 });
+    assert.is(await names({ sort, search: 'D  a !idle' }), 'e.paused d.dead');
+    for (const state of ['d.dead', 'e.paused', 'f.full'])
+      assert.is(await names({ search: `is:${state.slice(2)}` }), state);
+    assert.is(await names({ search: 'no:consumers !is:dead e', order: 'desc' }), 'e.paused b.few a.idle');
+  }
+  assert.equal((await old.list({ seconds: 1 })).items[0]!.traffic!.in, [null]);
+  assert.is(await refusalOf(rig.list({ search: 'is:sad' })), 'invalid_search');
+});
+
+scenario('a subscription is judged and charted over all its partitions', async ({ router, list, names, clock }) => {
+  await router.topics.create(ann, 'quiet', {});
+  await router.topics.create(ann, 'shop', { partitions: 3 });
+  await router.subscriptions.put(ann, 'a', { filter: 'quiet' }, {});
+  await router.subscriptions.put(ann, 'b', { filter: 'shop' }, {});
+  await router.subscriptions.put(ann, 'c', { filter: '#' }, { maxLength: 2 });
+  await router.subscriptions.pause(ann, 'a', true);
+  await router.send(ann, messages(30, shop), {});
+  clock.tick(1_000);
+  const { items } = await list({ sort: 'trouble', seconds: 1 }, 'subscription');
+  assert.equal(
+    items.map(({ why, traffic }) => `${traffic!.in} ${why![0]!.sentence}`),
+    [
+      '30 Full: 2 of 2, drops the oldest messages.',
+      '30 No consumers, 30 waiting, oldest 1s.',
+      '0 Paused, nothing waiting.',
+    ],
+  );
+  assert.is(await names({ search: 'is:paused' }, 'subscription'), 'a');
+  assert.equal(
+    (await list({ sort: 'kept', seconds: 1 }, 'topic')).items.map(({ traffic }) => traffic!.in),
+    [[30], [0]],
+  );
+});
+
+scenario(
+  'a burst is one bar, and the seconds before the leader began are unknown',
+  async ({ queue, send, ack, list, clock }) => {
+    const traffic = async (seconds: number) => (await list({ seconds })).items[0]!.traffic!;
+    await queue('q', 7);
+    clock.tick(2_000);
+    await ack('q', 3);
+    await send('q', 1);
+    clock.tick(1_500);
+    await send('q', 2);
+    assert.equal(await traffic(4), {
+      until: new Date(clock.now() - 500).toISOString(),
+      in: [null, 7, 0, 1],
+      out: [null, 0, 0, 3],
+    });
+    clock.tick(117_000);
+    assert.equal((await traffic(120)).in.slice(0, 5), [7, 0, 1, 2, 0]);
+  },
+);
+
+scenario("totals, lists and verdicts leave out other users' private things", async (rig) => {
+  await rig.queue('open', 1);
+  await rig.queue('wages', 9, { private: true });
+  await rig.reject('wages', 2);
+  await rig.ack('wages', 3);
+  await rig.router.topics.create(ann, 'shop', { private: true });
+  await rig.router.subscriptions.put(ann, 's', { filter: 'shop' }, {});
+  await rig.router.send(ann, messages(10, shop), {});
+  rig.clock.tick(1_000);
+  const seenBy = async (actor: Actor) => {
+    const { queues, subscriptions, messages, dead, traffic, outPerSecond } = await rig.totals(actor);
+    return [queues, subscriptions, messages, dead, traffic!.in.at(-1), traffic!.out.at(-1), outPerSecond > 0];
+  };
+  assert.equal(await seenBy(ann), [2, 1, 15, 2, 20, 3, true]);
+  assert.equal(await seenBy(bob), [1, 0, 1, 0, 1, 0, false]);
+  assert.is(await rig.names({ sort: 'trouble' }, 'queue', bob), 'open');
+  assert.is(await rig.names({ sort: 'trouble' }, 'subscription', bob), '');
+  assert.is(await refusalOf(rig.why('wages', bob)), 'forbidden');
+});
+
+scenario('a burst of dead letters is one event, and a few are none', async ({ queue, reject, clock, runtime }) => {
+  await queue('many', 30);
+  await queue('few', 9);
+  for (let round = 0; round < 3; round++) {
+    await reject('many', 10);
+    await reject('few', 3);
+    clock.tick(1_000);
+  }
+  for (let second = 0; second < 70; second++) clock.tick(1_000);
+  const bursts = runtime.events.since().events.filter(({ code }) => code === 'dead_letters');
+  assert.equal(
+    bursts.map(({ text }) => text),
+    ['30 new dead letters in the queue many.'],
+  );
+});
+
+test.run();

@@ -1,0 +1,94 @@
+import type { Traffic } from '../../proto/http/shared.ts';
+import { fullness, type Health, type Symptoms } from '../../proto/verdict.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import type {
+  AnswerOf,
+  GroupPart,
+  PartitionQuery,
+  TrafficPart,
+  TrafficSpan,
+} from '../runtime/queries/partition-query.ts';
+import { withinTime } from '../runtime/time/clock.ts';
+import type { Directory } from './directory.ts';
+import type { PartitionPort } from './partition-ports.ts';
+import type { GroupView } from './router.ts';
+
+/** A leader that does not answer within this time counts as missing. */
+const answerMs = 3_000;
+const unavailableCodes = ['partition_unavailable', 'outcome_unknown', 'shutting_down', 'storage_failed'];
+
+/** The queries of one request that must be answered even if some partitions have no leader. */
+export class Survey {
+  /** The partitions that did not answer. They are not asked again. */
+  readonly missing = new Set<PartitionPort>();
+  /** The seconds of traffic that the request asks for. */
+  readonly span: TrafficSpan | undefined;
+  readonly directory: Directory;
+
+  constructor(directory: Directory, seconds?: number) {
+    const until = Math.floor(directory.runtime.now / 1000);
+    this.directory = directory;
+    this.span = seconds ? { from: until - seconds, until } : undefined;
+  }
+
+  async ask<Q extends PartitionQuery>(port: PartitionPort, query: Q): Promise<AnswerOf<Q> | undefined> {
+    const { after, membership } = this.directory.runtime;
+    if (membership.isAlone) return port.query(query);
+    if (this.missing.has(port)) return undefined;
+    const asked = Promise.allSettled([port.query(query)]);
+    const [result] = (await withinTime<Awaited<typeof asked>>(after, answerMs, (answer) => asked.then(answer))) ?? [];
+    if (result?.status === 'fulfilled') return result.value;
+    if (result && !(result.reason instanceof BrokerError && unavailableCodes.includes(result.reason.code)))
+      throw result.reason;
+    this.missing.add(port);
+    return undefined;
+  }
+
+  /** The first partition of a queue or subscription that did not answer. */
+  missingOf(record: GroupRecord): PartitionPort | undefined {
+    if (this.missing.size === 0) return undefined;
+    return this.directory.ports.ofRecord(record).find((port) => this.missing.has(port));
+  }
+
+  /** Combines the answers of all partitions of a queue or subscription into the input of the verdict's rules. */
+  health(record: GroupRecord, view: GroupView, parts: readonly GroupPart[]): Health {
+    const symptoms: Symptoms = {};
+    for (const part of parts) {
+      const { held, lastDead, lastAck, ...others } = part.symptoms ?? guessSymptoms(record, part);
+      Object.assign(symptoms, others);
+      if (held && held.since <= (symptoms.held ?? held).since) symptoms.held = held;
+      if (lastDead && lastDead.since >= (symptoms.lastDead ?? lastDead).since) symptoms.lastDead = lastDead;
+      if (lastAck && lastAck.since >= (symptoms.lastAck ?? lastAck).since) symptoms.lastAck = lastAck;
+    }
+    const missing = this.missingOf(record);
+    if (missing) symptoms.noLeader = { partition: missing.partition };
+    return { ...view, now: this.directory.runtime.now, symptoms };
+  }
+
+  /** Adds up the traffic of partitions. A second is null unless all `partitionCount` leaders have observed it. */
+  traffic(
+    answers: readonly { readonly traffic?: TrafficPart | undefined }[],
+    partitionCount: number,
+  ): Traffic | undefined {
+    if (this.span === undefined) return undefined;
+    const { from, until } = this.span;
+    const parts = answers.flatMap(({ traffic }) => traffic ?? []);
+    const first = parts.length < partitionCount ? until : Math.max(...parts.map(({ known }) => known.from));
+    const end = Math.min(...parts.map(({ known }) => known.until));
+    const sum = (side: 'in' | 'out') => {
+      const counts: (number | null)[] = [];
+      for (let at = from; at < until; at++) counts.push(at >= first && at < end ? 0 : null);
+      for (const part of parts)
+        for (const [i, count] of part[side].entries()) if (counts[i] !== null) counts[i]! += count;
+      return counts;
+    };
+    return { until: new Date(until * 1000).toISOString(), in: sum('in'), out: sum('out') };
+  }
+}
+
+/** A leader of an older release reports only counts. */
+function guessSymptoms({ options }: GroupRecord, { counts, bytes }: GroupPart): Symptoms {
+  const full = fullness(options, counts.ready + counts.leased + counts.scheduled, bytes);
+  return full ? { full } : {};
+}

@@ -1,0 +1,60 @@
+import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { EventLog } from './event-log.ts';
+
+const lookMs = 2_000;
+/** A burst is at least this many dead letters of one queue or subscription within a minute. */
+const burstMin = 10;
+const minuteMs = 60_000;
+/** The most bursts that a node reports in a minute, so that they cannot flood its log. */
+const reportsMax = 20;
+
+interface Burst {
+  readonly kind: string;
+  readonly name: string;
+  readonly beganAt: number;
+  count: number;
+  grewAt: number;
+}
+
+/** Reports bursts of dead letters in the partitions that this node leads, and frees their old chart data. */
+export class ActivityWatch {
+  readonly #events: EventLog;
+  readonly #bursts = new Map<number, Burst>();
+  #lookedAt = 0;
+  #minuteBeganAt = 0;
+  #reports = 0;
+
+  constructor(events: EventLog) {
+    this.#events = events;
+  }
+
+  tick(runners: readonly { readonly machine: QueuePartition | undefined }[], steadyNow: number, date: number): void {
+    if (steadyNow - this.#lookedAt < lookMs) return;
+    this.#lookedAt = steadyNow;
+    const leaders = runners.flatMap(({ machine }) => machine ?? []);
+    if (steadyNow - this.#minuteBeganAt >= minuteMs) {
+      this.#minuteBeganAt = steadyNow;
+      this.#reports = 0;
+      for (const { activity } of leaders) activity.trim(date);
+    }
+    for (const leader of leaders) this.#collect(leader, steadyNow);
+    // A burst is reported when it has ended, or once a minute while it lasts.
+    for (const [id, { beganAt, grewAt, ...facts }] of this.#bursts) {
+      const isBurst = facts.count >= burstMin;
+      if (steadyNow - beganAt < minuteMs && (!isBurst || grewAt === steadyNow)) continue;
+      this.#bursts.delete(id);
+      if (isBurst && this.#reports++ < reportsMax) this.#events.note('dead_letters', facts);
+    }
+  }
+
+  #collect({ activity, log }: QueuePartition, now: number): void {
+    for (const [id, count] of activity.newDeadLetters) {
+      const group = log.fold.groups.get(id);
+      if (group === undefined) continue;
+      const kind = group.isSubscription ? 'subscription' : 'queue';
+      const burst = this.#bursts.get(id) ?? { kind, name: group.definition.name, beganAt: now, count: 0 };
+      this.#bursts.set(id, { ...burst, count: burst.count + count, grewAt: now });
+    }
+    activity.newDeadLetters.clear();
+  }
+}

@@ -1,0 +1,94 @@
+// What a partition's leader contributes to verdicts and charts.
+import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
+import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import type { Meters } from '../../core/partition/activity.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
+import type { TrafficPart, TrafficSpan } from './partition-query.ts';
+import { type QuerySource, readEntries } from './query-source.ts';
+
+/** The newest dead letter of each queue or subscription. It is read again when `count` or `died` has changed. */
+const lastDeadCache = new WeakMap<
+  DeliveryGroup,
+  { count: number; died: number; last: NonNullable<Symptoms['lastDead']> }
+>();
+const errorLengthMax = 100;
+
+/** Reads the time and the error of the newest dead letters from the log. Call it before `symptomsOf`. */
+export async function loadLastDead(source: QuerySource, groups: Iterable<DeliveryGroup>): Promise<void> {
+  const wanted = new Map<number, { group: DeliveryGroup; offset: number; count: number; died: number }>();
+  for (const group of groups) {
+    const { count } = group.dead;
+    if (count === 0) continue;
+    const died = source.leader?.activity.meters.get(group.id)?.died ?? 0;
+    const known = lastDeadCache.get(group);
+    if (known?.count === count && known.died === died) continue;
+    let newest = group.dead.at(count - 1);
+    for (let i = 0; i < count; i++) if (group.dead.at(i).at > newest.at) newest = group.dead.at(i);
+    wanted.set(newest.at, { group, offset: newest.offset, count, died });
+  }
+  for await (const { offset: at, entry } of readEntries(source, wanted.keys())) {
+    const { group, offset, ...version } = wanted.get(at)!;
+    const letter = entry.settled?.dead?.find((dead) => dead.offset === offset);
+    const error = firstLine(letter?.error || letter?.reason || '');
+    lastDeadCache.set(group, { ...version, last: { since: entry.timestamp ?? 0, error } });
+  }
+}
+
+function firstLine(text: string): string {
+  const [line = ''] = text.trim().split(/[\r\n]/, 1);
+  return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
+}
+
+/** Whether a queue or subscription has no messages and its partition works. It then has no trouble. */
+export function isCalm({ leader }: QuerySource, { live, dead }: DeliveryGroup): boolean {
+  return live + dead.count === 0 && (leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince) === undefined;
+}
+
+export function symptomsOf({ leader, partition }: QuerySource, group: DeliveryGroup): Symptoms {
+  const symptoms: Symptoms = {};
+  if (leader === undefined) return symptoms;
+  const { lacksCopiesSince, diskFullSince, since } = leader.activity;
+  const meters = leader.activity.meters.get(group.id);
+  const full = fullness(group.definition, group.live, group.liveBytes);
+  const lastDead = group.dead.count > 0 && lastDeadCache.get(group)?.last;
+  // A map keeps the order of insertion, so the first lease is the oldest.
+  const lease = leader.dispatcher(group.id)?.leases.values().next().value;
+  if (lacksCopiesSince !== undefined) symptoms.lacksCopies = { partition, since: lacksCopiesSince };
+  if (diskFullSince !== undefined) symptoms.diskFull = { since: diskFullSince };
+  if (full) symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
+  if (lastDead) symptoms.lastDead = lastDead;
+  if (meters?.out.lastAt) symptoms.lastAck = { since: meters.out.lastAt };
+  if (lease) {
+    const message = formatMessageId(partition, lease.offset);
+    symptoms.held = { consumer: lease.consumer, message, since: Math.max(since, lease.grantedAt ?? 0) };
+  }
+  return symptoms;
+}
+
+/** The input of the verdict's rules for a queue. It is exact enough to sort and search, and reads nothing. */
+export function queueHealth(source: QuerySource, group: DeliveryGroup, now: number): Health {
+  const dispatcher = source.leader?.dispatcher(group.id);
+  const leased = dispatcher?.leases.size ?? 0;
+  return {
+    now,
+    counts: { ready: group.live - group.scheduled.count - leased, dead: group.dead.count },
+    rates: source.leader?.rates(group.id, now) ?? { inPerSecond: 0, outPerSecond: 0 },
+    options: group.definition,
+    consumers: Math.min(1, leased + (dispatcher?.waiters.size ?? 0)),
+    paused: group.definition.paused,
+    symptoms: symptomsOf(source, group),
+  };
+}
+
+/** The messages in and out in each second of a span, and the seconds that this leader has observed in full. */
+export function trafficOf(
+  { leader, now }: QuerySource,
+  meters: Omit<Meters, 'died'> | undefined,
+  span: TrafficSpan,
+): TrafficPart {
+  return {
+    known: { from: Math.ceil((leader?.activity.since ?? now) / 1000), until: Math.floor(now / 1000) },
+    in: meters?.in.history(span.from, span.until) ?? [],
+    out: meters?.out.history(span.from, span.until) ?? [],
+  };
+}

@@ -1,0 +1,200 @@
+// The rules that say why a queue or subscription is stuck. Causes and the names of facts are the contract.
+
+/** One finding about a queue or subscription. */
+export interface Reason {
+  /** A `Cause`. Newer nodes may know more. */
+  readonly cause: string;
+  /** When it began (RFC 3339), or null if that is not known. */
+  readonly since: string | null;
+  readonly facts: Readonly<Record<string, string | number>>;
+  readonly sentence: string;
+}
+
+/** Signs of trouble that the counts do not show. Each comes from one partition. Times are ms since 1970. */
+export interface Symptoms {
+  noLeader?: { readonly partition: number };
+  lacksCopies?: { readonly partition: number; readonly since: number };
+  diskFull?: { readonly since: number };
+  full?: Fullness & { readonly since?: number | undefined };
+  /** The oldest lease. */
+  held?: { readonly consumer: string; readonly message: string; readonly since: number };
+  /** The newest dead letter. `error` is empty if the caller may not read messages. */
+  lastDead?: { readonly since: number; readonly error: string };
+  lastAck?: { readonly since: number };
+}
+
+interface Fullness {
+  readonly limit: 'maxLength' | 'maxBytes';
+  readonly used: number;
+  readonly max: number;
+}
+
+/** Everything that the rules know about a queue or subscription. */
+export interface Health {
+  readonly now: number;
+  readonly counts: { readonly ready: number; readonly dead: number };
+  readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };
+  readonly options: { readonly leaseMs: number; readonly overflow?: string };
+  readonly consumers: number;
+  readonly paused: boolean;
+  readonly oldestAt?: number | undefined;
+  readonly symptoms: Symptoms;
+}
+
+/** A consumer that polls is invisible between its calls, so an ack counts as a consumer for this long. */
+const consumerGraceMs = 5_000;
+const recentDeadMs = 3_600_000;
+/** A smaller backlog is normal: so many messages, or so many seconds of work. */
+const backlogMin = { messages: 10, seconds: 5 };
+
+export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>
+  consumers > 0 || (lastAck !== undefined && now - lastAck.since < consumerGraceMs);
+
+const hasBacklog = ({ counts: { ready }, rates }: Health): boolean =>
+  ready >= backlogMin.messages && ready > backlogMin.seconds * rates.outPerSecond;
+
+/** The limit that one more message of average size would exceed. `count` and `bytes` are those of one partition. */
+export function fullness(
+  { maxLength, maxBytes }: Record<Fullness['limit'], number>,
+  count: number,
+  bytes: number,
+): Fullness | undefined {
+  if (maxLength > 0 && count >= maxLength) return { limit: 'maxLength', used: count, max: maxLength };
+  if (maxBytes > 0 && bytes + bytes / count > maxBytes) return { limit: 'maxBytes', used: bytes, max: maxBytes };
+  return undefined;
+}
+
+interface Rule {
+  readonly cause: string;
+  applies(health: Health): boolean;
+  explain(health: Health): Pick<Reason, 'facts' | 'sentence'> & { readonly since?: number | undefined };
+}
+
+/** The rules, worst first. */
+const rules = [
+  {
+    cause: 'no_leader',
+    applies: ({ symptoms }) => symptoms.noLeader !== undefined,
+    explain: ({ symptoms: { noLeader } }) => ({
+      facts: noLeader!,
+      sentence: `No leader: partition ${noLeader!.partition} cannot accept or deliver messages.`,
+    }),
+  },
+  {
+    cause: 'not_enough_copies',
+    applies: ({ symptoms }) => symptoms.lacksCopies !== undefined,
+    explain({ symptoms }) {
+      const { since, partition } = symptoms.lacksCopies!;
+      return {
+        since,
+        facts: { partition },
+        sentence: `Not enough copies: partition ${partition} refuses new messages.`,
+      };
+    },
+  },
+  {
+    cause: 'full',
+    applies: ({ symptoms }) => (symptoms.diskFull ?? symptoms.full) !== undefined,
+    explain({ symptoms: { diskFull, full }, options: { overflow = 'reject' } }): ReturnType<Rule['explain']> {
+      if (diskFull) return { ...diskFull, facts: { limit: 'disk' }, sentence: 'Full disk: refuses new messages.' };
+      const { since, limit, used, max } = full!;
+      const amount = `${count(used)} of ${count(max)}${limit === 'maxBytes' ? ' bytes' : ''}`;
+      const effect = overflow === 'reject' ? 'refuses new messages' : 'drops the oldest messages';
+      return { since, facts: { limit, used, max, overflow }, sentence: `Full: ${amount}, ${effect}.` };
+    },
+  },
+  {
+    cause: 'paused',
+    applies: ({ paused, counts }) => paused && counts.ready > 0,
+    explain: ({ counts: { ready }, oldestAt }) => ({
+      since: oldestAt,
+      facts: { ready },
+      sentence: `Paused, ${count(ready)} waiting.`,
+    }),
+  },
+  {
+    cause: 'no_consumers',
+    applies: (health) => health.counts.ready > 0 && !hasConsumers(health),
+    explain: ({ counts: { ready }, oldestAt, now }) => ({
+      since: oldestAt,
+      facts: { ready },
+      sentence: `No consumers, ${count(ready)} waiting${oldestAt === undefined ? '' : `, oldest ${age(now - oldestAt)}`}.`,
+    }),
+  },
+  {
+    cause: 'held_too_long',
+    applies: ({ symptoms: { held }, options, now }) => held !== undefined && now - held.since > 2 * options.leaseMs,
+    explain({ symptoms, now }) {
+      const { since, ...facts } = symptoms.held!;
+      return { since, facts, sentence: `${facts.consumer} has held ${facts.message} for ${age(now - since)}.` };
+    },
+  },
+  {
+    cause: 'falling_behind',
+    applies: (health) =>
+      health.rates.inPerSecond >= health.rates.outPerSecond + 0.1 &&
+      !health.paused &&
+      hasBacklog(health) &&
+      hasConsumers(health),
+    explain: ({ counts: { ready }, rates, oldestAt }) => ({
+      since: oldestAt,
+      facts: { ready, ...rates },
+      sentence: `Falling behind: in ${rate(rates.inPerSecond)}, out ${rate(rates.outPerSecond)}.`,
+    }),
+  },
+  {
+    cause: 'dead_letters',
+    applies: ({ counts, symptoms: { lastDead }, now }) =>
+      counts.dead > 0 && now - (lastDead?.since ?? now) < recentDeadMs,
+    explain({ counts: { dead }, symptoms }) {
+      const { since, error } = symptoms.lastDead ?? {};
+      const letters = `${count(dead)} dead letter${dead === 1 ? '' : 's'}`;
+      const sentence = error ? `${letters}: ${error.replace(/\.$/, '')}.` : `${letters}.`;
+      return { since, facts: { dead, ...(error && { error }) }, sentence };
+    },
+  },
+] as const satisfies readonly Rule[];
+
+const keepingUp: Omit<Rule, 'applies'> = {
+  cause: 'keeping_up',
+  explain(health) {
+    const {
+      counts: { ready },
+      rates,
+      paused,
+    } = health;
+    const working = `Catching up: ${count(ready)} waiting, out ${rate(rates.outPerSecond)}.`;
+    const sentence = paused ? 'Paused, nothing waiting.' : hasBacklog(health) ? working : 'Keeps up.';
+    return { facts: { ready, ...rates }, sentence };
+  },
+};
+
+export type Cause = (typeof rules)[number]['cause'] | 'keeping_up';
+
+/** All findings, worst first. Never empty. Dead letters that are older than an hour come last. */
+export function verdict(health: Health): Reason[] {
+  const found: Omit<Rule, 'applies'>[] = rules.filter((rule) => rule.applies(health));
+  const deadLetters = rules.at(-1)!;
+  if (found.length === 0) found.push(keepingUp);
+  if (health.counts.dead > 0 && !found.includes(deadLetters)) found.push(deadLetters);
+  return found.map(({ cause, explain }) => {
+    const { since, facts, sentence } = explain(health);
+    return { cause, since: since === undefined ? null : new Date(since).toISOString(), facts, sentence };
+  });
+}
+
+/** A number that sorts by the worst cause, then by `backlog`. */
+export function troubleScore(health: Health, backlog: number): number {
+  const worst = rules.findIndex((rule) => rule.applies(health));
+  return (worst < 0 ? 0 : rules.length - worst) * 2 ** 40 + backlog;
+}
+
+const count = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ',');
+const rate = (perSecond: number): string =>
+  `${perSecond < 10 ? Number(perSecond.toFixed(1)) : count(Math.round(perSecond))}/s`;
+
+function age(ms: number): string {
+  const seconds = Math.max(0, ms / 1000);
+  const [unit, size] = Object.entries({ d: 86_400, h: 3_600, m: 60 }).find(([, size]) => seconds >= size) ?? ['s', 1];
+  return `${Math.floor(seconds / size)}${unit}`;
+}

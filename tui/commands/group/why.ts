@@ -1,0 +1,64 @@
+import { limits } from '../../../proto/limits.ts';
+import { type Cause, type Reason, verdict } from '../../../proto/verdict.ts';
+import { defineCommand } from '../command.ts';
+import { hasCode } from '../connection/has-code.ts';
+import { flagName } from '../option-flags.ts';
+import { healthFromCounts } from '../overview.ts';
+import { safeText } from '../print/safe-text.ts';
+import { shellLine } from '../print/shell-line.ts';
+import { text } from '../print/view.ts';
+import type { GroupKind } from './group-kind.ts';
+
+export const why = (kind: GroupKind) =>
+  defineCommand({
+    name: `${kind.noun} why`,
+    summary: `Say why a ${kind.word} is stuck, and which command helps`,
+    details: 'The worst cause comes first. The exit code is 0 whatever the verdict.',
+    arguments: { name: kind.argument },
+    options: {},
+    examples: [
+      `chasqui ${kind.noun} why ${kind.example}`,
+      `chasqui ${kind.noun} why ${kind.example} --json | jq -r '.cause'`,
+    ],
+    client: true,
+    view: () =>
+      text(({ sentence, command }: Reason & { readonly command: string | undefined }) =>
+        command === undefined ? safeText(sentence) : `${safeText(sentence)}\n  ${command}`,
+      ),
+    async *run({ args: { name }, context: { client, call, common } }) {
+      const groups = kind.calls(await client());
+      const reasons = await groups.why(name, call).catch(async (error: unknown) => {
+        if (!hasCode(error, 'route_not_found')) throw error;
+        return verdict(healthFromCounts(await groups.info(name, call)));
+      });
+      // The suggested command must reach the same broker.
+      const where = (['context', 'url', 'ca'] as const).flatMap((key) =>
+        common[key] ? [`--${key}`, common[key]] : [],
+      );
+      for (const reason of reasons) {
+        const words = wayOut(reason, (verb, ...flags) => [kind.noun, verb, name, ...flags]);
+        yield { ...reason, command: words && shellLine(['chasqui', ...words, ...where]) };
+      }
+    },
+  });
+
+/** The command that helps with a cause. `own` builds a command on the queue or subscription. */
+function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]) => string[]): string[] | undefined {
+  const status = ['cluster', 'status'];
+  const doubled = Math.min(
+    2 * Math.max(Number(facts.max), Number(facts.used)),
+    facts.limit === 'maxBytes' ? limits.maxBytesMax : limits.maxLengthMax,
+  );
+  const ways: Record<Cause, string[] | undefined> = {
+    no_leader: status,
+    not_enough_copies: status,
+    full: facts.limit === 'disk' ? status : own('update', flagName(String(facts.limit)), String(doubled)),
+    paused: own('resume'),
+    no_consumers: own('receive'),
+    held_too_long: ['message', 'status', String(facts.message)],
+    falling_behind: own('consumers'),
+    dead_letters: own('redrive'),
+    keeping_up: undefined,
+  };
+  return ways[cause as Cause];
+}

@@ -1,0 +1,96 @@
+// Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches or traffic.
+
+import { limits } from '../../proto/limits.ts';
+import { type ListSort, parseListSearch } from '../../proto/list-search.ts';
+import { fullness, type Health, type Reason, verdict } from '../../proto/verdict.ts';
+import type { CallOptions, Chasqui, Queue, Stats, Subscription, Topic } from '../client/client.ts';
+import { hasCode } from './connection/has-code.ts';
+import { type GroupView, waitingIn } from './group/group-kind.ts';
+import { defined } from './parse/defined.ts';
+
+export interface Listed {
+  readonly queue: Queue & { readonly why: Reason[] };
+  readonly sub: Subscription & { readonly why: Reason[] };
+  readonly topic: Topic;
+}
+
+export interface WindowQuery {
+  readonly search?: string | undefined;
+  readonly sort?: ListSort | undefined;
+  readonly order?: 'asc' | 'desc' | undefined;
+  readonly limit: number;
+  readonly at?: 'first' | 'last' | { readonly around: string } | undefined;
+  /** The seconds of `traffic` to add to each item. */
+  readonly seconds?: number | undefined;
+}
+
+export interface ListWindow<Item> {
+  readonly items: Item[];
+  /** The index of the first item among all `total` matches. */
+  readonly start: number;
+  readonly total: number;
+}
+
+const plurals = { queue: 'queues', sub: 'subscriptions', topic: 'topics' } as const;
+
+/** Fetches a part of a list. Rejects with `invalid_search`. */
+export async function listWindow<Noun extends keyof Listed>(
+  client: Chasqui,
+  noun: Noun,
+  { at = 'first', search = '', ...query }: WindowQuery,
+  call: CallOptions = {},
+): Promise<ListWindow<Listed[Noun]>> {
+  const plural = plurals[noun];
+  const list = async (fields: Record<string, unknown>): Promise<ListWindow<Listed[Noun]>> => {
+    const page = await client[plural].list(
+      { ...(typeof at === 'string' ? { part: at } : at), ...defined(fields) },
+      call,
+    );
+    return { items: page[plural as never], start: page.start ?? 0, total: page.total ?? 0 };
+  };
+  try {
+    return await list({ ...query, search });
+  } catch (error) {
+    if (!hasCode(error, 'invalid_request')) throw error;
+  }
+  // An older node searches for one word. Further terms are applied here, to one large page.
+  const { words, states, matches, hasStates } = parseListSearch(search);
+  const isSimple = states.length === 0 && search.trim().toLowerCase() === (words[0] ?? '');
+  const { sort, order, limit } = query;
+  const page = await list({
+    match: words[0],
+    limit: isSimple ? limit : limits.pageLimitMax,
+    ...(noun !== 'topic' && { oldest: true }),
+    ...(noun === 'queue' && { sort: sort === 'trouble' ? 'depth' : sort, order }),
+  });
+  const items = page.items.flatMap((item) => {
+    if (!matches(item.name)) return [];
+    if (noun === 'topic') return [item];
+    const health = healthFromCounts(item as GroupView);
+    return hasStates(health) ? [{ ...item, why: verdict(health) }] : [];
+  });
+  return isSimple ? { ...page, items } : { items, start: 0, total: items.length };
+}
+
+/** Fetches the totals of the broker, its traffic in the last `seconds`, and the node's time. */
+export async function totals(
+  client: Chasqui,
+  seconds: number,
+  call: CallOptions = {},
+): Promise<Stats['node'] & { readonly at: string }> {
+  const { node, at } = await client.stats({ scope: 'names', seconds }, call).catch((error: unknown) => {
+    if (!hasCode(error, 'invalid_request')) throw error;
+    return client.stats({ scope: 'names' }, call);
+  });
+  return { ...node, at };
+}
+
+/** The input of the verdict's rules, as far as an older node's counts give it. */
+export function healthFromCounts(view: GroupView): Health {
+  // Limits apply to each partition.
+  const shares = 'partitions' in view ? view.partitions.length : 1;
+  const full = fullness(view.options, Math.ceil(waitingIn(view) / shares), Math.ceil(view.bytes / shares));
+  const now = Date.now();
+  const symptoms = { ...(full && { full }), ...(view.rates.outPerSecond >= 0.1 && { lastAck: { since: now } }) };
+  return { ...view, now, oldestAt: view.oldestAt === undefined ? undefined : Date.parse(view.oldestAt), symptoms };
+}

@@ -17,13 +17,18 @@ export interface Exported {
   /** Whether only the user may read the file. */
   readonly isSecret?: boolean;
   bytes(): Uint8Array | Promise<Uint8Array>;
+  /** The content for the pager, such as indented JSON. The default is `bytes`. */
+  readonly readable?: Exported['bytes'];
 }
 
 const pipeHistory = (): string[] => [];
 const outputRowsMax = 50_000;
 
 /** The actions that copy, save, page and pipe. */
-export function exportActions(screen: Screen, { name, fileName, isSecret, bytes }: Exported): Action[] {
+export function exportActions(
+  screen: Screen,
+  { name, fileName, isSecret, bytes, readable = bytes }: Exported,
+): Action[] {
   const save = async (): Promise<void> => {
     const path = resolve(fileName.replaceAll('/', '_'));
     await writeFile(path, await bytes(), { flag: 'wx', mode: isSecret ? 0o600 : 0o666 }).catch((error) => {
@@ -48,7 +53,7 @@ export function exportActions(screen: Screen, { name, fileName, isSecret, bytes 
     { key: 'copy', label: 'copy', inFooter: true, run: async () => screen.copy(await bytes(), name) },
     { key: 'save', label: 'save', inFooter: true, run: save },
     { key: 'pipe', label: 'pipe', inFooter: true, run: pipe },
-    { key: 'pager', label: 'pager', inFooter: true, run: async () => showInPager(screen.terminal, await bytes()) },
+    { key: 'pager', label: 'pager', inFooter: true, run: async () => showInPager(screen.terminal, await readable()) },
   ];
 }
 

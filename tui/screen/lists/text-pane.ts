@@ -1,7 +1,15 @@
 import { type Action, moveActions, type Pane } from '../page.ts';
 import type { Box, Size } from '../terminal/box.ts';
-import { span } from '../terminal/line.ts';
+import { type Line, span } from '../terminal/line.ts';
 import { clamp, formatCount } from '../terminal/numbers.ts';
+
+/** Lines that are drawn only when they become visible. A plain array also fits. */
+export interface LazyLines {
+  readonly length: number;
+  slice(from: number, to: number): Line[];
+}
+
+type Content = (size: Size) => Omit<Box, 'lines'> & { readonly lines: LazyLines };
 
 /** A pane that scrolls through lines, without a cursor. */
 export class TextPane implements Pane {
@@ -9,10 +17,10 @@ export class TextPane implements Pane {
   top = 0;
   #height = 1;
   #topMax = Infinity;
-  readonly #content: (size: Size) => Box;
+  readonly #content: Content;
   readonly #actions: () => readonly Action[];
 
-  constructor(content: (size: Size) => Box, actions: () => readonly Action[] = () => []) {
+  constructor(content: Content, actions: () => readonly Action[] = () => []) {
     this.#content = content;
     this.#actions = actions;
   }

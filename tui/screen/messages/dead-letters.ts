@@ -1,0 +1,141 @@
+import type { Action, Page, Placed } from '../page.ts';
+import { type VerbUse, verbAction } from '../run-verb.ts';
+import type { Screen } from '../screen.ts';
+import { type Area, type Box, type Size, splitRows } from '../terminal/box.ts';
+import { clickable, span } from '../terminal/line.ts';
+import { clamp, counted, formatCount } from '../terminal/numbers.ts';
+import { Loader, loadedMax } from './loader.ts';
+import { causeOf, type Group, groupClient, type Message } from './message.ts';
+import { MessageList, messageColumns } from './message-list.ts';
+import { idsOf, redriveMany, repairActions } from './repair.ts';
+
+export function openDeadLetters(screen: Screen, noun: Group['noun'], name: string): void {
+  screen.open(new DeadLetters(screen, { noun, name }));
+}
+
+/** The dead letters of a queue or subscription: their causes, and below them the letters of the chosen cause. */
+class DeadLetters implements Page {
+  readonly #screen: Screen;
+  readonly #group: Group;
+  readonly #loader: Loader;
+  readonly #list: MessageList;
+  /** The loaded letters by cause, the most frequent cause first. The key `undefined` has all letters. */
+  #byCause = new Map<string | undefined, readonly Message[]>([[undefined, []]]);
+  #cause: string | undefined;
+  /** The number of dead letters on the node. */
+  #count = 0;
+
+  constructor(screen: Screen, group: Group) {
+    this.#screen = screen;
+    this.#group = group;
+    this.#loader = new Loader(screen);
+    const { age, tries, cause } = messageColumns(screen);
+    this.#list = new MessageList(screen, {
+      title: () => [span(this.#cause ?? 'All causes', 'title')],
+      noun: 'dead letter',
+      canMark: true,
+      loader: this.#loader,
+      rows: ({ search }) => this.#read(search),
+      total: () => this.#listedCount,
+      columns: () => [age, tries, ...(this.#cause === undefined && this.#byCause.size > 2 ? [cause] : [])],
+      empty: () => [`${group.name} has no dead letters.`, 'Esc  go back'],
+      actions: (letters, onDone) => {
+        const alternatives = letters.length < this.#listedCount ? [this.#deleteAll()] : [];
+        return repairActions(screen, group, letters, { onDone, alternatives }).toSpliced(1, 0, this.#redriveAll());
+      },
+    });
+  }
+
+  layout(area: Area): Placed[] {
+    const causeRows = this.#list.rows.length === 0 ? 1 : this.#byCause.size;
+    const [above, below] = splitRows(area, 2 + Math.min(causeRows, Math.floor(area.height / 4)));
+    return [
+      [{ draw: (size) => this.#drawCauses(size) }, above],
+      [this.#list, below],
+    ];
+  }
+
+  actions(): Action[] {
+    const causes = [...this.#byCause.keys()];
+    const refusal = causes.length <= 2 && 'There is no other cause.';
+    const go = (by: number) => () =>
+      this.#choose(causes[clamp(causes.indexOf(this.#cause) + by, 0, causes.length - 1)]);
+    return [
+      { key: 'right', label: 'next cause', inFooter: true, refusal, run: go(1) },
+      { key: 'left', label: 'previous cause', refusal, run: go(-1) },
+    ];
+  }
+
+  #read(search: string) {
+    const client = groupClient(this.#screen, this.#group);
+    const key = `dead letters ${this.#group.noun} ${this.#group.name}`;
+    const { value: counts, error } = this.#screen.read(key, async (call) => (await client.info(call)).counts);
+    if (counts === undefined) return { value: undefined, error, isLoading: true };
+    this.#count = counts.dead;
+    const reading = this.#loader.read({
+      key,
+      search,
+      wanted: loadedMax,
+      total: counts.dead,
+      version: String(counts.dead),
+      page: (query, call) => client.browse({ ...query, state: 'dead' }, call),
+    });
+    const { value: all } = reading;
+    if (all !== undefined && all !== this.#byCause.get(undefined)) {
+      const causes = [...Map.groupBy(all, causeOf)].sort(([, a], [, b]) => b.length - a.length);
+      this.#byCause = new Map<string | undefined, readonly Message[]>([[undefined, all], ...causes]);
+      if (!this.#byCause.has(this.#cause)) this.#cause = undefined;
+    }
+    return { ...reading, value: all && this.#byCause.get(this.#cause) };
+  }
+
+  #choose(cause: string | undefined): void {
+    this.#cause = cause;
+    this.#list.move(-Infinity);
+  }
+
+  /** Whether the list stands for all dead letters, also for those that are not loaded. */
+  get #isWhole(): boolean {
+    return this.#cause === undefined && this.#list.search === '';
+  }
+
+  get #listedCount(): number {
+    return this.#isWhole && this.#loader.hasMore ? this.#count : this.#list.rows.length;
+  }
+
+  #redriveAll(): Action {
+    const { rows, search } = this.#list;
+    const count = counted(this.#listedCount, this.#isWhole ? 'dead letter' : 'listed dead letter');
+    const use =
+      this.#cause === undefined
+        ? redriveMany(this.#group, search && this.#loader.hasMore ? 'all matching dead letters' : count, { search })
+        : redriveMany(this.#group, count, { id: idsOf(rows) });
+    return verbAction(this.#screen, { ...use, key: 'redriveAll', name: 'redrive all', inFooter: true });
+  }
+
+  #deleteAll(): VerbUse {
+    const { noun, name } = this.#group;
+    const label = `delete all ${formatCount(this.#listedCount)}`;
+    return this.#isWhole
+      ? { verb: `${noun} purge`, label, values: { name, scope: 'dead' } }
+      : { verb: `${noun} delete`, label: `${label} listed`, values: { name, id: idsOf(this.#list.rows) } };
+  }
+
+  #drawCauses({ height }: Size): Box {
+    const causes = [...this.#byCause];
+    const chosen = causes.findIndex(([cause]) => cause === this.#cause);
+    const top = Math.max(0, chosen - height + 1);
+    const { hasMore } = this.#loader;
+    const lines = causes.slice(top, top + height).map(([cause, { length }]) => {
+      const isChosen = cause === this.#cause;
+      const text = `${isChosen ? '▸' : ' '} ${formatCount(length).padStart(5)}${hasMore ? '+' : ' '} ${cause ?? 'all causes'}`;
+      return clickable([span(text, isChosen ? 'title' : undefined)], () => this.#choose(cause));
+    });
+    const notes = [
+      hasMore && `first ${formatCount(causes[0]![1].length)} of ${formatCount(this.#count)}`,
+      causes.length > 2 && `← → choose among ${counted(causes.length - 1, 'cause')}`,
+    ];
+    const foot = [span(notes.filter(Boolean).join(' · '), 'muted')];
+    return { title: [span(`Dead letters of ${this.#group.name}`, 'title')], foot, lines };
+  }
+}

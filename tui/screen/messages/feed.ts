@@ -1,0 +1,179 @@
+import { errorText } from '../connection.ts';
+import type { Column } from '../lists/columns.ts';
+import type { Action, Page, Placed } from '../page.ts';
+import type { Screen } from '../screen.ts';
+import { type Area, splitRows } from '../terminal/box.ts';
+import { rateLine } from '../terminal/charts.ts';
+import { type Line, span, spread } from '../terminal/line.ts';
+import { formatCount } from '../terminal/numbers.ts';
+import { preciseTime } from './life.ts';
+import { type Message, searchText, toMessage } from './message.ts';
+import { MessageList, messageColumns } from './message-list.ts';
+import { sendCopyAction } from './repair.ts';
+
+type Source = { readonly queue: string } | { readonly filter: string };
+
+export function openFeed(screen: Screen, source: Source): void {
+  screen.open(new Feed(screen, source));
+}
+
+export function feedAction(screen: Screen, source: Source): Action {
+  return { key: 'feed', label: 'live feed', inFooter: true, run: () => openFeed(screen, source) };
+}
+
+interface FeedRow extends Message {
+  /** The number of messages that were skipped before this one. NaN if nobody counted them. */
+  skipped?: number;
+}
+
+/** The most messages, and payload bytes, that a feed keeps. A paused feed holds half as much again. */
+const rowsMax = 5_000;
+const bytesMax = 8 * 1024 * 1024;
+/** The interval at which new messages are drawn. */
+const drawMs = 250;
+const chartSeconds = 16;
+
+/** Shows new messages as they arrive, without consuming them. Moving the cursor pauses it. */
+class Feed implements Page {
+  readonly #screen: Screen;
+  readonly #list: MessageList;
+  readonly #closing = new AbortController();
+  readonly #timer = setInterval(() => this.#showArrived(), drawMs);
+  #rows: readonly FeedRow[] = [];
+  /** The messages that are not shown yet. */
+  #arrived: FeedRow[] = [];
+  #seen = 0;
+  #skipped = 0;
+  /** The value of `#seen` when the feed was paused. Undefined while it follows. */
+  #seenAtPause: number | undefined;
+  /** The number of messages by their second of publication. */
+  readonly #perSecond = new Map<number, number>();
+  #openedAt: number | undefined;
+  #error: unknown;
+
+  constructor(screen: Screen, source: Source) {
+    this.#screen = screen;
+    const name = 'queue' in source ? source.queue : source.filter;
+    const address = 'queue' in source ? [] : [messageColumns(screen).address];
+    this.#list = new MessageList(screen, {
+      title: `Live feed of ${name}`,
+      noun: 'message',
+      rows: () => ({ value: this.#rows, error: this.#error }),
+      searchText,
+      searchHint: 'words  !word  key:order-42  header.NAME:value',
+      follows: () => (this.#seenAtPause === undefined ? 'last' : undefined),
+      onMove: (by) => this.#pause(by !== Infinity),
+      columns: () => [...(this.#skipped === 0 ? [] : [gapColumn]), timeColumn, ...address],
+      empty: () => ['New messages appear here as they arrive. Watching does not consume them.'],
+      actions: (messages) => [sendCopyAction(screen, messages, name)],
+    });
+    this.#follow(source).catch((error: unknown) => {
+      this.#error = error;
+      screen.redraw();
+    });
+  }
+
+  layout(area: Area): Placed[] {
+    const [above, below] = splitRows(area, 1);
+    return [
+      [{ draw: ({ width }) => ({ title: [], lines: [this.#statusLine(width)] }) }, above],
+      [this.#list, below],
+    ];
+  }
+
+  actions(): Action[] {
+    const isPaused = this.#seenAtPause !== undefined;
+    return [
+      { key: 'pause', label: 'pause', inFooter: !isPaused, run: () => this.#pause(true) },
+      { key: 'resume', label: 'resume', inFooter: isPaused, run: () => this.#pause(false) },
+    ];
+  }
+
+  onClose(): void {
+    this.#closing.abort();
+    clearInterval(this.#timer);
+  }
+
+  async #follow(source: Source): Promise<void> {
+    const { client, connection, redraw } = this.#screen;
+    let skipped = 0;
+    const options = {
+      signal: this.#closing.signal,
+      pauseMs: 100,
+      onOpen: () => {
+        this.#openedAt = connection.now();
+        redraw();
+      },
+      onDropped: (count = Number.NaN) => {
+        skipped += count;
+        this.#skipped += count;
+      },
+    };
+    const feed = 'queue' in source ? client.queue(source.queue).feed(options) : client.feed(source.filter, options);
+    for await (const message of feed) {
+      const second = Math.floor(message.publishedAt.getTime() / 1000);
+      this.#perSecond.set(second, (this.#perSecond.get(second) ?? 0) + 1 + (skipped || 0));
+      this.#arrived.push(Object.assign(toMessage(message.toJSON()), { skipped }));
+      this.#seen += 1;
+      skipped = 0;
+    }
+  }
+
+  #pause(isPaused: boolean): void {
+    this.#seenAtPause = isPaused ? (this.#seenAtPause ?? this.#seen - this.#arrived.length) : undefined;
+    this.#showArrived();
+  }
+
+  #showArrived(): void {
+    if (this.#arrived.length === 0) return;
+    if (this.#seenAtPause === undefined) {
+      const all = [...this.#rows, ...this.#arrived.splice(0)];
+      this.#rows = all.slice(excess(all, 1));
+      this.#screen.redraw();
+    } else {
+      for (const { skipped = 0 } of this.#arrived.splice(0, excess(this.#arrived, 0.5))) {
+        this.#arrived[0]!.skipped! += 1 + skipped;
+        this.#skipped += 1;
+      }
+    }
+    for (const second of [...this.#perSecond.keys()].slice(0, -2 * chartSeconds)) this.#perSecond.delete(second);
+  }
+
+  #statusLine(width: number): Line {
+    if (this.#error !== undefined) return [span(` ✖ The feed has ended. ${errorText(this.#error)}`, 'danger')];
+    const openedAt = this.#openedAt;
+    if (openedAt === undefined) return [span(' ○ opening …', 'warn')];
+    // The newest half second may still be on its way.
+    const first = Math.floor((this.#screen.connection.now() - 500) / 1000) - chartSeconds;
+    const samples = Array.from({ length: chartSeconds }, (_, index) =>
+      (first + index) * 1000 < openedAt ? null : (this.#perSecond.get(first + index) ?? 0),
+    );
+    const state = [
+      this.#seenAtPause === undefined
+        ? span(' ● following', 'ok')
+        : span(` ‖ paused, ${formatCount(this.#seen - this.#seenAtPause)} new`, 'warn'),
+      span(`  ${formatCount(this.#seen)} seen, `, 'muted'),
+      this.#skipped === 0 ? span('none skipped', 'muted') : span(skippedText(this.#skipped), 'danger'),
+    ];
+    return spread(state, rateLine([{ name: 'in', perSecond: samples.at(-1) ?? 0, samples }], chartSeconds), width - 1);
+  }
+}
+
+/** The number of oldest rows that exceed this share of the limits. */
+function excess(rows: readonly FeedRow[], share: number): number {
+  let bytes = 0;
+  const isOverLimit = (row: FeedRow, index: number): boolean => {
+    bytes += row.bytes.length;
+    return rows.length - index > share * rowsMax || bytes > share * bytesMax;
+  };
+  return rows.findLastIndex(isOverLimit) + 1;
+}
+
+const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : formatCount(count)} skipped`;
+
+const timeColumn: Column<FeedRow> = { title: 'time', drop: 1, text: ({ publishedAt }) => preciseTime(publishedAt) };
+const gapColumn: Column<FeedRow> = {
+  title: '',
+  text: ({ skipped = 0 }) => (skipped === 0 ? '' : `↑ ${skippedText(skipped)}`),
+  token: () => 'danger',
+};

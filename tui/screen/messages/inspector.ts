@@ -1,0 +1,146 @@
+import { prettyJson } from '../../../proto/json-format.ts';
+import { bytesText } from '../../commands/print/units.ts';
+import { exportActions } from '../dialogs/export.ts';
+import type { List } from '../lists/list.ts';
+import { type LazyLines, TextPane } from '../lists/text-pane.ts';
+import type { Action, Pane } from '../page.ts';
+import type { Screen } from '../screen.ts';
+import { type Box, type Size, splitColumns } from '../terminal/box.ts';
+import { factLines } from '../terminal/facts.ts';
+import { span } from '../terminal/line.ts';
+import { lifeLines } from './life.ts';
+import type { Message } from './message.ts';
+import { formatsOf, payloadLines } from './payload.ts';
+
+/** Builds the actions on some messages of a list. An action that may have removed them calls `onDone`. */
+export type MessageActions = (messages: readonly Message[], onDone?: () => void) => readonly Action[];
+
+/** The actions that copy, save, page and pipe a payload. */
+export function payloadActions(screen: Screen, message: Message): Action[] {
+  const { id, bytes, isJson } = message;
+  return exportActions(screen, {
+    name: id,
+    fileName: `message-${id}.${{ JSON: 'json', text: 'txt', bytes: 'bin' }[formatsOf(message)[0]]}`,
+    bytes: () => bytes,
+    readable: () => (isJson ? Buffer.from(`${prettyJson(bytes.toString())}\n`) : bytes),
+  });
+}
+
+/** Opens the selected message of a list in full. A wide screen keeps the list beside it. */
+export function openInspector(
+  screen: Screen,
+  list: List<Message>,
+  actions: MessageActions,
+  drawList: Pane['draw'],
+): void {
+  const inspector = new Inspector(screen, list, actions);
+  screen.open({
+    layout: (area) => {
+      if (area.width < 160) return [[inspector, area]];
+      const [left, right] = splitColumns(area, Math.floor(0.4 * area.width));
+      return [
+        [{ draw: drawList }, left],
+        [inspector, right],
+      ];
+    },
+  });
+}
+
+/**
+ * Shows a message's life, headers and payload. If the user's action removes the message from its list, the next one is
+ * shown. If anything else removes it, it stays readable and its actions are refused.
+ */
+class Inspector implements Pane {
+  readonly #screen: Screen;
+  readonly #list: List<Message>;
+  readonly #actions: MessageActions;
+  readonly #text = new TextPane((size) => this.#content(size));
+  #message: Message;
+  #mayAdvance = false;
+  #formatIndex = 0;
+  #payload: { readonly key: string; readonly lines: LazyLines } | undefined;
+
+  constructor(screen: Screen, list: List<Message>, actions: MessageActions) {
+    this.#screen = screen;
+    this.#list = list;
+    this.#actions = actions;
+    this.#message = list.selected!;
+  }
+
+  isLoading(): boolean {
+    return this.#list.isLoading();
+  }
+
+  draw(size: Size): Box {
+    this.#followList();
+    return this.#text.draw(size);
+  }
+
+  actions(): Action[] {
+    this.#followList();
+    const list = this.#list;
+    const isGone = this.#isGone;
+    const gone = isGone && { refusal: `${this.#message.id} is no longer in this list. Esc goes back.` };
+    const advance = (): void => {
+      this.#mayAdvance = true;
+    };
+    const turn = (key: 'next' | 'previous', by: number): Action => ({
+      key,
+      label: key,
+      inFooter: key === 'next',
+      refusal: list.rows[list.rows.indexOf(list.selected!) + by] === undefined && `There is no ${key} message.`,
+      run: () => {
+        list.move(by);
+        advance();
+      },
+    });
+    return [
+      ...this.#actions([this.#message], advance).map((action) => ({ ...action, ...gone })),
+      // When a message goes, the list's cursor is already on the next one.
+      turn('next', isGone ? 0 : 1),
+      turn('previous', -1),
+      { key: 'format', label: 'format', inFooter: true, run: () => this.#formatIndex++ },
+      ...payloadActions(this.#screen, this.#message),
+      ...this.#text.actions(),
+    ];
+  }
+
+  get #isGone(): boolean {
+    return !this.#list.rows.some(({ id }) => id === this.#message.id);
+  }
+
+  #followList(): void {
+    if (this.isLoading()) return;
+    const next = this.#mayAdvance || !this.#isGone ? this.#list.selected : undefined;
+    if (next !== undefined && next.id !== this.#message.id) this.#text.top = 0;
+    this.#message = next ?? this.#message;
+    this.#mayAdvance = false;
+  }
+
+  #content({ width }: Size) {
+    const { id, address, key, headers = {}, contentType, bytes, retain } = this.#message;
+    const formats = formatsOf(this.#message);
+    const format = formats[this.#formatIndex % formats.length]!;
+    const drawn = `${id} ${format} ${width}`;
+    if (this.#payload?.key !== drawn) this.#payload = { key: drawn, lines: payloadLines(bytes, format, width) };
+    const payload = this.#payload.lines;
+    const facts = {
+      Address: retain ? `${address} (retained)` : address,
+      Key: key,
+      Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
+      Payload: `${contentType}, ${bytesText(bytes.length)}, shown as ${format}`,
+    };
+    const head = [...lifeLines(this.#screen, this.#message, width), [], ...factLines(facts, width), []];
+    const lines: LazyLines = {
+      length: head.length + payload.length,
+      slice: (from, to) => [
+        ...head.slice(from, to),
+        ...payload.slice(Math.max(0, from - head.length), to - head.length),
+      ],
+    };
+    return {
+      title: [span(`Message ${id}`, 'title'), span(this.#isGone ? '  no longer in the list' : '', 'warn')],
+      lines,
+    };
+  }
+}

@@ -1,0 +1,86 @@
+import { limits } from '../../../proto/limits.ts';
+import type { CallOptions } from '../../client/client.ts';
+import type { Reading } from '../polls.ts';
+import type { Screen } from '../screen.ts';
+import { formatCount } from '../terminal/numbers.ts';
+import { type Message, toMessage } from './message.ts';
+
+/** The most messages, and payload bytes, that one list loads. A search finds the others. */
+export const loadedMax = 2_000;
+const bytesMax = 32 * 1024 * 1024;
+const step = 50;
+
+interface MessageRequest {
+  /** Identifies the list, such as `queue orders ready`. */
+  readonly key: string;
+  readonly search: string;
+  readonly wanted: number;
+  /** The number of messages on the node. */
+  readonly total: number;
+  /** Changes whenever the messages may have changed. Without it they are fetched every second. */
+  readonly version?: string | undefined;
+  page(
+    query: { readonly limit: number; readonly search?: string; readonly cursor?: string },
+    call: CallOptions,
+  ): Promise<{
+    readonly messages: Parameters<typeof toMessage>[0][];
+    readonly cursor?: string;
+    readonly looked?: number;
+  }>;
+  /** Adjusts the fetched rows. */
+  arrange?(messages: Message[], isComplete: boolean): Message[];
+}
+
+/** Loads a list of messages page by page, and keeps it current. A long search shows its matches as they come. */
+export class Loader {
+  /** Whether the node has messages, or matches, that are not loaded. */
+  hasMore = false;
+  /** The progress of a running search, as a sentence. */
+  progress: string | undefined;
+  readonly #screen: Screen;
+  #partial: { readonly key: string; readonly found: Message[]; readonly looked: number } | undefined;
+
+  constructor(screen: Screen) {
+    this.#screen = screen;
+  }
+
+  read(request: MessageRequest): Reading<readonly Message[]> {
+    const { search, total } = request;
+    const key = `messages ${request.key} ${search}`;
+    const wanted = search === '' ? Math.min(loadedMax, Math.ceil(request.wanted / step) * step) : loadedMax;
+    // A long search does not start again with each new message.
+    const version = search !== '' && total > loadedMax ? '' : request.version;
+    const reading = this.#screen.read(key, (call) => this.#fetch({ ...request, key, wanted }, call), {
+      delayMs: search === '' ? 25 : 100,
+      ...(version !== undefined && {
+        version: `${version} ${wanted}`,
+        everyMs: wanted === loadedMax && total > 500 ? 3_000 : 250,
+      }),
+    });
+    const partial = reading.isLoading && this.#partial?.key === key ? this.#partial : undefined;
+    this.progress = partial && `Searched ${formatCount(partial.looked)} of ${formatCount(total)}. Esc stops.`;
+    if (reading.value !== undefined || !partial?.found.length) return reading;
+    this.hasMore = true;
+    return { value: partial.found };
+  }
+
+  async #fetch({ key, search, wanted, page, arrange }: MessageRequest, call: CallOptions): Promise<Message[]> {
+    let found: Message[] = [];
+    let looked = 0;
+    let cursor: string | undefined;
+    this.#partial = undefined;
+    do {
+      const limit = Math.min(limits.browsePayloadsMax, wanted - found.length);
+      const answer = await page({ limit, ...(search && { search }), ...(cursor && { cursor }) }, call);
+      call.signal?.throwIfAborted();
+      found = found.concat(answer.messages.map(toMessage));
+      looked += answer.looked ?? answer.messages.length;
+      cursor = answer.cursor;
+      if (search !== '') this.#partial = { key, found, looked };
+      this.#screen.redraw();
+    } while (cursor && found.length < wanted && found.reduce((sum, { bytes }) => sum + bytes.length, 0) < bytesMax);
+    this.#partial = undefined;
+    this.hasMore = cursor !== undefined;
+    return arrange?.(found, !this.hasMore) ?? found;
+  }
+}

@@ -1,0 +1,140 @@
+import { reasonText } from '../../commands/message/event-text.ts';
+import { bytesText } from '../../commands/print/units.ts';
+import { type Column, countText } from '../lists/columns.ts';
+import { List, type ListSpec } from '../lists/list.ts';
+import { underlined } from '../lists/search.ts';
+import type { Action } from '../page.ts';
+import type { Screen } from '../screen.ts';
+import type { Box, Size } from '../terminal/box.ts';
+import { clickable, type Line, lineWidth, span } from '../terminal/line.ts';
+import { formatAge, formatCount, formatLeft, formatShort } from '../terminal/numbers.ts';
+import { type MessageActions, openInspector, payloadActions } from './inspector.ts';
+import type { Loader } from './loader.ts';
+import { type Message, triesOf } from './message.ts';
+import { previewLines, summaryOf } from './payload.ts';
+
+interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
+  readonly loader?: Loader;
+  /** The columns between the id and the key. */
+  columns(): readonly Column<Message>[];
+  readonly actions: MessageActions;
+}
+
+/** A list of messages, with the payload of the selected one below it. */
+export class MessageList extends List<Message> {
+  readonly #screen: Screen;
+  readonly #spec: MessageListSpec;
+
+  constructor(screen: Screen, spec: MessageListSpec) {
+    super(screen, {
+      searchHint: 'words  !word  key:order-*  header.NAME:value  after:2h',
+      ...spec,
+      id: ({ id }) => id,
+      columns: () => [
+        { title: 'id', text: ({ id }) => id },
+        ...spec.columns(),
+        ...(this.rows.some(({ key }) => key) ? [keyColumn] : []),
+        { title: 'size', align: 'right', drop: 4, text: ({ bytes }) => bytesText(bytes.length), token: () => 'muted' },
+        { title: 'payload', cut: 'end', minWidth: 24, text: summaryOf },
+      ],
+      actions: (message) => this.#actionsOn(message),
+    });
+    this.#screen = screen;
+    this.#spec = spec;
+  }
+
+  /** Whether the list has the focus within its view. A dialog over the view does not change that. */
+  get hasFocus(): boolean {
+    return this.#screen.focused(this.#screen.pages[0]) === this;
+  }
+
+  override draw({ width, height }: Size, isFocused: boolean): Box {
+    const { selected, rows, search } = this;
+    const { progress, hasMore } = this.#spec.loader ?? {};
+    const hasPreview = selected !== undefined && height >= 4;
+    const listHeight = hasPreview
+      ? Math.min(Math.max(rows.length + 1, 6), height - 2, Math.ceil(0.62 * height))
+      : height;
+    const box = super.draw({ width, height: listHeight }, isFocused);
+    const more = span(search !== '' && hasMore && selected ? '+' : '', 'muted');
+    const foot = progress === undefined ? [...(box.foot ?? []), more] : [span(progress, 'warn')];
+    if (!hasPreview) return { ...box, foot };
+    const lines = [
+      ...Array.from({ length: listHeight }, (_, row) => box.lines[row] ?? []),
+      [span(` ${'─'.repeat(width - 2)}`, 'border')],
+      ...previewLines(selected, { width, height: height - listHeight - 1 }).map((line) => underlined(line, search)),
+    ];
+    return { ...box, foot, lines };
+  }
+
+  #actionsOn(message: Message | undefined): Action[] {
+    const { actions, noun } = this.#spec;
+    const open = (): void => {
+      // Any move pauses a feed, so the message stays in the list.
+      this.move(0);
+      openInspector(this.#screen, this, actions, (size) => super.draw(size, false));
+    };
+    const refusal = message === undefined && `No ${noun} is selected.`;
+    const opening: Action = { key: 'open', label: 'open', inFooter: true, refusal, run: open };
+    if (message === undefined) return [opening, ...actions([]).map((action) => ({ ...action, refusal }))];
+    const { marked } = this;
+    return [
+      opening,
+      ...actions(marked.length > 0 ? marked : [message]),
+      ...payloadActions(this.#screen, message).map((action) => ({ ...action, inFooter: action.key === 'copy' })),
+    ];
+  }
+}
+
+const keyColumn: Column<Message> = { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key };
+
+/** The columns that only some lists have. */
+export function messageColumns({ connection }: Screen) {
+  const until = (instant = '') => Date.parse(instant) - connection.now();
+  const time = { align: 'right', minWidth: 4 } as const;
+  return {
+    age: { ...time, title: 'age', text: ({ publishedAt }) => formatAge(-until(publishedAt)) },
+    due: { ...time, title: 'due in', text: ({ dueAt }) => formatLeft(until(dueAt) || 0) },
+    left: {
+      ...time,
+      title: 'left',
+      text: ({ leaseUntil }) => formatLeft(until(leaseUntil) || 0),
+      token: ({ lease, leaseUntil }) => (lease && until(leaseUntil) < 10_000 ? 'danger' : undefined),
+    },
+    consumer: { title: 'consumer', cut: 'end', text: ({ consumer = '', lease }) => (lease ? 'you' : consumer) },
+    tries: { title: 'tries', align: 'right', drop: 3, text: (message) => countText(triesOf(message)) },
+    cause: {
+      title: 'cause',
+      cut: 'end',
+      text: ({ error, reason }) => error || reasonText(reason),
+      token: () => 'warn',
+    },
+    address: { title: 'address', cut: 'end', minWidth: 14, text: ({ address = '' }) => address, token: () => 'accent' },
+  } satisfies Record<string, Column<Message>>;
+}
+
+/** The tabs in the title of a message list, and the keys that switch between them. */
+export function messageTabs<Tab extends string>(
+  counts: Partial<Record<Tab, number | undefined>>,
+  open: Tab,
+  choose: (tab: Tab) => void,
+) {
+  const tabs = Object.keys(counts) as Tab[];
+  const line = (shown: readonly Tab[], format: (count: number) => string): Line =>
+    shown.flatMap((tab) => {
+      const text = counts[tab] === undefined ? tab : `${tab} ${format(counts[tab])}`;
+      const closed = span(` ${text} `, tab === 'dead' && counts[tab] ? 'danger' : 'muted');
+      return clickable([tab === open ? span(`[${text}]`, 'title') : closed], () => choose(tab));
+    });
+  const go = (by: number) => () => choose(tabs.at((tabs.indexOf(open) + by) % tabs.length)!);
+  return {
+    title: (width: number): Line =>
+      [[span('Messages ', 'title'), ...line(tabs, formatCount)], line(tabs, formatShort)].find(
+        (title) => lineWidth(title) <= width,
+      ) ?? line([open], formatShort),
+    actions: [
+      { key: 'right', label: 'next tab', inFooter: true, run: go(1) },
+      { key: 'left', label: 'previous tab', run: go(-1) },
+    ] satisfies Action[],
+  };
+}

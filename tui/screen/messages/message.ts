@@ -1,0 +1,48 @@
+import type { BrowsedMessage, MessageStatus } from '../../client/client.ts';
+import { payloadBytes } from '../../client/payload-bytes.ts';
+import { reasonText } from '../../commands/message/event-text.ts';
+import type { Screen } from '../screen.ts';
+
+type MessageJson = Omit<MessageStatus, 'groups'> & Partial<BrowsedMessage>;
+
+/** A message of a queue, subscription, topic or feed. Its payload is kept as bytes, so long numbers stay exact. */
+export interface Message extends Omit<MessageJson, 'payload' | 'payloadBase64'> {
+  readonly bytes: Buffer;
+  readonly isJson: boolean;
+  /** The lease token, if this screen has received the message. */
+  readonly lease?: string;
+}
+
+export function toMessage(json: MessageJson): Message {
+  const { payload: _, payloadBase64, ...fields } = json;
+  // The copy lets the rest of the response be freed.
+  return { ...fields, bytes: Buffer.from(payloadBytes(json)), isJson: payloadBase64 === undefined };
+}
+
+/** A queue or subscription, as the commands name it. */
+export interface Group {
+  readonly noun: 'queue' | 'sub';
+  readonly name: string;
+}
+
+export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: Group) =>
+  noun === 'queue' ? client.queue(name) : client.subscription(name);
+
+/** The cause of a dead letter, with the error of its last consumer: `no tries left: card declined`. */
+export const causeOf = ({ reason, error }: Message): string => [reasonText(reason), error].filter(Boolean).join(': ');
+
+/** The number of deliveries. The node counts a running one only when it ends. */
+export const triesOf = ({ attempts = 0, state }: { readonly attempts?: number; readonly state?: string }): number =>
+  attempts + Number(state === 'leased');
+
+const searchTexts = new WeakMap<Message, string>();
+
+/** The text to search where the node cannot search: in a feed and in retained messages. */
+export function searchText(message: Message): string {
+  if (!searchTexts.has(message)) {
+    const { id, key, address, headers = {}, bytes } = message;
+    const named = Object.entries(headers).map(([name, value]) => `header.${name}:${value}`);
+    searchTexts.set(message, [id, key && `key:${key}`, address && `address:${address}`, ...named, bytes].join('\n'));
+  }
+  return searchTexts.get(message)!;
+}

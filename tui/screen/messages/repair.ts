@@ -1,0 +1,93 @@
+// The actions that redrive, resend and delete messages.
+import { messageValues } from '../../commands/group/resend.ts';
+import type { Values } from '../../commands/verb.ts';
+import type { Action } from '../page.ts';
+import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
+import type { Screen } from '../screen.ts';
+import { counted } from '../terminal/numbers.ts';
+import type { Group, Message } from './message.ts';
+import { formatsOf } from './payload.ts';
+
+export const idsOf = (messages: readonly Message[]): string => messages.map(({ id }) => id).join('\n');
+
+/** A redrive of several dead letters. It asks for a rate, and runs in the background. */
+export function redriveMany({ noun, name }: Group, what: string, values: Values = {}): VerbUse {
+  const form = { title: 'Redrive', text: `Redrive ${what} of ${name}?`, fields: ['rate'] };
+  return {
+    verb: `${noun} redrive`,
+    label: 'redrive all',
+    values: { name, ...values },
+    form,
+    isConfirmed: true,
+    isJob: true,
+  };
+}
+
+/** The actions on messages of a queue or subscription. `alternatives` are further answers to "Delete?". */
+export function repairActions(
+  screen: Screen,
+  group: Group,
+  messages: readonly Message[],
+  { onDone = () => {}, alternatives = [] }: { onDone?: (() => void) | undefined; alternatives?: readonly VerbUse[] },
+): Action[] {
+  const { noun, name } = group;
+  const isDead = messages[0]?.state === 'dead';
+  const common = { values: { name, id: idsOf(messages) }, inFooter: true };
+  const redrive: VerbUse =
+    messages.length > 1
+      ? redriveMany(group, counted(messages.length, 'marked dead letter'), common.values)
+      : { verb: `${noun} redrive`, label: 'redrive', isConfirmed: true, onDone };
+  const resend = verbAction(screen, {
+    ...common,
+    verb: `${noun} resend`,
+    key: 'resend',
+    label: 'edit, resend',
+    refusal: editRefusal(messages),
+    form: {
+      title: `Edit and resend ${messages[0]?.id}`,
+      text: `${noun === 'queue' ? `Sends a new message to ${name}` : 'Publishes it to all matching subscriptions'}, then deletes the dead letter.`,
+    },
+    onDone,
+  });
+  // The list lags behind a running redrive, so a listed dead letter may already be a live message.
+  const isRedriving = screen.activity.jobs.some(({ command }) => `${command} `.includes(`${noun} redrive ${name} `));
+  return [
+    verbAction(screen, {
+      ...common,
+      ...redrive,
+      key: 'redrive',
+      label: 'redrive',
+      refusal: !isDead && 'Only dead letters can be redriven.',
+    }),
+    isDead ? resend : sendCopyAction(screen, messages, name),
+    verbAction(screen, {
+      ...common,
+      verb: `${noun} delete`,
+      key: 'delete',
+      label: 'delete',
+      refusal: isDead && isRedriving && 'A redrive is running. Wait for it, or stop it with Esc.',
+      alternatives,
+    }),
+  ];
+}
+
+/** The action that edits a message and sends it as a new one, to its topic address or else to `queue`. */
+export function sendCopyAction(screen: Screen, messages: readonly Message[], queue = ''): Action {
+  const run: Action['run'] = (signal) => {
+    const message = messages[0]!;
+    const { id, address, bytes } = message;
+    const form = {
+      title: `Edit and resend ${id}`,
+      text: `Sends a new message to ${address ?? queue}. The old one stays.`,
+      values: messageValues({ ...message, payloadText: bytes.toString() }),
+    };
+    const verb = address === undefined ? 'queue send' : 'topic publish';
+    return runVerb(screen, { verb, label: 'resend', form, values: address ? { address } : { queue } }, signal);
+  };
+  return { key: 'resend', label: 'edit, resend', changes: true, refusal: editRefusal(messages), run };
+}
+
+function editRefusal(messages: readonly Message[]): string | false {
+  if (messages.length !== 1) return 'Only one message can be edited at a time. Unmark the others.';
+  return formatsOf(messages[0]!)[0] === 'bytes' && 'A binary payload cannot be edited here. w saves it as a file.';
+}

@@ -1,0 +1,123 @@
+import type { Topic } from '../../client/client.ts';
+import { formField, openForm } from '../dialogs/form.ts';
+import { matcher } from '../lists/search.ts';
+import type { Action } from '../page.ts';
+import { verbAction } from '../run-verb.ts';
+import type { Screen } from '../screen.ts';
+import { feedAction } from './feed.ts';
+import { Loader } from './loader.ts';
+import { searchText, toMessage } from './message.ts';
+import { MessageList, messageColumns, messageTabs } from './message-list.ts';
+import { sendCopyAction } from './repair.ts';
+
+type Tab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
+
+const noMessages = { value: [] };
+
+/** The history of the selected topic, from either end or from an offset, and its retained messages. */
+export class TopicMessages {
+  readonly pane: MessageList;
+  readonly #screen: Screen;
+  readonly #selected: () => Topic | undefined;
+  readonly #loader: Loader;
+  #choice: { readonly name: string; readonly tab: Tab } | undefined;
+
+  constructor(screen: Screen, selected: () => Topic | undefined) {
+    this.#screen = screen;
+    this.#selected = selected;
+    this.#loader = new Loader(screen);
+    const { age, address } = messageColumns(screen);
+    this.pane = new MessageList(screen, {
+      title: (width) => this.#tabs().title(width),
+      noun: 'message',
+      loader: this.#loader,
+      scope: () => `${this.#name} ${this.#tab}`,
+      rows: (query) => this.#read(query),
+      total: () => (this.pane.search === '' && !this.#tab.startsWith('from') ? this.#total : undefined),
+      follows: () => (this.pane.hasFocus ? undefined : 'first'),
+      columns: () => [age, address],
+      empty: () =>
+        selected() === undefined
+          ? ['The messages of the selected row appear here.']
+          : ['No messages here.', 'p  publish one', 'S  subscribe'],
+      actions: (messages) => [sendCopyAction(screen, messages)],
+    });
+  }
+
+  /** The actions that also work while the list of topics has the focus. */
+  actions(): Action[] {
+    const name = this.#name;
+    const form = { title: `Publish to ${name}`, values: { address: name }, focus: 'payload' };
+    return [
+      verbAction(this.#screen, { verb: 'topic publish', key: 'send', label: 'publish', inFooter: true, form }),
+      feedAction(this.#screen, { filter: `${name}/#` }),
+      { label: 'read from an offset', name: 'topic read', run: () => this.#askStart() },
+      ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),
+    ].map((action) => ({ ...action, refusal: name === '' && 'No topic is selected.' }));
+  }
+
+  get #name(): string {
+    return this.#selected()?.name ?? '';
+  }
+
+  get #tab(): Tab {
+    if (this.#choice?.name !== this.#name) this.#choice = undefined;
+    return this.#choice?.tab ?? 'newest';
+  }
+
+  get #total(): number {
+    return this.#selected()?.[this.#tab === 'retained' ? 'retained' : 'kept'] ?? 0;
+  }
+
+  #tabs() {
+    const retained = this.#selected()?.retained;
+    // The node searches only from the oldest message on.
+    const open = this.#tab === 'newest' && this.pane.search !== '' ? 'oldest' : this.#tab;
+    const counts = { newest: undefined, oldest: undefined, [open]: undefined, ...(retained ? { retained } : {}) };
+    return messageTabs<Tab>(counts, open, (tab) => {
+      this.pane.search = '';
+      this.#choice = { name: this.#name, tab };
+    });
+  }
+
+  #read({ search, wanted }: { readonly search: string; readonly wanted: number }) {
+    const topic = this.#selected();
+    if (topic === undefined) return noMessages;
+    const { topics } = this.#screen.client;
+    const { name, accepted, kept } = topic;
+    const tab = this.#tab;
+    const [, from] = tab.split('from ');
+    const start = tab === 'newest' && search === '' ? ({ order: 'newest' } as const) : from && { from };
+    return this.#loader.read({
+      key: `topic ${name} ${tab}`,
+      search,
+      wanted,
+      total: this.#total,
+      version: `${accepted} ${kept} ${topic.retained}`,
+      page: async (query, call) => {
+        if (tab !== 'retained')
+          return await topics.read(name, { ...query, ...(query.cursor === undefined && start) }, call);
+        const { search: _, ...paging } = query;
+        const page = await topics.latest({ ...paging, filter: `${name}/#` }, call);
+        const messages = page.messages.filter((json) => matcher(search)(searchText(toMessage(json))));
+        return { ...page, messages, looked: page.messages.length };
+      },
+    });
+  }
+
+  #askStart(): void {
+    const name = this.#name;
+    openForm(this.#screen, {
+      title: `Read ${name}`,
+      fields: [
+        formField('from', 'From', 'An offset, such as 120 for the message 7-120, or a time: 2030-01-31T12:00:00Z'),
+      ],
+      submit: async (values, signal) => {
+        const from = values.from!.trim();
+        // The node checks the value, so that a mistake shows in the form.
+        await this.#screen.client.topics.read(name, { from, limit: 1 }, { signal });
+        this.#choice = { name, tab: `from ${from}` };
+      },
+    });
+  }
+}

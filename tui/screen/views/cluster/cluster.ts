@@ -1,0 +1,160 @@
+import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { bytesText } from '../../../commands/print/units.ts';
+import { errorText } from '../../connection.ts';
+import { ask } from '../../dialogs/question.ts';
+import { type Column, countColumn, nameColumn } from '../../lists/columns.ts';
+import { List } from '../../lists/list.ts';
+import { TextPane } from '../../lists/text-pane.ts';
+import { type Action, type Page, pageOf } from '../../page.ts';
+import { runVerb, verbAction } from '../../run-verb.ts';
+import type { Screen, View } from '../../screen.ts';
+import { splitRows } from '../../terminal/box.ts';
+import { type Facts, factLines } from '../../terminal/facts.ts';
+import { span } from '../../terminal/line.ts';
+import { clamp } from '../../terminal/numbers.ts';
+import { longName, nodeFacts, nodeLetters, nodeState, partitionFacts, uptime } from './facts.ts';
+import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
+import { leaderChanges, PartitionMap } from './partition-map.ts';
+
+export const clusterView: View = {
+  name: 'cluster',
+  open: clusterPage,
+  watch(screen) {
+    const { value } = screen.connection.cluster();
+    if (value !== undefined) screen.keep(leaderChanges).observe(value, Date.now());
+  },
+};
+
+const onlyNode = 'This is the only node, so no other can take over its work.';
+
+function clusterPage(screen: Screen): Page {
+  const { connection } = screen;
+  const nodes = new List<ClusterNode>(screen, {
+    title: 'Nodes',
+    noun: 'node',
+    order: 'name',
+    id: ({ name }) => name,
+    rows: () => ({ ...connection.cluster(), value: connection.cluster().value?.nodes }),
+    searchText: (node) => `${node.name} ${node.address} ${nodeState(connection.cluster().value!, node).text}`,
+    columns: nodeColumns(screen),
+    empty: () => ['No node is known.'],
+    actions: (node) => (node === undefined ? [] : nodeActions(screen, node)),
+  });
+  const map: PartitionMap = new PartitionMap(screen, (cluster, selected) => [
+    detailsAction(screen, longName(selected), (current) => {
+      const partition = current.partitions[map.index];
+      return partition && partitionFacts(current, partition, map.changeText(partition));
+    }),
+    moveLeaderAction(screen, cluster, selected),
+  ]);
+  return {
+    layout: (area) => {
+      const count = connection.cluster().value?.nodes.length ?? 3;
+      const [above, below] = splitRows(area, 3 + clamp(count, 1, Math.floor(area.height / 4)));
+      return [
+        [nodes, above],
+        [map, below],
+      ];
+    },
+    actions: () =>
+      screen.focused() === nodes
+        ? [{ key: 'nextPane', label: 'partitions', inFooter: true, run: () => screen.focus(map) }]
+        : [],
+    select: (name) => {
+      const [, number] = name.split('partition ');
+      if (number === undefined) return nodes.select(name);
+      map.index = Number(number);
+      screen.focus(map);
+    },
+  };
+}
+
+function nodeColumns({ connection }: Screen): Column<ClusterNode>[] {
+  const cluster = () => connection.cluster().value!;
+  const state = (node: ClusterNode) => nodeState(cluster(), node);
+  return [
+    { title: 'map', text: (node) => nodeLetters(cluster())[cluster().nodes.indexOf(node)] ?? '' },
+    nameColumn(({ name }) => name, { minWidth: 4 }),
+    { title: 'state', minWidth: 10, text: (node) => state(node).text, token: (node) => state(node).token },
+    countColumn('leads', ({ leads }) => leads),
+    countColumn('copies', ({ replicas }) => replicas),
+    { title: 'up', align: 'right', minWidth: 4, text: (node) => uptime(node, connection.now()) },
+    countColumn('free', ({ freeBytes = 0 }) => freeBytes, {
+      drop: 1,
+      text: ({ freeBytes }) => (freeBytes === undefined ? '' : bytesText(freeBytes)),
+    }),
+    { title: 'address', drop: 2, text: ({ address }) => address.replace('http://', ''), token: () => 'muted' },
+  ];
+}
+
+function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Action[] {
+  const { connection } = screen;
+  const { value: cluster, error } = connection.cluster();
+  const drain = { verb: 'cluster drain', inFooter: true } as const;
+  return [
+    detailsAction(screen, `Node ${name}`, (current) => {
+      const node = current.nodes.find((each) => each.name === name);
+      const command = !node?.live && connection.broker.nodesHere?.commands.get(name);
+      return node && { ...nodeFacts(current, node, connection.now()), 'To start it': command };
+    }),
+    ...(live && error === undefined ? [] : [startAction(screen, name)]),
+    verbAction(screen, {
+      ...drain,
+      key: 'delete',
+      label: 'drain',
+      values: { node: name },
+      isProtected: connection.mark.protected === true,
+      refusal: isStandalone(cluster!) ? onlyNode : draining && `${name} is already draining. Z cancels.`,
+    }),
+    verbAction(screen, {
+      ...drain,
+      key: 'resume',
+      label: 'cancel drain',
+      name: 'cancel drain',
+      values: { node: name, undo: 'yes' },
+      refusal: !draining && `${name} is not draining.`,
+    }),
+  ];
+}
+
+/** The action that starts a node of a local cluster again. It also works while no node answers. */
+function startAction({ activity, connection, options }: Screen, name: string): Action {
+  const { nodesHere } = connection.broker;
+  const command = nodesHere?.commands.get(name);
+  const start = async (): Promise<boolean> => {
+    await nodesHere!.start(name).then(
+      () => activity.tell('ok', `Started ${name}. It is catching up.`, { command }),
+      (error: unknown) => activity.tell('error', errorText(error), { command }),
+    );
+    return true;
+  };
+  const refusal = options.isReadOnly
+    ? 'This screen is read-only.'
+    : command === undefined && `This screen did not start ${name}. Start it on its machine.`;
+  return { key: 'resume', label: 'start node', inFooter: true, refusal, run: () => activity.start(command!, 0, start) };
+}
+
+function moveLeaderAction(screen: Screen, cluster: Cluster, partition: Partition): Action {
+  const answers = possibleLeaders(cluster, partition).map((node) => {
+    const values = { partition: String(partition.partition), node };
+    const use = { verb: 'cluster lead', label: 'move leader', values, isConfirmed: true } as const;
+    const note = `chasqui cluster lead ${values.partition} ${node}`;
+    return { label: node, note, run: (signal: AbortSignal) => runVerb(screen, use, signal) };
+  });
+  const refusal =
+    (isStandalone(cluster) && onlyNode) ||
+    (partition.leader === '' && 'The partition has no leader that could hand over.') ||
+    (answers.length === 0 && 'No other node has a copy in sync.');
+  const text = `Which node takes over from ${partition.leader}? Leaders stay balanced, so another partition may move the other way.`;
+  const run = () => ask(screen, { title: longName(partition), text, answers });
+  return { label: 'move the leader', name: 'cluster lead', changes: true, refusal, run };
+}
+
+/** The action that opens all facts about a node or a partition. They stay current. */
+function detailsAction(screen: Screen, title: string, facts: (cluster: Cluster) => Facts | undefined): Action {
+  const pane = new TextPane(({ width }) => ({
+    title: [span(title, 'title')],
+    lines: factLines(facts(screen.connection.cluster().value!) ?? { State: 'no longer part of the cluster' }, width),
+  }));
+  return { key: 'open', label: 'details', inFooter: true, run: () => screen.open(pageOf(pane)) };
+}

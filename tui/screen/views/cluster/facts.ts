@@ -1,0 +1,94 @@
+// Describes nodes and partitions in words.
+import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { bytesText } from '../../../commands/print/units.ts';
+import type { Facts } from '../../terminal/facts.ts';
+import { formatAge, formatCount } from '../../terminal/numbers.ts';
+import { type ClusterNode, type CopyState, copyState, isLive, type Partition, troubleOf } from './health.ts';
+
+/** A partition's name in the map. Partition 0 is the catalog. */
+export const shortName = ({ partition }: Partition): string => (partition === 0 ? 'cat' : String(partition));
+export const longName = ({ partition }: Partition): string => (partition === 0 ? 'Catalog' : `Partition ${partition}`);
+
+/** One character for each node, as its column heading in the map: the end of its name if unique, else a letter. */
+export function nodeLetters({ nodes }: Cluster): string[] {
+  const ends = nodes.map(({ name }) => name.at(-1)!);
+  return new Set(ends).size === ends.length ? ends : ends.map((_, index) => String.fromCharCode(65 + (index % 26)));
+}
+
+export function nodeState({ partitions }: Cluster, node: ClusterNode) {
+  if (!node.live) return { text: '✖ down', token: 'danger' } as const;
+  if (node.draining) return { text: '▼ draining', token: 'warn' } as const;
+  const isBehind = partitions.some((partition) => copyState(partition, node) === 'catching up');
+  return isBehind ? ({ text: '○ catching up', token: 'warn' } as const) : ({ text: '● live', token: 'ok' } as const);
+}
+
+export const uptime = ({ live, startedAt }: ClusterNode, now: number): string =>
+  live && startedAt ? formatAge(now - Date.parse(startedAt)) : '';
+
+export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Facts {
+  const { name, address, version, startedAt, freeBytes } = node;
+  const listed = (...states: CopyState[]): string | false => {
+    const found = cluster.partitions.filter((partition) => states.includes(copyState(partition, node)));
+    const names = found.map((partition) => shortName(partition) + lagText(partition, name));
+    return found.length > 0 && `${found.length}: ${names.join(', ')}`;
+  };
+  return {
+    State: nodeState(cluster, node).text,
+    Address: address,
+    Version: version,
+    Started: uptime(node, now) && `${uptime(node, now)} ago, at ${startedAt}`,
+    'Free space': freeBytes !== undefined && bytesText(freeBytes),
+    Role: cluster.controller === name && 'controller: it elects leaders and places copies',
+    Leads: listed('leader') || 'no partition',
+    Follows: listed('in sync'),
+    'Catching up': listed('catching up'),
+    'Missing copies': listed('down'),
+    'Moving here': listed('arriving'),
+    'Moving away': listed('leaving'),
+  };
+}
+
+function lagText({ replicas }: Partition, name: string): string {
+  const { inSync, lag } = replicas.find(({ node }) => node === name) ?? {};
+  return inSync || !lag ? '' : ` (${formatCount(lag)} behind)`;
+}
+
+/** The state of each copy besides the leader's, such as `n2 catching up (17 behind)`. */
+function copyTexts({ nodes }: Cluster, partition: Partition): string[] {
+  return nodes.flatMap((node) => {
+    const state = copyState(partition, node);
+    return state === 'leader' || state === 'none' ? [] : `${node.name} ${state}${lagText(partition, node.name)}`;
+  });
+}
+
+/** A partition in one line. `change` describes a recent change of its leader. */
+export function partitionSummary(cluster: Cluster, partition: Partition, change: string): string {
+  const { leader, target } = partition;
+  const facts = [
+    troubleOf(cluster, partition) === 'with too few copies' && 'refuses messages',
+    leader === '' ? 'no leader' : `${leader} leads${change}`,
+    ...copyTexts(cluster, partition),
+    target && `moving to ${target.join(', ')}`,
+  ];
+  return `${longName(partition)}: ${facts.filter(Boolean).join(' · ')}`;
+}
+
+export function partitionFacts(cluster: Cluster, partition: Partition, change: string): Facts {
+  const { leader, leaderEpoch, target, minInSync, highWatermark, logEnd } = partition;
+  const isShort = troubleOf(cluster, partition) === 'with too few copies';
+  return {
+    Leader: leader === '' ? `none. ${electionText(cluster, partition)}` : leader + change,
+    Epoch: formatCount(leaderEpoch),
+    Followers: copyTexts(cluster, partition),
+    'Moving to': target?.join(', '),
+    Needs: `${minInSync} ${minInSync === 1 ? 'copy' : 'copies'} in sync${isShort ? '. It has fewer, and refuses messages.' : ''}`,
+    Log: leader !== '' && `ends at ${formatCount(logEnd)}, committed up to ${formatCount(highWatermark)}`,
+  };
+}
+
+function electionText(cluster: Cluster, { replicas }: Partition): string {
+  const candidates = replicas.filter(({ inSync }) => inSync).map(({ node }) => node);
+  if (!candidates.some((name) => isLive(cluster, name)))
+    return `Waiting for ${candidates.join(' or ') || 'a node'} to return with a complete copy.`;
+  return cluster.coordinatorReachable ? 'An election is under way.' : 'The election waits for the coordinator.';
+}

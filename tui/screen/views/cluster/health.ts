@@ -1,0 +1,77 @@
+import type { Cluster } from '../../../../proto/http/cluster.ts';
+
+export type ClusterNode = Cluster['nodes'][number];
+export type Partition = Cluster['partitions'][number];
+
+export const isStandalone = ({ coordinator }: Cluster): boolean => coordinator === 'standalone';
+
+export const isLive = ({ nodes }: Cluster, name: string): boolean =>
+  nodes.some((node) => node.name === name && node.live);
+
+/** The state of a node's copy of a partition. While a partition moves, copies are `arriving` and `leaving`. */
+export type CopyState = 'leader' | 'in sync' | 'catching up' | 'down' | 'arriving' | 'leaving' | 'none';
+
+export function copyState({ leader, replicas, target }: Partition, { name, live }: ClusterNode): CopyState {
+  const replica = replicas.find(({ node }) => node === name);
+  const isWanted = target?.includes(name);
+  if (replica === undefined) return isWanted ? 'arriving' : 'none';
+  if (!live) return 'down';
+  if (leader === name) return 'leader';
+  if (isWanted === false) return 'leaving';
+  if (replica.inSync) return 'in sync';
+  return isWanted ? 'arriving' : 'catching up';
+}
+
+/** The problems that a partition can have, worst first. With the first two it refuses messages. */
+export const troubles = ['without a leader', 'with too few copies', 'missing a copy', 'moving'] as const;
+export type Trouble = (typeof troubles)[number];
+
+/** A partition's worst problem. A copy on a node that is down counts as missing before its leader has noticed. */
+export function troubleOf(cluster: Cluster, { leader, minInSync, replicas, target }: Partition): Trouble | undefined {
+  const healthy = replicas.filter(({ inSync, node }) => inSync && isLive(cluster, node)).length;
+  if (leader === '') return 'without a leader';
+  if (healthy < minInSync) return 'with too few copies';
+  if (healthy < (target ?? replicas).length) return 'missing a copy';
+  return target === undefined ? undefined : 'moving';
+}
+
+/** Groups the partitions by their worst problem, worst first. Healthy partitions are left out. */
+export function partitionsByTrouble(cluster: Cluster): [Trouble, Partition[]][] {
+  const groups = Map.groupBy(cluster.partitions, (partition) => troubleOf(cluster, partition));
+  return troubles.filter((trouble) => groups.has(trouble)).map((trouble) => [trouble, groups.get(trouble)!]);
+}
+
+/** The nodes that could take over as the leader of a partition. */
+export function possibleLeaders({ nodes }: Cluster, partition: Partition): string[] {
+  return nodes.filter((node) => !node.draining && copyState(partition, node) === 'in sync').map(({ name }) => name);
+}
+
+/** How long the map marks a new leader. */
+const markedMs = 10_000;
+
+/** Finds recent changes of leader by comparing each status of the cluster with the one before. */
+export class LeaderChanges {
+  readonly #changes = new Map<number, { readonly from: string; readonly at: number }>();
+  #last: Cluster | undefined;
+  /** The time at which the latest status arrived. */
+  observedAt = 0;
+
+  observe(cluster: Cluster, now: number): void {
+    if (cluster === this.#last) return;
+    // After a long pause, the time of a change is unknown.
+    const before = this.#last?.id === cluster.id && now - this.observedAt < 60_000 ? this.#last.partitions : [];
+    for (const [index, { partition, leader, leaderEpoch }] of before.entries()) {
+      const after = cluster.partitions[index];
+      if (after?.leader !== leader || after.leaderEpoch !== leaderEpoch)
+        this.#changes.set(partition, { from: leader || (this.#changes.get(partition)?.from ?? ''), at: now });
+    }
+    this.#last = cluster;
+    this.observedAt = now;
+  }
+
+  /** The previous leader of a partition and the time of the change, if it was recent. */
+  recent({ partition }: Partition, now: number): { readonly from: string; readonly at: number } | undefined {
+    const change = this.#changes.get(partition);
+    return change !== undefined && now - change.at < markedMs ? change : undefined;
+  }
+}

@@ -56,9 +56,15 @@ export interface NodeSettings {
   readonly maxFeatureLevel?: number | undefined;
   /** A file with the password for the user `admin`, used only if no admin exists yet. */
   readonly adminPasswordFile?: string | undefined;
+  /** The user that MQTT clients without a password act as. Default: they are refused. */
+  readonly mqttAnonymousUser?: string | undefined;
+  /** The origins of the web pages that may use MQTT over WebSocket without a password. */
+  readonly mqttAnonymousOrigins?: readonly string[];
+  /** Whether the first MQTT publish or subscribe creates a missing topic. Default: on. */
+  readonly mqttAutoTopics?: 'on' | 'off' | undefined;
   readonly logLevel: string;
   readonly insecure: boolean;
-  /** Certificate and key for `https:` addresses, and the CA certificate that local clients should trust. */
+  /** Certificate and key for addresses with TLS, and the CA certificate that local clients should trust. */
   readonly tls?: (TlsFiles & { readonly ca: string | undefined }) | undefined;
   /** Undefined for a standalone node. */
   readonly cluster?: ClusterSettings | undefined;
@@ -260,10 +266,20 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   const router = new NodeRouter(runtime, storageKind);
   const time = { now: () => clock.now(), steady: () => clock.steady() };
   const context = { router, auth, log, ...time, version, metrics, insecure, tls, trustedProxies };
-  const open = await openListeners(node.listeners, context, certificates);
+  const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } = settings;
+  const mqttContext = { ...context, counts: metrics.mqtt, anonymousUser, anonymousOrigins };
+  router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
+  const open = await openListeners(node.listeners, context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
   const { id: cluster } = runtime.cluster;
-  const note = { address: addresses[0]!, ca: node.files.ca, cluster, pid: process.pid, startedAt: clock.now() };
+  const note = {
+    address: addresses[0]!,
+    addresses,
+    ca: node.files.ca,
+    cluster,
+    pid: process.pid,
+    startedAt: clock.now(),
+  };
   // Local commands find the node by this file. The cluster id stays when the address changes.
   await writeNodeFile(data, 'node.json', JSON.stringify(note));
   if (settings.localAdmin) await writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime));

@@ -42,3 +42,10 @@ export function matchesMqttFilter(filter: string, name: string): boolean {
   }
   return wanted.length === levels.length;
 }
+
+/** Splits `$share/group/filter`. Returns undefined for an ordinary filter. */
+export function parseShare(text: string): { readonly group: string; readonly filter: string } | undefined {
+  if (!text.startsWith('$share/')) return undefined;
+  const [, group = '', ...levels] = text.split('/');
+  return { group, filter: levels.join('/') };
+}

@@ -1,4 +1,11 @@
-import { createPrivateKey, createPublicKey, generateKeyPairSync, hkdfSync } from 'node:crypto';
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  hkdfSync,
+  timingSafeEqual,
+} from 'node:crypto';
 import { createSigner, createVerifier } from 'fast-jwt';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
@@ -25,6 +32,19 @@ const tokenLengthMax = 2048;
 /** Size of the cache of verified tokens. A signature check takes 90 µs, a cache hit 9 µs. */
 const cachedTokens = 4096;
 
+/** A short token is `cq_`, the id of a service token, and a secret whose hash the catalog stores. It fits small devices. */
+const shortTokenPattern = /^cq_([\w-]{22})([\w-]{22})$/;
+
+export const formatShortToken = (id: string, secret: string): string => `cq_${id}${secret}`;
+
+/** Whether a text has the form of a token. MQTT has one field for passwords and tokens. */
+export const isToken = (text: string): boolean =>
+  shortTokenPattern.test(text) || /^eyJ[\w-]+\.[\w-]+\.[\w-]{86}$/.test(text);
+
+export function hashSecret(secret: string): Uint8Array {
+  return createHash('sha256').update(secret).digest();
+}
+
 /** Signs access tokens with the cluster's newest key. Verifies each token with the key that its header names. */
 export class AccessTokens {
   readonly #env: AuthEnvironment;
@@ -43,7 +63,7 @@ export class AccessTokens {
   /** Checks signature, issuer, audience and time. @throws BrokerError `token_expired`, `invalid_token` */
   verify(token: string): AccessClaims {
     if (token.length > tokenLengthMax) throw new BrokerError('invalid_token');
-    const { sub, sid, exp, nbf, pwm } = this.#checkSignature(token);
+    const { sub, sid, exp, nbf, pwm } = this.#lookUpShort(token) ?? this.#checkSignature(token);
     if (typeof sub !== 'string' || typeof sid !== 'string' || !Number.isSafeInteger(exp)) {
       throw new BrokerError('invalid_token');
     }
@@ -59,6 +79,7 @@ export class AccessTokens {
    * its key, session or user.
    */
   mayBeNew(token: string): boolean {
+    if (shortTokenPattern.test(token)) return true;
     try {
       const isKnownKey = this.#env.catalog.fold.signingKeys().some(({ id }) => id === keyIdOf(token));
       if (isKnownKey) this.verify(token);
@@ -66,6 +87,16 @@ export class AccessTokens {
     } catch {
       return false;
     }
+  }
+
+  /** Returns the claims that a short token stands for. Undefined if the token has another form. */
+  #lookUpShort(token: string): Payload | undefined {
+    const [, sid, secret] = shortTokenPattern.exec(token) ?? [];
+    if (sid === undefined) return undefined;
+    const session = this.#env.catalog.fold.sessions.get(sid);
+    if (!session?.token || !timingSafeEqual(hashSecret(secret!), session.refreshHash))
+      throw new BrokerError('invalid_token');
+    return { sub: session.user, sid, exp: session.expiresAt / 1000 };
   }
 
   #checkSignature(token: string): Payload {

@@ -38,11 +38,13 @@ export interface UserChange {
   readonly password?: string | undefined;
 }
 
-interface Credentials {
+export interface Credentials {
   readonly name: string;
   readonly password: string;
   /** The client's address. */
   readonly from: string;
+  /** The caller has just caught up with the catalog. */
+  readonly isCaughtUp?: boolean;
 }
 
 /** Users and their passwords. */
@@ -71,16 +73,17 @@ export class Accounts {
    * Returns the user if the password is right. An unknown user, a disabled user and a wrong password all take the same
    * time and throw `invalid_credentials`. Too many failures throw `too_many_requests`.
    */
-  async checkPassword({ name, password, from }: Credentials): Promise<UserRecord> {
+  async checkPassword(credentials: Credentials): Promise<UserRecord> {
+    const { name, password, from, isCaughtUp } = credentials;
     const { env, hasher } = this.#deps;
     // Refuses oversized input without hashing it. The answer is the same for every name.
     if (Buffer.byteLength(password) > limits.passwordBytesMax) throw new BrokerError('invalid_credentials');
     const network = networkOf(from);
-    const attempts = `${network} ${env.catalog.fold.users.find(name)?.name ?? name.toLowerCase()}`;
+    const attempts = this.#attemptsKey(credentials);
     const check = () => this.#attempts.check(attempts);
     check();
     // Always catches up, so that an unknown name takes as long as a known one. If that fails, the local copy decides.
-    await env.catalog.catchUp().catch(() => undefined);
+    if (!isCaughtUp) await env.catalog.catchUp().catch(() => undefined);
     const user = env.catalog.fold.users.find(name);
     const matches = await hasher.matches(password, user?.passwordHash, { from: network, check });
     if (!matches || user === undefined || user.disabled) {
@@ -89,6 +92,16 @@ export class Accounts {
     }
     this.#attempts.forget(attempts);
     return user;
+  }
+
+  /** Throws `too_many_requests` while the client's network has tried too many wrong passwords for this user. */
+  mustNotBeThrottled(credentials: Credentials): void {
+    this.#attempts.check(this.#attemptsKey(credentials));
+  }
+
+  #attemptsKey({ name, from }: Credentials): string {
+    const known = this.#deps.env.catalog.fold.users.find(name)?.name;
+    return `${networkOf(from)} ${known ?? name.toLowerCase()}`;
   }
 
   /** Checks the password of a log-in, and logs a failure. */

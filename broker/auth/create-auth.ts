@@ -1,15 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
+import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import { type AccessClaims, AccessTokens, ensureSigningKey } from './access-tokens.ts';
-import { Accounts, assertStrong, assertUnchanged } from './accounts.ts';
+import { type AccessClaims, AccessTokens, ensureSigningKey, isToken } from './access-tokens.ts';
+import { Accounts, assertStrong, assertUnchanged, type Credentials as PasswordCredentials } from './accounts.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
 import { type AuthEnvironment, type AuthLog, type CatalogWriter, randomText } from './auth-environment.ts';
+import { Connection, type ConnectionHost } from './connection.ts';
+import { DeviceLogIns } from './device-log-ins.ts';
 import { Grants } from './grants.ts';
 import { InOrder } from './in-order.ts';
 import { KnownUser } from './known-user.ts';
@@ -21,6 +24,9 @@ import { type Allowance, Throttle } from './throttle.ts';
 
 /** Ownership changes written per batch when a user's resources go to another user. Other writes fit in between. */
 const handoverBatchSize = 200;
+const forever = Number.POSITIVE_INFINITY;
+
+export type { Connection };
 
 export interface AuthOptions {
   readonly catalog: CatalogWriter;
@@ -42,23 +48,6 @@ export type Credentials = ({ readonly username: string; readonly password: strin
   readonly from?: string | undefined;
 };
 
-/**
- * The log-in of a long-lived connection, which needs no refresh. It ends when the user is disabled, or when the
- * password, session or service token used to log in stops being valid.
- */
-export interface Connection {
-  readonly user: string;
-  /** Aborts when the log-in ends. The reason is a `BrokerError`. */
-  readonly signal: AbortSignal;
-  /**
-   * Returns the connection's user and rights for one broker operation, and counts that operation against the user's
-   * rate limit. Throws if the connection is no longer logged in.
-   */
-  identify(): Identity;
-  isValid(): boolean;
-  close(): void;
-}
-
 export function createAuth(options: AuthOptions): NodeAuth {
   return new NodeAuth(options);
 }
@@ -74,7 +63,8 @@ export class NodeAuth implements Auth {
   readonly #sessions: Sessions;
   readonly #accounts: Accounts;
   readonly #calls: Throttle | undefined;
-  readonly #connectionChecks = new Set<() => void>();
+  readonly #devices: DeviceLogIns;
+  readonly #connections: ConnectionHost;
 
   constructor({ catalog, clock, registration, rateLimit, ...tools }: AuthOptions) {
     const { random = randomBytes, log = silent, derive = argon2id } = tools;
@@ -92,6 +82,14 @@ export class NodeAuth implements Auth {
     this.grants = new Grants(env);
     const hasher = new PasswordHasher(random, derive, tools.hashCost);
     this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });
+    this.#devices = new DeviceLogIns(env, this.#accounts);
+    this.#connections = {
+      open: new Set(),
+      calls: this.#calls,
+      refusalOf: (claims) =>
+        claims.expiresAt > clock.now() ? this.#refusalOf(claims) : new BrokerError('token_expired'),
+      identify: (claims) => this.#identify(claims),
+    };
   }
 
   async register(username: string, password: string, by?: Actor): Promise<UserView> {
@@ -105,41 +103,44 @@ export class NodeAuth implements Auth {
   }
 
   async connect(credentials: Credentials): Promise<Connection> {
-    const claims = await this.#claimsOf(credentials);
-    const ended = new AbortController();
-    const end = (reason: unknown) => {
-      this.#connectionChecks.delete(check);
-      ended.abort(reason);
-    };
-    const check = () => {
-      const error =
-        claims.expiresAt > this.#env.clock.now() ? this.#refusalOf(claims) : new BrokerError('token_expired');
-      if (error !== undefined) end(error);
-      return !ended.signal.aborted;
-    };
-    const identify = () => {
-      if (!check()) throw ended.signal.reason;
-      return this.#identify(claims);
-    };
-    this.#connectionChecks.add(check);
-    const close = () => end(new BrokerError('unauthenticated', { detail: 'The session is closed.' }));
-    return { user: claims.user, signal: ended.signal, identify, isValid: check, close };
+    if ('token' in credentials) return this.#connectByToken(credentials.token);
+    const { username: name, password, from = '' } = credentials;
+    return this.#connectUser(await this.#accounts.logIn({ name, password, from }));
   }
 
-  async #claimsOf(credentials: Credentials): Promise<AccessClaims> {
-    const forever = Number.POSITIVE_INFINITY;
-    if ('token' in credentials) {
-      // Another node may have issued the token a moment ago.
-      if (this.#tokens.mayBeNew(credentials.token)) await this.#env.catalog.catchUp().catch(() => undefined);
-      const claims = this.#tokens.verify(credentials.token);
-      const endsWithToken = this.verify(credentials.token).token !== undefined || isUnrecorded(claims.sessionId);
-      return endsWithToken ? claims : { ...claims, expiresAt: forever };
-    }
-    const { username: name, password, from = '' } = credentials;
-    const user = await this.#accounts.logIn({ name, password, from });
+  /** Logs in an MQTT client, whose password may be a token. `hasLeft` tells whether it has stopped waiting. */
+  async connectDevice(credentials: PasswordCredentials, hasLeft: () => boolean): Promise<Connection> {
+    if (isToken(credentials.password)) return this.#connectByToken(credentials.password);
+    if (credentials.name.length > limits.usernameLengthMax) throw new BrokerError('invalid_credentials');
+    return this.#connectUser(await this.#devices.logIn(credentials, hasLeft));
+  }
+
+  /** Logs in an anonymous client as the user whom the operator has chosen. */
+  connectAs(username: string): Connection {
+    const user = this.#env.catalog.fold.users.find(username);
+    if (user?.disabled === false) return this.#connectUser(user);
+    throw new BrokerError('forbidden', {
+      detail: `The user for anonymous clients, ${username}, is missing or disabled.`,
+    });
+  }
+
+  async #connectByToken(token: string): Promise<Connection> {
+    // Another node may have issued the token a moment ago.
+    if (this.#tokens.mayBeNew(token)) await this.#env.catalog.catchUp().catch(() => undefined);
+    const claims = this.#tokens.verify(token);
+    const endsWithToken = this.verify(token).token !== undefined || isUnrecorded(claims.sessionId);
+    return new Connection(this.#connections, endsWithToken ? claims : { ...claims, expiresAt: forever });
+  }
+
+  #connectUser(user: UserRecord): Connection {
     // The session is not recorded: otherwise many connections of one user would evict each other.
     const sessionId = unrecordedSessionId(randomText(this.#env, 16));
-    return { user: user.name, sessionId, expiresAt: forever, passwordMark: passwordMarkOf(user) };
+    return new Connection(this.#connections, {
+      user: user.name,
+      sessionId,
+      expiresAt: forever,
+      passwordMark: passwordMarkOf(user),
+    });
   }
 
   refresh(refreshToken: string): Promise<IssuedTokens> {
@@ -270,7 +271,7 @@ export class NodeAuth implements Auth {
   /** Ends the open calls and connections of revoked log-in sessions. Call it when users or sessions have changed. */
   catalogChanged(): void {
     this.#live.notifyEnded();
-    for (const check of this.#connectionChecks) check();
+    for (const connection of this.#connections.open) connection.isValid();
   }
 
   #tokensOf(user: string): number {

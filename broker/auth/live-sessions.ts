@@ -109,6 +109,12 @@ export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + ra
  */
 export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecordedPrefix);
 
+/** Caches password marks, because each change of rights checks all open connections. */
+const passwordMarks = new WeakMap<UserRecord, string>();
+
 /** A short hash that changes with the password and reveals nothing about it. */
-export const passwordMarkOf = ({ passwordHash }: UserRecord) =>
-  createHash('sha256').update(passwordHash).digest('base64url').slice(0, 22);
+export function passwordMarkOf(user: UserRecord): string {
+  if (!passwordMarks.has(user))
+    passwordMarks.set(user, createHash('sha256').update(user.passwordHash).digest('base64url').slice(0, 22));
+  return passwordMarks.get(user)!;
+}

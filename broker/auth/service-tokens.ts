@@ -2,9 +2,10 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type Grant, mustBeAllowed } from '../core/catalog/may.ts';
+import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
-import { hashSecret, type SessionDependencies } from './sessions.ts';
+import type { SessionDependencies } from './sessions.ts';
 
 export interface ServiceTokenView extends Grant {
   readonly id: string;
@@ -16,6 +17,8 @@ export interface ServiceTokenView extends Grant {
 export interface NewServiceToken extends Grant {
   readonly name: string;
   readonly lifetimeMs: number;
+  /** Asks for a token of 47 characters instead of a JWT. */
+  readonly short?: boolean | undefined;
 }
 
 /**
@@ -42,12 +45,15 @@ export class ServiceTokens {
       const createdAt = env.clock.now();
       const expiresAt = Math.floor((createdAt + lifetimeMs) / 1000) * 1000;
       const id = randomText(env, 16);
-      // The secret is thrown away, so nobody can refresh this session.
-      const session = { id, user: by.user, refreshHash: hashSecret(randomText(env, 32)), rotatedAt: createdAt };
+      // The secret is too short for a refresh token, so nobody can refresh this session.
+      const secret = randomText(env, 16);
+      const session = { id, user: by.user, refreshHash: hashSecret(secret), rotatedAt: createdAt };
       const scope = { pattern, rights: [...rights] };
       await env.catalog.append({ sessionDefined: { ...session, createdAt, expiresAt, name, scope } });
       if (!live.lives(id)) throw new BrokerError('invalid_token');
-      const token = tokens.issue({ user: by.user, sessionId: id, expiresAt });
+      const token = request.short
+        ? formatShortToken(id, secret)
+        : tokens.issue({ user: by.user, sessionId: id, expiresAt });
       return { id, name, pattern, rights, createdAt, expiresAt, token };
     });
   }

@@ -1,10 +1,10 @@
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { IEntry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
-import { type AccessTokens, refreshKey } from './access-tokens.ts';
+import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { InOrder } from './in-order.ts';
@@ -288,10 +288,6 @@ const machineSessionId = (random: string): string => machinePrefix + random.slic
  * successor. A thief cannot compute the successor.
  */
 const refreshTokenPattern = /^([A-Za-z0-9_-]{22})\.([A-Za-z0-9_-]{43})$/;
-
-export function hashSecret(secret: string): Uint8Array {
-  return createHash('sha256').update(secret).digest();
-}
 
 function nextSecret(key: Uint8Array, secret: string): string {
   return createHmac('sha256', key).update(secret).digest('base64url');

@@ -41,7 +41,7 @@ export class BenchProcess {
     this.#child = fork(program, [JSON.stringify(this.#settings)], { execArgv: [], stdio: ['ignore', 2, 2, 'ipc'] });
     const [url] = await Promise.race([once(this.#child, 'message'), once(this.#child, 'exit')]);
     if (typeof url !== 'string') throw new Error(`the node ended with code ${url}`);
-    this.#settings = { ...this.#settings, listen: [url] };
+    this.#settings = { ...this.#settings, listen: this.#settings.listen.with(0, url) };
   }
 
   async ask(request: NodeRequest, settings?: NodeSettings): Promise<string> {

@@ -1,4 +1,5 @@
 // The program of a node under measurement. It takes its settings as JSON and sends its address when it serves.
+import { Session } from 'node:inspector/promises';
 import { type NodeSettings, startNode } from '../main.ts';
 import { startProfile } from './measure.ts';
 
@@ -12,6 +13,13 @@ const requests = {
     return '';
   },
   stopProfile: () => stopProfile(),
+  /** Returns the memory use after a full garbage collection, as JSON. */
+  async memory() {
+    const session = new Session();
+    session.connect();
+    await session.post('HeapProfiler.collectGarbage');
+    return JSON.stringify(process.memoryUsage());
+  },
   /** Starts another node in this process and returns its address. */
   async startBeside(settings: NodeSettings) {
     nodes.push(await startNode(settings));

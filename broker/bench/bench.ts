@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
 import { copies, failover, forward, partitions } from './cluster.bench.ts';
 import { guards } from './guards.bench.ts';
+import { mqtt } from './mqtt.bench.ts';
 import { neighbour } from './neighbour.bench.ts';
 import { receive, send, stores } from './node.bench.ts';
 import type { Answer, Question, Scale } from './question.ts';
@@ -12,7 +13,7 @@ import { reportAnswer, reportConditions } from './report.ts';
 
 const questions: readonly Question[] = [send, receive];
 /** These benches run only when they are named. */
-const longQuestions: readonly Question[] = [neighbour, stores, guards];
+const longQuestions: readonly Question[] = [neighbour, stores, guards, mqtt];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions];
 

@@ -6,7 +6,7 @@ export interface Scale {
   readonly seconds: number;
   /** The number of rounds when setups take turns. The best round counts. */
   readonly rounds: number;
-  /** The number of queues that `send` spreads messages over. */
+  /** The number of queues that `send` spreads messages over, and of devices in `mqtt`. */
   readonly queues: number;
   /** The number of partitions of the large cluster in `partitions`. */
   readonly partitions: number;
@@ -32,7 +32,7 @@ export interface Row {
   readonly nodeMicros: ThreadTimes;
 }
 
-export type Unit = '/s' | '×' | 'ms' | 's' | '% of a core';
+export type Unit = '/s' | '×' | 'ms' | 's' | 'KB' | '% of a core';
 
 /** A published figure, or one that explains it. `atLeast` and `atMost` are its target. */
 export interface Finding {

@@ -77,6 +77,29 @@ export const nodeMetricTable = {
     help: 'Messages and leases that were refused individually within a batch, by error code.',
     labels: ['code'],
   },
+  chasqui_mqtt_connections: { type: 'gauge', help: 'Logged-in MQTT clients on this node.' },
+  chasqui_mqtt_packets_total: { type: 'counter', help: 'MQTT packets, in and out.', labels: ['direction'] },
+  chasqui_mqtt_messages_total: { type: 'counter', help: 'MQTT PUBLISH packets, in and out.', labels: ['direction'] },
+  chasqui_mqtt_bytes_total: { type: 'counter', help: 'Bytes of MQTT packets, in and out.', labels: ['direction'] },
+  chasqui_mqtt_waiting_bytes: {
+    type: 'gauge',
+    help: 'Bytes of MQTT messages that wait for their commit (in) or for a slow client (out).',
+    labels: ['direction'],
+  },
+  chasqui_mqtt_messages_dropped_total: {
+    type: 'counter',
+    help: 'MQTT messages that were not stored (refused), or not sent to a connected subscriber (forbidden, too_large, expired, too_slow).',
+    labels: ['cause'],
+  },
+  chasqui_mqtt_takeovers_total: {
+    type: 'counter',
+    help: 'MQTT connections that ended because a new one used their client id.',
+  },
+  chasqui_mqtt_connections_closed_total: {
+    type: 'counter',
+    help: 'MQTT connections that the node refused or closed, by MQTT reason.',
+    labels: ['reason'],
+  },
   chasqui_event_loop_delay_seconds: {
     type: 'gauge',
     help: 'Event loop delay since the last scrape.',

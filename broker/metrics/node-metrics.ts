@@ -3,6 +3,7 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
 import type { NodeFigures } from '../runtime/node-runtime.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
+import { MqttCounts } from './mqtt-counts.ts';
 
 const metricClasses = { counter: Counter, gauge: Gauge, histogram: Histogram };
 
@@ -22,6 +23,7 @@ const delayResolutionMs = 20;
 
 /** The Prometheus metrics of one node, as `metric-table.ts` declares them. */
 export class NodeMetrics {
+  readonly mqtt = new MqttCounts();
   readonly #registry = new Registry();
   readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
   readonly #figures: () => NodeFigures;
@@ -56,6 +58,7 @@ export class NodeMetrics {
   async page(query: QueueMetricsQuery = {}): Promise<{ readonly contentType: string; readonly text: string }> {
     const queues = await queueMetricsText(await this.#queues(query));
     this.#updateNode(this.#figures());
+    this.#updateMqtt();
     this.#updateProcess();
     return { contentType: this.#registry.contentType, text: `${await this.#registry.metrics()}${queues}` };
   }
@@ -85,6 +88,18 @@ export class NodeMetrics {
     metrics.chasqui_journal_waiting_bytes.set(journal.inFlightBytes);
     metrics.chasqui_storage_bytes.set(storage.bytes);
     if (storage.freeBytes !== undefined) metrics.chasqui_storage_free_bytes.set(storage.freeBytes);
+  }
+
+  #updateMqtt(): void {
+    const [metrics, counts] = [this.#metrics, this.mqtt];
+    metrics.chasqui_mqtt_connections.set(counts.connections);
+    setByLabel(metrics.chasqui_mqtt_packets_total, 'direction', counts.packets);
+    setByLabel(metrics.chasqui_mqtt_messages_total, 'direction', counts.messages);
+    setByLabel(metrics.chasqui_mqtt_bytes_total, 'direction', counts.bytes);
+    setByLabel(metrics.chasqui_mqtt_waiting_bytes, 'direction', counts.waitingBytes);
+    setByLabel(metrics.chasqui_mqtt_messages_dropped_total, 'cause', counts.dropped);
+    setTotal(metrics.chasqui_mqtt_takeovers_total, counts.takeovers);
+    setByLabel(metrics.chasqui_mqtt_connections_closed_total, 'reason', counts.closed);
   }
 
   #updateProcess(): void {

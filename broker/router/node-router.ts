@@ -6,6 +6,7 @@ import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts
 import { mustBeAllowed } from '../core/catalog/may.ts';
 import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
+import type { LocalConnections } from './client-types.ts';
 import { clusterView } from './cluster-view.ts';
 import { Directory } from './directory.ts';
 import { type EventSources, gatherEvents } from './gather-events.ts';
@@ -24,6 +25,7 @@ import type * as api from './router.ts';
 import type { Actor } from './router.ts';
 import { sendMessages } from './send-messages.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
+import { SharedSubscriptions } from './shared-subscriptions.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
 import { queueView, queueViews } from './views.ts';
 
@@ -35,6 +37,8 @@ export class NodeRouter implements api.Router {
   readonly #automatic: AutomaticTopics;
   readonly mqttTopics: MqttTopics;
   readonly sessions: ClientSessions;
+  readonly sharedSubscriptions: SharedSubscriptions;
+  readonly clients: { local?: LocalConnections } = {};
   readonly queues: api.GroupCalls;
   readonly subscriptions: api.SubscriptionCalls;
   readonly topics: api.TopicCalls;
@@ -51,6 +55,7 @@ export class NodeRouter implements api.Router {
     runtime.sessions = this.sessions;
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
+    this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.subscriptions, this.mqttTopics);
     this.topics = new RoutedTopics(this.#directory);
     this.overview = new Overview(this.#directory);
     runtime.answerFeed = ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal);

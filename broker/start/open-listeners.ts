@@ -1,11 +1,16 @@
 import type { CertificateRenewal } from '../config/certificate-renewal.ts';
 import { httpListener, httpsListener } from '../listeners/http/http-listener.ts';
 import { ListenError, type OpenListener } from '../listeners/listener.ts';
+import type { MqttContext } from '../listeners/mqtt/mqtt-context.ts';
+import { openMqttListener } from '../listeners/mqtt/mqtt-listener.ts';
+import { MqttService } from '../listeners/mqtt/mqtt-service.ts';
 import type { PluginListener } from '../plugins/load-plugins.ts';
 import type { NodeContext } from '../plugins/session.ts';
 
 /** Opens the listener for one address. */
-export type ListenerOpener = (context: NodeContext) => Promise<OpenListener>;
+export type ListenerOpener = (context: NodeContext, mqtt: () => MqttService) => Promise<OpenListener>;
+
+const mqttSchemes = ['mqtt', 'mqtts', 'ws', 'wss'];
 
 /** Finds the listener for the scheme of an address. @throws ListenError */
 export function findListener(address: string, plugins: readonly PluginListener[]): ListenerOpener {
@@ -13,7 +18,10 @@ export function findListener(address: string, plugins: readonly PluginListener[]
   const url = URL.parse(address);
   const listener = all.find(({ scheme }) => url?.protocol === `${scheme}:`);
   if (url !== null && listener !== undefined) return (context) => listener.open(url, context);
-  const known = all.map(({ scheme }) => `${scheme}://`).join(', ');
+  // Plugins come first, so a plugin for one of these schemes replaces the built-in listener.
+  if (url !== null && mqttSchemes.includes(url.protocol.slice(0, -1)))
+    return (context, mqtt) => openMqttListener(url, context, mqtt());
+  const known = [...all.map(({ scheme }) => scheme), ...mqttSchemes].map((scheme) => `${scheme}://`).join(', ');
   throw new ListenError('bad_url', `No listener speaks "${address}"; an address begins with one of ${known}`);
 }
 
@@ -21,20 +29,28 @@ export function findListener(address: string, plugins: readonly PluginListener[]
 export async function openListeners(
   openers: readonly ListenerOpener[],
   context: NodeContext,
+  mqttContext: MqttContext,
   certificates: CertificateRenewal,
 ): Promise<readonly OpenListener[]> {
   const { tls } = context;
   const listeners: OpenListener[] = [];
+  let service: MqttService | undefined;
+  const mqtt = () => {
+    service ??= new MqttService(mqttContext);
+    return service;
+  };
   try {
     for (const open of openers) {
-      const listener = await open(context);
+      const listener = await open(context, mqtt);
       listeners.push(listener);
       const reload = listener.renewTls?.bind(listener);
       if (reload !== undefined && tls !== undefined) certificates.add({ cert: tls.cert, others: [tls.key], reload });
     }
   } catch (error) {
-    await Promise.all(listeners.map((listener) => listener.close(0)));
+    await Promise.all([...listeners, service].map((listener) => listener?.close(0)));
     throw error;
   }
-  return listeners;
+  // Commands and other nodes take the first address for the REST API.
+  const isMqtt = ({ address }: OpenListener) => Number(mqttSchemes.includes(address.split(':')[0]!));
+  return listeners.sort((a, b) => isMqtt(a) - isMqtt(b));
 }

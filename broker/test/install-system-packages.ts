@@ -87,6 +87,18 @@ export const systemPackages: readonly SystemPackage[] = [
     why: 'a node serves behind it',
   })),
   {
+    package: 'mosquitto-clients',
+    brings: { command: 'mosquitto_pub' },
+    neededBy: /mosquitto-clients[^/]*\.test\.ts$/,
+    why: 'its commands are MQTT clients of a node',
+  },
+  {
+    package: 'mosquitto',
+    brings: { file: '/usr/sbin/mosquitto' },
+    neededBy: /bench\/mosquitto\.long\.test\.ts$/,
+    why: 'the MQTT benchmark compares a node with it',
+  },
+  {
     package: 'chromium',
     brings: { command: 'chromium' },
     neededBy: browserTests,

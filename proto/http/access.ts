@@ -58,6 +58,9 @@ export const CreateServiceToken = component('CreateServiceToken', {
   pattern: Type.Optional({ ...Pattern, default: '*' }),
   rights: Rights,
   lifetimeMs: optionalInteger({ minimum: 60_000, maximum: limits.serviceTokenMsMax, description: 'Default 90 days' }),
+  short: Type.Optional(
+    Type.Boolean({ description: 'Makes a token of 47 characters, for MQTT devices with little memory' }),
+  ),
 });
 export type CreateServiceToken = Static<typeof CreateServiceToken>;
 export const ServiceTokenParams = exact({

@@ -94,9 +94,28 @@ export const rooms: readonly Room[] = [
     packages: ['type:pino'],
     node: false,
   },
+  { at: ['broker/listeners/server-setup.ts'], ours: ['broker/listeners/listener.ts'], packages: [], node: true },
+  { at: ['broker/listeners/mqtt/packets/'], ours: ['proto/'], packages: [], node: true },
+  {
+    at: ['broker/listeners/mqtt/'],
+    ours: [
+      'broker/listeners/mqtt/',
+      'broker/listeners/listener.ts',
+      'broker/listeners/server-setup.ts',
+      'broker/router/input-checks.ts',
+      'broker/auth/throttle.ts',
+      'broker/core/routing/',
+      'type:broker/',
+      'proto/',
+      ...coreErrors,
+    ],
+    packages: ['ws'],
+    node: true,
+  },
   {
     at: ['broker/listeners/http/'],
     ours: [
+      'broker/listeners/server-setup.ts',
       'broker/listeners/listener.ts',
       'broker/router/input-checks.ts',
       'type:broker/router/',
@@ -137,7 +156,7 @@ export const rooms: readonly Room[] = [
   {
     at: ['broker/bench/'],
     ours: ['broker/', 'storage-adapters/', 'migrations/', 'proto/', 'tui/client/', 'tui/state/'],
-    packages: ['undici', 'fastify'],
+    packages: ['undici', 'mqtt', 'mqtt-packet', 'fastify'],
     node: true,
   },
   {

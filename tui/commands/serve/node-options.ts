@@ -6,6 +6,7 @@ import { limits } from '../../../proto/limits.ts';
 import { type CommandError, usageError } from '../command-error.ts';
 import { defaultUrl } from '../connection/context-of.ts';
 import { choice, flag, integer, type Option, type OptionSet, repeated, text, type ValuesOf } from '../option.ts';
+import { defined } from '../parse/defined.ts';
 import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
 import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
@@ -30,7 +31,10 @@ export const acceptWeakDurability = flag('Accept a database server whose setting
 export const nodeOptions = {
   ...storeOptions,
   plugin: repeated('file', 'A module with one more kind of --store or --listen, repeatable'),
-  listen: repeated('url', `Address to listen on, repeatable; default ${defaultUrl}`),
+  listen: repeated(
+    'url',
+    `Address to listen on, repeatable: http, https, and for MQTT mqtt, mqtts, ws, wss; default ${defaultUrl}`,
+  ),
   node: text('name', 'Name of the node; default node1, and none in a cluster'),
   partitions: integer(
     `Number of partitions, fixed at the first start; default ${limits.partitionsDefault}`,
@@ -42,6 +46,9 @@ export const nodeOptions = {
     'address',
     'IP address or range of a reverse proxy whose X-Forwarded-For is trusted, repeatable',
   ),
+  mqttAnonymousUser: text('user', 'The user that MQTT clients without a password act as; default: they are refused'),
+  mqttAnonymousOrigin: repeated('origin', 'A web site whose pages may use MQTT without a password, repeatable'),
+  mqttAutoTopics: choice('state', ['on', 'off'] as const, 'Whether MQTT clients create missing topics; default on'),
   rateLimit: integer('Calls per second that one user may make; default no limit'),
   queueMetrics: integer(
     `How many of the busiest queues and subscriptions have metrics of their own; default ${limits.queueMetricsDefault}, 0: no queue has any`,
@@ -51,7 +58,7 @@ export const nodeOptions = {
   maxFeatureLevel: integer('Do not raise the feature level above this, so that an upgrade can be undone'),
   adminPasswordFile: text('file', 'The password of the user admin, who is created at the first start'),
   logLevel: choice('level', logLevels, 'Log level; default info'),
-  tlsCert: text('file', 'Certificate for --listen https://…, with --tls-key; a renewed one is loaded automatically'),
+  tlsCert: text('file', 'Certificate for https, mqtts and wss, with --tls-key; a renewed one is loaded automatically'),
   tlsKey: text('file', 'Private key for --tls-cert'),
   tlsCa: text('file', 'Private CA of --tls-cert, for commands on this machine'),
   acceptWeakDurability,
@@ -117,8 +124,22 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
     ...tlsOf(given),
+    ...mqttOf(given),
     cluster: clusterSettings(given, env),
   };
+}
+
+function mqttOf({ mqttAnonymousUser, mqttAnonymousOrigin, mqttAutoTopics }: NodeOptions): Partial<NodeSettings> {
+  const origins = mqttAnonymousOrigin.map((text) => {
+    const origin = URL.parse(text)?.origin ?? 'null';
+    if (origin !== 'null') return origin;
+    throw usageError(`--mqtt-anonymous-origin: "${text}" is not a web site; write https://dashboard.example.com.`);
+  });
+  return defined({
+    mqttAnonymousUser,
+    mqttAutoTopics,
+    mqttAnonymousOrigins: origins.length === 0 ? undefined : origins,
+  });
 }
 
 function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<NodeSettings, 'tls'> {

@@ -43,6 +43,7 @@ export const create = defineCommand({
   arguments: { name: one('Name of the token') },
   options: {
     ...tokenOptions,
+    short: flag('Make a token of 47 characters, for MQTT devices with little memory'),
     raw: flag('Write only the token, also in a pipe', { shellOnly: true }),
   },
   examples: [
@@ -55,7 +56,7 @@ export const create = defineCommand({
   view: ({ raw }): View<NewServiceToken> =>
     raw ? plain(({ token }) => `${token}\n`) : textView(({ token }: NewServiceToken) => token),
   async run({ args: { name }, options, context: { client, call } }) {
-    const request = defined({ pattern: options.for, lifetimeMs: options.expires });
+    const request = defined({ pattern: options.for, lifetimeMs: options.expires, short: options.short || undefined });
     return (await client()).tokens.create({ name, rights: toRights(options), ...request }, call);
   },
 });

@@ -3,13 +3,14 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { CommandContext } from '../command.ts';
+import { defaultUrl } from '../connection/context-of.ts';
 import { type NodeOptions, nodeSettings, nodeVariables, type ServeSettings } from '../serve/node-options.ts';
 import { variableName } from '../serve/node-variables.ts';
 
 /** The settings of the local node that `chasqui up` starts if none is running. */
 export interface NodePlan {
   readonly settings: ServeSettings;
-  /** Whether the node may listen on any free TCP port, because the user gave no address. */
+  /** Whether the node may listen on any free TCP port, because the user gave no address for REST. */
   readonly anyPort: boolean;
 }
 
@@ -19,8 +20,20 @@ export interface NodePlan {
  */
 export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']['env']): NodePlan {
   const env = nodeVariables(options, shellEnv);
-  const anyPort = options.listen.length === 0 && (env[variableName('listen')] ?? '') === '';
-  return { settings: nodeSettings(options, env, true), anyPort };
+  const settings = nodeSettings(options, env, true);
+  const isDefault = options.listen.length === 0 && (env[variableName('listen')] ?? '') === '';
+  const listen = isDefault ? [localMqttAddress(0)] : settings.listen;
+  // The screen and the commands need REST.
+  const anyPort = listen.every((address) => /^(mqtt|ws)s?:/.test(address));
+  return { settings: { ...settings, listen: anyPort ? [defaultUrl, ...listen] : listen }, anyPort };
+}
+
+/** The MQTT address of the local node with this index. The node takes another port if that one is in use. */
+export const localMqttAddress = (index: number): string => `mqtt://127.0.0.1:${1883 + index}?fallback`;
+
+/** Replaces the REST address of a local node, which is its first. */
+export function withRestAddress(settings: ServeSettings, address: string): ServeSettings {
+  return { ...settings, listen: settings.listen.with(0, address) };
 }
 
 /**
@@ -30,11 +43,11 @@ export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']
 export async function withFreePort({ settings, anyPort }: NodePlan, { note }: CommandContext): Promise<ServeSettings> {
   if (!anyPort) return settings;
   const usual = await usualAddress(settings.data);
-  if (usual !== undefined) return { ...settings, listen: [usual] };
+  if (usual !== undefined) return withRestAddress(settings, usual);
   const [address] = settings.listen as [string];
   if (await isFree(address)) return settings;
   note(`${address} is taken: the node gets a free port, and keeps it`);
-  return { ...settings, listen: [address.replace(/\d+$/, '0')] };
+  return withRestAddress(settings, address.replace(/\d+$/, '0'));
 }
 
 /** Path of the file in a data folder that keeps the node's last listen address, so that restarts keep the same URL. */

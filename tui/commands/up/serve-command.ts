@@ -18,6 +18,9 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
     ...{ data, store, plugin, node, partitions, registration, 'log-level': logLevel, listen, insecure },
     ...{ 'tls-cert': tls?.cert, 'tls-key': tls?.key, 'tls-ca': tls?.ca, 'local-admin': localAdmin },
     ...{
+      'mqtt-anonymous-user': settings.mqttAnonymousUser,
+      'mqtt-anonymous-origin': settings.mqttAnonymousOrigins,
+      'mqtt-auto-topics': settings.mqttAutoTopics,
       'rate-limit': rateLimit,
       'max-feature-level': settings.maxFeatureLevel,
       'queue-metrics': queueMetrics,

@@ -10,6 +10,8 @@ import { serveArguments, serveEnvironment } from './serve-command.ts';
 /** A node in a process of its own. */
 export interface ChildNode {
   readonly address: string;
+  /** The REST address, then those of other protocols. */
+  readonly addresses: readonly string[];
   readonly pid: number;
   /** Resolves when the process has exited, for any reason. */
   readonly ended: Promise<void>;
@@ -67,7 +69,7 @@ export async function startChild(settings: ServeSettings, { signal, spawned }: S
   if (first === undefined) throw new CommandError('node_failed', exitReason(log));
   const [{ addresses }] = first as [{ readonly addresses: readonly string[] }];
   const endReason = (): string | undefined => (hasEnded() ? exitReason(log, child.signalCode) : undefined);
-  return { address: addresses[0]!, pid: child.pid!, ended, stop, release, endReason };
+  return { address: addresses[0]!, addresses, pid: child.pid!, ended, stop, release, endReason };
 }
 
 /** Finds the reason for a node's exit in its log. A killed node logs none, so the signal is named instead. */

@@ -6,8 +6,8 @@ import { openScreen } from '../ui/open-screen.ts';
 import type { ViewName } from '../ui/views.ts';
 import { keepRunning } from './keep-running.ts';
 import { localContext, saveLocalContext } from './local-context.ts';
-import { findLocalNode } from './local-node.ts';
-import { type NodePlan, rememberAddress, withFreePort } from './plan-node.ts';
+import { findLocalNode, type LocalNode } from './local-node.ts';
+import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
 import { shellWord } from './serve-command.ts';
 import { type ChildNode, startChild } from './start-child.ts';
 
@@ -29,7 +29,8 @@ export async function upOnScreen(
     await logInAsOwner();
     const connection = { ...common, url: undefined, token: undefined, context: localContext };
     await using client = await openClient(connection, shell.env, note);
-    const nodeNote = node.child === undefined ? `attached to ${node.address}` : `node started at ${node.address}`;
+    const where = node.addresses?.join(', ') ?? node.address;
+    const nodeNote = node.child === undefined ? `attached to ${where}` : `node started at ${where}`;
     const startedHere = node.child && ('node' as const);
     const screen = { client, contextName: localContext, logInAsOwner, nodeNote, startedHere, note, ...shown };
     ({ isKept } = await openScreen(screen));
@@ -38,8 +39,7 @@ export async function upOnScreen(
   }
 }
 
-interface FoundNode {
-  readonly address: string;
+interface FoundNode extends Pick<LocalNode, 'address' | 'addresses'> {
   /** The node's child process. Set only if this command started the node and has to stop it. */
   readonly child?: KeptNode;
 }
@@ -52,7 +52,7 @@ async function attachOrStart(plan: NodePlan, context: CommandContext): Promise<F
   try {
     const child = await keepNode(await withFreePort(plan, context), context);
     if (plan.anyPort) await rememberAddress(data, child.address);
-    return { address: child.address, child };
+    return { address: child.address, addresses: child.addresses, child };
   } catch (error) {
     context.signal.throwIfAborted();
     // Another process may have started a node at the same moment.
@@ -75,14 +75,16 @@ async function stopChild(child: KeptNode, data: string, { note }: CommandContext
   if (reason === undefined) note(`node stopped, data kept in ${data}`);
 }
 
-export type KeptNode = Pick<ChildNode, 'address' | 'endReason' | 'stop' | 'release'>;
+export type KeptNode = Pick<ChildNode, 'address' | 'addresses' | 'endReason' | 'stop' | 'release'>;
 
 /** Starts a node as a child process and restarts it after a crash, because the terminal UI needs it. */
 async function keepNode(settings: ServeSettings, { note, signal }: CommandContext): Promise<KeptNode> {
   const first = await startChild(settings, { signal });
-  const { address } = first;
+  const { address, addresses } = first;
+  // A node on port 0 must come back at its first address, because the screen is connected there.
+  const again = /^https?:.*:0\/?$/.test(settings.listen[0]!) ? withRestAddress(settings, address) : settings;
   const kept = keepRunning(first, {
-    startAgain: (stopped) => startChild(atAddress(settings, address), { signal: stopped }),
+    startAgain: (stopped) => startChild(again, { signal: stopped }),
     hasEnded: (why) => note(`The node has ended, and is started again: ${why}`),
     isGivenUp: (why) => note(`The node is not started again: ${why}`),
   });
@@ -90,11 +92,5 @@ async function keepNode(settings: ServeSettings, { note, signal }: CommandContex
     kept.leave();
     return kept.running.release();
   };
-  return { address, endReason: () => kept.running.endReason(), stop: () => kept.stop(), release };
-}
-
-/** Pins a restarting node to its first address if it was set to listen on port 0, because the UI is connected there. */
-function atAddress(settings: ServeSettings, address: string): ServeSettings {
-  const [listen = '', ...others] = settings.listen;
-  return others.length === 0 && new URL(listen).port === '0' ? { ...settings, listen: [address] } : settings;
+  return { address, addresses, endReason: () => kept.running.endReason(), stop: () => kept.stop(), release };
 }

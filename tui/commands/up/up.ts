@@ -19,6 +19,7 @@ export const up = defineCommand({
   summary: 'Start a node here, or find the one that runs, and open the screen on it',
   details: [
     'Leaving the screen stops a node that was started for it; the data stays. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen.',
+    'Without --listen, MQTT clients connect to mqtt://127.0.0.1:1883. If that port is taken, up shows the one it uses instead.',
     'The context local is saved, logged in as admin.',
     '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. Two nodes both store each message before it is confirmed, so sends stop while one is down. Three nodes keep working without one.',
   ].join('\n'),
@@ -49,7 +50,10 @@ async function* upInForeground(plan: NodePlan, context: CommandContext): AsyncGe
   const running = await findLocalNode(data, context.signal);
   if (running !== undefined) {
     context.note('A node runs on this data folder already:');
-    yield* announce({ addresses: [running.address], data, pid: running.pid, attached: true }, context);
+    yield* announce(
+      { addresses: running.addresses ?? [running.address], data, pid: running.pid, attached: true },
+      context,
+    );
     return;
   }
   for await (const serving of runNode(await withFreePort(plan, context), context)) {

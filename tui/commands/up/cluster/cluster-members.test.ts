@@ -6,6 +6,10 @@ import { ClusterMembers } from './cluster-members.ts';
 
 /** A node that ends when it is told to. */
 class FakeNode implements ChildNode {
+  get addresses() {
+    return [this.address];
+  }
+
   readonly address = 'http://127.0.0.1:7470';
   readonly pid = 4711;
   readonly #end = Promise.withResolvers<void>();

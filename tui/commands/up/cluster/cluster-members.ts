@@ -35,7 +35,10 @@ export class ClusterMembers implements NodesHere {
     this.#options = options;
     this.#members = new Map(members.map((member) => [member.settings.node, member]));
     this.commands = new Map(
-      members.map(({ node, settings }) => [settings.node, restartCommand(settings, node.address, options.secret)]),
+      members.map(({ node, settings }) => [
+        settings.node,
+        restartCommand(atOldAddresses({ node, settings }), options.secret),
+      ]),
     );
     const { promise, resolve } = Promise.withResolvers<Error>();
     [this.over, this.#end] = [promise, resolve];
@@ -62,7 +65,7 @@ export class ClusterMembers implements NodesHere {
     const { node: name } = settings;
     if (ended.endReason() === undefined)
       throw new CommandError('node_failed', `${name} still runs, as process ${ended.pid}, and may answer again.`);
-    const again = { ...settings, listen: [ended.address] };
+    const again = atOldAddresses({ node: ended, settings });
     const node = await startChild(again, {
       signal: this.#stopping.signal,
       spawned: (pid) => this.#options.spawned(name, pid),
@@ -89,9 +92,17 @@ export class ClusterMembers implements NodesHere {
   }
 }
 
-/** The command line that restarts a node at its old address. */
-function restartCommand(settings: ServeSettings, address: string, secret: Secret): string {
-  const words = ['chasqui', ...serveArguments({ ...settings, listen: [address] })];
+/** The settings that restart a node at its old addresses. Only MQTT moves if its port has been taken meanwhile. */
+function atOldAddresses({ settings, node: { addresses } }: Member): ServeSettings {
+  return {
+    ...settings,
+    listen: addresses.map((address) => (address.startsWith('mqtt:') ? `${address}?fallback` : address)),
+  };
+}
+
+/** The command line that starts a node with these settings. */
+function restartCommand(settings: ServeSettings, secret: Secret): string {
+  const words = ['chasqui', ...serveArguments(settings)];
   if ('file' in secret) return [...words, `--cluster-secret-file=${secret.file}`].map(shellWord).join(' ');
   return [`${secretVariable}=…`, ...words.map(shellWord)].join(' ');
 }

@@ -14,6 +14,8 @@ export interface ClusterProcess {
 export interface NodePlace {
   readonly name: string;
   readonly address: string;
+  /** The node's address for MQTT clients. Older versions have none. */
+  readonly mqtt?: string | undefined;
   readonly pid: number;
   readonly data: string;
 }

@@ -19,6 +19,7 @@ export function clusterText({ coordinator, zookeeper, nodes, data, pid, context,
   return details([
     ['zookeeper', zookeeper?.address ?? coordinator],
     ...nodes.map(({ name, address }) => [`node ${name}`, address] as const),
+    ['mqtt', nodes.flatMap(({ mqtt }) => mqtt ?? []).join(', ') || undefined],
     ['data', data],
     ['context', context === undefined ? `chasqui login --url ${urls}` : `chasqui context use ${context}`],
     ['stop', attached === true ? `Ctrl-C where it was started (process ${pid})` : 'Ctrl-C'],

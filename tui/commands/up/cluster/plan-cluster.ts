@@ -5,6 +5,7 @@ import { optionName } from '../../option.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import { type NodeOptions, nodeOptions, nodeSettings, type ServeSettings } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
+import { localMqttAddress } from '../plan-node.ts';
 
 type Env = CommandContext['shell']['env'];
 type Key = keyof NodeOptions;
@@ -60,7 +61,7 @@ export function planCluster(count: number, typed: NodeOptions, env: Env): Cluste
         {
           ...typed,
           ...{ node, coordinator, data: join(plan.data, node), expectNodes: count },
-          ...{ listen: ['http://127.0.0.1:0'], peerListen: '127.0.0.1:0' },
+          ...{ listen: ['http://127.0.0.1:0', localMqttAddress(plan.names.indexOf(node))], peerListen: '127.0.0.1:0' },
           clusterSecretFile: 'file' in secret ? secret.file : undefined,
         },
         'value' in secret ? { ...known, [secretVariable]: secret.value } : known,

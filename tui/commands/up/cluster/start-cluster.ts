@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
-import { rememberAddress, usualAddress } from '../plan-node.ts';
+import { rememberAddress, usualAddress, withRestAddress } from '../plan-node.ts';
 import { startChild } from '../start-child.ts';
 import { ClusterMembers, type Member } from './cluster-members.ts';
 import type { ClusterClaim, NodePlace, ServingCluster } from './cluster-note.ts';
@@ -100,12 +100,12 @@ async function startNodes(all: readonly ServeSettings[], { claim, context }: Sta
     const spawned = (pid: number) => void claim.add(settings.node, pid).catch((error) => givingUp.abort(error));
     try {
       const usual = await usualAddress(settings.data);
-      const node = await startChild(usual === undefined ? settings : { ...settings, listen: [usual] }, {
+      const node = await startChild(usual === undefined ? settings : withRestAddress(settings, usual), {
         signal,
         spawned,
       });
       await rememberAddress(settings.data, node.address);
-      context.note(`${settings.node} serves at ${node.address}`);
+      context.note(`${settings.node} serves at ${node.addresses.join(', ')}`);
       return { settings, node };
     } catch (error) {
       givingUp.abort(error);
@@ -127,7 +127,13 @@ function tooLate(all: readonly ServeSettings[]): CommandError {
 
 function describe(coordinator: string, members: readonly Member[], zookeeper?: LocalZooKeeper): ServingCluster {
   const nodes = members.map(
-    ({ settings: { node: name, data }, node: { address, pid } }): NodePlace => ({ name, address, pid, data }),
+    ({ settings: { node: name, data }, node: { address, addresses, pid } }): NodePlace => ({
+      name,
+      address,
+      mqtt: addresses[1],
+      pid,
+      data,
+    }),
   );
   if (zookeeper === undefined) return { coordinator, nodes };
   const { address, data, process } = zookeeper;

@@ -1,0 +1,205 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { connect, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { connectAsync } from 'mqtt';
+import codec, { type IConnectPacket, type Packet } from 'mqtt-packet';
+import { freePorts } from '../test/rig/free-ports.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
+import { type BenchBroker, startBroker } from './bench-broker.ts';
+import { type Done, type Measured, measure } from './measure.ts';
+import type { Finding, Question, Row, Scale } from './question.ts';
+
+const payload = Buffer.alloc(256, 'x');
+const password = 'only for measuring';
+const inFlight = 500;
+const subscribers = 100;
+const devicesPerUser = 100;
+
+const times = <T>(count: number, work: (index: number) => Promise<T>) =>
+  Promise.all(Array.from({ length: count }, (_, index) => work(index)));
+const publishPacket = (topic: string, qos: 0 | 1, messageId = 0) =>
+  codec.generate({ cmd: 'publish', topic, payload, qos, messageId, dup: false, retain: false });
+
+/** Connects a bare socket, which costs the measuring process much less than an MQTT library. */
+async function openSocket(port: number, filter?: string, options: Partial<IConnectPacket> = {}): Promise<Socket> {
+  const socket = connect({ host: '127.0.0.1', port, noDelay: true }).on('error', () => {});
+  const ask = async (packet: Packet) => {
+    socket.write(codec.generate(packet));
+    const [answer] = await once(socket, 'data');
+    if (answer.at(-1) !== 0) throw new Error(`${packet.cmd} was answered with ${answer.toString('hex')}`);
+  };
+  await ask({ cmd: 'connect', clientId: '', username: 'bench', password: Buffer.from(password), ...options });
+  if (filter) await ask({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: filter, qos: 0 }] });
+  return socket;
+}
+
+async function publishWithLibrary(port: number, seconds: number): Promise<Done> {
+  const client = await connectAsync(`mqtt://127.0.0.1:${port}`, { username: 'bench', password });
+  const end = performance.now() + seconds * 1000;
+  let messages = 0;
+  await times(inFlight, async () => {
+    for (; performance.now() < end; messages++) await client.publishAsync('meters/a', payload, { qos: 1 });
+  });
+  await client.endAsync();
+  return { messages };
+}
+
+/** Writes `packets` in rounds, two at a time. A round ends when `readers` have got `bytes` together. Returns their number. */
+async function runRounds(
+  writer: Socket,
+  packets: readonly [Buffer, Buffer],
+  readers: Socket[],
+  bytes: number,
+  seconds: number,
+): Promise<number> {
+  const end = performance.now() + seconds * 1000;
+  const done = Promise.withResolvers<void>();
+  let [rounds, got] = [0, 0];
+  const count = ({ length }: { length: number }) => {
+    got += length;
+    while (got >= (rounds - 1) * bytes && performance.now() < end) writer.write(packets[rounds++ % 2]!);
+    if (got === rounds * bytes) done.resolve();
+  };
+  for (const reader of readers)
+    reader.on('data', count).on('close', () => done.reject(new Error('the broker closed a connection')));
+  count([]);
+  await done.promise;
+  for (const socket of [writer, ...readers]) socket.destroy();
+  return rounds;
+}
+
+const perRound = inFlight / 2;
+const roundOf = (packet: (index: number) => Buffer) =>
+  Buffer.concat(Array.from({ length: perRound }, (_, index) => packet(index)));
+
+async function publishBare(port: number, seconds: number): Promise<Done> {
+  const socket = await openSocket(port);
+  const round = (firstId: number) => roundOf((index) => publishPacket('meters/a', 1, firstId + index));
+  const pubackBytes = 4;
+  return {
+    messages:
+      perRound * (await runRounds(socket, [round(1), round(1 + perRound)], [socket], perRound * pubackBytes, seconds)),
+  };
+}
+
+async function fanOut(port: number, seconds: number): Promise<Done> {
+  const readers = await times(subscribers, () => openSocket(port, 'news/#'));
+  const round = roundOf((index) => publishPacket(`news/${index}`, 0));
+  const rounds = await runRounds(await openSocket(port), [round, round], readers, round.length * subscribers, seconds);
+  return { messages: rounds * perRound * subscribers };
+}
+
+/** Starts Mosquitto, which stores nothing on disk and checks no password. */
+async function startMosquitto(folder: string): Promise<Measured & Disposable & { port: number }> {
+  const [port] = (await freePorts(1)) as [number];
+  const file = join(folder, 'mosquitto.conf');
+  writeFileSync(file, `listener ${port} 127.0.0.1\nallow_anonymous true\nmax_queued_messages 100000\n`);
+  const child = spawn('/usr/sbin/mosquitto', ['-c', file], { stdio: ['ignore', 'ignore', 'pipe'] });
+  await once(child, 'spawn').catch(() =>
+    Promise.reject(new Error('This bench needs Mosquitto: apt-get install mosquitto')),
+  );
+  const stop = () => void child.kill('SIGKILL');
+  process.once('exit', stop);
+  let isRunning = false;
+  child.stderr.on('data', (text) => {
+    isRunning ||= text.includes('running');
+  });
+  await waitUntil('Mosquitto runs', () => isRunning, { deadlineMs: 30_000 });
+  const processes = [{ pid: child.pid!, name: 'mosquitto', ask: async () => '' }];
+  return { port, processes, profileFolder: undefined, [Symbol.dispose]: stop };
+}
+
+const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
+
+function mqttPortOf({ folder }: BenchBroker): number {
+  return Number(new URL(JSON.parse(readFileSync(join(folder, 'node.json'), 'utf8')).addresses[1]).port);
+}
+
+/** Restarts the node, lets all devices connect and subscribe at once, and logs in by REST meanwhile. */
+async function reconnectDevices(
+  broker: BenchBroker,
+  { queues: devices, note }: Scale,
+  rows: Row[],
+): Promise<Finding[]> {
+  const node = broker.processes[0]!;
+  const users = Math.ceil(devices / devicesPerUser);
+  note(`registering ${users} users`);
+  for (let user = 0; user < users; user++) await broker.client.users.register({ username: `user${user}`, password });
+  await node.end('SIGTERM');
+  await node.start();
+  const port = mqttPortOf(broker);
+  const before = JSON.parse(await node.ask('memory'));
+  let [sockets, slowestMs] = [[] as Socket[], 0];
+  const logIn = async () => {
+    const since = performance.now();
+    await broker.client.sessions.logIn({ username: 'bench', password });
+    slowestMs = Math.max(slowestMs, performance.now() - since);
+    return sockets.length > 0;
+  };
+  const connectAll = async () => {
+    const opening: Promise<Socket>[] = [];
+    for (let index = 0; index < devices; index++) {
+      opening.push(
+        openSocket(port, `devices/${index}/set`, { clientId: `device${index}`, username: `user${index % users}` }),
+      );
+      // Opening all sockets in one go would block this process, and with it the measured log-in.
+      if (index % 100 === 0) await new Promise(setImmediate);
+    }
+    sockets = await Promise.all(opening);
+    return { messages: devices };
+  };
+  const [row] = await Promise.all([
+    measure(broker, 'connect and subscribe', connectAll),
+    waitUntil('all devices are back', logIn, { everyMs: 500 }),
+  ]);
+  rows.push(row);
+  const after = JSON.parse(await node.ask('memory'));
+  const each = (kind: string) => (after[kind] - before[kind]) / devices / 1000;
+  for (const socket of sockets) socket.destroy();
+  return [
+    {
+      what: `${devices} devices of ${users} users are back after a restart in`,
+      value: devices / row.perSecond,
+      unit: 's',
+      atMost: 30,
+    },
+    { what: 'slowest REST log-in meanwhile', value: slowestMs, unit: 'ms', atMost: 1_000 },
+    { what: 'heap for an idle connection with one filter', value: each('heapUsed'), unit: 'KB', atMost: 10 },
+    { what: 'resident memory for the same', value: each('rss'), unit: 'KB', atMost: 10 },
+  ];
+}
+
+export const mqtt: Question = {
+  name: 'mqtt',
+  asks: 'How fast is MQTT beside Mosquitto, and what do many devices cost?',
+  async answer(scale) {
+    await using broker = await startBroker(scale, [{ listen }]);
+    using mosquitto = await startMosquitto(broker.folder);
+    const [rows, findings] = [[] as Row[], [] as Finding[]];
+    const works = {
+      'QoS 1 publish by mqtt.js': publishWithLibrary,
+      'QoS 1 publish by a bare socket': publishBare,
+      [`QoS 0 to ${subscribers} subscribers`]: fanOut,
+    };
+    for (const [name, work] of Object.entries(works)) {
+      scale.note(name);
+      for (const [side, measured, port] of [
+        ['Chasqui', broker, mqttPortOf(broker)],
+        ['Mosquitto', mosquitto, mosquitto.port],
+      ] as const) {
+        await work(port, scale.seconds / 2);
+        rows.push(await measure(measured, `${name}, ${side}`, () => work(port, scale.seconds)));
+      }
+      findings.push({
+        what: `${name}, against Mosquitto`,
+        value: rows.at(-2)!.perSecond / rows.at(-1)!.perSecond,
+        unit: '×',
+        atLeast: 1,
+      });
+    }
+    findings.push(...(await reconnectDevices(broker, scale, rows)));
+    return { rows, findings, durability: broker.durability };
+  },
+};

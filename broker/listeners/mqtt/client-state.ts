@@ -1,0 +1,22 @@
+import type { Identity } from '../../auth/auth.ts';
+import type { Connection as Login } from '../../auth/create-auth.ts';
+import type { ClientSession } from '../../router/sessions/client-session.ts';
+import type { ClientCounts } from './client-counts.ts';
+import type { Connection } from './connection.ts';
+import type { MqttContext } from './mqtt-context.ts';
+import type { Outbox } from './outbox.ts';
+
+/** The objects that all parts of a connected client share. */
+export interface ClientState {
+  /** The MQTT client identifier. */
+  readonly id: string;
+  readonly context: MqttContext;
+  readonly connection: Connection;
+  readonly login: Login;
+  readonly actor: Identity;
+  readonly session: ClientSession;
+  readonly outbox: Outbox;
+  readonly counts: ClientCounts;
+  /** Whether the client accepts reason strings in acks (§3.1.2.11.7). */
+  readonly wantsReasons: boolean;
+}

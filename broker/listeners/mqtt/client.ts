@@ -1,0 +1,256 @@
+import { randomBytes } from 'node:crypto';
+import { addressOfName } from '../../../proto/mqtt-names.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { isAddress } from '../../core/routing/filter.ts';
+import type { ConnectionFacts } from '../../router/client-types.ts';
+import { ClientCounts } from './client-counts.ts';
+import type { ClientState } from './client-state.ts';
+import type { Connection, ConnectionHandler } from './connection.ts';
+import { Incoming } from './incoming.ts';
+import type { LiveDelivery } from './live-delivery.ts';
+import type { MqttContext } from './mqtt-context.ts';
+import { mqttLimits } from './mqtt-limits.ts';
+import { Outbox } from './outbox.ts';
+import { decodePacket } from './packets/decode.ts';
+import { pingResponse } from './packets/encode.ts';
+import {
+  type Connect,
+  type Disconnect,
+  type Message,
+  MqttError,
+  type Packet,
+  protocolError,
+  reasons,
+  type Subscribe,
+} from './packets/packet.ts';
+import type { PacketReader } from './packets/packet-reader.ts';
+import { toStored } from './publication.ts';
+import { Subscriptions } from './subscriptions.ts';
+
+/** The node-wide services that a client uses. */
+export interface ClientHost {
+  readonly context: MqttContext;
+  readonly live: LiveDelivery;
+  logProblem(connection: Connection, problem: string, client?: Client): void;
+  /** Closes a client whose id was taken by a connection from the address `by`. */
+  takeOver(client: Client, by: string): void;
+  onClientClosed(client: Client, error: MqttError | undefined): void;
+}
+
+const protocolNames = { 3: '3.1', 4: '3.1.1', 5: '5.0' } as const;
+/** The session expiry interval that means "never", in seconds. */
+const never = 0xffff_ffff;
+/** The time that a closed connection waits for its last publishes and acks to be stored. */
+const lastWritesMs = 2_000;
+/** The time for which the publishes of a closed connection are still retried. It covers a change of leader. */
+const lastRetriesMs = 30_000;
+
+/** Waits for `work`, but no longer than `ms`. */
+export async function atMost(ms: number, work: Promise<unknown> | undefined): Promise<void> {
+  const timeout = Promise.withResolvers<void>();
+  const timer = setTimeout(timeout.resolve, ms);
+  await Promise.race([work, timeout.promise]).finally(() => clearTimeout(timer));
+}
+
+/** A logged-in MQTT client, from its CONNECT until its session is detached. */
+export class Client implements ClientState, ConnectionHandler {
+  readonly id: string;
+  readonly context: MqttContext;
+  readonly connection: Connection;
+  readonly login: ClientState['login'];
+  readonly actor: ClientState['actor'];
+  readonly outbox: Outbox;
+  readonly counts: ClientCounts;
+  readonly wantsReasons: boolean;
+  readonly connectedAt: number;
+  /** Set by `open`, before any packet is handled. */
+  session!: ClientState['session'];
+  /** Created at the first publish, because many clients only subscribe. */
+  incoming: Incoming | undefined;
+  /** Set when the connection closes. Resolves when the session is detached. */
+  ended: Promise<void> | undefined;
+  readonly #host: ClientHost;
+  readonly #keepAliveSeconds: number;
+  readonly #isBridge: boolean;
+  #willTopic: string | undefined;
+  #expirySeconds: number;
+  #attaching: Promise<ClientState['session']> | undefined;
+  #subscriptions: Subscriptions | undefined;
+  /** The SUBSCRIBE or UNSUBSCRIBE in progress. */
+  #changing: Promise<void> | undefined;
+
+  constructor(host: ClientHost, connection: Connection, login: ClientState['login'], connect: Connect) {
+    const { version, cleanStart, properties } = connect;
+    this.id = connect.clientId || `auto-${randomBytes(9).toString('hex')}`;
+    this.#host = host;
+    this.context = host.context;
+    this.connection = connection;
+    this.login = login;
+    this.actor = login.identify();
+    this.counts = new ClientCounts(this.context, (problem) => host.logProblem(connection, problem, this));
+    this.outbox = new Outbox(connection, this.context, this.counts, properties.receiveMaximum);
+    this.wantsReasons = properties.requestProblemInformation !== 0;
+    this.connectedAt = this.context.now();
+    this.#keepAliveSeconds = connect.keepAliveSeconds;
+    this.#isBridge = connect.isBridge;
+    this.#willTopic = connect.will?.topic;
+    this.#expirySeconds = properties.sessionExpiry ?? (version === 5 || cleanStart ? 0 : never);
+    if (connect.will) this.#checkWill(connect.will);
+    login.signal.addEventListener('abort', () => {
+      if (!connection.isClosed) connection.close(new MqttError('notAuthorized', login.signal.reason.message));
+    });
+  }
+
+  /** Attaches the session and sends CONNACK. */
+  async open({ clientId, cleanStart, will }: Connect): Promise<void> {
+    const { id, connection } = this;
+    this.#attaching = this.context.router.sessions.attach(this.actor, {
+      client: id,
+      from: connection.from,
+      cleanStart,
+      expiryMs: this.#expirySeconds * 1000,
+      isGeneratedId: clientId === '',
+      ...(will && { will: { message: toStored(will, id), delayMs: (will.properties.willDelay ?? 0) * 1000 } }),
+      onEnded: (why, by) => this.#onSessionEnded(why, by),
+    });
+    this.session = await this.#attaching;
+    if (connection.isClosed) return;
+    if (this.session.isPersistent) await this.#filters.restore();
+    connection.accept(this.#keepAliveSeconds, this.session.isPresent, {
+      topicAliasMaximum: mqttLimits.topicAliasMax,
+      receiveMaximum: mqttLimits.receiveMaximum,
+      maximumPacketSize: mqttLimits.packetBytesMax,
+      assignedClientId: clientId === '' ? id : undefined,
+    });
+    if (!connection.isClosed) this.#subscriptions?.start();
+  }
+
+  get facts(): ConnectionFacts {
+    const { connection, counts, connectedAt } = this;
+    const { received, sent, dropped, problems } = counts;
+    return {
+      client: this.id,
+      user: this.actor.user,
+      from: connection.from,
+      protocol: protocolNames[connection.version!],
+      transport: connection.peer.transport,
+      connectedAt,
+      keepAliveSeconds: this.#keepAliveSeconds,
+      persistent: this.#expirySeconds > 0,
+      will: this.#willTopic,
+      filters: [...(this.#subscriptions?.active ?? [])].map(([filter, { qos }]) => ({ filter, qos })),
+      inFlight: this.outbox.inFlight,
+      waiting: this.#subscriptions?.subscriber.waiting ?? 0,
+      received,
+      sent,
+      dropped,
+      problems,
+    };
+  }
+
+  onPacket(reader: PacketReader): void {
+    this.#handle(decodePacket(reader, this.connection.version!));
+  }
+
+  onDrain(): void {
+    this.outbox.pumpSoon();
+  }
+
+  onClose(error: MqttError | undefined): void {
+    this.ended = this.#end().catch((err) => this.context.log.error({ err }, 'an MQTT session was not detached'));
+    this.#host.onClientClosed(this, error);
+  }
+
+  get #filters(): Subscriptions {
+    this.#subscriptions ??= new Subscriptions(this, this.#host.live);
+    return this.#subscriptions;
+  }
+
+  #checkWill(will: Message): void {
+    toStored(will, this.id);
+    if (!isAddress(addressOfName(will.topic))) throw new BrokerError('invalid_address');
+    if (this.context.router.mqttTopics.mayPublish(this.actor, will.topic)) return;
+    throw new BrokerError('forbidden', { detail: `${this.actor.user} may not publish the will to ${will.topic}.` });
+  }
+
+  #handle(packet: Packet): void {
+    const { connection } = this;
+    // Pings and acks may overtake a change of filters. Other packets wait, so a client gets what it publishes after SUBSCRIBE.
+    if (this.#changing !== undefined && orderedTypes.has(packet.type)) {
+      connection.holdUntil(this.#changing.then(() => connection.isClosed || this.#handle(packet)));
+      return;
+    }
+    switch (packet.type) {
+      case 'publish':
+      case 'pubrel':
+        this.incoming ??= new Incoming(this);
+        if (packet.type === 'publish') this.incoming.onPublish(packet);
+        else this.incoming.onRelease(packet.packetId);
+        break;
+      case 'subscribe':
+        this.#changeFilters(() => this.#filters.subscribe(this.#isBridge ? withBridgeOptions(packet) : packet));
+        break;
+      case 'unsubscribe':
+        this.#changeFilters(() => this.#filters.unsubscribe(packet));
+        break;
+      case 'pingreq':
+        connection.reply(pingResponse);
+        break;
+      case 'disconnect':
+        this.#onDisconnect(packet);
+        break;
+      default:
+        this.outbox.onAck(packet);
+    }
+  }
+
+  /** Runs `change` once the client's earlier publishes are stored, so that a new filter finds them retained. */
+  #changeFilters(change: () => Promise<void>): void {
+    const run = async () => {
+      await this.incoming?.answered;
+      if (!this.connection.isClosed) await change();
+      this.#changing = undefined;
+    };
+    this.#changing = run().catch((error) => this.connection.close(error));
+  }
+
+  #onDisconnect({ reasonCode, properties: { sessionExpiry } }: Disconnect): void {
+    if (sessionExpiry && this.#expirySeconds === 0)
+      throw protocolError('DISCONNECT cannot keep a session that CONNECT did not ask to keep.');
+    this.#expirySeconds = sessionExpiry ?? this.#expirySeconds;
+    if (reasonCode === reasons.success) this.#willTopic = undefined;
+    this.connection.close();
+  }
+
+  #onSessionEnded(why: 'takenOver' | 'removed' | 'detached', by: string): void {
+    if (why === 'takenOver') this.#host.takeOver(this, by);
+    else if (why === 'removed')
+      this.connection.close(new MqttError('administrativeAction', 'The session was removed.'));
+    else
+      this.connection.close(
+        new MqttError('serverUnavailable', 'This node lost contact with its cluster. Connect again.'),
+      );
+  }
+
+  async #end(): Promise<void> {
+    const { incoming } = this;
+    const sendWill = this.#willTopic !== undefined && this.connection.isAccepted;
+    this.login.close();
+    if (incoming) void atMost(lastRetriesMs, incoming.answered).then(() => incoming.giveUp());
+    const session = await this.#attaching?.catch(() => undefined);
+    // The will must not overtake the client's last messages.
+    await atMost(lastWritesMs, Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]));
+    if (sendWill) incoming?.giveUp();
+    await session?.detach({ sendWill, expiryMs: this.#expirySeconds * 1000 });
+  }
+}
+
+const orderedTypes: ReadonlySet<Packet['type']> = new Set(['publish', 'subscribe', 'unsubscribe', 'disconnect']);
+
+/** Gives the filters of an MQTT 3 bridge the options that an MQTT 5 bridge would ask for. They prevent loops. */
+function withBridgeOptions(packet: Subscribe): Subscribe {
+  return {
+    ...packet,
+    filters: packet.filters.map((request) => ({ ...request, noLocal: true, retainAsPublished: true })),
+  };
+}

@@ -1,0 +1,224 @@
+import type { Duplex } from 'node:stream';
+import { type MqttContext, toMqttError } from './mqtt-context.ts';
+import { mqttLimits } from './mqtt-limits.ts';
+import { encodeConnack, encodeDisconnect } from './packets/encode.ts';
+import { MqttError, type Properties, type Reason, toMqttText, type Version } from './packets/packet.ts';
+import { type PacketReader, PacketSplitter } from './packets/packet-reader.ts';
+
+export type Transport = 'mqtt' | 'mqtts' | 'ws' | 'wss';
+
+/** The other end of a connection. */
+export interface Peer {
+  readonly transport: Transport;
+  readonly ip: string;
+  readonly port: number;
+  /** The origin of the web page that opened the WebSocket. */
+  readonly origin?: string | undefined;
+}
+
+export interface ConnectionHandler {
+  /** Handles one packet. An error closes the connection. */
+  onPacket(packet: PacketReader): void;
+  /** The socket takes bytes again. */
+  onDrain?(): void;
+  /** `error` is undefined if the client ended the connection. */
+  onClose(error: MqttError | undefined): void;
+}
+
+/** The time that a client gets to read the last packets before its socket is destroyed. */
+const lingerMs = 2_000;
+/** The memory that one small write takes while it waits, roughly. */
+const writeOverheadBytes = 64;
+/** Faults in a client's MQTT library. The client gets only the reason code, and the node logs the explanation. */
+const packetFaults: ReadonlySet<Reason> = new Set([
+  'malformedPacket',
+  'protocolError',
+  'topicAliasInvalid',
+  'badAuthenticationMethod',
+]);
+
+/** The byte stream of one client: splits it into packets, batches writes, applies back-pressure and detects silence. */
+export class Connection {
+  readonly peer: Peer;
+  handler: ConnectionHandler;
+  /** Undefined until a valid CONNECT has arrived. */
+  version: Version | undefined;
+  /** The size of the largest packet that the client takes. */
+  packetBytesMax = Number.POSITIVE_INFINITY;
+  isClosed = false;
+  readonly #socket: Duplex;
+  readonly #context: MqttContext;
+  readonly #splitter = new PacketSplitter();
+  isAccepted = false;
+  #hasPeerLeft = false;
+  #holds = 0;
+  #silenceMs: number = mqttLimits.connectMs;
+  #heardAt: number;
+  #packetBeganAt: number;
+  #batch: Buffer[] = [];
+  #batchBytes = 0;
+  /** Bytes in the batch, and bytes that the socket has not passed to the system yet. */
+  #unsentBytes = 0;
+  #unsentReplyBytes = 0;
+
+  constructor(socket: Duplex, peer: Peer, context: MqttContext, handler: ConnectionHandler) {
+    this.#socket = socket;
+    this.peer = peer;
+    this.#context = context;
+    this.handler = handler;
+    this.#heardAt = context.steady();
+    this.#packetBeganAt = this.#heardAt;
+    const onLeft = () => {
+      this.#hasPeerLeft = true;
+      this.#readPackets();
+    };
+    socket.on('data', (chunk: Buffer) => this.#receive(chunk));
+    socket.on('error', onLeft).on('end', onLeft).on('close', onLeft);
+  }
+
+  /** The client's address and port. */
+  get from(): string {
+    const { ip, port } = this.peer;
+    return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+  }
+
+  /** Whether the connection has ended and no packet is left to handle. */
+  get isAbandoned(): boolean {
+    return this.isClosed || (this.#hasPeerLeft && this.#splitter.bufferedBytes === 0);
+  }
+
+  get takesMessages(): boolean {
+    return this.isAccepted && !this.isClosed && this.#unsentBytes < mqttLimits.unsentBytesMax;
+  }
+
+  /** Sends a successful CONNACK. */
+  accept(keepAliveSeconds: number, sessionPresent: boolean, properties: Properties): void {
+    this.reply(encodeConnack(this.version!, 'success', sessionPresent, properties));
+    this.isAccepted = true;
+    this.#silenceMs = keepAliveSeconds * 1_500 || Number.POSITIVE_INFINITY;
+  }
+
+  /** Handles no further packet until `work` is done. Keep alive does not count meanwhile. A rejection closes the connection. */
+  holdUntil(work: Promise<unknown>): void {
+    this.#holds += 1;
+    const resume = () => {
+      this.#holds -= 1;
+      this.#heardAt = this.#context.steady();
+      this.#packetBeganAt = this.#heardAt;
+      this.#readPackets();
+    };
+    work.then(resume, (error) => this.close(error));
+  }
+
+  /** Sends a packet. The packets of one turn of the event loop share one system call. */
+  write(packet: Buffer): void {
+    if (this.isClosed) return;
+    if (this.#batch.push(packet) === 1) process.nextTick(() => this.#flush());
+    this.#batchBytes += packet.length;
+    this.#unsentBytes += packet.length;
+  }
+
+  /** Sends a packet that cannot wait or be dropped. Closes the connection if the client cannot take it. */
+  reply(packet: Buffer): void {
+    if (!this.takesMessages) this.#unsentReplyBytes += packet.length + writeOverheadBytes;
+    if (packet.length > this.packetBytesMax) {
+      this.close(new MqttError('packetTooLarge', "A reply is larger than the client's maximum packet size."));
+    } else if (this.#unsentReplyBytes > mqttLimits.unsentReplyBytesMax) {
+      this.close(new MqttError('quotaExceeded', 'The client keeps sending, but does not read the replies.'));
+    } else this.write(packet);
+  }
+
+  /** Encodes a packet with a reason string, or without it if the packet would be too large for the client. */
+  withReason(text: string | undefined, encode: (reasonString?: string) => Buffer): Buffer {
+    const packet = encode(text && toMqttText(text.slice(0, 500)));
+    return packet.length > this.packetBytesMax ? encode() : packet;
+  }
+
+  /** Closes the connection if the client has been silent for too long, or does not finish a packet. */
+  checkTimeouts(now: number): void {
+    if (this.#holds > 0) return;
+    const packetMs = this.isAccepted ? mqttLimits.packetMs : mqttLimits.connectMs;
+    if (now - this.#heardAt > this.#silenceMs) {
+      this.close(new MqttError('keepAliveTimeout', `The client sent nothing for ${this.#silenceMs / 1000} s.`));
+    } else if (this.#splitter.bufferedBytes > 0 && now - this.#packetBeganAt > packetMs) {
+      this.close(new MqttError('keepAliveTimeout', `The client did not finish a packet within ${packetMs / 1000} s.`));
+    }
+  }
+
+  /** Closes the connection, and tells the client the `cause` as far as its MQTT version allows. */
+  close(cause?: unknown): void {
+    if (this.isClosed) return;
+    const error = cause === undefined ? undefined : toMqttError(cause, this.#context.log);
+    const last = error && this.#lastPacket(error);
+    if (last !== undefined && last.length <= this.packetBytesMax) this.write(last);
+    this.isClosed = true;
+    this.#flush();
+    const socket = this.#socket;
+    if (!socket.destroyed) {
+      // Destroying a socket with unread input resets it, and the client might lose the last packet.
+      const timer = setTimeout(() => socket.destroy(), lingerMs);
+      socket.once('close', () => clearTimeout(timer));
+      socket.resume().end();
+    }
+    this.handler.onClose(error);
+  }
+
+  #lastPacket({ reason, message }: MqttError): Buffer | undefined {
+    const { version } = this;
+    const text = packetFaults.has(reason) ? undefined : message;
+    if (version === undefined)
+      return reason === 'unsupportedProtocolVersion' ? encodeConnack(4, reason, false, {}) : undefined;
+    // CONNACK and DISCONNECT each allow only some reason codes.
+    if (!this.isAccepted) {
+      const refusal = disconnectOnly.has(reason) ? 'serverUnavailable' : reason;
+      return this.withReason(text, (reasonString) => encodeConnack(version, refusal, false, { reasonString }));
+    }
+    const ending = reason === 'serverUnavailable' ? 'serverBusy' : reason;
+    return version === 5 ? this.withReason(text, (reasonString) => encodeDisconnect(ending, reasonString)) : undefined;
+  }
+
+  #receive(chunk: Buffer): void {
+    if (this.isClosed) return;
+    this.#context.counts.bytes.in += chunk.length;
+    this.#heardAt = this.#context.steady();
+    if (this.#splitter.bufferedBytes === 0) this.#packetBeganAt = this.#heardAt;
+    this.#splitter.push(chunk);
+    this.#readPackets();
+  }
+
+  #readPackets(): void {
+    try {
+      while (this.#holds === 0 && !this.isClosed) {
+        const packet = this.#splitter.next(this.isAccepted ? mqttLimits.packetBytesMax : mqttLimits.connectBytesMax);
+        if (packet === undefined) break;
+        this.#context.counts.packets.in += 1;
+        this.#packetBeganAt = this.#heardAt;
+        this.handler.onPacket(packet);
+      }
+    } catch (error) {
+      this.close(error);
+    }
+    if (this.#holds === 0 && this.#hasPeerLeft) this.close();
+    else if (this.#holds === 0) this.#socket.resume();
+    // A held connection still reads a little, to notice when the client leaves.
+    else if (this.#splitter.bufferedBytes > mqttLimits.connectBytesMax) this.#socket.pause();
+  }
+
+  #flush(): void {
+    const [batch, bytes] = [this.#batch, this.#batchBytes];
+    this.#batch = [];
+    this.#batchBytes = 0;
+    if (bytes === 0 || !this.#socket.writable) return;
+    this.#context.counts.packets.out += batch.length;
+    this.#context.counts.bytes.out += bytes;
+    this.#socket.write(batch.length === 1 ? batch[0] : Buffer.concat(batch, bytes), () => {
+      const wasCongested = !this.takesMessages;
+      this.#unsentBytes -= bytes;
+      if (!wasCongested || !this.takesMessages) return;
+      this.#unsentReplyBytes = 0;
+      this.handler.onDrain?.();
+    });
+  }
+}
+
+const disconnectOnly: ReadonlySet<Reason> = new Set(['serverShuttingDown', 'sessionTakenOver', 'administrativeAction']);

@@ -1,0 +1,179 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { MqttMessage } from '../../router/mqtt-topics.ts';
+import type { SendResult } from '../../router/router.ts';
+import type { ClientState } from './client-state.ts';
+import { toMqttError } from './mqtt-context.ts';
+import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
+import { encodeAck, encodeRefusal } from './packets/encode.ts';
+import { MqttError, type Publish, protocolError } from './packets/packet.ts';
+import { toStored } from './publication.ts';
+
+interface Received {
+  readonly packet: Publish;
+  /** Undefined for a repeated QoS 2 packet, and for one that is refused at once. */
+  readonly message?: MqttMessage;
+  readonly refusal?: MqttError;
+}
+
+/** The reasons for which a message is dropped. After any other failure the connection ends, and the client sends it again. */
+const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
+  'notAuthorized',
+  'topicNameInvalid',
+  'quotaExceeded',
+  'payloadFormatInvalid',
+  'implementationSpecificError',
+]);
+
+/** Stores the messages that one client publishes, and acknowledges them in order after their commit. */
+export class Incoming {
+  readonly #client: ClientState;
+  readonly #aliases: string[] = [];
+  /** The packet ids of QoS 2 messages that wait for PUBREL, each with the partition that stored the message. */
+  readonly #unreleased = new Map<number, number | 'storing' | 'dropped'>();
+  readonly #retries = new AbortController();
+  #batch: Received[] = [];
+  #batchBytes = 0;
+  #uncommittedBytes = 0;
+  /** Resolves when every PUBLISH so far has been answered. It never rejects. */
+  answered: Promise<unknown> = Promise.resolve();
+
+  constructor(client: ClientState) {
+    this.#client = client;
+  }
+
+  onPublish(packet: Publish): void {
+    const { counts, context, connection } = this.#client;
+    const received = this.#receive(packet.properties.topicAlias === undefined ? packet : this.#resolveAlias(packet));
+    counts.received += 1;
+    context.counts.messages.in += 1;
+    if (this.#batch.push(received) === 1)
+      this.answered = this.#storeBatch(this.answered).catch((error) => connection.close(error));
+    this.#batchBytes += packet.size + messageOverheadBytes;
+    this.#waitFor(this.answered, packet.size + messageOverheadBytes);
+  }
+
+  onRelease(packetId: number): void {
+    const { connection, session } = this.#client;
+    const complete = () => connection.reply(encodeAck('pubcomp', packetId));
+    const partition = this.#unreleased.get(packetId);
+    if (partition === 'storing') {
+      connection.holdUntil(this.answered.then(() => connection.isClosed || this.onRelease(packetId)));
+      return;
+    }
+    this.#unreleased.delete(packetId);
+    if (session.isPersistent) {
+      const completed = session
+        .release(packetId, partition === 'dropped' ? undefined : partition)
+        .then(complete, (error) => connection.close(error));
+      this.#waitFor(
+        completed.then(() => this.#count(-messageOverheadBytes)),
+        messageOverheadBytes,
+      );
+    } else complete();
+  }
+
+  /** Stops retrying the messages that could not be stored yet. */
+  giveUp(): void {
+    if (this.#uncommittedBytes > 0) this.#retries.abort();
+  }
+
+  #resolveAlias(packet: Publish): Publish {
+    const alias = packet.properties.topicAlias!;
+    if (alias === 0 || alias > mqttLimits.topicAliasMax)
+      throw new MqttError('topicAliasInvalid', `A topic alias must be 1 to ${mqttLimits.topicAliasMax}, not ${alias}.`);
+    const topic = packet.topic || this.#aliases[alias];
+    if (topic === undefined) throw protocolError(`The topic alias ${alias} has no topic yet.`);
+    this.#aliases[alias] = topic;
+    return { ...packet, topic };
+  }
+
+  #receive(packet: Publish): Received {
+    const { id, session, connection, context } = this.#client;
+    const { qos, packetId } = packet;
+    if (qos === 2) {
+      if (this.#unreleased.has(packetId)) return { packet };
+      if (connection.version === 5 && this.#unreleased.size >= mqttLimits.receiveMaximum) {
+        throw new MqttError(
+          'receiveMaximumExceeded',
+          `More than ${mqttLimits.receiveMaximum} QoS 2 messages wait for PUBREL.`,
+        );
+      }
+      this.#unreleased.set(packetId, 'storing');
+    }
+    try {
+      const message = toStored(packet, id);
+      if (qos < 2 || !session.isPersistent) return { packet, message };
+      return {
+        packet,
+        message: { ...message, exactlyOnce: { packetId, session: session.id, sessionEpoch: session.epoch } },
+      };
+    } catch (error) {
+      return { packet, refusal: toMqttError(error, context.log) };
+    }
+  }
+
+  /** Counts bytes that wait for `commit`. Stops reading from the client if too many bytes are waiting. */
+  #waitFor(commit: Promise<unknown>, bytes: number): void {
+    const { context, connection } = this.#client;
+    this.#count(bytes);
+    const isNodeFull = context.counts.waitingBytes.in > mqttLimits.nodeUncommittedBytesMax;
+    if (isNodeFull || this.#uncommittedBytes > mqttLimits.uncommittedBytesMax) connection.holdUntil(commit);
+  }
+
+  #count(bytes: number): void {
+    this.#uncommittedBytes += bytes;
+    this.#client.context.counts.waitingBytes.in += bytes;
+  }
+
+  /** Stores the packets of one read from the socket. Answers them once the `earlier` batches are answered. */
+  async #storeBatch(earlier: Promise<unknown>): Promise<void> {
+    const { context, actor, login } = this.#client;
+    // Awaiting also lets the other packets of this read join the batch.
+    for (let waitMs = await login.takeCall(); waitMs > 0; waitMs = login.takeCall()) await pause(waitMs);
+    const [batch, bytes] = [this.#batch, this.#batchBytes];
+    this.#batch = [];
+    this.#batchBytes = 0;
+    try {
+      const messages = batch.map(({ message }) => message).filter((message) => message !== undefined);
+      const results = await context.router.mqttTopics.publish(actor, messages, this.#retries.signal);
+      await earlier;
+      let next = 0;
+      for (const { packet, message, refusal } of batch)
+        this.#answer(packet, message ? this.#takeResult(packet, results[next++]!) : refusal);
+    } finally {
+      this.#count(-bytes);
+    }
+  }
+
+  /** Notes where a QoS 2 message was stored. Returns the refusal if the message was not stored. */
+  #takeResult({ qos, packetId }: Publish, result: SendResult): MqttError | undefined {
+    if (!('error' in result)) {
+      if (qos === 2) this.#unreleased.set(packetId, result.partition);
+      return undefined;
+    }
+    const { code, detail } = result.error;
+    return toMqttError(new BrokerError(code, detail === undefined ? {} : { detail }), this.#client.context.log);
+  }
+
+  #answer({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
+    const { connection, counts, wantsReasons } = this.#client;
+    if (refusal !== undefined) {
+      if (!finalReasons.has(refusal.reason)) throw refusal;
+      counts.noteDrop('refused', `A message to ${topic} was refused: ${refusal.message}`);
+    }
+    if (qos === 0) return;
+    const type = qos === 1 ? 'puback' : 'pubrec';
+    // MQTT 3 has no negative ack. Without an ack, its clients would repeat a refused message for ever.
+    if (refusal === undefined || connection.version !== 5) {
+      if (qos === 2 && refusal) this.#unreleased.set(packetId, 'dropped');
+      connection.reply(encodeAck(type, packetId));
+    } else {
+      if (qos === 2) this.#unreleased.delete(packetId);
+      const text = wantsReasons ? refusal.message : undefined;
+      connection.reply(
+        connection.withReason(text, (reasonString) => encodeRefusal(type, packetId, refusal.reason, reasonString)),
+      );
+    }
+  }
+}

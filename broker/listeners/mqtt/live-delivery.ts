@@ -1,0 +1,92 @@
+import { topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import { anyLevels, oneLevel } from '../../core/routing/filter.ts';
+import { FilterTrie } from '../../core/routing/filter-trie.ts';
+import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
+import type { MqttContext } from './mqtt-context.ts';
+import { Publication } from './publication.ts';
+import { combine, isSystemTopic, type Subscription } from './subscriber.ts';
+
+/** Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT lacks, so they get a prefix. */
+function levelsOf(text: string): string[] {
+  return text.split('/').map((level) => {
+    if (level === '+') return oneLevel;
+    if (level === '#') return anyLevels;
+    return level === oneLevel || level[0] === '$' ? `/${level}` : level;
+  });
+}
+
+/** Reads each new message once for the whole node, and passes it to the connected clients whose filters match. */
+export class LiveDelivery {
+  readonly reader: LiveReader;
+  readonly #context: MqttContext;
+  readonly #trie = new FilterTrie<Subscription>();
+  readonly #all = new Set<Subscription>();
+  readonly #startedAt: number;
+
+  constructor(context: MqttContext) {
+    this.#context = context;
+    this.#startedAt = context.steady();
+    this.reader = context.router.mqttTopics.openReader({
+      deliver: (messages) => {
+        for (const message of messages) this.#route(new Publication(message), message);
+      },
+      missed: (topics, atMost) => this.#reportGap(topics, atMost),
+    });
+  }
+
+  add(subscription: Subscription): void {
+    this.#trie.add(levelsOf(subscription.filter), subscription);
+    this.#all.add(subscription);
+  }
+
+  remove(subscription: Subscription): void {
+    this.#trie.remove(levelsOf(subscription.filter), subscription);
+    this.#all.delete(subscription);
+  }
+
+  /** The present values of the `$SYS` topics. They have the names that monitoring tools know from Mosquitto. */
+  systemMessages(): Publication[] {
+    const { counts, version, steady } = this.#context;
+    return Object.entries({
+      version: `chasqui ${version}`,
+      uptime: `${Math.floor((steady() - this.#startedAt) / 1000)} seconds`,
+      'clients/connected': counts.connections,
+      'subscriptions/count': this.#all.size,
+      'messages/received': counts.packets.in,
+      'messages/sent': counts.packets.out,
+      'publish/messages/received': counts.messages.in,
+      'publish/messages/sent': counts.messages.out,
+      'publish/messages/dropped': Object.values(counts.dropped).reduce((sum, count) => sum + count),
+      'bytes/received': counts.bytes.in,
+      'bytes/sent': counts.bytes.out,
+    }).map(([name, value]) => Publication.ofText(`$SYS/broker/${name}`, String(value)));
+  }
+
+  publishSystemMessages(): void {
+    for (const publication of this.systemMessages()) this.#route(publication, undefined);
+  }
+
+  #route(publication: Publication, position: LiveMessage | undefined): void {
+    const subscriptions = this.#trie.matches(levelsOf(publication.topic));
+    for (const subscription of subscriptions) {
+      const { subscriber } = subscription;
+      if (subscriber.accepts(subscription, publication)) subscriber.matched = combine(subscriber.matched, subscription);
+    }
+    for (const { subscriber } of subscriptions) {
+      const { matched } = subscriber;
+      subscriber.matched = undefined;
+      if (matched !== undefined && !matched.isDurable) subscriber.offer(publication, matched, position);
+    }
+  }
+
+  /** Tells the subscribers of these topics that the node could not read some of their messages in time. */
+  #reportGap(topics: readonly string[], atMost: number): void {
+    const affected = [...this.#all].filter(({ filter, isDurable }) => {
+      const topic = topicOfMqttFilter(filter);
+      return !isDurable && !isSystemTopic(filter) && (topic === undefined || topics.includes(topic));
+    });
+    for (const [subscriber, own] of Map.groupBy(affected, ({ subscriber }) => subscriber)) {
+      subscriber.missed({ qos: own.some(({ qos }) => qos > 0) ? 1 : 0 }, atMost);
+    }
+  }
+}

@@ -1,0 +1,136 @@
+import { once } from 'node:events';
+import * as http from 'node:http';
+import * as https from 'node:https';
+import * as net from 'node:net';
+import * as tls from 'node:tls';
+import { createWebSocketStream, WebSocketServer } from 'ws';
+import type { ListenerContext, OpenListener } from '../listener.ts';
+import { addressOf, readServerTls, requireTls, toListenAddress, toListenError } from '../server-setup.ts';
+import { atMost } from './client.ts';
+import type { Peer, Transport } from './connection.ts';
+import { mqttLimits } from './mqtt-limits.ts';
+import type { MqttService } from './mqtt-service.ts';
+import { MqttError, protocolError } from './packets/packet.ts';
+
+/** TCP keep-alive finds dead clients that have turned MQTT's keep alive off. */
+const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 120_000 };
+/** Connections that may wait to be accepted. After a restart, all devices come at once. */
+const backlog = 16_384;
+/** The time that clients get to close their sockets when the node stops. */
+const goodbyeMs = 500;
+
+/** Listens on an `mqtt:`, `mqtts:`, `ws:` or `wss:` address. Rejects with `ListenError`. */
+export async function openMqttListener(
+  url: URL,
+  context: ListenerContext,
+  service: MqttService,
+): Promise<OpenListener> {
+  const transport = url.protocol.slice(0, -1) as Transport;
+  const isWebSocket = transport === 'ws' || transport === 'wss';
+  const hasFallback = url.search === '?fallback';
+  const at = toListenAddress(hasFallback ? new URL(url.href.replace(url.search, '')) : url, context);
+  const files = transport === 'mqtts' || transport === 'wss' ? requireTls(url, context) : undefined;
+  const secure = files && { ...readServerTls(files), handshakeTimeout: mqttLimits.connectMs };
+  const server = isWebSocket ? createWebServer(service, secure) : createTcpServer(service, secure);
+  // The margin lets the service refuse a client with a reason code.
+  server.maxConnections = mqttLimits.nodeConnectionsMax + 1_000;
+  const sockets = new Set<net.Socket>();
+  server.on('connection', (socket: net.Socket) => sockets.add(socket.on('close', () => sockets.delete(socket))));
+  server.on('tlsClientError', (_, socket: net.Socket) => socket.destroy());
+  await listen(server, at.host, [at.port, ...(hasFallback ? fallbackPorts(at.port) : [])]).catch((error) =>
+    Promise.reject(toListenError(error, at)),
+  );
+  server.on('error', (err) => context.log.warn({ err }, 'an MQTT connection could not be accepted'));
+  return {
+    address: addressOf(server, url),
+    async close(deadlineMs) {
+      const closed = new Promise((resolve) => server.close(resolve));
+      await service.close(deadlineMs);
+      await atMost(Math.min(goodbyeMs, deadlineMs), closed);
+      for (const socket of sockets) socket.destroy();
+      await closed;
+    },
+    ...(files && { renewTls: () => (server as tls.Server).setSecureContext(readServerTls(files)) }),
+  };
+}
+
+/** The ports to try if the wanted one is taken. Fixed steps give a node the same port at each start, and 0 is any free port. */
+const fallbackPorts = (wanted: number): number[] => [10, 20, 30].map((step) => (wanted + step) % 0x10000).concat(0);
+
+/** Listens on the first of the ports that is free. */
+async function listen(server: net.Server, host: string, [port, ...others]: readonly number[]): Promise<void> {
+  await once(server.listen({ host, port, backlog }), 'listening').catch((error) => {
+    if (error.code !== 'EADDRINUSE' || others.length === 0) throw error;
+    return listen(server, host, others);
+  });
+}
+
+function peerOf({ remoteAddress = '', remotePort = 0 }: net.Socket, transport: Transport, origin?: string): Peer {
+  return { transport, ip: remoteAddress.replace(/^::ffff:(?=\d+\.)/, ''), port: remotePort, origin };
+}
+
+function createTcpServer(service: MqttService, secure: tls.TlsOptions | undefined): net.Server {
+  const accept = (socket: net.Socket) => service.accept(socket, peerOf(socket, secure ? 'mqtts' : 'mqtt'));
+  return secure ? tls.createServer({ ...socketOptions, ...secure }, accept) : net.createServer(socketOptions, accept);
+}
+
+/** Creates a server that takes MQTT over WebSocket on every path, because clients differ: `/`, `/mqtt`, `/ws`. */
+function createWebServer(service: MqttService, secure: tls.TlsOptions | undefined): net.Server {
+  const { connectMs, connectBytesMax, packetBytesMax } = mqttLimits;
+  const options = {
+    ...socketOptions,
+    headersTimeout: connectMs,
+    requestTimeout: connectMs,
+    connectionsCheckingInterval: 2_000,
+  };
+  const server = secure ? https.createServer({ ...options, ...secure }) : http.createServer(options);
+  const upgrades = new WebSocketServer({
+    noServer: true,
+    clientTracking: false,
+    autoPong: false,
+    // One frame may hold several packets.
+    maxPayload: 4 * packetBytesMax,
+    handleProtocols: (offered) => ['mqtt', 'mqttv3.1'].find((name) => offered.has(name)) ?? false,
+  });
+  server.setTimeout(connectMs);
+  server.on('request', (_, response: http.ServerResponse) => {
+    response
+      .writeHead(426, { upgrade: 'websocket', connection: 'close' })
+      .end('This address speaks MQTT over WebSocket.\n');
+  });
+  server.on('upgrade', (request: http.IncomingMessage, socket: net.Socket, head: Buffer) =>
+    upgrades.handleUpgrade(request, socket, head, (webSocket) => {
+      // This listener comes first, so that the content of a text frame is never handled.
+      webSocket.on(
+        'message',
+        (_, isBinary) => isBinary || connection.close(protocolError('MQTT needs binary WebSocket frames.')),
+      );
+      // Pongs for a client that does not read would pile up.
+      webSocket.on('ping', (data) => socket.writableNeedDrain || webSocket.pong(data));
+      const connection = service.accept(
+        createWebSocketStream(webSocket),
+        peerOf(socket, secure ? 'wss' : 'ws', foreignOrigin(request)),
+      );
+      // The library collects a whole frame before it passes it on, so the limit before CONNECT is checked here.
+      socket.on('data', () => {
+        if (connection.version !== undefined || socket.bytesRead <= 2 * connectBytesMax) return;
+        connection.close(new MqttError('packetTooLarge', `CONNECT may have ${connectBytesMax} bytes.`));
+        socket.destroy();
+      });
+    }),
+  );
+  return server;
+}
+
+/**
+ * The origin of the web page behind a request. Some libraries, such as paho, send the broker's own address, where there is
+ * no page. That is believed only for an IP address or localhost, because a hostile site can point its own name at the broker.
+ */
+function foreignOrigin({ headers: { origin, host } }: http.IncomingMessage): string | undefined {
+  const url = URL.parse(origin ?? '');
+  const isOwn =
+    url !== null &&
+    url.host === host &&
+    (url.hostname === 'localhost' || net.isIP(url.hostname.replace(/^\[|\]$/g, '')) !== 0);
+  return isOwn ? undefined : origin;
+}

@@ -1,0 +1,224 @@
+import type { Duplex } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Connection as Login } from '../../auth/create-auth.ts';
+import { networkOf, Throttle } from '../../auth/throttle.ts';
+import type { ConnectionFacts, LocalConnections } from '../../router/client-types.ts';
+import { atMost, Client, type ClientHost } from './client.ts';
+import { Connection, type Peer } from './connection.ts';
+import { LiveDelivery } from './live-delivery.ts';
+import type { MqttContext } from './mqtt-context.ts';
+import { mqttLimits } from './mqtt-limits.ts';
+import { decodeConnect } from './packets/decode.ts';
+import { type Connect, MqttError } from './packets/packet.ts';
+
+const timeoutCheckMs = 500;
+const systemMessagesMs = 10_000;
+const sharedCleanupMs = 5_000;
+/** The limit on log lines about the clients of one network. Without it a stranger could fill the disk. */
+const problemLines = { atOnce: 20, recoveryMs: 3_000, detail: '' };
+
+/** Slows down devices that share a client id: after `free` takeovers in a row, each CONNACK comes `stepMs` later. */
+const damping = { free: 5, stepMs: 500, delayMsMax: 5_000, forgetMs: 15_000 };
+
+/** The recent takeovers of one client id. */
+interface Takeovers {
+  readonly count: number;
+  readonly lastAt: number;
+  readonly addresses: string;
+}
+
+/** User names contain no slash, so the key is unambiguous. */
+const keyOf = (user: string, client: string): string => `${user}/${client}`;
+
+/** Admits and tracks the MQTT clients of a node. All its MQTT listeners share one instance. */
+export class MqttService implements ClientHost, LocalConnections {
+  readonly context: MqttContext;
+  readonly live: LiveDelivery;
+  readonly #connections = new Set<Connection>();
+  /** The clients by user and id, until their sessions are detached. */
+  readonly #clients = new Map<string, Client>();
+  readonly #takeovers = new Map<string, Takeovers>();
+  readonly #problemLines: Throttle;
+  readonly #timers: readonly NodeJS.Timeout[];
+  #closing: Promise<void> | undefined;
+
+  constructor(context: MqttContext) {
+    this.context = context;
+    this.live = new LiveDelivery(context);
+    this.#problemLines = new Throttle({ now: context.steady }, problemLines);
+    context.router.clients.local = this;
+    this.#timers = [
+      // After a pause of the process, timers run before input is read. The check waits for the pings that have arrived.
+      setInterval(() => setImmediate((now) => this.#checkTimeouts(now), context.steady()), timeoutCheckMs),
+      setInterval(() => this.live.publishSystemMessages(), systemMessagesMs),
+      setInterval(() => context.router.sharedSubscriptions.removeUnused(), sharedCleanupMs),
+    ].map((timer) => timer.unref());
+  }
+
+  /** Begins to serve a new socket. */
+  accept(socket: Duplex, peer: Peer): Connection {
+    const connection: Connection = new Connection(socket, peer, this.context, {
+      onPacket: (packet) => connection.holdUntil(this.#admit(connection, decodeConnect(packet))),
+      onClose: (error) => this.#forget(connection, error),
+    });
+    this.#connections.add(connection);
+    if (this.#closing !== undefined) connection.close();
+    return connection;
+  }
+
+  *list(): Iterable<ConnectionFacts> {
+    for (const client of this.#clients.values()) if (!client.connection.isClosed) yield client.facts;
+  }
+
+  get(user: string, id: string): ConnectionFacts | undefined {
+    return this.#connected(user, id)?.facts;
+  }
+
+  disconnect(user: string, id: string): boolean {
+    const client = this.#connected(user, id);
+    client?.connection.close(new MqttError('administrativeAction', 'An operator disconnected the client.'));
+    return client !== undefined;
+  }
+
+  takeOver({ connection, actor, id }: Client, by: string): void {
+    if (connection.isClosed) return;
+    const key = keyOf(actor.user, id);
+    const count = (this.#takeovers.get(key)?.count ?? 0) + 1;
+    this.#takeovers.set(key, { count, lastAt: this.context.steady(), addresses: `${connection.from} and ${by}` });
+    this.context.counts.takeovers += 1;
+    connection.close(new MqttError('sessionTakenOver', `A connection from ${by} uses the same client id.`));
+  }
+
+  onClientClosed(client: Client, error: MqttError | undefined): void {
+    this.context.counts.connections -= 1;
+    this.#forget(client.connection, error, client);
+    void client.ended!.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
+  }
+
+  logProblem({ peer, from }: Connection, problem: string, client?: Client): void {
+    const network = networkOf(peer.ip);
+    if (this.#problemLines.waitMs(network) > 0) return;
+    this.#problemLines.count(network);
+    this.context.log.info(
+      { client: client?.id, user: client?.actor.user, from, problem },
+      'problem with an MQTT client',
+    );
+  }
+
+  /** Stops reading, acknowledges the publishes that have arrived, and disconnects all clients. Idempotent. */
+  close(deadlineMs: number): Promise<void> {
+    this.#closing ??= this.#close(deadlineMs);
+    return this.#closing;
+  }
+
+  async #close(deadlineMs: number): Promise<void> {
+    for (const timer of this.#timers) clearInterval(timer);
+    const forever = new Promise(() => {});
+    for (const connection of this.#connections) connection.holdUntil(forever);
+    await atMost(deadlineMs / 4, Promise.all([...this.#clients.values()].map(({ incoming }) => incoming?.answered)));
+    const stopping = new MqttError('serverShuttingDown', 'The node is stopping.');
+    for (const connection of this.#connections) connection.close(stopping);
+    await atMost(deadlineMs / 2, Promise.all([...this.#clients.values()].map(({ ended }) => ended)));
+    this.live.reader.close();
+  }
+
+  async #admit(connection: Connection, connect: Connect): Promise<void> {
+    connection.version = connect.version;
+    connection.packetBytesMax = connect.properties.maximumPacketSize ?? connection.packetBytesMax;
+    this.#checkConnect(connect);
+    const login = await this.#logIn(connection, connect);
+    try {
+      const client = new Client(this, connection, login, connect);
+      const key = keyOf(login.user, client.id);
+      await this.#dampTakeovers(client, this.#takeovers.get(key));
+      // A client that gave up waiting must not take over from its own next attempt.
+      for (let old = this.#clients.get(key); old && !connection.isAbandoned; old = this.#clients.get(key)) {
+        this.takeOver(old, connection.from);
+        await old.ended;
+      }
+      if (connection.isAbandoned) return;
+      this.#clients.set(key, client);
+      this.context.counts.connections += 1;
+      connection.handler = client;
+      this.context.log.debug({ client: client.id, user: login.user, from: connection.from }, 'an MQTT client connects');
+      await client.open(connect);
+    } catch (error) {
+      connection.close(error);
+    } finally {
+      if (!connection.isAccepted) connection.close();
+      if (connection.isClosed) login.close();
+    }
+  }
+
+  #checkConnect({ version, clientId, cleanStart, properties }: Connect): void {
+    const { clientIdBytesMax, nodeConnectionsMax } = mqttLimits;
+    if (properties.authenticationMethod !== undefined)
+      throw new MqttError(
+        'badAuthenticationMethod',
+        'Extended authentication is not supported. Use a password or a token.',
+      );
+    if (clientId === '' && (version === 3 || (version === 4 && !cleanStart)))
+      throw new MqttError('clientIdentifierNotValid', 'This connection needs a client id.');
+    if (Buffer.byteLength(clientId) > clientIdBytesMax)
+      throw new MqttError('clientIdentifierNotValid', `A client id may have ${clientIdBytesMax} bytes.`);
+    if (!this.context.router.mqttTopics.isEnabled) {
+      throw new MqttError(
+        'serverUnavailable',
+        'MQTT starts when every node runs a release that has it, without --max-feature-level.',
+      );
+    }
+    if (this.#connections.size > nodeConnectionsMax)
+      throw new MqttError('quotaExceeded', `A node takes ${nodeConnectionsMax} MQTT connections. Use another node.`);
+  }
+
+  async #logIn(connection: Connection, { username = '', password }: Connect): Promise<Login> {
+    const { auth, anonymousUser, anonymousOrigins } = this.context;
+    const { ip, origin } = connection.peer;
+    if (password?.length)
+      return auth.connectDevice(
+        { name: username, password: password.toString(), from: ip },
+        () => connection.isAbandoned,
+      );
+    if (anonymousUser === undefined)
+      throw new MqttError('notAuthorized', 'Give a user name and a password, or a token as the password.');
+    // Any web page can open a WebSocket to its visitor's own machine or network.
+    if (origin !== undefined && !anonymousOrigins.includes(origin)) {
+      throw new MqttError(
+        'notAuthorized',
+        `A page from ${origin.slice(0, 200)} needs a password, or the node needs --mqtt-anonymous-origin.`,
+      );
+    }
+    return auth.connectAs(anonymousUser);
+  }
+
+  async #dampTakeovers({ counts }: Client, takeovers: Takeovers | undefined): Promise<void> {
+    if (takeovers === undefined || takeovers.count < damping.free) return;
+    counts.noteProblem(
+      `${takeovers.addresses} use the same client id and keep disconnecting each other. Give each device its own id.`,
+    );
+    await pause(Math.min((takeovers.count - damping.free + 1) * damping.stepMs, damping.delayMsMax), undefined, {
+      ref: false,
+    });
+  }
+
+  #connected(user: string, id: string): Client | undefined {
+    const client = this.#clients.get(keyOf(user, id));
+    return client?.connection.isClosed ? undefined : client;
+  }
+
+  #forget(connection: Connection, error: MqttError | undefined, client?: Client): void {
+    this.#connections.delete(connection);
+    if (error === undefined || this.#closing !== undefined) return;
+    const { closed } = this.context.counts;
+    closed[error.reason] = (closed[error.reason] ?? 0) + 1;
+    this.logProblem(connection, `Disconnected: ${error.message}`, client);
+  }
+
+  #checkTimeouts(now: number): void {
+    for (const connection of this.#connections) connection.checkTimeouts(now);
+    const date = this.context.now();
+    // The check ends a log-in whose token has expired.
+    for (const { actor, login } of this.#clients.values()) if (actor.expiresAt <= date) login.isValid();
+    for (const [key, { lastAt }] of this.#takeovers) if (now - lastAt > damping.forgetMs) this.#takeovers.delete(key);
+  }
+}

@@ -1,0 +1,140 @@
+import type { ClientCounts } from './client-counts.ts';
+import type { Connection } from './connection.ts';
+import type { MqttContext } from './mqtt-context.ts';
+import { mqttLimits } from './mqtt-limits.ts';
+import { encodeAck } from './packets/encode.ts';
+import { type Ack, protocolError, reasons } from './packets/packet.ts';
+import type { Publication, Sending } from './publication.ts';
+
+/** A client's answer to a message. `refused` is a PUBREC with a failure code, which ends the exchange. */
+export type AckStep = 'puback' | 'pubrec' | 'pubcomp' | 'refused';
+
+/** A supplier of messages for one client: live delivery, its persistent session, or a shared subscription. */
+export interface Source {
+  /** Called when the outbox has room again. */
+  pump(): void;
+  /** Called with the client's answer. The packet id stays in use until the source frees it. */
+  acknowledged(packetId: number, step: AckStep): void;
+}
+
+interface Exchange {
+  readonly source: Source;
+  /** The packet that the client must send next. Undefined while it is the source's turn. */
+  awaits: Ack['type'] | undefined;
+}
+
+/** Sends messages to one client. It shares the packet ids and the client's receive maximum among the sources. */
+export class Outbox {
+  readonly #connection: Connection;
+  readonly #context: MqttContext;
+  readonly #counts: ClientCounts;
+  readonly inFlightMax: number;
+  readonly #exchanges = new Map<number, Exchange>();
+  #sources: readonly Source[] = [];
+  #lastId = 0;
+  #isPumpDue = false;
+
+  constructor(connection: Connection, context: MqttContext, counts: ClientCounts, receiveMaximum = 0xffff) {
+    this.#connection = connection;
+    this.#context = context;
+    this.#counts = counts;
+    this.inFlightMax = Math.min(receiveMaximum, mqttLimits.inFlightMax);
+  }
+
+  get inFlight(): number {
+    return this.#exchanges.size;
+  }
+
+  /** The number of QoS 1 or 2 messages that may be sent now. */
+  get room(): number {
+    return this.#connection.takesMessages ? Math.max(0, this.inFlightMax - this.inFlight) : 0;
+  }
+
+  hasRoomFor({ qos }: Sending): boolean {
+    return qos === 0 ? this.#connection.takesMessages : this.room > 0;
+  }
+
+  addSource(source: Source): void {
+    this.#sources = this.#sources.concat(source);
+  }
+
+  removeSource(source: Source): void {
+    this.#sources = this.#sources.filter((other) => other !== source);
+  }
+
+  /** Takes a free packet id, or the id that a resumed session has stored. */
+  reserve(source: Source, packetId = this.#freeId()): number {
+    this.#exchanges.set(packetId, { source, awaits: undefined });
+    return packetId;
+  }
+
+  free(packetId: number): void {
+    this.#exchanges.delete(packetId);
+    this.pumpSoon();
+  }
+
+  /** Sends a PUBLISH. Returns false, and counts a drop, if the message has expired or is too large for the client. */
+  publish(publication: Publication, how: Sending, packetId = 0): boolean {
+    const connection = this.#connection;
+    const { expiresAt } = publication.message;
+    const secondsLeft = expiresAt ? Math.max(0, Math.ceil((expiresAt - this.#context.now()) / 1000)) : undefined;
+    // A delivery that has begun must be completed, even after the expiry (§4.3.3).
+    if (secondsLeft === 0 && !how.dup) {
+      this.#counts.noteDrop('expired', `A message on ${publication.topic} expired before it could be sent.`);
+      return false;
+    }
+    const packet = publication.encode(connection.version!, how, packetId, secondsLeft);
+    if (packet.length > connection.packetBytesMax) {
+      const limit = `the client's maximum packet size of ${connection.packetBytesMax} bytes`;
+      this.#counts.noteDrop('too_large', `A message on ${publication.topic} was larger than ${limit}.`);
+      return false;
+    }
+    if (how.qos > 0) this.#await(packetId, how.qos === 1 ? 'puback' : 'pubrec');
+    this.#counts.sent += 1;
+    this.#context.counts.messages.out += 1;
+    connection.write(packet);
+    return true;
+  }
+
+  /** Sends a PUBREL. */
+  release(packetId: number): void {
+    this.#await(packetId, 'pubcomp');
+    this.#connection.reply(encodeAck('pubrel', packetId));
+  }
+
+  /** Handles a PUBACK, PUBREC or PUBCOMP. Repeated and unknown acks are harmless: clients send them after a reconnect. */
+  onAck({ type, packetId, reasonCode }: Ack): void {
+    const exchange = this.#exchanges.get(packetId);
+    const step = type === 'pubrec' && reasonCode >= reasons.unspecifiedError ? 'refused' : (type as AckStep);
+    if (exchange?.awaits === type) {
+      exchange.awaits = undefined;
+      exchange.source.acknowledged(packetId, step);
+    } else if (step === 'pubrec' && (exchange === undefined || exchange.awaits === 'pubcomp')) this.release(packetId);
+    else if (exchange?.awaits !== undefined) {
+      throw protocolError(`Packet ${packetId} needs ${exchange.awaits.toUpperCase()}, not ${type.toUpperCase()}.`);
+    }
+  }
+
+  /** Offers the free room to the sources. They take turns at being first, so a busy one cannot starve the others. */
+  pumpSoon(): void {
+    if (this.#isPumpDue) return;
+    this.#isPumpDue = true;
+    queueMicrotask(() => {
+      this.#isPumpDue = false;
+      const sources = this.#sources;
+      if (sources.length > 1) this.#sources = [...sources.slice(1), sources[0]!];
+      for (const source of sources) if (this.#connection.takesMessages) source.pump();
+    });
+  }
+
+  #await(packetId: number, type: Ack['type']): void {
+    const exchange = this.#exchanges.get(packetId);
+    if (exchange !== undefined) exchange.awaits = type;
+  }
+
+  #freeId(): number {
+    do this.#lastId = (this.#lastId % 0xffff) + 1;
+    while (this.#exchanges.has(this.#lastId));
+    return this.#lastId;
+  }
+}

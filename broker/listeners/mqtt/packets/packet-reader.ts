@@ -1,0 +1,135 @@
+import { isUtf8 } from 'node:buffer';
+import { forbiddenCharacter, MqttError, malformed, type UserProperty } from './packet.ts';
+
+const noBytes: Buffer = Buffer.alloc(0);
+
+/** Reads the fields of one packet, and never past its end. Methods throw `MqttError`. */
+export class PacketReader {
+  /** The packet's first byte: its type and flags. */
+  readonly header: number;
+  readonly #bytes: Buffer;
+  readonly #end: number;
+  #at: number;
+
+  constructor(header: number, bytes: Buffer, start: number, end: number) {
+    this.header = header;
+    this.#bytes = bytes;
+    this.#at = start;
+    this.#end = end;
+  }
+
+  get remaining(): number {
+    return this.#end - this.#at;
+  }
+
+  byte(): number {
+    return this.#bytes[this.#skip(1)]!;
+  }
+
+  uint16(): number {
+    return this.#bytes.readUInt16BE(this.#skip(2));
+  }
+
+  uint32(): number {
+    return this.#bytes.readUInt32BE(this.#skip(4));
+  }
+
+  varint(): number {
+    let value = 0;
+    for (let shift = 0; shift < 28; shift += 7) {
+      const byte = this.byte();
+      if (byte === 0 && shift > 0) throw malformed('A number uses more bytes than it needs.');
+      value |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return value;
+    }
+    throw malformed('A number has more than four bytes.');
+  }
+
+  binary(): Buffer {
+    const start = this.#skip(this.uint16());
+    return this.#bytes.subarray(start, this.#at);
+  }
+
+  text(): string {
+    const start = this.#skip(this.uint16());
+    const text = this.#bytes.toString('utf8', start, this.#at);
+    // Decoding turns invalid bytes into U+FFFD, but a client may also send that character itself.
+    if (text.includes('\ufffd') && !isUtf8(this.#bytes.subarray(start, this.#at)))
+      throw malformed('A text is not UTF-8.');
+    if (forbiddenCharacter.test(text)) throw malformed('A text contains a control character or a noncharacter.');
+    return text;
+  }
+
+  pair(): UserProperty {
+    return { name: this.text(), value: this.text() };
+  }
+
+  rest(): Buffer {
+    return this.#bytes.subarray(this.#skip(this.remaining), this.#end);
+  }
+
+  /** Skips `length` bytes and returns a reader for them. */
+  section(length: number): PacketReader {
+    const start = this.#skip(length);
+    return new PacketReader(this.header, this.#bytes, start, this.#at);
+  }
+
+  /** Moves on by `length` bytes, and returns the position where they begin. */
+  #skip(length: number): number {
+    if (length > this.remaining) throw malformed('The packet ends in the middle of a field.');
+    this.#at += length;
+    return this.#at - length;
+  }
+}
+
+/** Cuts a byte stream into packets. Its memory grows with the bytes that arrived, never with the length that a packet claims. */
+export class PacketSplitter {
+  #bytes = noBytes;
+  #start = 0;
+  #end = 0;
+
+  get bufferedBytes(): number {
+    return this.#end - this.#start;
+  }
+
+  push(chunk: Buffer): void {
+    const held = this.bufferedBytes;
+    if (held === 0) {
+      this.#use(chunk, chunk.length);
+      return;
+    }
+    if (this.#end + chunk.length > this.#bytes.length) {
+      // Doubling keeps the copying linear when a large packet arrives byte by byte.
+      const larger = Buffer.allocUnsafe(2 * held + chunk.length);
+      this.#use(larger, this.#bytes.copy(larger, 0, this.#start, this.#end));
+    }
+    this.#end += chunk.copy(this.#bytes, this.#end);
+  }
+
+  /** Returns the next packet, or undefined if it is incomplete. Throws as soon as its header claims more than `bytesMax`. */
+  next(bytesMax: number): PacketReader | undefined {
+    const bytes = this.#bytes;
+    let at = this.#start + 1;
+    let length = 0;
+    for (let shift = 0, byte = 0x80; byte >= 0x80; shift += 7) {
+      if (shift === 28) throw malformed('The packet length has more than four bytes.');
+      if (at >= this.#end) return undefined;
+      byte = bytes[at++]!;
+      length |= (byte & 0x7f) << shift;
+    }
+    const end = at + length;
+    const size = end - this.#start;
+    if (size > bytesMax) throw new MqttError('packetTooLarge', `A packet has ${size} bytes. The limit is ${bytesMax}.`);
+    if (end > this.#end) return undefined;
+    const packet = new PacketReader(bytes[this.#start]!, bytes, at, end);
+    if (end === this.#end) this.#use(noBytes, 0);
+    else this.#start = end;
+    return packet;
+  }
+
+  #use(bytes: Buffer, end: number): void {
+    this.#bytes = bytes;
+    this.#start = 0;
+    this.#end = end;
+  }
+}

@@ -1,0 +1,168 @@
+// Converts between MQTT messages and stored messages. A property without a field of its own travels in an `mqtt-…` header.
+import { isUtf8 } from 'node:buffer';
+import { limits } from '../../../proto/limits.ts';
+import { nameOfAddress } from '../../../proto/mqtt-names.ts';
+import { contentFault } from '../../router/input-checks.ts';
+import type { MqttMessage } from '../../router/mqtt-topics.ts';
+import type { StoredMessage } from '../../router/router.ts';
+import { isTopicName } from './packets/decode.ts';
+import { encodePublish } from './packets/encode.ts';
+import {
+  type Message,
+  MqttError,
+  noProperties,
+  type Properties,
+  type Qos,
+  toMqttText,
+  type UserProperty,
+  type Version,
+} from './packets/packet.ts';
+
+const headerNames = {
+  responseTopic: 'mqtt-response-topic',
+  correlationData: 'mqtt-correlation-data',
+  payloadFormat: 'mqtt-payload-format',
+  contentType: 'mqtt-content-type',
+  userProperties: 'mqtt-user-properties',
+} as const;
+const reservedNames: ReadonlySet<string> = new Set(Object.values(headerNames));
+
+/** The stored content type of a message whose publisher gave none. */
+const untyped = 'application/octet-stream';
+const noPayload = Buffer.alloc(0);
+
+/** Converts a PUBLISH or a will of the client with this id to the message to store. @throws MqttError */
+export function toStored({ topic: name, payload, qos, retain, properties }: Message, client: string): MqttMessage {
+  const message = { name, payload, qos, retain, client };
+  if (properties === noProperties) return message;
+  const { contentType, messageExpiry, payloadFormat, userProperties = [] } = properties;
+  if (payloadFormat === 1 && !isUtf8(payload))
+    throw new MqttError(
+      'payloadFormatInvalid',
+      'The payload is not UTF-8, although its payload format indicator says so.',
+    );
+  // MQTT allows any text as a content type, and any payload under it.
+  const isMediaType =
+    contentType !== undefined && contentType !== untyped && !contentFault({ payload, contentType, headers: [] });
+  const reserved = [
+    { name: headerNames.responseTopic, value: properties.responseTopic },
+    { name: headerNames.correlationData, value: properties.correlationData?.toString('base64') },
+    { name: headerNames.payloadFormat, value: payloadFormat?.toString() },
+    { name: headerNames.contentType, value: isMediaType ? undefined : contentType },
+  ].filter(({ value }) => value !== undefined) as UserProperty[];
+  return {
+    ...message,
+    headers: toHeaders(userProperties, reserved),
+    ...(isMediaType && { contentType }),
+    ...(messageExpiry && { ttlMs: Math.min(messageExpiry * 1000, limits.ttlMsMax) }),
+  };
+}
+
+/** Makes each user property a header. If headers cannot hold them, for example a repeated name, one header lists them all. */
+function toHeaders(userProperties: readonly UserProperty[], reserved: readonly UserProperty[]): UserProperty[] {
+  const areValid = (headers: UserProperty[]) => !contentFault({ headers, payload: noPayload, contentType: untyped });
+  const plain = [...userProperties, ...reserved];
+  if (areValid(plain) && !userProperties.some(({ name }) => reservedNames.has(name))) return plain;
+  const value = JSON.stringify(userProperties.map(({ name, value }) => [name, value]));
+  const listed = [{ name: headerNames.userProperties, value }, ...reserved];
+  if (areValid(listed)) return listed;
+  throw new MqttError('quotaExceeded', `The properties of a message may have ${limits.headerBytesMax} bytes together.`);
+}
+
+/** Reads the properties of a stored message. REST clients can write anything into the headers, so invalid values are left out. */
+function propertiesOf({ headers, contentType, payload }: Content): Properties {
+  if (headers.length === 0 && contentType === untyped) return noProperties;
+  const texts = headers.map(({ name, value }) => ({ name: toMqttText(name), value: toMqttText(value) }));
+  const header = (key: keyof typeof headerNames) => texts.find(({ name }) => name === headerNames[key])?.value;
+  const [responseTopic = '', correlation, format] = [
+    header('responseTopic'),
+    header('correlationData'),
+    header('payloadFormat'),
+  ];
+  return {
+    payloadFormat: format === '0' || (format === '1' && isUtf8(payload)) ? Number(format) : undefined,
+    contentType: header('contentType') ?? (contentType === untyped ? undefined : toMqttText(contentType)),
+    responseTopic: isTopicName(responseTopic) ? responseTopic : undefined,
+    correlationData: correlation === undefined ? undefined : Buffer.from(correlation, 'base64'),
+    userProperties: [...parsePairs(header('userProperties')), ...texts.filter(({ name }) => !reservedNames.has(name))],
+  };
+}
+
+function parsePairs(json = '[]'): UserProperty[] {
+  try {
+    return (JSON.parse(json) as [string, string][]).map(([name, value]) => ({
+      name: toMqttText(name),
+      value: toMqttText(value),
+    }));
+  } catch {
+    return [];
+  }
+}
+
+/** How one client gets a message. */
+export interface Sending {
+  readonly qos: Qos;
+  readonly retain: boolean;
+  readonly subscriptionIds: readonly number[];
+  readonly dup?: boolean;
+}
+
+type Content = Omit<StoredMessage, 'id' | 'key' | 'publishedAt'>;
+
+/** A stored message on its way to MQTT clients. Clients that get the same bytes share one encoded packet. */
+export class Publication {
+  readonly message: Content;
+  readonly topic: string;
+  /** A message from REST has QoS 2 here, so each subscriber gets it with the QoS of its filter. */
+  readonly qos: Qos;
+  readonly retain: boolean;
+  #properties: Properties | undefined;
+  #sharedPacket3: Buffer | undefined;
+  #sharedPacket5: Buffer | undefined;
+
+  constructor(message: Content) {
+    this.message = message;
+    this.topic = nameOfAddress(message.address ?? '');
+    this.qos = message.qos ?? 2;
+    this.retain = message.retain ?? false;
+  }
+
+  /** A message of the node itself, which is not stored. */
+  static ofText(topic: string, text: string): Publication {
+    return new Publication({
+      address: topic,
+      payload: Buffer.from(text),
+      qos: 0,
+      retain: true,
+      headers: [],
+      contentType: untyped,
+      publishedBy: '',
+    });
+  }
+
+  /** Returns the PUBLISH packet. `secondsLeft` is the time until the message expires. */
+  encode(version: Version, how: Sending, packetId: number, secondsLeft: number | undefined): Buffer {
+    const hasOwnProperties = how.subscriptionIds.length > 0 || secondsLeft !== undefined;
+    if (hasOwnProperties)
+      return this.#encode(version, how, packetId, { messageExpiry: secondsLeft, subscriptionIds: how.subscriptionIds });
+    if (how.qos > 0 || how.retain) return this.#encode(version, how, packetId);
+    if (version === 5) this.#sharedPacket5 ??= this.#encode(version, how, 0);
+    else this.#sharedPacket3 ??= this.#encode(version, how, 0);
+    return version === 5 ? this.#sharedPacket5! : this.#sharedPacket3!;
+  }
+
+  #encode(version: Version, { qos, retain, dup = false }: Sending, packetId: number, own?: Properties): Buffer {
+    const { topic, message } = this;
+    if (version === 5) this.#properties ??= propertiesOf(message);
+    const properties = own ? { ...this.#properties, ...own } : (this.#properties ?? noProperties);
+    return encodePublish(version, {
+      topic,
+      payload: message.payload as Buffer,
+      qos,
+      retain,
+      dup: dup && qos > 0,
+      packetId,
+      properties,
+    });
+  }
+}

@@ -1,0 +1,321 @@
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { SentMessage } from '../../core/session/inbox.ts';
+import type { ClientSession } from '../../router/sessions/client-session.ts';
+import type { SessionMessage } from '../../router/sessions/inbox-port.ts';
+import type { InboxSteps, SessionInbox } from '../../router/sessions/session-inbox.ts';
+import type { AckStep, Outbox, Source } from './outbox.ts';
+import { Publication, type Sending } from './publication.ts';
+
+/** The parts of a connected client that the delivery of its persistent session uses. */
+export interface PumpedClient {
+  readonly outbox: Pick<
+    Outbox,
+    'inFlight' | 'inFlightMax' | 'hasRoomFor' | 'addSource' | 'reserve' | 'free' | 'publish' | 'release'
+  >;
+  readonly subscriptions: { match(publication: Publication): Sending | undefined };
+  close(reason: 'unspecifiedError', text: string): void;
+}
+
+const pageMax = 500;
+/** A QoS 1 packet id is recorded if its message is unacknowledged after this time. Most acks come sooner. */
+const recordIdsMs = 100;
+/** How often delayed messages are checked. */
+const delayedMs = 250;
+const restoreMs = 15_000;
+const stopMs = 1_000;
+
+/** Lets the sessions that read a message together share its encoded packets. */
+const publications = new WeakMap<SessionMessage, Publication>();
+
+/** The state that all partitions of one connection's session share. */
+interface Shared {
+  readonly session: ClientSession;
+  readonly client: PumpedClient;
+  /** The number of reasons not to send now. */
+  pauses: number;
+  /** The number of packet ids that are reserved for messages which have not been sent again yet. */
+  unsent: number;
+}
+
+/** Delivers the messages of a persistent session to its connection, in the order of each partition. */
+export class SessionPump {
+  readonly #shared: Shared;
+  readonly #sources = new Map<SessionInbox, InboxSource>();
+
+  constructor(session: ClientSession, client: PumpedClient) {
+    this.#shared = { session, client, pauses: 0, unsent: 0 };
+  }
+
+  /** Fences earlier connections, and reserves the packet ids that they left open. Call it before the CONNACK. */
+  async restore(): Promise<void> {
+    const { session } = this.#shared;
+    const sources = this.#addSources();
+    if (sources.length === 0) return;
+    const restored = session.applyFilters().then(() => Promise.all(sources.map((source) => source.restore())));
+    if (!(await this.#within(restoreMs, restored))) throw new BrokerError('partition_unavailable');
+  }
+
+  /** Begins to send. Call it after the CONNACK. */
+  start(): void {
+    this.#addSources();
+    for (const source of this.#sources.values()) source.start();
+    this.#shared.session.onNewInbox = () => {
+      for (const source of this.#addSources()) source.start();
+    };
+  }
+
+  /** Holds messages back until the returned function is called. */
+  pause(): () => void {
+    this.#shared.pauses += 1;
+    return () => {
+      this.#shared.pauses -= 1;
+      for (const source of this.#sources.values()) source.pump();
+    };
+  }
+
+  /** Stops sending, and waits briefly until the last acks and the open packet ids are recorded. Never rejects. */
+  async stop(): Promise<void> {
+    this.#shared.session.onNewInbox = undefined;
+    await this.#within(stopMs, Promise.all(Array.from(this.#sources.values(), (source) => source.stop())));
+  }
+
+  #addSources(): InboxSource[] {
+    const added = this.#shared.session.inboxes.filter((inbox) => !this.#sources.has(inbox));
+    for (const inbox of added) this.#sources.set(inbox, new InboxSource(inbox, this.#shared));
+    return added.map((inbox) => this.#sources.get(inbox)!);
+  }
+
+  /** Resolves with whether `work` has finished in time. */
+  #within(ms: number, work: Promise<unknown>): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      const stopTimer = this.#shared.session.clock.after(ms, () => resolve(false));
+      work.then(() => resolve(true), reject).finally(stopTimer);
+    });
+  }
+}
+
+/** A message that is about to be sent. `how` is undefined if the client must not get it. */
+interface Prepared {
+  readonly offset: number;
+  readonly publication: Publication;
+  readonly how: Sending | undefined;
+  /** The reserved packet id, or 0 for none. */
+  readonly packetId: number;
+  readonly isRepeat: boolean;
+}
+
+/** Delivers a session's messages from one partition, and records the steps of their handshakes there. */
+class InboxSource implements Source {
+  readonly #inbox: SessionInbox;
+  readonly #shared: Shared;
+  readonly #outbox: PumpedClient['outbox'];
+  /** The messages that wait for PUBACK or PUBREC, by packet id. */
+  readonly #inFlight = new Map<number, SentMessage & { isRecorded: boolean }>();
+  /** The messages that an earlier connection left unacknowledged and this one has not sent yet, by offset. */
+  readonly #repeats = new Map<number, SentMessage>();
+  /** The delayed messages that were passed over. */
+  #delayed: { readonly offset: number; readonly dueAt: number }[] = [];
+  /** The offsets of delayed messages that are now due. */
+  readonly #due: number[] = [];
+  #releasing: readonly number[] = [];
+  #buffer: SessionMessage[] = [];
+  #next = 0;
+  #hasMore = true;
+  #state: 'new' | 'idle' | 'running' | 'stopped' = 'new';
+  #lastRecord: Promise<void> | undefined;
+  #stopWatching: (() => void) | undefined;
+  #stopIdTimer: (() => void) | undefined;
+  #stopDelayTimer: (() => void) | undefined;
+
+  constructor(inbox: SessionInbox, shared: Shared) {
+    this.#inbox = inbox;
+    this.#shared = shared;
+    this.#outbox = shared.client.outbox;
+  }
+
+  async restore(): Promise<void> {
+    const { sent = [], releasing = [] } = await this.#inbox.record({});
+    for (const message of sent) this.#repeats.set(message.offset, message);
+    this.#shared.unsent += sent.length;
+    this.#releasing = releasing;
+    for (const packetId of [...sent.map((one) => one.packetId), ...releasing]) this.#outbox.reserve(this, packetId);
+  }
+
+  start(): void {
+    if (this.#state !== 'new') return;
+    this.#state = 'idle';
+    this.#outbox.addSource(this);
+    for (const packetId of this.#releasing) this.#outbox.release(packetId);
+    this.#stopWatching = this.#inbox.watch(() => {
+      this.#hasMore = true;
+      this.pump();
+    });
+    this.pump();
+  }
+
+  async stop(): Promise<void> {
+    this.#state = 'stopped';
+    for (const stop of [this.#stopWatching, this.#stopIdTimer, this.#stopDelayTimer]) stop?.();
+    this.#recordIds();
+    await this.#lastRecord;
+  }
+
+  pump(): void {
+    if (this.#state === 'idle' && this.#hasWork) this.#run().catch((error) => this.#fail(error));
+  }
+
+  acknowledged(packetId: number, step: AckStep): void {
+    const message = this.#inFlight.get(packetId);
+    this.#inFlight.delete(packetId);
+    const acked = message === undefined ? [] : [message.offset];
+    // A recorded id stays reserved until its end is committed. Otherwise a crash could leave two messages with it.
+    const free = () => this.#outbox.free(packetId);
+    if (step === 'pubrec') this.#record({ acked }, () => this.#outbox.release(packetId));
+    else if (step !== 'puback') this.#record({ acked, completed: [packetId] }, free);
+    else if (message?.isRecorded) this.#record({ acked }, free);
+    else {
+      this.#record({ acked });
+      free();
+    }
+  }
+
+  get #hasWork(): boolean {
+    const hasMessages = this.#hasMore || this.#buffer.length + this.#due.length > 0;
+    return hasMessages && this.#shared.pauses === 0 && this.#hasRoomFor(0);
+  }
+
+  #hasRoomFor(qos: number): boolean {
+    const outbox = this.#outbox;
+    if (!outbox.hasRoomFor({ qos: 0, retain: false, subscriptionIds: [] })) return false;
+    // Repeats hold their ids already, so they must not wait for free ones.
+    const unsent = this.#repeats.size > 0 ? this.#shared.unsent : 0;
+    return qos === 0 || outbox.inFlight - unsent < outbox.inFlightMax;
+  }
+
+  async #run(): Promise<void> {
+    this.#state = 'running';
+    while (this.#state === 'running' && this.#hasWork) {
+      if (this.#buffer.length === 0) await this.#read();
+      else {
+        const batch = this.#prepare();
+        if (batch.length === 0) break;
+        await this.#send(batch);
+      }
+    }
+    if (this.#state === 'running') this.#state = 'idle';
+  }
+
+  async #read(): Promise<void> {
+    if (this.#due.length > 0) return this.#readDue();
+    // Cleared first, so that an arrival during the read causes another one.
+    this.#hasMore = false;
+    const { messages, next, hasMore } = await this.#inbox.read(this.#next, pageMax);
+    const { now } = this.#shared.session.clock;
+    this.#hasMore ||= hasMore;
+    this.#next = next;
+    for (const message of messages) {
+      if (message.dueAt <= now) this.#buffer.push(message);
+      else this.#delayed.push({ offset: message.offset, dueAt: message.dueAt });
+    }
+    // The inbox has dropped the older ones.
+    this.#delayed.splice(0, this.#delayed.length - limits.inboxMessagesMax);
+    this.#awaitDelayed();
+  }
+
+  async #readDue(): Promise<void> {
+    const offset = this.#due[0]!;
+    const { messages, next, hasMore } = await this.#inbox.read(offset, 1);
+    if (next > offset || !hasMore) this.#due.shift();
+    this.#buffer = messages.filter((message) => message.offset === offset);
+  }
+
+  #awaitDelayed(): void {
+    if (this.#delayed.length === 0 || this.#state === 'stopped') return;
+    const { clock } = this.#shared.session;
+    this.#stopDelayTimer ??= clock.after(delayedMs, () => {
+      const { now } = clock;
+      this.#stopDelayTimer = undefined;
+      for (const { offset, dueAt } of this.#delayed) if (dueAt <= now) this.#due.push(offset);
+      this.#delayed = this.#delayed.filter(({ dueAt }) => dueAt > now);
+      this.#awaitDelayed();
+      this.pump();
+    });
+  }
+
+  /** Takes as many buffered messages as the client has room for, and gives them packet ids. */
+  #prepare(): Prepared[] {
+    const batch: Prepared[] = [];
+    for (const message of this.#buffer) {
+      const { offset } = message;
+      const publication = publications.get(message) ?? new Publication(message);
+      publications.set(message, publication);
+      const match = message.isWithheld ? undefined : this.#shared.client.subscriptions.match(publication);
+      const repeat = this.#repeats.get(offset);
+      const qos = ((repeat ?? match)?.qos ?? 0) as Sending['qos'];
+      if (!this.#hasRoomFor(qos)) break;
+      const how = match && repeat ? { ...match, qos, dup: true } : match;
+      batch.push({
+        offset,
+        publication,
+        how,
+        packetId: this.#packetIdFor(offset, qos),
+        isRepeat: repeat !== undefined,
+      });
+    }
+    this.#buffer.splice(0, batch.length);
+    return batch;
+  }
+
+  #packetIdFor(offset: number, qos: number): number {
+    if (qos === 0) return 0;
+    const packetId = this.#repeats.get(offset)?.packetId ?? this.#outbox.reserve(this);
+    const isRecorded = this.#repeats.delete(offset);
+    if (isRecorded) this.#shared.unsent -= 1;
+    this.#inFlight.set(packetId, { offset, packetId, qos, isRecorded });
+    return packetId;
+  }
+
+  async #send(batch: readonly Prepared[]): Promise<void> {
+    const acked = batch.filter(({ packetId }) => packetId === 0).map(({ offset }) => offset);
+    // QoS 0 and 2 must not arrive twice, so their step is committed first.
+    if (batch.some(({ how, isRepeat }) => how !== undefined && how.qos !== 1 && !isRepeat)) {
+      await this.#inbox.record({ sent: this.#takeUnrecorded(), acked });
+    } else if (acked.length > 0) this.#record({ acked });
+    for (const prepared of batch) if (this.#state !== 'stopped') this.#publish(prepared);
+    if (this.#state === 'stopped' || this.#inFlight.size === 0) return;
+    this.#stopIdTimer ??= this.#shared.session.clock.after(recordIdsMs, () => this.#recordIds());
+  }
+
+  #publish({ publication, how, packetId, isRepeat }: Prepared): void {
+    const isSent = how !== undefined && this.#outbox.publish(publication, how, packetId);
+    if (isSent || packetId === 0) return;
+    // The client may hold the id of a QoS 2 repeat, and only a PUBREL frees it there.
+    const needsRelease = isRepeat && this.#inFlight.get(packetId)?.qos === 2;
+    this.acknowledged(packetId, needsRelease ? 'pubrec' : 'refused');
+  }
+
+  #recordIds(): void {
+    this.#stopIdTimer = undefined;
+    const sent = this.#takeUnrecorded();
+    if (sent.length > 0) this.#record({ sent });
+  }
+
+  #takeUnrecorded(): SentMessage[] {
+    const messages = [...this.#inFlight.values()].filter(({ isRecorded }) => !isRecorded);
+    for (const message of messages) message.isRecorded = true;
+    return messages.map(({ offset, packetId, qos }) => ({ offset, packetId, qos }));
+  }
+
+  #record(steps: InboxSteps, onCommitted?: () => void): void {
+    this.#lastRecord = this.#inbox.record(steps).then(
+      () => (this.#state === 'stopped' ? undefined : onCommitted?.()),
+      (error) => this.#fail(error),
+    );
+  }
+
+  #fail(error: Error): void {
+    if (this.#state === 'stopped') return;
+    this.#shared.client.close('unspecifiedError', `The session's messages are unavailable. ${error.message}`);
+  }
+}

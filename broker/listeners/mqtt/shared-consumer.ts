@@ -1,0 +1,155 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { limits } from '../../../proto/limits.ts';
+import type { SettleRequest } from '../../router/router.ts';
+import type { SharedSubscription } from '../../router/shared-subscriptions.ts';
+import type { ClientState } from './client-state.ts';
+import { toMqttError } from './mqtt-context.ts';
+import type { Source } from './outbox.ts';
+import type { Qos } from './packets/packet.ts';
+import { Publication } from './publication.ts';
+import { type Match, sendingOf } from './subscriber.ts';
+
+/** The time after which other members get the messages of a member whose node died. */
+const leaseMs = 15_000;
+const retryMs = 500;
+/** The most unacknowledged messages of one member. A small number leaves the backlog to the faster members. */
+const heldMax = 32;
+
+interface Held {
+  readonly lease: string;
+  readonly publication: Publication;
+}
+
+/** One client's membership in a shared subscription. It leases messages as a REST consumer does, and acks them at PUBACK. */
+export class SharedConsumer implements Source {
+  options: Match;
+  readonly #client: ClientState;
+  readonly #filter: string;
+  readonly #stopped = new AbortController();
+  readonly #leave: () => Promise<void>;
+  readonly #extending: NodeJS.Timeout;
+  #subscription: SharedSubscription | undefined;
+  readonly #unsent: Held[] = [];
+  /** The leases of sent messages, by packet id. */
+  readonly #inFlight = new Map<number, string>();
+  readonly #acks: string[] = [];
+  #isReceiving = false;
+  /** The subscription must be looked up, and the right to it checked, before the next receive. */
+  #mustFind = true;
+  /** The size of the next receive. It grows only while there is a backlog, so that a few messages spread over all members. */
+  #batchSize = 1;
+
+  constructor(client: ClientState, filter: string, options: Match) {
+    this.#client = client;
+    this.#filter = filter;
+    this.options = options;
+    this.#leave = client.context.router.sharedSubscriptions.join(filter);
+    this.#extending = setInterval(() => this.#extendLeases(), leaseMs / 3).unref();
+    client.outbox.addSource(this);
+    client.outbox.pumpSoon();
+  }
+
+  get qos(): Qos {
+    return this.options.qos;
+  }
+
+  pump(): void {
+    while (this.#unsent.length > 0 && this.#client.outbox.room > 0) this.#send(this.#unsent.shift()!);
+    const held = this.#inFlight.size;
+    // A member without messages always asks for one. That shows the other nodes that the subscription is in use.
+    const room = Math.min(this.#batchSize, heldMax - held, this.#client.outbox.room || Number(held === 0));
+    if (room > 0 && this.#unsent.length === 0 && !this.#isReceiving && !this.#stopped.signal.aborted) {
+      this.#receive(room).catch((error) => this.#client.connection.close(error));
+    }
+  }
+
+  acknowledged(packetId: number): void {
+    const lease = this.#inFlight.get(packetId);
+    this.#inFlight.delete(packetId);
+    this.#client.outbox.free(packetId);
+    if (lease !== undefined) this.#ack(lease);
+  }
+
+  /** Leaves the subscription. After an UNSUBSCRIBE, the client may still ack its messages until their leases run out. */
+  async stop(): Promise<void> {
+    const { outbox, connection } = this.#client;
+    this.#stopped.abort();
+    clearInterval(this.#extending);
+    outbox.removeSource(this);
+    const release = this.#unsent.splice(0).map(({ lease }) => lease);
+    const nack = [...(connection.isClosed ? this.#inFlight.values() : [])].map((lease) => ({
+      lease,
+      delayMs: 0,
+      error: 'The MQTT client disconnected.',
+    }));
+    await this.#settle({ ack: this.#acks.splice(0), release, nack });
+    await this.#leave();
+  }
+
+  async #receive(max: number): Promise<void> {
+    const { id, context, actor, counts } = this.#client;
+    const { signal } = this.#stopped;
+    this.#isReceiving = true;
+    try {
+      if (this.#mustFind) this.#subscription = await context.router.sharedSubscriptions.find(actor, this.#filter);
+      this.#mustFind = false;
+      const { name, consumer } = this.#subscription!;
+      const request = { max, waitMs: limits.waitMsMax, leaseMs, consumer: id.slice(0, limits.consumerLengthMax) };
+      const deliveries = await context.router.subscriptions.receive(consumer, name, request, signal);
+      this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, heldMax);
+      if (signal.aborted) await this.#settle({ release: deliveries.map(({ lease }) => lease) });
+      else
+        this.#unsent.push(
+          ...deliveries.map((delivery) => ({ lease: delivery.lease, publication: new Publication(delivery) })),
+        );
+    } catch (error) {
+      if (signal.aborted) return;
+      this.#mustFind = true;
+      counts.noteProblem(`${this.#filter} gets no messages: ${toMqttError(error, context.log).message}`);
+      await pause(retryMs);
+    }
+    this.#isReceiving = false;
+    this.pump();
+  }
+
+  #send({ lease, publication }: Held): void {
+    const { outbox } = this.#client;
+    const verdict = this.#subscription!.judge(publication.topic);
+    if (verdict === 'forbidden') {
+      this.#mustFind = true;
+      void this.#settle({ release: [lease] });
+    }
+    if (verdict === 'unwanted') this.#ack(lease);
+    if (verdict !== 'wanted') return;
+    const how = sendingOf(publication, this.options);
+    const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
+    if (!outbox.publish(publication, how, packetId)) {
+      outbox.free(packetId);
+      void this.#settle({
+        reject: [{ lease, reason: 'The message has expired, or is too large for the MQTT client.' }],
+      });
+    } else if (packetId === 0) this.#ack(lease);
+    else this.#inFlight.set(packetId, lease);
+  }
+
+  #ack(lease: string): void {
+    if (this.#acks.push(lease) === 1) queueMicrotask(() => this.#settle({ ack: this.#acks.splice(0) }));
+  }
+
+  #extendLeases(): void {
+    // An unsent message goes back instead, because another member may have room for it.
+    const release = this.#unsent.splice(0).map(({ lease }) => lease);
+    void this.#settle({ release, extend: [...this.#inFlight.values()].map((lease) => ({ lease, leaseMs })) }).then(() =>
+      this.pump(),
+    );
+  }
+
+  /** Settles leases. If that fails, they run out and their messages are delivered again, which QoS 1 allows. */
+  async #settle(leases: Partial<SettleRequest>): Promise<void> {
+    if (this.#subscription === undefined || Object.values(leases).every(({ length }) => length === 0)) return;
+    const { name, consumer } = this.#subscription;
+    await this.#client.context.router.subscriptions
+      .settle(consumer, name, leases as SettleRequest)
+      .catch(() => undefined);
+  }
+}

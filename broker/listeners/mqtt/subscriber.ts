@@ -1,0 +1,251 @@
+import { matchesMqttFilter } from '../../../proto/mqtt-names.ts';
+import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
+import type { ClientState } from './client-state.ts';
+import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
+import type { AckStep, Source } from './outbox.ts';
+import { isTopicName } from './packets/decode.ts';
+import { MqttError, type Qos } from './packets/packet.ts';
+import { Publication, type Sending } from './publication.ts';
+
+/** The options of one filter, or the combined options of all of a client's filters that match a message. */
+export interface Match {
+  readonly qos: Qos;
+  readonly retainAsPublished: boolean;
+  readonly subscriptionIds: readonly number[];
+  /** The message reaches the client through its persistent session, and not live. */
+  readonly isDurable: boolean;
+}
+
+/** A client's filter that is not shared. */
+export interface Subscription extends Match {
+  readonly subscriber: Subscriber;
+  readonly filter: string;
+  readonly noLocal: boolean;
+  /** Partition → the offset at which the filter began. Only for partitions in which the client was behind at that time. */
+  readonly startsAt: ReadonlyMap<number, number> | undefined;
+}
+
+/** Overlapping filters give one copy of a message, with the highest QoS and all subscription ids (§3.3.4). */
+export function combine(a: Match | undefined, b: Match): Match {
+  if (a === undefined) return b;
+  return {
+    qos: Math.max(a.qos, b.qos) as Qos,
+    retainAsPublished: a.retainAsPublished || b.retainAsPublished,
+    subscriptionIds: [...a.subscriptionIds, ...b.subscriptionIds],
+    isDurable: a.isDurable || b.isDurable,
+  };
+}
+
+export function sendingOf(publication: Publication, { qos, retainAsPublished, subscriptionIds }: Match): Sending {
+  return {
+    qos: Math.min(qos, publication.qos) as Qos,
+    retain: retainAsPublished && publication.retain,
+    subscriptionIds,
+  };
+}
+
+export const isSystemTopic = (nameOrFilter: string): boolean => nameOrFilter.startsWith('$SYS/');
+
+interface Queued {
+  readonly publication: Publication;
+  readonly how: Sending;
+  next: Queued | undefined;
+}
+
+function sizeOf({ topic, message: { payload, headers } }: Publication): number {
+  return headers.reduce(
+    (sum, { name, value }) => sum + name.length + value.length,
+    messageOverheadBytes + topic.length + payload.length,
+  );
+}
+
+/**
+ * Holds one client's filters, and sends it live and retained messages. Messages for a slow client wait in a queue. When
+ * the queue is full, the client falls behind and reads on from the log at its own pace. So it never delays other clients.
+ */
+export class Subscriber implements Source {
+  /** The number of queued messages. */
+  waiting = 0;
+  /** The filters that match the message being routed. Only live delivery uses it, to avoid a map for each message. */
+  matched: Match | undefined;
+  readonly #client: ClientState;
+  readonly #reader: LiveReader;
+  readonly #byFilter = new Map<string, Subscription>();
+  #withWildcards: readonly Subscription[] | undefined;
+  #first: Queued | undefined;
+  #last: Queued | undefined;
+  #queuedBytes = 0;
+  #emptied: PromiseWithResolvers<void> | undefined;
+  /** Partition → the next offset to read from the log. Undefined unless the client is behind. */
+  #behind: Map<number, number> | undefined;
+
+  constructor(client: ClientState, reader: LiveReader) {
+    this.#client = client;
+    this.#reader = reader;
+    client.outbox.addSource(this);
+  }
+
+  add(options: Omit<Subscription, 'subscriber' | 'startsAt'>): Subscription {
+    const { filter, qos, noLocal, retainAsPublished, subscriptionIds, isDurable } = options;
+    const positions =
+      this.#behind &&
+      new Map([...this.#behind.keys()].map((partition) => [partition, this.#reader.position(partition)]));
+    const { startsAt } = this.#byFilter.get(filter) ?? { startsAt: positions };
+    const subscription = {
+      qos,
+      retainAsPublished,
+      subscriptionIds,
+      isDurable,
+      subscriber: this,
+      filter,
+      noLocal,
+      startsAt,
+    };
+    this.#byFilter.set(filter, subscription);
+    this.#withWildcards = undefined;
+    return subscription;
+  }
+
+  remove(subscription: Subscription): void {
+    if (this.#byFilter.get(subscription.filter) === subscription) this.#byFilter.delete(subscription.filter);
+    this.#withWildcards = undefined;
+  }
+
+  /** Decides by the client's present filters and rights how it gets a message. Undefined: it does not get it. */
+  match(publication: Publication): Sending | undefined {
+    const match = this.#subscriptionsOf(publication).reduce<Match | undefined>(combine, undefined);
+    return match && sendingOf(publication, match);
+  }
+
+  /** Whether a message whose topic fits the filter may be sent. Checks No Local, `$` topics and the user's rights. */
+  accepts({ filter, noLocal }: Subscription, { topic, message }: Publication): boolean {
+    const { id, actor, context, counts } = this.#client;
+    const byWildcard = filter[0] === '+' || filter[0] === '#';
+    if (noLocal && message.client === id && message.publishedBy === actor.user) return false;
+    if (topic[0] === '$' && (byWildcard || isSystemTopic(topic))) return !byWildcard;
+    if (context.router.mqttTopics.mayRead(actor, topic, byWildcard)) return true;
+    // A leading wildcard leaves out private topics. Reporting their messages would reveal them.
+    if (!byWildcard)
+      counts.noteDrop('forbidden', `Messages for ${filter} are withheld: ${actor.user} may no longer read that topic.`);
+    return false;
+  }
+
+  /** Takes a new message from live delivery. `position` is undefined for a message that is not in the log. */
+  offer(publication: Publication, match: Match, position: LiveMessage | undefined): void {
+    const isFull =
+      this.#first !== undefined &&
+      (this.#queuedBytes > mqttLimits.queuedBytesMax ||
+        this.#client.context.counts.waitingBytes.out > mqttLimits.nodeQueuedBytesMax);
+    const readsFrom = position && this.#behind?.get(position.partition);
+    if (readsFrom !== undefined && readsFrom <= position!.offset) return;
+    if (!isFull) this.send(publication, sendingOf(publication, match));
+    // A delayed message comes long after its offset, so reading from there would repeat others.
+    else if (position?.dueAt === 0) this.#fallBehind(position);
+    else if (position !== undefined) this.missed(match, 1);
+  }
+
+  /** Sends a message, or queues it. The caller limits the queue, for example by waiting for `emptied`. */
+  send(publication: Publication, how: Sending): void {
+    const { outbox, connection } = this.#client;
+    if (this.#first === undefined && outbox.hasRoomFor(how)) this.#write(publication, how);
+    else if (!connection.isClosed) {
+      const queued = { publication, how, next: undefined };
+      if (this.#last === undefined) this.#first = queued;
+      else this.#last.next = queued;
+      this.#last = queued;
+      this.#count(1, sizeOf(publication));
+    }
+  }
+
+  /** Resolves when the queue is empty. */
+  async emptied(): Promise<void> {
+    if (this.#first === undefined) return;
+    this.#emptied ??= Promise.withResolvers();
+    await this.#emptied.promise;
+  }
+
+  /** Reports messages that left the log before they could be sent. A QoS 1 or 2 client learns of it by a disconnect. */
+  missed({ qos }: Pick<Match, 'qos'>, atMost: number): void {
+    const { counts, connection } = this.#client;
+    counts.noteDrop('too_slow', 'The topic dropped messages before the client had read them.', atMost);
+    if (qos > 0)
+      connection.close(
+        new MqttError('quotaExceeded', `The client reads too slowly, and has missed up to ${atMost} messages.`),
+      );
+  }
+
+  pump(): void {
+    const { outbox, connection } = this.#client;
+    while (this.#first !== undefined && (connection.isClosed || outbox.hasRoomFor(this.#first.how))) {
+      const { publication, how, next } = this.#first;
+      this.#first = next;
+      this.#count(-1, -sizeOf(publication));
+      // The filter or the right may have ended while the message waited.
+      if (!connection.isClosed && this.match(publication)) this.#write(publication, how);
+    }
+    if (this.#first !== undefined) return;
+    this.#last = undefined;
+    this.#emptied?.resolve();
+    this.#emptied = undefined;
+  }
+
+  acknowledged(packetId: number, step: AckStep): void {
+    if (step === 'pubrec') this.#client.outbox.release(packetId);
+    else this.#client.outbox.free(packetId);
+  }
+
+  #write(publication: Publication, how: Sending): void {
+    const { outbox } = this.#client;
+    const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
+    if (!outbox.publish(publication, how, packetId) && packetId !== 0) outbox.free(packetId);
+  }
+
+  #count(messages: number, bytes: number): void {
+    this.waiting += messages;
+    this.#queuedBytes += bytes;
+    this.#client.context.counts.waitingBytes.out += bytes;
+  }
+
+  #subscriptionsOf(publication: Publication): Subscription[] {
+    this.#withWildcards ??= [...this.#byFilter.values()].filter(({ filter }) => !isTopicName(filter));
+    const fitting = this.#withWildcards.filter(({ filter }) => matchesMqttFilter(filter, publication.topic));
+    const exact = this.#byFilter.get(publication.topic);
+    if (exact !== undefined) fitting.push(exact);
+    return fitting.filter((subscription) => this.accepts(subscription, publication));
+  }
+
+  #fallBehind({ partition, offset }: LiveMessage): void {
+    if (this.#behind === undefined) {
+      this.#behind = new Map([[partition, offset]]);
+      this.#client.counts.noteProblem('The client reads more slowly than its messages arrive.');
+      this.#catchUp(this.#behind).catch((error) => this.#client.connection.close(error));
+    } else this.#behind.set(partition, offset);
+  }
+
+  /** Reads the partitions in turn, a page at a time, until each has reached live delivery. */
+  async #catchUp(behind: Map<number, number>): Promise<void> {
+    // A partition that is set again goes to the end of the map, and the loop meets it again.
+    for (const [partition, from] of behind) {
+      await this.emptied();
+      if (this.#client.connection.isClosed) return;
+      const { messages, next, missed } = await this.#reader.readAgain(partition, from);
+      if (missed > 0)
+        this.missed(
+          { qos: [...this.#byFilter.values()].some(({ qos, isDurable }) => qos > 0 && !isDurable) ? 1 : 0 },
+          missed,
+        );
+      for (const message of messages) this.#sendFromLog(message);
+      behind.delete(partition);
+      if (next < this.#reader.position(partition)) behind.set(partition, next);
+    }
+    this.#behind = undefined;
+  }
+
+  #sendFromLog(message: LiveMessage): void {
+    const publication = new Publication(message);
+    const match = this.#subscriptionsOf(publication)
+      .filter(({ startsAt }) => message.offset >= (startsAt?.get(message.partition) ?? 0))
+      .reduce<Match | undefined>(combine, undefined);
+    if (match !== undefined && !match.isDurable) this.send(publication, sendingOf(publication, match));
+  }
+}

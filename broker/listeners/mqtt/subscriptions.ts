@@ -1,0 +1,255 @@
+import { matchesMqttFilter, parseShare } from '../../../proto/mqtt-names.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { coreFilters } from '../../core/routing/filter.ts';
+import type { ClientState } from './client-state.ts';
+import type { LiveDelivery } from './live-delivery.ts';
+import { toMqttError } from './mqtt-context.ts';
+import { mqttLimits } from './mqtt-limits.ts';
+import { encodeSuback, encodeUnsuback } from './packets/encode.ts';
+import {
+  type FilterRequest,
+  MqttError,
+  type Qos,
+  type Reason,
+  reasons,
+  type Subscribe,
+  type Unsubscribe,
+} from './packets/packet.ts';
+import { Publication } from './publication.ts';
+import { SessionPump } from './session-pump.ts';
+import { SharedConsumer } from './shared-consumer.ts';
+import { isSystemTopic, type Match, Subscriber, type Subscription, sendingOf } from './subscriber.ts';
+
+/** A filter in force, and the object that delivers its messages. */
+type Active = Subscription | SharedConsumer;
+
+/** The bits in which a persistent session stores the options of a filter. */
+const flagBits = { noLocal: 1, retainAsPublished: 2 };
+const noIds: readonly number[] = [];
+
+/** The reasons for which one filter is refused. Any other failure ends the connection: clients retry only after a reconnect. */
+const filterRefusals: { readonly [Name in Reason]?: Reason } = {
+  notAuthorized: 'notAuthorized',
+  topicFilterInvalid: 'topicFilterInvalid',
+  topicNameInvalid: 'topicFilterInvalid',
+  quotaExceeded: 'quotaExceeded',
+  implementationSpecificError: 'implementationSpecificError',
+};
+
+/** Handles one client's SUBSCRIBE and UNSUBSCRIBE, and connects each filter to its source of messages. */
+export class Subscriptions {
+  readonly subscriber: Subscriber;
+  /** The filters in force, as the client wrote them. */
+  readonly active = new Map<string, Active>();
+  readonly #client: ClientState;
+  readonly #live: LiveDelivery;
+  readonly #pump: SessionPump | undefined;
+  /** The filters for which the node's reader follows the log on behalf of this client. */
+  readonly #watched = new Set<string>();
+  /** Subscriptions whose retained messages are still to be sent, by filter. Undefined while none are being sent. */
+  #retainedDue: Map<string, Subscription> | undefined;
+
+  constructor(client: ClientState, live: LiveDelivery) {
+    this.#client = client;
+    this.#live = live;
+    this.subscriber = new Subscriber(client, live.reader);
+    const { session, outbox, connection } = client;
+    const close = (reason: Reason, text: string) => connection.close(new MqttError(reason, text));
+    this.#pump = session.isPersistent
+      ? new SessionPump(session, { outbox, subscriptions: this.subscriber, close })
+      : undefined;
+  }
+
+  /** Puts the filters of a resumed session back in force. Nothing is sent before `start`. */
+  async restore(): Promise<void> {
+    await this.#pump?.restore();
+    const requests = this.#client.session.filters.map(({ filter, qos, flags, subscriptionId }): FilterRequest => {
+      const options = {
+        noLocal: (flags & flagBits.noLocal) !== 0,
+        retainAsPublished: (flags & flagBits.retainAsPublished) !== 0,
+      };
+      return { filter, qos: qos as Qos, subscriptionId, sendRetained: 'never', ...options };
+    });
+    await Promise.all(requests.map((request) => this.#watch(request)));
+    if (!this.#client.connection.isClosed) for (const request of requests) this.#activate(request);
+  }
+
+  start(): void {
+    this.#pump?.start();
+    this.#client.outbox.pumpSoon();
+  }
+
+  async subscribe({ packetId, filters }: Subscribe): Promise<void> {
+    const { connection, wantsReasons } = this.#client;
+    const requests = filters.map(
+      (request): FilterRequest => (request.qos === 2 && parseShare(request.filter) ? { ...request, qos: 1 } : request),
+    );
+    const refusals = await this.#check(requests);
+    const granted = () => requests.filter(({ filter }) => !refusals.has(filter));
+    const resume = this.#pump?.pause();
+    await this.#store(granted(), refusals);
+    await Promise.all(granted().map((request) => this.#watch(request)));
+    if (connection.isClosed) return;
+    const codes = requests.map(({ filter, qos }) =>
+      refusals.has(filter) ? reasons[refusals.get(filter)!.reason] : qos,
+    );
+    const [refusal] = wantsReasons ? refusals.values() : [];
+    const text = refusal?.message;
+    connection.reply(
+      connection.withReason(text, (reasonString) => encodeSuback(connection.version!, packetId, codes, reasonString)),
+    );
+    if (!connection.isClosed) for (const request of granted()) this.#activate(request);
+    resume?.();
+  }
+
+  async unsubscribe({ packetId, filters }: Unsubscribe): Promise<void> {
+    const { connection, session } = this.#client;
+    const codes = filters.map((filter) => (this.active.has(filter) ? reasons.success : reasons.noSubscriptionExisted));
+    await session.subscribe([], [...filters]);
+    await Promise.all(filters.map((filter) => this.#deactivate(filter)));
+    connection.reply(encodeUnsuback(connection.version!, packetId, codes));
+  }
+
+  /** Ends all delivery after the connection has closed. Resolves when the client's last acks are stored. */
+  async stop(): Promise<void> {
+    this.subscriber.pump();
+    await Promise.all([
+      this.#pump?.stop(),
+      ...[...this.active.keys(), ...this.#watched].map((filter) => this.#deactivate(filter)),
+    ]);
+  }
+
+  /** Checks filters and creates their topics. Returns the refusals, by filter. */
+  async #check(requests: readonly FilterRequest[]): Promise<Map<string, MqttError>> {
+    const { context, actor, connection } = this.#client;
+    const tooMany = () => new MqttError('quotaExceeded', `A client may have ${mqttLimits.filtersMax} filters.`);
+    if (requests.length > mqttLimits.filtersMax) throw tooMany();
+    const refusals = new Map<string, MqttError>();
+    let free = mqttLimits.filtersMax - this.active.size;
+    for (const { filter } of requests) {
+      if (connection.isClosed) break;
+      try {
+        if (!this.active.has(filter) && free-- <= 0) throw tooMany();
+        if (parseShare(filter)) await context.router.sharedSubscriptions.find(actor, filter);
+        else if (!isSystemTopic(filter)) await context.router.mqttTopics.prepare(actor, filter);
+        else if (!coreFilters(filter)) throw new BrokerError('invalid_filter');
+      } catch (error) {
+        refusals.set(filter, this.#refusal(filter, error));
+      }
+    }
+    return refusals;
+  }
+
+  /** Writes filters into a persistent session. If they exceed its limits, they are added to `refusals`. */
+  async #store(requests: readonly FilterRequest[], refusals: Map<string, MqttError>): Promise<void> {
+    const { session, connection } = this.#client;
+    if (!session.isPersistent || connection.isClosed) return;
+    const stored = requests.map((request) => {
+      const { filter, qos, subscriptionId, noLocal, retainAsPublished } = request;
+      const flags = (noLocal ? flagBits.noLocal : 0) | (retainAsPublished ? flagBits.retainAsPublished : 0);
+      return {
+        filter,
+        qos,
+        flags,
+        subscriptionId,
+        routes: this.#pathOf(request) === 'session' ? coreFilters(filter)! : [],
+      };
+    });
+    await session.subscribe(stored, []).catch((error) => {
+      for (const { filter } of requests) refusals.set(filter, this.#refusal(filter, error));
+    });
+  }
+
+  #refusal(filter: string, cause: unknown): MqttError {
+    const error = toMqttError(cause, this.#client.context.log);
+    const reason = filterRefusals[error.reason];
+    if (reason === undefined) throw error;
+    this.#client.counts.noteProblem(`The filter ${filter} was refused: ${error.message}`);
+    return new MqttError(reason, error.message);
+  }
+
+  /** The way on which the messages of a filter reach the client. */
+  #pathOf({ filter, qos }: FilterRequest): 'shared' | 'system' | 'session' | 'live' {
+    if (parseShare(filter)) return 'shared';
+    if (isSystemTopic(filter)) return 'system';
+    return qos > 0 && this.#client.session.isPersistent ? 'session' : 'live';
+  }
+
+  async #watch(request: FilterRequest): Promise<void> {
+    const { filter } = request;
+    const { connection, login } = this.#client;
+    if (this.#pathOf(request) !== 'live' || this.#watched.has(filter) || connection.isClosed) return;
+    await this.#live.reader.watch(filter, login.signal);
+    if (connection.isClosed || this.#watched.has(filter)) this.#live.reader.unwatch(filter);
+    else this.#watched.add(filter);
+  }
+
+  #activate(request: FilterRequest): void {
+    const { filter, qos, noLocal, retainAsPublished, subscriptionId, sendRetained } = request;
+    const path = this.#pathOf(request);
+    const match: Match = {
+      qos,
+      retainAsPublished,
+      subscriptionIds: subscriptionId === 0 ? noIds : [subscriptionId],
+      isDurable: path === 'session',
+    };
+    const earlier = this.active.get(filter);
+    if (earlier instanceof SharedConsumer) earlier.options = match;
+    else if (path === 'shared') this.active.set(filter, new SharedConsumer(this.#client, filter, match));
+    else {
+      const subscription = this.subscriber.add({ ...match, filter, noLocal });
+      if (earlier !== undefined) this.#live.remove(earlier);
+      this.#live.add(subscription);
+      this.active.set(filter, subscription);
+      if (sendRetained === 'always' || (sendRetained === 'ifNew' && earlier === undefined))
+        this.#queueRetained(subscription);
+    }
+  }
+
+  async #deactivate(filter: string): Promise<void> {
+    const active = this.active.get(filter);
+    this.active.delete(filter);
+    this.#retainedDue?.delete(filter);
+    if (this.#watched.delete(filter)) this.#live.reader.unwatch(filter);
+    if (active instanceof SharedConsumer) await active.stop();
+    else if (active !== undefined) {
+      this.#live.remove(active);
+      this.subscriber.remove(active);
+    }
+  }
+
+  #queueRetained(subscription: Subscription): void {
+    const isSending = this.#retainedDue !== undefined;
+    this.#retainedDue ??= new Map();
+    this.#retainedDue.set(subscription.filter, subscription);
+    if (!isSending) this.#sendAllRetained(this.#retainedDue).catch((error) => this.#client.connection.close(error));
+  }
+
+  /** Sends retained messages, one filter and one page at a time. The session waits, so an address's newest message comes last. */
+  async #sendAllRetained(due: Map<string, Subscription>): Promise<void> {
+    const resume = this.#pump?.pause();
+    for (const [filter, subscription] of due) {
+      due.delete(filter);
+      await this.#sendRetained(subscription);
+    }
+    this.#retainedDue = undefined;
+    resume?.();
+  }
+
+  #sendRetained(subscription: Subscription): Promise<void> {
+    const { filter, subscriber } = subscription;
+    const send = (publications: readonly Publication[]) => {
+      for (const publication of this.active.has(filter) ? publications : []) {
+        if (subscriber.accepts(subscription, publication))
+          subscriber.send(publication, { ...sendingOf(publication, subscription), retain: true });
+      }
+      return subscriber.emptied();
+    };
+    if (isSystemTopic(filter))
+      return send(this.#live.systemMessages().filter(({ topic }) => matchesMqttFilter(filter, topic)));
+    const { actor, login } = this.#client;
+    return this.#live.reader.retained(actor, filter, login.signal, (page) =>
+      send(page.map((message) => new Publication(message))),
+    );
+  }
+}

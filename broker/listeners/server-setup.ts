@@ -1,0 +1,102 @@
+// Addresses and certificates, as all built-in listeners check them.
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { type AddressInfo, isIPv4, isIPv6, type Server } from 'node:net';
+import type { SecureContextOptions } from 'node:tls';
+import { ListenError, type ListenerContext, type TlsFiles } from './listener.ts';
+
+const defaultPorts: Readonly<Record<string, number>> = {
+  http: 80,
+  https: 443,
+  ws: 80,
+  wss: 443,
+  mqtt: 1883,
+  mqtts: 8883,
+};
+
+interface ListenAddress {
+  /** A host name or IP address. An IPv6 address has no brackets. */
+  readonly host: string;
+  /** The TCP port to listen on, or 0 for any free port. */
+  readonly port: number;
+}
+
+function isLoopback(host: string): boolean {
+  if (isIPv4(host)) return host.startsWith('127.');
+  return isIPv6(host) ? host === '::1' : host === 'localhost';
+}
+
+/** Parses a `--listen` URL. Throws if it has more than a host and a port, or would expose passwords to the network. */
+export function toListenAddress(url: URL, { insecure }: { readonly insecure: boolean }): ListenAddress {
+  const bare =
+    url.host !== '' &&
+    url.pathname.length <= 1 &&
+    url.search === '' &&
+    url.hash === '' &&
+    url.username === '' &&
+    url.password === '';
+  if (!bare) throw new ListenError('bad_url', `A listen address has a host and a port, nothing else: not ${url.href}`);
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const scheme = url.protocol.slice(0, -1);
+  const isClear = ['http', 'mqtt', 'ws'].includes(scheme);
+  if (isClear && !insecure && !isLoopback(host)) {
+    throw new ListenError(
+      'not_loopback',
+      `${url.host} is not a loopback address, and Chasqui does not listen there in the clear: passwords and tokens would be readable on the way. Use ${scheme}s:// with --tls-cert and --tls-key, or 127.0.0.1, or --insecure to do it anyway.`,
+    );
+  }
+  // The URL parser omits the scheme's default port.
+  return { host, port: url.port === '' ? defaultPorts[scheme]! : Number(url.port) };
+}
+
+/** Reads the certificate and its key. Throws `bad_certificate` if a file is unreadable or the two do not match. */
+export function readServerTls(files: TlsFiles): SecureContextOptions {
+  const cert = readPem('--tls-cert', files.cert, (pem) => new X509Certificate(pem));
+  const key = readPem('--tls-key', files.key, createPrivateKey);
+  if (cert.parsed.checkPrivateKey(key.parsed)) return { cert: cert.pem, key: key.pem, minVersion: 'TLSv1.2' };
+  throw new ListenError('bad_certificate', `The key in ${files.key} is not that of the certificate in ${files.cert}.`);
+}
+
+function readPem<T>(option: string, file: string, parse: (pem: string) => T) {
+  try {
+    const pem = readFileSync(file, 'utf8');
+    return { pem, parsed: parse(pem) };
+  } catch (cause) {
+    const reason = `${option} ${file}: ${(cause as Error).message}`;
+    throw new ListenError('bad_certificate', `TLS needs a certificate and its key: ${reason}.`, { cause });
+  }
+}
+
+export function toListenError(cause: NodeJS.ErrnoException, { host, port }: ListenAddress): unknown {
+  const where = `${host}:${port}`;
+  switch (cause.code) {
+    case 'EADDRINUSE':
+      return new ListenError(
+        'address_in_use',
+        `Something else listens on ${where} already: stop it, or choose another --listen; port 0 is any free one.`,
+        { cause },
+      );
+    case 'EACCES':
+      return new ListenError('address_unavailable', `This user may not listen on ${where}.`, { cause });
+    case 'EADDRNOTAVAIL':
+    case 'ENOTFOUND':
+      return new ListenError('address_unavailable', `This machine has no address ${host}.`, { cause });
+    default:
+      return cause;
+  }
+}
+
+/** The URL of a listening server, with its actual port. */
+export function addressOf(server: Server, { protocol }: URL): string {
+  const { address, family, port } = server.address() as AddressInfo;
+  return `${protocol}//${family === 'IPv6' ? `[${address}]` : address}:${port}`;
+}
+
+/** Returns the node's certificate files, or throws if it has none. */
+export function requireTls({ protocol, host }: URL, { tls }: ListenerContext): TlsFiles {
+  if (tls !== undefined) return tls;
+  throw new ListenError(
+    'bad_certificate',
+    `${protocol}//${host} needs a certificate: add --tls-cert FILE and --tls-key FILE.`,
+  );
+}

@@ -4,11 +4,15 @@ import { type Health, hasConsumers } from './verdict.ts';
 /** The values by which queues and subscriptions can be sorted. */
 export const groupSorts = [
   ...(['name', 'depth', 'bytes', 'ready', 'leased', 'scheduled', 'dead'] as const),
-  ...(['consumers', 'rate', 'in', 'out', 'trouble'] as const),
+  ...(['consumers', 'rate', 'in', 'out', 'trouble', 'oldest'] as const),
 ] as const;
 export const topicSorts = ['name', 'kept', 'bytes', 'in', 'accepted'] as const;
 export type GroupSort = (typeof groupSorts)[number];
 export type ListSort = GroupSort | (typeof topicSorts)[number];
+
+/** A sort value that is larger for an older message, and 0 without one. Unlike an age, it does not change with time. */
+export const oldestScore = (publishedAt: number | undefined): number =>
+  publishedAt === undefined ? 0 : 2 ** 48 - publishedAt;
 
 /** The most seconds of traffic that a list can add to its items. */
 export const trafficSecondsMax = 120;

@@ -33,7 +33,10 @@ test('with one of two nodes dead, verdicts and lists name the missing leader and
     await waitUntil('both nodes report traffic', async () =>
       (await list()).every(({ traffic }) => traffic!.in[0] === 0),
     );
-    await waitUntil('both nodes lead', async () => (await rig.map('n1')).nodes.every(({ leads }) => leads > 1));
+    await waitUntil('both nodes lead', async () => {
+      const [{ partitions }, queues] = await Promise.all([rig.map('n1'), list()]);
+      return new Set(queues.map(({ partition }) => partitions[partition]!.leader)).size === 2;
+    });
 
     await rig.nodes.get('n2')!.kill('SIGKILL');
     const queues = await until('no_leader,not_enough_copies');

@@ -134,6 +134,7 @@ test('dead letters lead for an hour, also after a restart, and only readers see 
 scenario('queues are sorted by trouble, searched and paged, also if older nodes lead', async (rig) => {
   for (const [name, count] of Object.entries({ 'a.idle': 0, 'b.few': 1, 'c.many': 9, 'd.dead': 20, 'e.paused': 1 }))
     await rig.queue(name, count);
+  rig.clock.tick(10);
   await rig.queue('f.full', 1, { maxLength: 1 });
   await rig.reject('d.dead', 20);
   await rig.router.queues.pause(ann, 'e.paused', true);
@@ -141,6 +142,7 @@ scenario('queues are sorted by trouble, searched and paged, also if older nodes 
     rig.runtime.query(runner, known as never);
   const old = tools({ router: new NodeRouter(override(rig.runtime, { query }), 'memory') });
   for (const { names, list } of [rig, old]) {
+    assert.is(await names({ sort: 'oldest', order: 'asc' }), 'a.idle d.dead f.full b.few c.many e.paused');
     const sort = 'trouble';
     assert.is(await names({ sort }), 'f.full e.paused c.many b.few d.dead a.idle');
     assert.is(await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }), 'c.many b.few');

@@ -1,7 +1,7 @@
 // Verdicts, and lists that can be searched, sorted by trouble and charted. They also answer while leaders are missing.
 import { type AccessRule, type Action, accessTable } from '../../proto/access-table.ts';
 import type { Rights, RightsQuery } from '../../proto/http/users.ts';
-import { type GroupSort, type ListSearch, parseListSearch } from '../../proto/list-search.ts';
+import { type GroupSort, type ListSearch, oldestScore, parseListSearch } from '../../proto/list-search.ts';
 import { type Health, type Reason, troubleScore, verdict } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed, isShownTo, mayShare, withTopicPrivacy } from '../core/catalog/allowed.ts';
@@ -83,16 +83,22 @@ function viewOf({ directory: { ports, catalog } }: Survey, record: GroupRecord, 
   return subscriptionView(ports, withTopicPrivacy(catalog, record as SubscriptionRecord), parts);
 }
 
+async function oldestTimes(survey: Survey, records: readonly AnyRecord[]): Promise<Map<number, number>> {
+  const found = await queryById(survey.directory.ports, records, (port, ids) =>
+    survey.ask(port, { type: 'oldest', ids }),
+  );
+  return new Map(Array.from(found, ([id, parts]) => [id, Math.min(...parts.map(({ publishedAt }) => publishedAt))]));
+}
+
 async function groupViews(survey: Survey, actor: Actor, records: readonly GroupRecord[]) {
   const { directory, span } = survey;
   const [parts, oldest] = await Promise.all([
     queryById(directory.ports, records, (port, ids) => survey.ask(port, { type: 'groups', ids, symptoms: true, span })),
-    queryById(directory.ports, records, (port, ids) => survey.ask(port, { type: 'oldest', ids })),
+    oldestTimes(survey, records),
   ]);
   return records.map((record) => {
     const own = parts.get(record.id) ?? [];
-    const times = oldest.get(record.id)?.map(({ publishedAt }) => publishedAt);
-    const view = { ...viewOf(survey, record, own), oldestAt: times && Math.min(...times) };
+    const view = { ...viewOf(survey, record, own), oldestAt: oldest.get(record.id) };
     const health = survey.health(record, view, own);
     const { lastDead } = health.symptoms;
     // A consumer's error may quote the message.
@@ -208,8 +214,9 @@ class Listing {
     const parts = await queryById(survey.directory.ports, records, (port, ids) =>
       survey.ask(port, { type: 'groups', ids, symptoms: true, skipIdle: true }),
     );
+    const oldest = await oldestTimes(survey, sort === 'oldest' ? records : []);
     const measure = (record: GroupRecord, own: readonly GroupPart[]) => {
-      const view = viewOf(survey, record, own);
+      const view = { ...viewOf(survey, record, own), oldestAt: own.length > 0 ? oldest.get(record.id) : undefined };
       const health = survey.health(record, view, own);
       return this.#search.hasStates(health) ? sortValue(sort as GroupSort, view, health) : undefined;
     };
@@ -227,6 +234,7 @@ class Listing {
 
 function sortValue(sort: GroupSort, { counts, bytes, consumers, rates }: GroupView, health: Health): number {
   const depth = counts.ready + counts.leased + counts.scheduled;
+  if (sort === 'oldest') return oldestScore(health.oldestAt);
   if (sort === 'trouble') return troubleScore(health, depth + counts.dead);
   const { inPerSecond, outPerSecond } = rates;
   return {

@@ -9,13 +9,15 @@ import type {
   TrafficPart,
   TrafficSpan,
 } from '../runtime/queries/partition-query.ts';
-import { withinTime } from '../runtime/time/clock.ts';
 import type { Directory } from './directory.ts';
 import type { PartitionPort } from './partition-ports.ts';
 import type { GroupView } from './router.ts';
 
 /** A leader that does not answer within this time counts as missing. */
 const answerMs = 3_000;
+/** A partition that has just failed gets less time, so that lists stay quick during an outage. */
+const afterFailure = { forMs: 3_000, answerMs: 25 };
+const failedAt = new WeakMap<PartitionPort, number>();
 const unavailableCodes = ['partition_unavailable', 'outcome_unknown', 'shutting_down', 'storage_failed'];
 
 /** The queries of one request that must be answered even if some partitions have no leader. */
@@ -33,16 +35,27 @@ export class Survey {
   }
 
   async ask<Q extends PartitionQuery>(port: PartitionPort, query: Q): Promise<AnswerOf<Q> | undefined> {
-    const { after, membership } = this.directory.runtime;
-    if (membership.isAlone) return port.query(query);
+    const { runtime } = this.directory;
+    if (runtime.membership.isAlone) return port.query(query);
     if (this.missing.has(port)) return undefined;
-    const asked = Promise.allSettled([port.query(query)]);
-    const [result] = (await withinTime<Awaited<typeof asked>>(after, answerMs, (answer) => asked.then(answer))) ?? [];
-    if (result?.status === 'fulfilled') return result.value;
-    if (result && !(result.reason instanceof BrokerError && unavailableCodes.includes(result.reason.code)))
-      throw result.reason;
-    this.missing.add(port);
-    return undefined;
+    const hasJustFailed = runtime.steadyNow - (failedAt.get(port) ?? Number.NEGATIVE_INFINITY) < afterFailure.forMs;
+    // The query goes on after a timeout, so a late answer still shows that the leader is back.
+    const asked = port.query(query).then(
+      (answer) => {
+        failedAt.delete(port);
+        return answer;
+      },
+      (error: unknown) => {
+        if (!(error instanceof BrokerError && unavailableCodes.includes(error.code))) throw error;
+        failedAt.set(port, runtime.steadyNow);
+        return undefined;
+      },
+    );
+    const timeout = Promise.withResolvers<undefined>();
+    const cancel = runtime.after(hasJustFailed ? afterFailure.answerMs : answerMs, () => timeout.resolve(undefined));
+    const answer = await Promise.race([asked, timeout.promise]).finally(cancel);
+    if (answer === undefined) this.missing.add(port);
+    return answer;
   }
 
   /** The first partition of a queue or subscription that did not answer. */

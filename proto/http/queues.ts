@@ -88,7 +88,7 @@ export const listGroupsQuery = {
   sort: Type.Optional(
     oneOf(
       [...groupSorts],
-      'depth and bytes: unsettled messages. ready, leased, scheduled, dead: messages in that state. in, out, and rate for both: messages per second. trouble: the worst cause of `why`, then the backlog',
+      'depth and bytes: unsettled messages. ready, leased, scheduled, dead: messages in that state. in, out, and rate for both: messages per second. trouble: the worst cause of `why`, then the backlog. oldest: the age of the oldest message',
     ),
   ),
   ...overviewQuery,

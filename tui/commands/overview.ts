@@ -61,7 +61,7 @@ export async function listWindow<Noun extends keyof Listed>(
     match: words[0],
     limit: isSimple ? limit : limits.pageLimitMax,
     ...(noun !== 'topic' && { oldest: true }),
-    ...(noun === 'queue' && { sort: sort === 'trouble' ? 'depth' : sort, order }),
+    ...(noun === 'queue' && { sort: sort === 'trouble' || sort === 'oldest' ? 'depth' : sort, order }),
   });
   const items = page.items.flatMap((item) => {
     if (!matches(item.name)) return [];

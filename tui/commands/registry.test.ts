@@ -132,6 +132,7 @@ test('bash completes nouns, verbs, options and choices', () => {
     'in',
     'out',
     'trouble',
+    'oldest',
   ]);
   assert.equal(completed('chasqui completion z'), ['zsh']);
   assert.equal(completed('chasqui whoami --ver'), []);

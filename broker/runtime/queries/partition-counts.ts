@@ -161,6 +161,10 @@ interface CachedOldest {
 /** Caches the oldest message of each queue or subscription, so that a backlog without consumers costs only one read. */
 const oldestCache = new WeakMap<DeliveryGroup, CachedOldest>();
 
+/** The publish time that `oldestMessages` last found. */
+export const cachedOldest = (group: DeliveryGroup): number | undefined =>
+  group.live > 0 ? oldestCache.get(group)?.publishedAt : undefined;
+
 /** The publish time of the oldest unsettled message in each of these queues or subscriptions, except empty ones. */
 export async function oldestMessages(source: QuerySource, { ids }: QueryOf<'oldest'>): Promise<Answers['oldest']> {
   const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []).filter(({ live }) => live > 0);

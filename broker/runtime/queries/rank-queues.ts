@@ -1,13 +1,13 @@
-import { type GroupSort, parseListSearch } from '../../../proto/list-search.ts';
+import { type GroupSort, oldestScore, parseListSearch } from '../../../proto/list-search.ts';
 import { nameMatcher } from '../../../proto/name-matcher.ts';
 import { troubleScore } from '../../../proto/verdict.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { GroupDefinition } from '../../core/group/group-definition.ts';
 import { isCalm, loadLastDead, queueHealth } from './group-health.ts';
-import { consumerNames } from './partition-counts.ts';
+import { cachedOldest, consumerNames, oldestMessages } from './partition-counts.ts';
 import type { Answers, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
-import type { QuerySource } from './query-source.ts';
+import { type QuerySource, readAtOnce } from './query-source.ts';
 
 /** Returns one page of a partition's queues, sorted by a metric such as depth. */
 export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): RankedPart {
@@ -26,9 +26,13 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   return { ...rankAround(queues, query), ...(overview && { isOverview: true }) };
 }
 
-/** Ranks a partition's queues, after reading what the order by trouble needs. */
+/** Ranks a partition's queues, after reading what the order by trouble or age needs. */
 export async function answerRanking(source: QuerySource, query: QueryOf<'ranking'>): Promise<RankedPart> {
   if (query.overview?.sort === 'trouble') await loadLastDead(source, source.log.fold.groups.values());
+  if (query.overview?.sort === 'oldest') {
+    const ids = [...source.log.fold.groups.values()].filter(({ live }) => live > 0).map(({ id }) => id);
+    while (ids.length > 0) await oldestMessages(source, { type: 'oldest', ids: ids.splice(-readAtOnce.rows) });
+  }
   return rankQueues(source, query);
 }
 
@@ -105,6 +109,7 @@ function measureOf(source: QuerySource, by: QueueMeasure | GroupSort): (group: D
   const leased = ({ id, live }: DeliveryGroup) => (live === 0 ? 0 : (leader?.dispatcher(id)?.leases.size ?? 0));
   const measures: Record<typeof by, (group: DeliveryGroup) => number> = {
     name: () => 0,
+    oldest: (group) => oldestScore(cachedOldest(group)),
     trouble: (group) =>
       isCalm(source, group) ? 0 : troubleScore(queueHealth(source, group, now), group.live + group.dead.count),
     depth: ({ live }) => live,

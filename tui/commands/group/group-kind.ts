@@ -48,7 +48,9 @@ export function groupTable<View extends GroupView>(empty: string, own: readonly 
       { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
       ...(options.why || options.sort === 'trouble' ? [whyColumn] : []),
       ...optionColumns(groupOptions),
-      ...(options.oldest ? [{ title: 'OLDEST', align: 'right', cell: ageText } as const] : []),
+      ...(options.oldest || options.sort === 'oldest'
+        ? [{ title: 'OLDEST', align: 'right', cell: ageText } as const]
+        : []),
     ]);
 }
 

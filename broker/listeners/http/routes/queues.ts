@@ -27,7 +27,7 @@ export const queueRoutes = [
       const { sort = 'name', order = sort === 'name' ? 'asc' : 'desc' } = query;
       const list = { ...toListQuery(query, identity), order };
       const page =
-        sort === 'trouble' || needsOverview(query)
+        sort === 'trouble' || sort === 'oldest' || needsOverview(query)
           ? router.overview.list(identity, 'queue', list)
           : router.listQueues(identity, { ...list, sort });
       return toListJson('queues', await page);

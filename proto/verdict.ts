@@ -183,6 +183,9 @@ export function verdict(health: Health): Reason[] {
   });
 }
 
+/** All causes, the worst first. */
+export const causes: readonly string[] = [...rules.map(({ cause }) => cause), 'keeping_up'];
+
 /** A number that sorts by the worst cause, then by `backlog`. */
 export function troubleScore(health: Health, backlog: number): number {
   const worst = rules.findIndex((rule) => rule.applies(health));

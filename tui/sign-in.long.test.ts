@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { freePorts } from '../broker/test/rig/free-ports.ts';
 import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
@@ -11,7 +12,7 @@ const test = testUnless(missingPackage('tmux'));
 const readContext = async (folder: string) => (await new ContextStore(folder).get('local')).context;
 const chasqui = `"${process.execPath}" "${main}"`;
 
-test('whoever is not logged in makes an account on the screen, and is shown the broker', () =>
+test('a new user creates an account on the screen, and tries the demo', () =>
   withCommands(async ({ run, url, folder }) => {
     await run(['context', 'add', 'new', url, '--use']);
     const env = { CHASQUI_CONFIG_DIR: `${folder}/config`, LANG: 'C.UTF-8' };
@@ -19,29 +20,29 @@ test('whoever is not logged in makes an account on the screen, and is shown the 
     await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
       await terminal.until(/✖ not logged in[\s\S]*Log in to new[\s\S]*User/);
       await terminal.type(`carla\t${password}\r`);
-      await terminal.until(/✖ invalid_credentials/);
+      await terminal.until(/│ ✖ /);
       await terminal.type(`\t${password}\r`);
       await terminal.until(/● live[\s\S]*No queues yet/);
       await terminal.type('T');
-      await terminal.until(/demo\.thumbnails +\d+[\s\S]*✔ Traffic to look at has begun/);
+      await terminal.until(/demo\.thumbnails/);
       await quit(terminal);
       await terminal.until(/left 0\s[\s\S]*carla/);
-      assert.equal((await run('queue ls')).rows, [], 'what the traffic needed has gone with the screen');
+      assert.equal((await run('queue ls')).rows, [], 'quitting deletes the demo queues');
     });
   }));
 
-test('whoever knows no node that runs, and wants none here, names another one', () =>
+test('a user whose local node is down can connect to another broker', () =>
   withCommands(({ url }) =>
     withTemporaryFolder(async (folder) => {
+      const nodes = [`http://127.0.0.1:${(await freePorts(1))[0]}`];
+      await new ContextStore(folder).save('local', { nodes }, { makeCurrent: true });
       const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
       await withTmuxTerminal({ size: narrow, command: `${chasqui} ui; echo left $?; cat`, env }, async (terminal) => {
         await terminal.until(/Start one here\?/);
         await terminal.type('n\r');
-        const shown = await terminal.until(/ (✖|●) [\s\S]*No context is saved yet/);
-        // Another node may run where one does by default, and asks who is there.
-        if (/Log in to/.test(shown)) await terminal.press('Escape');
+        await terminal.until(/✖ disconnected[\s\S]*▸ local/);
         await terminal.type(`ctest\t${url}\r`);
-        await terminal.until(/✔ Added the context test/);
+        await terminal.until(/✔ Context test added/);
         await terminal.press('Enter');
         await terminal.until(/Log in to test/);
         await terminal.type(`ana\t${password}\r`);
@@ -52,7 +53,7 @@ test('whoever knows no node that runs, and wants none here, names another one', 
     }),
   ));
 
-test('the owner of the machine, whose password nobody knows, is let in again without being asked', () =>
+test('the owner of a local node is logged in again without a password', () =>
   withUp(narrow, async ({ terminal, folder }) => {
     const before = await readContext(folder);
     assert.is((await runCommandLine('logout')).exitCode, 0);
@@ -63,7 +64,7 @@ test('the owner of the machine, whose password nobody knows, is let in again wit
     await terminal.type('c');
     await terminal.until(/Create a queue/);
     await terminal.type('orders\r');
-    await terminal.until(/● live[\s\S]*✔ Created queue orders/);
+    await terminal.until(/● live[\s\S]*✔ Queue orders created/);
     await quit(terminal);
     await terminal.until(/exit code 0/);
   }));

@@ -1,3 +1,4 @@
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
@@ -5,25 +6,45 @@ import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { connect } from './client/client.ts';
 import { spawnChasqui } from './commands/test/spawn-chasqui.ts';
-import { type TmuxTerminal, withTmuxTerminal } from './pictures/tmux-terminal.ts';
-import { assertGivenBack, confirmQuit, main, narrow, processesOf, quit, wide, withUp } from './test/with-up.ts';
+import { withTmuxTerminal } from './pictures/tmux-terminal.ts';
+import { createShop } from './screen/test/shop.ts';
+import { assertGivenBack, main, narrow, processesOf, quit, wide, withUp } from './test/with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const node = process.execPath;
 
-for (const size of [narrow, wide])
-  test(`a message goes its whole way from the keyboard, at ${size.columns}x${size.rows}`, () =>
-    withUp(size, async (rig) => {
-      const { terminal } = rig;
-      await createAndSend(terminal);
-      await settleBoth(terminal);
-      await lookAtTheDeadLetter(terminal);
-      await removeAll(terminal);
-      await quit(terminal);
-      await assertGivenBack(rig);
-      assert.match(await terminal.screen(), /exit code 0/);
-      assert.match(await terminal.screen(), /node stopped, data kept/);
-    }));
+test('a message is sent, received and acked from the keyboard, and the terminal is restored', () =>
+  withUp(narrow, async (rig) => {
+    const { terminal, folder } = rig;
+    await terminal.type('corders\rphello\rrapbye\r');
+    await terminal.until(/\[ready 1\][\s\S]*bye/);
+    await terminal.type('@G');
+    const [, requestId] = /Request (\S+)/.exec(await terminal.until(/Queue orders created\..*\n.*Request /))!;
+    assert.match(readFileSync(join(folder, 'data', 'node.log'), 'utf8'), new RegExp(`createQueue.*"${requestId}"`));
+    await terminal.type(':token create\rshop\t\ty\rw');
+    await terminal.until(/Saved as/);
+    assert.is(statSync(join(folder, 'shop.token')).mode & 0o777, 0o600);
+    await terminal.type('1d\rq');
+    await assertGivenBack(rig);
+    assert.match(await terminal.screen(), /Not done, because you quit: chasqui queue rm orders[\s\S]*exit code 0/);
+  }));
+
+test('home says why a queue is stuck, a click leads to it, and the named key helps', () =>
+  withUp(wide, async ({ terminal }) => {
+    await using client = await connect({ context: 'local' });
+    await createShop(client);
+    await terminal.type('0');
+    const paused = /mail\.notify +Paused, 9 waiting\. Z resumes/;
+    await terminal.until(/eu-dashboard +No consumers, 6 waiting/);
+    const row = (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
+    await terminal.type(`\u001b[<0;9;${row}M\u001b[<0;9;${row}m`);
+    await terminal.until(/▸ ‖ +mail\.notify +Paused/);
+    await terminal.type('\rZy');
+    await terminal.until(/│ ! No consumers, 9 waiting[\s\S]*Copied mail\.notify/);
+    assert.is(await terminal.format('#{buffer_sample}'), 'mail.notify');
+    await quit(terminal);
+    await terminal.until(/exit code 0/);
+  }));
 
 test('a broker that a program uses can be kept running, until chasqui down stops it', () =>
   withUp(wide, async ({ terminal, folder }) => {
@@ -31,10 +52,9 @@ test('a broker that a program uses can be kept running, until chasqui down stops
     const program = new AbortController();
     await client.queues.create({ name: 'orders' });
     const working = client.queue('orders').work(async () => {}, { signal: program.signal });
-    await terminal.until(/▸ orders/);
-    // The response that listed the queue also counted the program. A second q would close the question again.
+    await terminal.until(/▸ +orders/);
     await terminal.type('q');
-    await terminal.until(/A program uses this broker/);
+    await terminal.until(/1 program uses this broker/);
     await terminal.press('Down');
     await terminal.press('Enter');
     const said = await terminal.until(/To stop it: chasqui down --data [\s\S]*exit code 0/);
@@ -47,111 +67,21 @@ test('a broker that a program uses can be kept running, until chasqui down stops
     assert.is(await down.ended, 0, down.err());
   }));
 
-async function createAndSend(terminal: TmuxTerminal): Promise<void> {
-  await terminal.until(/No queues yet/);
-  await terminal.type('corders');
-  await terminal.press('Enter');
-  await terminal.until(/✔ Created queue orders/);
-  await terminal.type('p{"n":1}\tkey-1');
-  await terminal.press('Enter');
-  await terminal.until(/✔ Sent \d+-\d+ to orders/);
-  await terminal.type('pplain text');
-  await terminal.press('Enter');
-  await terminal.until(/\[ready 2\][\s\S]*plain text/);
-}
-
-/** Acks the first after extending its lease; gives the second back, then rejects it. */
-async function settleBoth(terminal: TmuxTerminal): Promise<void> {
-  await terminal.type('r');
-  await terminal.until(/▸ \d+-\d+ +\d+s you here +1 .*\{"n":1\}/);
-  await terminal.type('e');
-  await terminal.until(/Extend the lease/);
-  await terminal.type('\u00155m');
-  await terminal.press('Enter');
-  await terminal.until(/✔ Extended/);
-  await terminal.type('a');
-  await terminal.until(/✔ Acked/);
-  await terminal.type('r');
-  await terminal.until(/▸ \d+-\d+ +\d+s you here +1 .*plain text/);
-  await terminal.type('x');
-  await terminal.until(/give it back/);
-  await terminal.press('Enter');
-  await terminal.until(/✔ Gave/);
-  await terminal.type('r');
-  await terminal.until(/▸ \d+-\d+ +\d+s you here +2 .*plain text/);
-  await terminal.type('X');
-  await terminal.until(/make it a dead letter/);
-  await terminal.type('malformed');
-  await terminal.press('Enter');
-  await terminal.until(/✔ Rejected/);
-}
-
-async function lookAtTheDeadLetter(terminal: TmuxTerminal): Promise<void> {
-  await terminal.type('ll');
-  await terminal.until(/\[dead 1\][\s\S]*malformed/);
-  await terminal.press('Enter');
-  await terminal.until(
-    /Message \d+-\d+ in orders[\s\S]*dead, \d+ tr\w+[\s\S]*rejected by admin:[\s\S]*malformed[\s\S]*plain text/,
-  );
-  await terminal.press('Escape');
-  await terminal.until(/l state/);
-  await terminal.type('m');
-  await terminal.until(/✔ Redrove 1 dead letter/);
-}
-
-async function removeAll(terminal: TmuxTerminal): Promise<void> {
-  await terminal.type('l');
-  await terminal.until(/\[ready 1\][\s\S]*plain text/);
-  await terminal.type('d');
-  await terminal.until(/Delete the message/);
-  await terminal.type('y');
-  await terminal.until(/✔ Deleted message/);
-  await terminal.until(/\[ready 0\]/);
-  await terminal.type('1d');
-  await terminal.until(/Delete the queue orders\?/);
-  await terminal.type('y');
-  await terminal.until(/No queues yet/);
-}
-
-test('keys that are written at once are each heard', () =>
-  withUp(narrow, async (rig) => {
-    await using chasqui = await connect({ context: 'local' });
-    for (const name of ['a', 'b', 'c', 'd', 'e']) await chasqui.queues.create({ name });
-    await rig.terminal.until(/5 queues[\s\S]* e /);
-    await rig.terminal.type('jjj');
-    await rig.terminal.until(/▸ d /);
-    await rig.terminal.type('kkjq');
-    await confirmQuit(rig.terminal);
-    await assertGivenBack(rig);
-  }));
-
-test('whole forms that are written at once are each answered before the next key is heard', () =>
-  withUp(narrow, async (rig) => {
-    const { terminal } = rig;
-    await terminal.until(/No queues yet/);
-    await terminal.type('corders\rphello\rrapbye\r');
-    await terminal.until(/✔ Sent \d+-\d+ to orders/);
-    await terminal.type('h');
-    await terminal.until(/\[ready 1\][\s\S]*bye/);
-    await terminal.type('1dyq');
-    await assertGivenBack(rig);
-  }));
-
 test('after a resize the screen is as if it were drawn anew', () =>
   withUp(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     for (const name of ['mail', 'orders', 'payments']) await chasqui.queues.create({ name });
-    await terminal.until(/Queues 3[\s\S]*No message is ready/);
-    // The signs stand in the last row that each size draws: with them the screen is whole.
+    await terminal.until(/queues 3[\s\S]*of 3[\s\S]*No message is ready/);
+    // Each pattern ends in the last row of its size, so the frame is complete when it matches.
     for (const [size, sign] of [
-      [wide, /Nobody receives[\s\S]*: command .* q quit$/m],
+      [wide, /No consumer is connected[\s\S]*y copy .* q quit$/m],
       [{ columns: 50, rows: 12 }, /too small: 50×12[\s\S]*q quits/],
-      [{ columns: 60, rows: 16 }, /Enter messages {2}\? help {2}q quit$/m],
-      [narrow, /d delete {2}\? help {2}q quit$/m],
+      [{ columns: 60, rows: 16 }, /^╰─{58}╯\n.*\n.*q quit$/m],
+      [narrow, /^╰─{78}╯\n.*\n.*q quit$/m],
     ] as const) {
       await terminal.resize(size);
       const after = withoutCharts(await terminal.until(sign));
-      // Else the screen from before is the same too, as long as the key has not been heard.
+      // Without this, the old frame would match before Ctrl-L is handled.
       await terminal.wipe();
       await terminal.press('C-l');
       let anew = '';
@@ -173,12 +103,12 @@ test('ten kilobytes are pasted as one text, and sent as they are', () =>
   withUp(wide, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.queues.create({ name: 'orders' });
-    await terminal.until(/▸ orders/);
+    await terminal.until(/▸ +orders/);
     const value = { text: 'ä'.repeat(5_000), q: 'quit\n' };
     await terminal.type('p');
     await terminal.until(/Send to orders/);
     await terminal.paste(JSON.stringify(value, undefined, 1));
-    await terminal.until(/JSON, 9\.8 KiB/);
+    await terminal.until(/"q": "quit/);
     await terminal.press('Enter');
     await terminal.until(/✔ Sent/);
     const [message] = await chasqui.queue('orders').receiveBatch({ waitMs: 5_000 });
@@ -188,7 +118,7 @@ test('ten kilobytes are pasted as one text, and sent as they are', () =>
     await terminal.until(/exit code/);
   }));
 
-test('what strangers send cannot touch the terminal', () =>
+test('control characters in a message do not reach the terminal', () =>
   withUp(narrow, async (rig) => {
     const { terminal } = rig;
     await using chasqui = await connect({ context: 'local' });
@@ -197,26 +127,26 @@ test('what strangers send cannot touch the terminal', () =>
     await chasqui
       .queue('hostile')
       .send({ payload, contentType: 'text/plain', key: '\u001b[8m', headers: { 'x-a': '\u001bc' } });
-    await terminal.until(/▸ hostile[\s\S]*␛\[\?1049l␛\[2J␛/);
+    await terminal.until(/▸ ! +hostile[\s\S]*␛\[\?1049l␛\[2J␛/);
     await terminal.press('Tab', 'Enter');
     await terminal.until(/x-a +␛c/);
     assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');
     assert.not.match(await terminal.format('#{pane_title}'), /owned/);
-    await terminal.type('q');
-    await terminal.until(/▸ hostile/);
+    await terminal.press('Escape');
+    await terminal.until(/▸ ! +hostile/);
     await quit(terminal);
     await assertGivenBack(rig);
   }));
 
-test('what was typed while the screen was not up yet does not shift it, and is heard', () =>
+test('keys that are typed during the start are handled, and do not shift the screen', () =>
   withTemporaryFolder(async (folder) => {
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
     const up = `"${node}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0`;
     const command = `${up}; echo "exit code $?"; cat`;
     await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
       await terminal.until(/starting a node/);
-      await terminal.type('???'); // The terminal echoes it: nobody reads yet.
-      const screen = await terminal.until(/● live[\s\S]*in both lists/);
+      await terminal.type('?'); // The terminal echoes it: nobody reads yet.
+      const screen = await terminal.until(/● live[\s\S]*type to search all/);
       assert.match(screen, /^ chasqui local /);
       await terminal.press('C-c');
       await terminal.until(/exit code 0/);

@@ -1,4 +1,4 @@
-import { graphemes, textWidth } from '../layout/fit-text.ts';
+import { graphemes, textWidth } from '../screen/terminal/text.ts';
 import type { CellStyle, Run } from './read-cells.ts';
 
 const cell = { width: 8.4, height: 18 } as const;

@@ -14,9 +14,9 @@ import { readCells } from './read-cells.ts';
 import { type TmuxTerminal, withTmuxTerminal } from './tmux-terminal.ts';
 
 const [file = 'tui/pictures/screen.svg'] = process.argv.slice(2);
-const size = { columns: 120, rows: 32 };
+const size = { columns: 120, rows: 36 };
 /** Long enough for the charts to have something to show. */
-const trafficMs = 24_000;
+const trafficMs = 62_000;
 
 const folder = mkdtempSync(join(tmpdir(), 'chasqui-picture-'));
 process.env.CHASQUI_CONFIG_DIR = folder;
@@ -42,18 +42,13 @@ async function inUse(terminal: TmuxTerminal): Promise<string> {
     await pause(trafficMs);
     await terminal.type(':queue orders');
     await terminal.press('Enter');
-    await terminal.until(/─ orders /);
-    await terminal.type('R');
-    await terminal.until(/Receive from orders/);
-    await terminal.press('Enter');
-    await terminal.until(/(you here[\s\S]*){10}/);
-    await terminal.type('jjj');
+    await terminal.until(/╭ orders /);
     await pause(1_500);
     return await terminal.styled();
   } finally {
     stop.abort();
     await Promise.allSettled(traffic);
-    await terminal.type('q');
+    await terminal.press('C-c');
   }
 }
 
@@ -70,6 +65,7 @@ async function startTraffic(chasqui: Chasqui, signal: AbortSignal): Promise<Prom
     ['webhooks.outgoing', 7],
   ] as const;
   for (const [name] of queues) await chasqui.queues.create({ name, maxAttempts: 3 });
+  await chasqui.queues.pause('invoices');
   return queues.flatMap(([name, perSecond]) =>
     perSecond === 0 ? [] : [produce(chasqui, name, perSecond, signal), consume(chasqui, name, signal)],
   );
@@ -82,7 +78,7 @@ async function produce(chasqui: Chasqui, name: string, perSecond: number, signal
     const payload = { order: 1000 + order, customer, total: (order * 37) % 900 };
     const key = `customer-${order % 4}`;
     await queue.send(order % 40 === 0 ? { payload, key, delayMs: 600_000 } : { payload, key });
-    // The flow swells and ebbs, as real ones do.
+    // The rate varies, as real traffic does.
     await pause((1000 / perSecond) * (1 + 0.6 * Math.sin(performance.now() / 3000)));
   }
 }
@@ -95,7 +91,7 @@ async function consume(chasqui: Chasqui, name: string, signal: AbortSignal): Pro
       await pause(90);
       if (name === 'orders' && handled % 60 === 0) throw new Reject('card declined');
     },
-    // Orders wait: some of them are to be seen.
-    { concurrency: name === 'orders' ? 1 : 3, signal },
+    // Orders fall behind, so that the picture shows a verdict and waiting messages.
+    { concurrency: name === 'orders' ? 1 : 12, signal },
   );
 }

@@ -1,9 +1,13 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { Size } from '../layout/arrange-panes.ts';
 
 const run = promisify(execFile);
+
+export interface Size {
+  readonly columns: number;
+  readonly rows: number;
+}
 
 interface TerminalOptions {
   readonly size: Size;
@@ -46,7 +50,20 @@ export async function withTmuxTerminal<T>(
   const { columns, rows } = options.size;
   const env = Object.entries(options.env ?? {}).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
   const size = ['-x', String(columns), '-y', String(rows)];
-  await tmux('new-session', '-d', '-s', 'main', ...size, ...env, options.command);
+  await tmux(
+    'new-session',
+    '-d',
+    '-s',
+    'main',
+    ...size,
+    ...env,
+    options.command,
+    ';',
+    'set',
+    '-g',
+    'set-clipboard',
+    'on',
+  );
   try {
     return await body(terminalOn(tmux));
   } finally {
@@ -68,7 +85,7 @@ function terminalOn(tmux: (...args: readonly string[]) => Promise<string>): Tmux
     wipe: async () => void (await tmux('send-keys', '-R', '-t', 'main')),
     screen,
     styled: () => tmux('capture-pane', '-p', '-e', '-t', 'main'),
-    until: (what, deadlineMs = 300_000) => until(screen, what, deadlineMs),
+    until: (what, deadlineMs = Number(process.env.SCREEN_PATIENCE_MS ?? 300_000)) => until(screen, what, deadlineMs),
     format: async (format) => (await tmux('display-message', '-p', '-t', 'main', format)).trim(),
   };
 }

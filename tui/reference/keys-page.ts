@@ -1,30 +1,28 @@
-import { actions, commands } from '../keys/actions.ts';
-import { keyLabel } from '../keys/key-label.ts';
-import { type KeyFacts, keysByPlace, keysText } from '../keys/keys-by-place.ts';
+import { keyTable } from '../screen/keys.ts';
+import { keyLabel } from '../screen/terminal/input.ts';
+import { fieldKeys } from '../screen/terminal/text-field.ts';
 import { code, page, prose, table } from './markdown.ts';
 
-const named: ReadonlySet<string> = new Set(commands.map(({ id }) => id));
+const row = (keys: readonly string[], meaning: string) => [
+  keys.map((key) => code(keyLabel(key))).join(' '),
+  prose(meaning),
+];
 
 export function keysPage(): string {
   return page(
     '# Keys',
-    'The footer of the screen shows the keys that work now. `?` lists all keys: type to search, and press Enter to run the selected action. `:` runs an action by name.',
-    ...keysByPlace(actions)
-      .filter(([, keys]) => keys.length > 0)
-      .flatMap(([place, keys]) => [`## ${place}`, keysTable(keys)]),
+    'A key has the same meaning in every view. The footer shows the most useful keys, and `?` shows all that work where you are. Rare actions have no key: `:` finds them by name. No letter answers a question: choose with the cursor, then press Enter or Esc.',
+    table(
+      ['key', 'meaning'],
+      [
+        ['`0` to `9`', 'Open the tab with this number'],
+        ...Object.values(keyTable).map(({ keys, meaning }) => row(keys, meaning)),
+      ],
+    ),
+    '## In a text field',
+    table(
+      ['key', 'meaning'],
+      fieldKeys.map(({ keys, help }) => row(keys, help)),
+    ),
   );
 }
-
-function keysTable(keys: readonly KeyFacts[]): string {
-  const hasNames = keys.some(isNamed);
-  return table(
-    ['key', 'what it does', ...(hasNames ? ['name'] : [])],
-    keys.map((one) => [
-      one.keys.length === 0 ? code(keysText(one)) : one.keys.map((key) => code(keyLabel(key))).join(' '),
-      prose(one.help),
-      ...(hasNames ? [isNamed(one) ? code(one.id ?? '') : ''] : []),
-    ]),
-  );
-}
-
-const isNamed = ({ id = '' }: KeyFacts): boolean => named.has(id);

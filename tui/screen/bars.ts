@@ -10,6 +10,7 @@ import { keyLabel } from './terminal/input.ts';
 import { clickable, fitLine, type Line, lineWidth, span, spread } from './terminal/line.ts';
 import { clamp, counted, formatAge, formatCount, formatShort } from './terminal/numbers.ts';
 import { truncateName, truncateText, wrapWords } from './terminal/text.ts';
+import { clusterProblems } from './views/cluster/problems.ts';
 
 /** The context, its health and the rates. When space is short, the address goes first, then the charts. */
 export function topLine({ client, connection, options, size: { width } }: Screen): Line {
@@ -21,7 +22,7 @@ export function topLine({ client, connection, options, size: { width } }: Screen
     span(options.isReadOnly ? ' read-only' : isProtected ? ' protected' : '', 'warn'),
   ];
   const { value: totals, error } = connection.totals();
-  const series = totals === undefined || error !== undefined ? [] : inAndOut(totals, undefined);
+  const series = totals === undefined || error !== undefined ? [] : inAndOut(totals, totals.traffic);
   const health = healthLine(connection);
   const short = [...context, ...health];
   const long = [...context, span(` ${client.answeringNode.replace(/^http:\/\//, '')}`, 'muted'), ...health];
@@ -34,7 +35,8 @@ export function topLine({ client, connection, options, size: { width } }: Screen
 function healthLine(connection: Connection): Line {
   const { value, error } = connection.totals();
   const cluster = connection.cluster();
-  const problems: string[] = cluster.error ? [] : [];
+  const all = cluster.value === undefined || cluster.error !== undefined ? [] : clusterProblems(cluster.value);
+  const problems = all.filter(({ isSevere }) => isSevere).map(({ short }) => short);
   const trouble = span(problems.length === 0 ? '' : `  ✖ ${problems.join(', ')}`, 'danger');
   if (error === undefined)
     return [value === undefined ? span('  ○ connecting …', 'warn') : span('  ● live', 'ok'), trouble];

@@ -1,6 +1,8 @@
 import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
+import { trafficSecondsMax } from '../../proto/list-search.ts';
 import type { Chasqui } from '../client/chasqui.ts';
 import type { ContextMark } from '../client/context-mark.ts';
+import { totals } from '../commands/overview.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import type { NodesHere } from '../commands/up/cluster/cluster-members.ts';
 import { Polls } from './polls.ts';
@@ -47,8 +49,8 @@ export class Connection {
   totals() {
     const { client, logInAsOwner } = this.broker;
     return this.polls.read('totals', async ({ signal }) => {
-      const { at, node } = await asOwner(
-        () => client.stats({ scope: 'names' }, { signal, timeoutMs: 4_000 }),
+      const { at, ...node } = await asOwner(
+        () => totals(client, trafficSecondsMax, { signal, timeoutMs: 4_000 }),
         logInAsOwner,
       );
       this.answeredAt = Date.now();

@@ -1,7 +1,7 @@
 import { footerLine, statusLines, tabsLine, topLine } from './bars.ts';
 import type { Screen } from './screen.ts';
 import { type Box, isTooSmall, smallestSize, withBorder } from './terminal/box.ts';
-import { fitLine, type Line, lineText, overlayLine, paragraph } from './terminal/line.ts';
+import { fitLine, type Line, lineText, overlayLine, paragraph, span } from './terminal/line.ts';
 
 export interface Frame {
   readonly rows: readonly Line[];
@@ -23,7 +23,7 @@ interface InputState {
 export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputState): Frame {
   const { width, height } = screen.size;
   if (isTooSmall(screen.size)) return tooSmallFrame(screen);
-  const rows = Array.from({ length: height }, () => fitLine([], width));
+  let rows = Array.from({ length: height }, () => fitLine([], width));
   const put = (lines: readonly Line[], top: number, left = 0): void => {
     for (const [index, line] of lines.slice(0, height - top).entries())
       rows[top + index] = overlayLine(rows[top + index]!, left, line);
@@ -37,6 +37,7 @@ export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputS
     .flatMap((page) => screen.layout(page))) {
     const isBare = area.height === 1;
     const inside = isBare ? area : { width: area.width - 2, height: area.height - 2 };
+    if (pane === focused && screen.page.isDialog && !isBare) rows = rows.map(dimmed);
     const box = pane.draw(inside, pane === focused);
     put(
       isBare ? [fitLine(box.lines[0] ?? [], area.width)] : withBorder(box, inside, pane === focused),
@@ -67,6 +68,8 @@ export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputS
   ];
   return { rows, moment: moment.join(), spoken: () => spokenText(focusedBox, status, footer) };
 }
+
+const dimmed = (line: Line): Line => [span(lineText(line), 'muted')];
 
 function tooSmallFrame({ size: { width, height }, activity }: Screen): Frame {
   const text = `chasqui\ntoo small: ${width}×${height}\nneeds ${smallestSize.width}×${smallestSize.height}\n${activity.answer?.text ?? 'q quits'}`;

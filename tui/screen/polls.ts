@@ -6,8 +6,13 @@ export interface Reading<T> {
   readonly isLoading?: boolean;
 }
 
-/** A request. `call` holds the options for the SDK. */
-export type Fetch<T> = (call: { readonly signal: AbortSignal; readonly timeoutMs: number }) => Promise<T>;
+/** The options that a poll passes to the SDK. */
+export interface CallOptions {
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+}
+
+export type Fetch<T> = (call: CallOptions) => Promise<T>;
 
 export interface PollOptions {
   /** The interval between requests. The default is one second. */

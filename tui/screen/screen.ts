@@ -1,5 +1,6 @@
 import type { Chasqui, Stats } from '../client/client.ts';
 import type { NamedContext } from '../commands/connection/context-of.ts';
+import { hasCode } from '../commands/connection/has-code.ts';
 import { Activity } from './activity.ts';
 import { type Broker, Connection, errorText } from './connection.ts';
 import type { Action, Page, Pane, Placed } from './page.ts';
@@ -149,7 +150,7 @@ export class Screen {
   refusalOf({ changes, refusal }: Action): string | undefined {
     if (changes && this.options.isReadOnly) return 'This screen is read-only: it was started with --read-only.';
     const { error } = this.connection.totals();
-    if (changes && error !== undefined && this.connection.cluster().error !== undefined) return errorText(error);
+    if (changes && hasCode(error, 'unreachable')) return errorText(error);
     return refusal || undefined;
   }
 

@@ -60,14 +60,9 @@ export class Session {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     const { screen } = this;
+    const isStarting = screen.view === undefined;
     screen.view ??= firstView(screen);
-    if (
-      this.#typedAhead.length > 0 &&
-      !this.#running &&
-      screen.connection.answeredAt === undefined &&
-      screen.connection.totals().error
-    )
-      this.#typedAhead = [];
+    if (isStarting && screen.connection.totals().error !== undefined) this.#fail('');
     this.#handleInput();
     if (this.#isOver) return;
     const waiting = this.#isKeptWaiting ? this.#typedAhead.length : undefined;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import type { Size } from '../layout/arrange-panes.ts';
-import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+
+import { type Size, type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 
 const node = process.execPath;
 export const main = join(import.meta.dirname, '../main.js');
@@ -45,10 +45,10 @@ export async function quit(terminal: TmuxTerminal): Promise<void> {
   await confirmQuit(terminal);
 }
 
-/** Waits for the screen to close, and answers "Stop the broker" if it asks. */
+/** Waits for the screen to close, and answers "Stop it" if it asks. */
 export async function confirmQuit(terminal: TmuxTerminal): Promise<void> {
-  const screen = await terminal.until(/Stop the broker|stopp(?:ing|ed)|exit code|left \d|shell>/);
-  if (/Stop the broker/.test(screen)) await terminal.press('Enter');
+  const screen = await terminal.until(/Stop it|stopp(?:ing|ed)|exit code|left \d|shell>/);
+  if (/Stop it/.test(screen)) await terminal.press('Enter');
 }
 
 /** Processes that were started with this folder in their arguments. */

@@ -155,7 +155,7 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/bench/'],
-    ours: ['broker/', 'storage-adapters/', 'migrations/', 'proto/', 'tui/client/', 'tui/state/'],
+    ours: ['broker/', 'storage-adapters/', 'migrations/', 'proto/', 'tui/client/'],
     packages: ['undici', 'mqtt', 'mqtt-packet', 'fastify'],
     node: true,
   },
@@ -198,16 +198,11 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['tui/reference/'],
-    ours: ['tui/commands/', 'tui/keys/', 'proto/', 'broker/metrics/metric-table.ts'],
+    ours: ['tui/commands/', 'tui/screen/', 'proto/', 'broker/metrics/metric-table.ts'],
     packages: [],
     node: true,
   },
-  {
-    at: ['tui/state/', 'tui/keys/', 'tui/layout/'],
-    ours: ['tui/', 'proto/'],
-    packages: ['string-width', 'type:ink'],
-    node: true,
-  },
-  { at: ['tui/'], ours: ['tui/', 'proto/'], packages: ['ink', 'react', 'string-width'], node: true },
+  { at: ['tui/screen/terminal/'], ours: ['tui/', 'proto/'], packages: ['ink', 'react', 'string-width'], node: true },
+  { at: ['tui/'], ours: ['tui/', 'proto/'], packages: [], node: true },
   { at: ['examples/'], ours: [], packages: ['chasqui'], node: true },
 ];

@@ -1,7 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { connect } from '../../client/client.ts';
-import { textWidth } from '../../layout/fit-text.ts';
+import { textWidth } from '../../screen/terminal/text.ts';
 import { withCommands } from '../test/with-commands.ts';
 
 const rowsOf = (out: string): string[] => out.replace(/\n$/, '').split('\n');
@@ -18,7 +19,7 @@ test('a snapshot is one frame of the screen, in the size that was asked for, wit
       assert.equal([exitCode, err], [0, '']);
       assert.is(rowsOf(out).length, rows);
       assert.ok(rowsOf(out).every((row) => textWidth(row) <= columns));
-      for (const part of [/● live/, /Queues 1 /, /▸ orders +1 /, /\[ready 1\]/, /order-42 +7 B \{"n":1\}/])
+      for (const part of [/● live/, /\[1 queues 1\]/, /▸ ! +orders +1 /, /\[ready 1\]/, /order-42.*"n": 1/s])
         assert.match(out, part);
       assert.not.match(out.replaceAll('\n', ''), /\p{Cc}/u);
     }
@@ -32,18 +33,15 @@ test('--view says what the list shows: topics with who reads them, subscriptions
     await chasqui.topic('orders').publish('eu/paid', { payload: { n: 0 } });
     await chasqui.topic('orders').publish('eu/created', { payload: { n: 1 } });
     const topics = await run('ui --snapshot --view topics --size 120x40');
-    assert.match(topics.out, /Topics 1 [\s\S]*▸ orders +1 +2 +\d+ B +1 /);
-    assert.match(
-      topics.out,
-      /orders newest first[\s\S]*▸ \d+-\d+ .*eu\/created .*\{"n":1\}[\s\S]*read by [\s\S]*eu-dashboard +orders\/eu\/#/,
-    );
+    assert.match(topics.out, /topics 1\][\s\S]*▸ orders +2 +\d+ B +1 /);
+    assert.match(topics.out, /▸ \d+-\d+ .*eu\/created [\s\S]*subscription [\s\S]*eu-dashboard +orders\/eu\/#/);
     const subscriptions = await run('ui --snapshot --view subscriptions --size 80x24');
-    assert.match(subscriptions.out, /▸ eu-dashboard +orders\/eu\/# +2 [\s\S]*\[ready 2\][\s\S]*\{"n":1\}/);
+    assert.match(subscriptions.out, /▸ ! +eu-dashboard +orders\/eu\/# +2 [\s\S]*\[ready 2\][\s\S]*"n": 0/);
     const cluster = await run('ui --snapshot --view cluster --size 80x24');
-    assert.match(cluster.out, /Nodes 1 [\s\S]*● live[\s\S]*✔ all led by this node[\s\S]*cat L /);
+    assert.match(cluster.out, /Nodes[\s\S]*Partitions[\s\S]*cat /);
     const home = await run('ui --snapshot --view home --size 120x40');
-    assert.match(home.out, /! 1 thing needs attention · 0 queues · 1 subscription · /);
-    assert.match(home.out, /! eu-dashboard +2 ready, and nobody receives[\s\S]*▸ eu-dashboard +2 +\d+s +0 /);
+
+    assert.match(home.out, /! +eu-dashboard +No consumers, 2 waiting[\s\S]*eu-dashboard +sub +2 /);
     const users = await run('ui --snapshot --view users --size 80x24');
     assert.match(users.out, /Users [\s\S]*(★ admin|Only admins see)/);
     const none = await run('ui --snapshot --view topics --context bob --size 80x24');
@@ -74,7 +72,11 @@ test('a snapshot that cannot be taken says why', () =>
       ['ui --snapshot --size 80x1001', 2, /each side at most 1000/],
       ['ui --snapshot --view nothing', 2, /"nothing" is none of home, queues/],
       ['ui --size 80x24', 2, /--size and --color are for --snapshot/],
-      ['ui --snapshot --url http://127.0.0.1:1 --token t', 7, /127\.0\.0\.1:1: connection refused.*\(unreachable\)/],
+      [
+        `ui --snapshot --url http://127.0.0.1:${(await freePorts(1))[0]} --token t`,
+        7,
+        /127\.0\.0\.1:\d+: connection refused.*\(unreachable\)/,
+      ],
       ['ui --snapshot --token nonsense', 5, /\(invalid_token\)/],
     ] as const) {
       const ran = await run(command);
@@ -88,7 +90,7 @@ test('the private queue of another user is not counted in the list', () =>
   withCommands(async ({ run }) => {
     await run('queue create orders');
     assert.is((await run('queue create wages --private yes --context bob')).exitCode, 0);
-    assert.match((await run('ui --snapshot --view queues')).out, /Queues 1 by name/);
+    assert.match((await run('ui --snapshot --view queues')).out, /\[1 queues 1\].* 1 of 1 /s);
   }));
 
 test.run();

@@ -26,12 +26,17 @@ interface SnapshotWanted {
   readonly readOnly: boolean;
 }
 
-/** Renders one frame of the terminal UI as text. Loads Ink and React on demand. */
+/** Renders one frame of the terminal UI as text. */
 export async function snapshot(wanted: SnapshotWanted, context: CommandContext): Promise<string> {
   const client = await context.client();
-  const { takeSnapshot } = await import('../../snapshot.tsx');
+  const { takeSnapshot } = await import('../../screen/snapshot.ts');
   const contextName = client.context ?? client.nodes[0]!;
-  const { size = { columns: 120, rows: 40 }, view, color, readOnly: isReadOnly } = wanted;
+  const { size = { columns: 120, rows: 40 }, view = 'queues', color, readOnly: isReadOnly } = wanted;
   const mark = await markOfContext(contextName);
-  return await takeSnapshot({ client, contextName, mark, size, view, color, isReadOnly, signal: context.signal });
+  return await takeSnapshot(
+    { client, contextName, mark, view, isReadOnly },
+    { width: size.columns, height: size.rows },
+    color,
+    context.signal,
+  );
 }

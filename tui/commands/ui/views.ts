@@ -4,5 +4,3 @@
  */
 export const views = ['home', 'queues', 'topics', 'subscriptions', 'cluster', 'users', 'contexts'] as const;
 export type ViewName = (typeof views)[number];
-
-export const firstView: ViewName = 'queues';

@@ -9,12 +9,14 @@ export interface Column<Row> {
   readonly title: string;
   text(row: Row): string;
   token?(row: Row): Token | undefined;
+  /** The text for a screen reader, if the cell is a sign. */
+  spoken?(row: Row): string;
   readonly align?: 'right';
   /** Lets the column shrink, and says where its text is cut. A name is cut in the middle. */
   readonly cut?: 'middle' | 'end';
   /** The least width. It keeps a column of changing numbers steady, and limits how far a column is cut. */
   readonly minWidth?: number;
-  /** Lets a narrow list drop the column. Empty columns go first, then those with the highest number. */
+  /** Lets a narrow list drop the column. The highest number goes first. */
   readonly drop?: number | undefined;
   /** Offers the column under `s`, with a row's value or with the name of the node's order. Numbers sort downwards. */
   readonly sort?: string | ((row: Row) => string | number);
@@ -76,6 +78,23 @@ export function tableLines<Row>(
   return [headings, ...rows.map(rowLine)];
 }
 
+const plainRowsMax = 200;
+
+/** A table without a cursor, inside another pane. */
+export function plainTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[], width: number): Line[] {
+  const more =
+    rows.length > plainRowsMax ? [[span(`and ${formatCount(rows.length - plainRowsMax)} more`, 'muted')]] : [];
+  return [...tableLines(columns, rows.slice(0, plainRowsMax), width - 2), ...more].map((line) => [span(' '), ...line]);
+}
+
+/** The least width at which cut names still differ, from a third of the table's width on. */
+function distinctWidth(names: readonly string[], tableWidth: number): number {
+  let width = Math.floor(tableWidth / 3);
+  const areAlike = () => new Set(names.map((name) => truncateName(name, width))).size < new Set(names).size;
+  while (width < tableWidth && areAlike()) width += 4;
+  return width;
+}
+
 function fitColumns<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
@@ -91,17 +110,26 @@ function fitColumns<Row>(
   });
   const total = (widthOf: (each: Fitted<Row>) => number) =>
     fitted.reduce((sum, each) => sum + widthOf(each) + gap, -gap);
-  const droppable = fitted
-    .filter(({ column }) => column.drop !== undefined && (column.title !== order || order === ''))
-    .sort((a, b) => Number(b.isEmpty) - Number(a.isEmpty) || b.column.drop! - a.column.drop!);
-  for (const candidate of droppable) {
-    // An empty column gives way to whole names. A column with values gives way only to a third of the width.
-    const limits = { middle: candidate.isEmpty ? width : Math.floor(width / 3), end: 20, none: width };
-    const needed = total(({ column, width: wide }) =>
+  const needed = (nameWidth: number): number => {
+    const limits = { middle: nameWidth, end: 20, none: width };
+    return total(({ column, width: wide }) =>
       Math.min(wide, Math.max(column.minWidth ?? 0, limits[column.cut ?? 'none'])),
     );
-    if (needed > width) fitted = fitted.filter((each) => each !== candidate);
-  }
+  };
+  const droppable = fitted
+    .filter(({ column }) => column.drop !== undefined && (column.title !== order || order === ''))
+    .sort((a, b) => b.column.drop! - a.column.drop!);
+  const dropFor = (nameWidth: number, candidates: readonly Fitted<Row>[]): void => {
+    for (const candidate of candidates)
+      if (needed(nameWidth) > width) fitted = fitted.filter((each) => each !== candidate);
+  };
+  // Short names decide which columns a width has. Longer ones take the room of empty columns, then the room they need.
+  dropFor(16, droppable);
+  dropFor(
+    width,
+    droppable.filter(({ isEmpty }) => isEmpty),
+  );
+  dropFor(distinctWidth(fitted.find(({ column }) => column.cut === 'middle')?.cells ?? [], width), droppable);
   const spare = (each: Fitted<Row>): number => each.width - (each.column.minWidth ?? 8);
   const cuttable = fitted.filter(({ column }) => column.cut !== undefined);
   let excess = total((each) => each.width) - width;

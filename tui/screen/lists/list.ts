@@ -1,7 +1,7 @@
 import { errorText } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
-import type { Fetch, Reading } from '../polls.ts';
+import type { CallOptions, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
@@ -36,7 +36,7 @@ type Source<Row> =
     }
   | {
       /** Fetches the rows near the cursor from a node that searches and sorts. */
-      window(query: WindowQuery, call: Parameters<Fetch<Row>>[0]): Promise<Window<Row>>;
+      window(query: WindowQuery, call: CallOptions): Promise<Window<Row>>;
     };
 
 export type ListSpec<Row> = Source<Row> & {
@@ -303,6 +303,7 @@ export class List<Row> implements Pane {
       onChange: (text) => this.#setSearch(text),
       onCancel: () => this.#setSearch(''),
       onDown: () => this.move(1),
+      isLoading: () => this.isLoading(),
     });
   }
 
@@ -370,7 +371,7 @@ function compare(a: string | number, b: string | number): number {
 
 /** A row for a screen reader: `name orders, ready 40, dead 2`. */
 function spokenRow<Row>(columns: readonly Column<Row>[], row: Row): string {
-  const cells = columns.map(({ title, text }) => ({ title, value: truncateText(text(row), 200) }));
+  const cells = columns.map(({ title, text, spoken = text }) => ({ title, value: truncateText(spoken(row), 200) }));
   return cells
     .filter(({ value }) => value !== nothing && /[\p{L}\p{N}]/u.test(value))
     .map(({ title, value }) => `${title} ${value}`)

@@ -41,6 +41,8 @@ export interface Prompt {
   onCancel?(): void;
   /** Handles ↓ when there is no newer entry in the history. */
   onDown?(): void;
+  /** Whether ↓ must wait for rows. */
+  isLoading?(): boolean;
 }
 
 const historyMax = 50;
@@ -78,11 +80,24 @@ export function openPrompt(screen: Screen, prompt: Prompt): void {
       position = -1;
       prompt.onChange?.(field.value);
     },
+    isLoading: () => prompt.isLoading?.() ?? false,
     actions: () => [
-      { key: 'open', label: 'done', inFooter: true, run: closing((signal) => prompt.onEnter?.(field.value, signal)) },
-      { key: 'up', label: 'earlier entry', inFooter: history.length > 0, run: () => history.length > 0 && recall(1) },
+      {
+        key: 'open',
+        label: 'done',
+        isInstant: true,
+        inFooter: true,
+        run: closing((signal) => prompt.onEnter?.(field.value, signal)),
+      },
+      {
+        key: 'up',
+        label: 'earlier entry',
+        isInstant: true,
+        inFooter: history.length > 0,
+        run: () => history.length > 0 && recall(1),
+      },
       { key: 'down', label: 'down', run: () => (position < 0 ? prompt.onDown?.() : recall(-1)) },
-      { key: 'back', label: 'cancel', inFooter: true, run: closing(() => prompt.onCancel?.()) },
+      { key: 'back', label: 'cancel', isInstant: true, inFooter: true, run: closing(() => prompt.onCancel?.()) },
     ],
   };
   screen.open({ isDialog: true, layout: (area) => [[pane, { ...area, top: area.top + area.height, height: 1 }]] });

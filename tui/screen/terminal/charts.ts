@@ -1,3 +1,4 @@
+import { trafficSecondsMax } from '../../../proto/list-search.ts';
 import type { Size } from './box.ts';
 import { type Line, span, spread } from './line.ts';
 import { formatCount, formatRate } from './numbers.ts';
@@ -52,12 +53,9 @@ export function rateLine(series: readonly Series[], seconds: number): Line {
   ]);
 }
 
-/** The most seconds that a node remembers. */
-export const chartSecondsMax = 120;
-
 /** A heading, then a chart for each series. A bar is one second, and the heading gives the top of the common scale. */
 export function chartLines(series: readonly Series[], { width, height }: Size): Line[] {
-  const seconds = Math.min(chartSecondsMax, width - 6);
+  const seconds = Math.min(trafficSecondsMax, width - 6);
   const top = roundUp(highest(series.flatMap(({ samples }) => lastOf(samples, seconds))));
   const rates = series.map(({ name, perSecond }) => span(` ${name} ${formatRate(perSecond)}/s `, `chart-${name}`));
   const rows = Math.max(1, Math.floor((height - 1) / series.length));

@@ -106,3 +106,14 @@ export function spread(left: Line, right: Line, width: number): Line {
   const gap = width - lineWidth(left) - lineWidth(right);
   return gap < 2 ? left : [...left, span(' '.repeat(gap)), ...right];
 }
+
+/** Joins facts in as many rows as they need, with a margin of one column. */
+export function wrapFacts(facts: readonly Line[], width: number): Line[] {
+  const rows: Line[] = [];
+  for (const fact of facts) {
+    const joined = [...(rows.at(-1) ?? []), span(' · ', 'muted'), ...fact];
+    if (rows.length > 0 && lineWidth(joined) < width) rows[rows.length - 1] = joined;
+    else rows.push(...paragraph(lineText(fact), width, fact[0]?.token));
+  }
+  return rows;
+}

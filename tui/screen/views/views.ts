@@ -1,5 +1,18 @@
 import type { View } from '../screen.ts';
+import { clusterView } from './cluster/cluster.ts';
+import { contextsView } from './contexts/contexts.ts';
+import { homeView } from './home/home.ts';
+import { queuesView, subscriptionsView } from './queues/queues.ts';
+import { topicsView } from './topics/topics.ts';
 import { usersView } from './users/users.ts';
 
-/** The tabs. A view's position is its key. */
-export const views: readonly View[] = [usersView];
+/** The tabs. A view's position is its key. `--view` has its own list of their names, in tui/commands/ui/views.ts. */
+export const views: readonly View[] = [
+  homeView,
+  queuesView,
+  topicsView,
+  subscriptionsView,
+  clusterView,
+  usersView,
+  contextsView,
+];

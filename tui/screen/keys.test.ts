@@ -1,0 +1,66 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { views as viewNames } from '../commands/ui/views.ts';
+import { actionsHere } from './actions.ts';
+import { keysOf, keyTable } from './keys.ts';
+import { createShop } from './test/shop.ts';
+import { withScreen } from './test/with-screen.ts';
+import { views } from './views/views.ts';
+
+test('no key has a second meaning', () => {
+  const keys = [
+    ...Object.values(keyTable).flatMap((entry) => entry.keys),
+    ...views.flatMap((_, index) => keysOf(index)),
+  ];
+  assert.equal(
+    keys.filter((key, index) => keys.indexOf(key) !== index),
+    [],
+  );
+});
+
+test('--view knows every tab', () => {
+  assert.equal(
+    views.map(({ name }) => name),
+    viewNames,
+  );
+});
+
+test('at 80×24 all tabs fit, and the help shows every key of a place, in at most four words', () =>
+  withScreen({ given: createShop }, async (ui) => {
+    await ui.resize(80, 24);
+    for (const place of [
+      '0',
+      '1jj',
+      '1<tab>',
+      '1<tab><enter>',
+      '1D',
+      '1f',
+      '2',
+      '2<tab>',
+      '3',
+      '4',
+      '4<tab>',
+      '5',
+      '@',
+    ]) {
+      await ui.press(place);
+      assert.match(
+        ui.text.split('\n')[1]!,
+        new RegExp(views.map(({ name }, key) => `${key} ${name.slice(0, 4)}`).join('.*')),
+      );
+      const actions = actionsHere(ui.screen).filter(({ key }) => typeof key === 'string');
+      const help = await ui.press('?');
+      for (const { label } of actions) assert.ok(label.split(' ').length <= 4, label);
+      for (const [key, bound] of Map.groupBy(actions, (action) => action.key))
+        assert.ok(
+          bound.some(({ label }) => help.includes(label.slice(0, 14))),
+          `${key} after ${place}:\n${help}`,
+        );
+      await ui.press('<escape>');
+    }
+    assert.match(await ui.press('1?shells default'), /▸ U +Make the context the default of shells/);
+    assert.match(await ui.press('<enter>'), 'This key does nothing here.');
+    assert.match(await ui.press('<ctrl-u>p<enter>'), 'Send to orders');
+  }));
+
+test.run();

@@ -1,0 +1,89 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { groupOptions, withDefaults } from '../../proto/options.ts';
+import { type Chasqui, connect } from '../client/client.ts';
+import { createShop } from './test/shop.ts';
+import { TestScreen, withScreen } from './test/with-screen.ts';
+
+const shop = { view: 'queues', given: createShop };
+const countOf = async (client: Chasqui): Promise<number> => (await client.queues.list()).queues.length;
+
+test('no letter confirms a deletion, and u or quitting takes it back', () =>
+  withScreen({ ...shop, undoMs: 600_000 }, async (ui, client) => {
+    assert.match(await ui.press('dy'), /Delete queue ledger\.export with 5 messages\?.*Enter confirms, Esc cancels/s);
+    assert.match(await ui.press('<enter>'), 'unless you press u: chasqui queue rm ledger.export');
+    assert.match(await ui.press('d<enter>'), 'This is already under way.');
+    assert.match(await ui.press('u'), 'Undone.');
+    assert.match(await ui.press('u'), 'Nothing to undo.');
+    await ui.press('d<enter>');
+    assert.equal(await ui.session.stop(), ['Not done, because you quit: chasqui queue rm ledger.export']);
+    assert.is(await countOf(client), 5);
+  }));
+
+test('purging is a choice within d, and u after its time only says so', () =>
+  withScreen(shop, async (ui, client) => {
+    assert.match(await ui.press('jjdjj'), /▸ Only purge 3 dead letters.*queue purge orders --scope dead/s);
+    await ui.press('<enter>');
+    await ui.until(/\[ready 11\].* dead 0 /);
+    await ui.press('gd<enter>');
+    await ui.until(/Queue ledger\.export deleted/);
+    assert.match(await ui.press('u'), /▸ ‖ +mail.*Too late, deleted \d+ s ago/s);
+    assert.is(await countOf(client), 4);
+    assert.not.match(await ui.press('G<tab>d'), 'Delete queue', 'd among no messages does not delete the queue');
+  }));
+
+test('protected contexts, read-only screens and missing rights stop a deletion early', () =>
+  withScreen({ ...shop, mark: { protected: true } }, async (ui, admin, node) => {
+    assert.match(await ui.press('d<enter>ledger<enter>'), '✖ Type ledger.export to confirm');
+    await using reader = new TestScreen(admin, { view: 'queues', isReadOnly: true });
+    for (const keys of ['d', 'c', 'p', 'r', 'z', 'O', 'T', ':topic rm<enter>'])
+      assert.match(await reader.press(keys), '• This screen is read-only');
+    await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
+    await using stranger = new TestScreen(ana, { view: 'queues' });
+    assert.match(await stranger.press('d'), /\n ✖ .*ledger\.export/);
+    assert.is(stranger.screen.pages.length, 1);
+    assert.is(await countOf(admin), 5);
+    await ui.press('.export<enter>');
+    await ui.until(/Queue ledger\.export deleted/);
+  }));
+
+test('the key in a verdict helps, on home and in the list, and a form sends only changes', () =>
+  withScreen({ given: createShop }, async (ui, client) => {
+    assert.match(ui.text, /▸ ■ +ledger\.export +Full: 5 of 5, refuses new messages\. O raises the limit/);
+    await ui.press('O10');
+    await client.queues.update('ledger.export', { maxAttempts: 9 });
+    assert.not.match(await ui.press('<enter>'), 'Full:');
+    assert.equal((await client.queues.info('ledger.export')).options, {
+      ...withDefaults(groupOptions),
+      maxLength: 10,
+      maxAttempts: 9,
+    });
+    assert.match(await ui.press('g<enter>'), /\[1 queues.*│ ‖ Paused, 9 waiting\. Z resumes/s);
+    assert.match(await ui.press('Z'), '│ ! No consumers, 9 waiting');
+  }));
+
+test('a form shows an error at its field, keeps a draft, and logs a command with the real characters', () =>
+  withScreen({}, async (ui, client) => {
+    assert.match(await ui.press('corders<tab>soon<up><enter>'), /Lease +┃ soon.*"soon" is not a duration/s);
+    await ui.press('<ctrl-u><enter>p');
+    assert.equal((await client.queues.info('orders')).options, withDefaults(groupOptions));
+    ui.session.input([{ pasted: '{\t"q": "it\'s"}' }]);
+    assert.match(await ui.press('<escape>p<enter>@y'), /Request \S+.*Copied the command/s);
+    assert.equal(ui.copied, [`chasqui queue send orders '{\t"q": "it'\\''s"}'`]);
+  }));
+
+test('a topic is created, subscribed to and deleted, and a subscription is moved by name', () =>
+  withScreen({ view: 'topics' }, async (ui) => {
+    assert.match(await ui.press('csales<enter>peu<tab>first<enter>'), /▸ sales +1 /);
+    assert.match(await ui.press('Sworkers<enter>'), /\[3 subs 1\].*▸ +workers +sales\/#/s);
+    await ui.press(':sub seek<enter>earliest<enter><enter>');
+    await ui.until(/\[ready 1\]/);
+    await ui.press('2d<enter>');
+    await ui.until(/✖ .*workers/s);
+    await ui.press('3d<enter>');
+    await ui.until(/No subscriptions yet/);
+    await ui.press('2d<enter>');
+    await ui.until(/No topics yet/);
+  }));
+
+test.run();

@@ -1,0 +1,44 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connect } from '../../../client/client.ts';
+import { ContextStore } from '../../../client/context-store.ts';
+import { withNodeAndClient } from '../../../client/test/with-node.ts';
+import { password, withCommands } from '../../../commands/test/with-commands.ts';
+import { TestScreen } from '../../test/with-screen.ts';
+
+const shellContext = async () => (await new ContextStore().read()).current;
+
+test('Enter connects only this screen, and U makes a context the default of shells', () =>
+  withCommands(({ run }) =>
+    withNodeAndClient(async (there, { url }) => {
+      await there.queues.create({ name: 'theirs' });
+      await run('context mark bob --color red --protected yes');
+      await using client = await connect({ context: 'ana' });
+      await using ui = new TestScreen(client, { contextName: 'ana', view: 'contexts', isSteady: true });
+      await ui.expectFrames('contexts');
+      assert.match(await ui.press('d'), 'This screen uses ana.');
+      assert.match(await ui.press('jd<enter>'), 'Type bob to confirm.');
+      assert.match(await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`), 'Log in to other');
+      assert.match(await ui.press(`carla<tab>${password}<enter>`), /│ ✖ /);
+      assert.match(await ui.press(`<tab>${password}<enter>1y`), /^ chasqui other .*▸ +theirs/s);
+      assert.equal([ui.copied, await shellContext()], [['theirs'], 'ana']);
+      assert.match(await ui.press('@'), /login carla --context other.*register carla.*queue create ours/s);
+      assert.match(await ui.press('6GUOc<tab>y<enter>'), /^ chasqui {2}other {2}protected/);
+      assert.is(await shellContext(), 'other');
+      assert.match(await ui.press(':context go ana<enter>1'), /^ chasqui ana .*▸ +ours/s);
+    }),
+  ));
+
+test('a screen without a session opens with the login form, and saves its connection', () =>
+  withCommands(async ({ url }) => {
+    await using client = await connect({ nodes: url });
+    await using ui = new TestScreen(client, {
+      contextName: 'new',
+      unsaved: { name: 'new', context: { nodes: [url] } },
+    });
+    await ui.until(/✖ not logged in.*Log in to new/s);
+    assert.match(await ui.press(`bob<tab>${password}<enter>`), /● live.*connected to new as bob/s);
+    assert.is(await shellContext(), 'ana');
+  }));
+
+test.run();

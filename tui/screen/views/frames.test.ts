@@ -1,0 +1,41 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { lineWidth } from '../terminal/line.ts';
+import { createShop } from '../test/shop.ts';
+import { withScreen } from '../test/with-screen.ts';
+
+test('each view and dialog looks like its recorded frames, and fits from 60 to 300 columns', () =>
+  withScreen({ given: createShop, isSteady: true }, async (ui) => {
+    const all = ['60x16', '80x24', '120x40', '200x60'];
+    for (const [name, keys, sizes] of [
+      ['home', '', all],
+      ['queues', '1jj', all],
+      ['help', '?', all.slice(0, 3)],
+      ['palette', '<escape>:mail', ['80x24']],
+      ['delete', '<escape>d', ['80x24']],
+      ['sort', '<escape>s', ['80x24']],
+      ['options', '<escape>O', all.slice(0, 3)],
+      ['create', '<escape>cbills', ['80x24']],
+      ['topics', '<escape>2', all.slice(1)],
+      ['subscriptions', '3', all.slice(1)],
+      ['users', '5', all.slice(1)],
+    ] as const) {
+      await ui.press(keys);
+      await ui.expectFrames(name, [...sizes]);
+      for (const [width, height] of [
+        [60, 16],
+        [61, 70],
+        [110, 16],
+        [300, 17],
+      ] as const) {
+        await ui.resize(width, height);
+        assert.equal(ui.frame.rows.map(lineWidth), Array(height).fill(width), name);
+      }
+      await ui.resize(120, 40);
+    }
+  }));
+
+test('an empty broker opens on the first steps', () =>
+  withScreen({ isSteady: true }, (ui) => ui.expectFrames('no-queues', ['80x24'])));
+
+test.run();

@@ -1,0 +1,267 @@
+// The views of queues and of subscriptions. Both are called groups, and they differ in little more than a filter.
+import { groupOptions } from '../../../../proto/options.ts';
+import type { Consumer } from '../../../client/client.ts';
+import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { optionDetails } from '../../../commands/option-flags.ts';
+import type { Listed } from '../../../commands/overview.ts';
+import { bytesText } from '../../../commands/print/units.ts';
+import {
+  type Column,
+  countColumn,
+  countText,
+  nameColumn,
+  nothing,
+  plainTable,
+  rateColumn,
+} from '../../lists/columns.ts';
+import { List } from '../../lists/list.ts';
+import { GroupMessages } from '../../messages/group-messages.ts';
+import type { Action, Page } from '../../page.ts';
+import { type VerbUse, verbAction } from '../../run-verb.ts';
+import type { Screen, View } from '../../screen.ts';
+import { inAndOut } from '../../terminal/charts.ts';
+import { type Line, paragraph, span } from '../../terminal/line.ts';
+import { counted, formatAge, formatCount, formatLeft, formatShort } from '../../terminal/numbers.ts';
+import { wrapWords } from '../../terminal/text.ts';
+import {
+  createAction,
+  type Details,
+  fetchWindow,
+  resourceColumns,
+  resourceCommands,
+  resourcePage,
+  words,
+} from '../resources.ts';
+import { lookOf, reasonText, troublesIn } from './verdict.ts';
+
+export type GroupNoun = 'queue' | 'sub';
+export type Group = Listed[GroupNoun];
+
+export const nounOf = (group: Group): GroupNoun => ('filter' in group ? 'sub' : 'queue');
+export const searchHint = 'words, !word, is:dead is:paused is:full no:consumers';
+
+export const queuesView: View = {
+  name: 'queues',
+  count: ({ queues }) => queues,
+  commands: (screen, typed) => resourceCommands(screen, 'queue', typed),
+  open: (screen) =>
+    groupPage(screen, 'queue', 'Queues', [
+      'No queues yet.',
+      'A queue stores messages. Each message goes to one consumer.',
+      '',
+      'c  create a queue; then p sends and r receives',
+      'T  start demo traffic; T stops it again',
+      '2  topics: each subscription gets every message',
+      ':  find any command by name',
+      '@  see your actions as shell commands',
+      '?  all keys',
+    ]),
+};
+
+export const subscriptionsView: View = {
+  name: 'subscriptions',
+  tab: 'subs',
+  count: ({ subscriptions }) => subscriptions,
+  commands: (screen, typed) => resourceCommands(screen, 'sub', typed),
+  open: (screen) =>
+    groupPage(screen, 'sub', 'Subscriptions', [
+      'No subscriptions yet.',
+      'A subscription collects the topic messages that match its filter, such as orders/eu/#. Consumers use it like a queue.',
+      '',
+      'c  create a subscription',
+      '2  topics',
+    ]),
+};
+
+function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readonly string[]): Page {
+  const list = new List<Group>(screen, {
+    title,
+    noun: words[noun],
+    order: 'trouble, then backlog',
+    id: ({ name }) => name,
+    window: (query, call) => fetchWindow(screen, noun, query, call),
+    searchHint,
+    columns: groupColumns(screen, noun === 'sub'),
+    empty: () => empty,
+  });
+  const messages = new GroupMessages(screen, noun, () => list.selected);
+  return resourcePage(screen, {
+    list,
+    messages: messages.pane,
+    details: (group, width) => groupDetails(screen, group, width),
+    actions: () => [
+      ...messages.actions(),
+      { ...createAction(screen, noun), key: 'create', inFooter: true },
+      ...groupActions(screen, noun, list.selected),
+      ...deleteActions(screen, noun, list.selected, screen.focused(screen.pages[0]) === list),
+    ],
+  });
+}
+
+/** Whether a partition has no leader. The counts are unknown then. */
+const isLeaderless = ({ why }: Group): boolean => why[0]?.cause === 'no_leader';
+const isFull = ({ why }: Group): boolean => why.some(({ cause }) => cause === 'full');
+
+export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[] {
+  const filter: Column<Group> = {
+    title: 'filter',
+    cut: 'end',
+    drop: 3,
+    text: (group) => ('filter' in group ? group.filter : ''),
+  };
+  const ready = (group: Group): string => {
+    const {
+      counts,
+      options: { maxLength },
+    } = group;
+    if (isLeaderless(group)) return '?';
+    return isFull(group) && maxLength > 0
+      ? `${formatShort(counts.ready)} of ${formatShort(maxLength)}`
+      : countText(counts.ready);
+  };
+  return [
+    {
+      title: '',
+      minWidth: 1,
+      text: ({ why, paused }) => (troublesIn(why).length > 0 ? lookOf(why[0]!).sign : paused ? '‖' : ''),
+      token: ({ why }) => (troublesIn(why).length > 0 ? lookOf(why[0]!).token : 'muted'),
+      spoken: ({ why }) => why[0]!.sentence,
+    },
+    resourceColumns.name,
+    ...(hasFilter ? [filter] : []),
+    { title: 'ready', align: 'right', minWidth: 6, sort: 'ready', text: ready },
+    countColumn('leased', ({ counts }) => counts.leased, { sort: 'leased', drop: 4 }),
+    countColumn('sched', ({ counts }) => counts.scheduled, { sort: 'scheduled', drop: 6 }),
+    countColumn('dead', ({ counts }) => counts.dead, { sort: 'dead', drop: 1, token: () => 'danger' }),
+    rateColumn('in/s', ({ rates }) => rates.inPerSecond, { sort: 'in', drop: 2 }),
+    rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 2 }),
+    {
+      title: 'oldest',
+      align: 'right',
+      drop: 3,
+      text: ({ oldestAt }) => (oldestAt ? formatAge(screen.connection.now() - Date.parse(oldestAt)) : nothing),
+    },
+    countColumn('consumers', ({ consumers }) => consumers, { sort: 'consumers', drop: 5 }),
+    {
+      title: 'bytes',
+      align: 'right',
+      minWidth: 7,
+      sort: 'bytes',
+      drop: 9,
+      text: ({ bytes }) => (bytes ? bytesText(bytes) : nothing),
+    },
+    resourceColumns.lastMinute,
+    resourceColumns.owner,
+    resourceColumns.description,
+  ];
+}
+
+/** The actions that change a group. Home has them too, because its verdicts name their keys. */
+export function groupActions(screen: Screen, noun: GroupNoun, group: Group | undefined): Action[] {
+  const { name = '', paused, options } = group ?? {};
+  const refusal = group === undefined && `No ${words[noun]} is selected.`;
+  const values = { name };
+  const focus = group && isFull(group) ? (options?.maxLength ? 'maxLength' : 'maxBytes') : undefined;
+  return [
+    verbAction(screen, {
+      verb: `${noun} update`,
+      key: 'options',
+      label: 'options',
+      values,
+      refusal,
+      form: { title: `Options of ${name}`, focus },
+    }),
+    verbAction(screen, {
+      verb: `${noun} pause`,
+      key: 'pause',
+      label: 'pause',
+      values,
+      refusal: refusal || (paused && `${name} is already paused. Z resumes.`),
+    }),
+    verbAction(screen, {
+      verb: `${noun} resume`,
+      key: 'resume',
+      label: 'resume',
+      inFooter: true,
+      values,
+      refusal: refusal || (!paused && `${name} is not paused.`),
+    }),
+    ...(noun === 'sub'
+      ? [verbAction(screen, { verb: 'sub seek', label: 'move', values, refusal, form: { title: `Move ${name}` } })]
+      : []),
+  ];
+}
+
+/** Deleting and purging. `d` deletes the group only in its list, and never as a fallback for `d` on a message. */
+function deleteActions(screen: Screen, noun: GroupNoun, group: Group | undefined, hasKey: boolean): Action[] {
+  const name = group?.name ?? '';
+  const refusal = group === undefined && `No ${words[noun]} is selected.`;
+  const purge = (scope: string, count: number, what: string): VerbUse[] =>
+    count === 0
+      ? []
+      : [{ verb: `${noun} purge`, label: `only purge ${counted(count, what)}`, values: { name, scope } }];
+  const purges = group
+    ? [...purge('waiting', waitingIn(group), 'message'), ...purge('dead', group.counts.dead, 'dead letter')]
+    : [];
+  const [first, ...others] = purges;
+  return [
+    verbAction(screen, {
+      verb: `${noun} rm`,
+      key: hasKey ? 'delete' : undefined,
+      label: 'delete',
+      inFooter: true,
+      values: { name },
+      refusal,
+      alternatives: purges,
+    }),
+    verbAction(screen, {
+      verb: `${noun} purge`,
+      ...first,
+      label: 'purge',
+      alternatives: others,
+      refusal: refusal || (!first && `${name} is empty.`),
+    }),
+  ];
+}
+
+function groupDetails(screen: Screen, group: Group, width: number): Details {
+  const { why, counts, options, bytes, owner } = group;
+  const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
+  return {
+    verdict: why.flatMap((reason) => {
+      const { sign, token } = lookOf(reason);
+      return wrapWords(reasonText(reason), width - 3).map((text, row) => [
+        span(` ${row === 0 ? sign : ' '} ${text}`, token),
+      ]);
+    }),
+    series: inAndOut(group.rates, group.traffic),
+    counts: states.map((state) => [state, isLeaderless(group) ? '?' : formatCount(counts[state])]),
+    facts: [
+      ...('filter' in group ? [`filter ${group.filter}`] : []),
+      ...optionDetails(groupOptions, options).map((detail) => detail.join(' ')),
+      `size ${bytesText(bytes)}`,
+      `owner ${owner}`,
+    ],
+    table: () => consumerLines(screen, group, width),
+  };
+}
+
+function consumerLines(screen: Screen, group: Group, width: number): Line[] {
+  if (group.consumers + group.counts.leased === 0) return paragraph('No consumer is connected.', width, 'muted');
+  const noun = nounOf(group);
+  const { value = [] } = screen.read(
+    `consumers ${noun} ${group.name}`,
+    (call) => screen.client[`${words[noun]}s`].consumers(group.name, call),
+    { delayMs: 60 },
+  );
+  const columns: Column<Consumer>[] = [
+    nameColumn(({ consumer, user }) => (consumer === user ? user : `${consumer} (${user})`), { title: 'consumer' }),
+    countColumn('holds', ({ leased }) => leased),
+    {
+      title: 'lease left',
+      align: 'right',
+      text: ({ leaseUntil }) => (leaseUntil ? formatLeft(Date.parse(leaseUntil) - screen.connection.now()) : nothing),
+    },
+  ];
+  return plainTable(columns, value, width);
+}

@@ -58,6 +58,7 @@ export const errorCatalogue = {
   topic_not_found: kind(404, 4, 'There is no topic of this name.'),
   subscription_not_found: kind(404, 4, 'There is no subscription of this name.'),
   user_not_found: kind(404, 4, 'There is no user of this name.'),
+  client_not_found: kind(404, 4, 'No MQTT client with this id is connected or has a session.'),
   token_not_found: kind(404, 4, 'You have no token of this id.'),
   message_not_found: kind(404, 4, 'There is no such message.'),
   node_not_found: kind(404, 4, 'There is no node of this name.'),

@@ -30,6 +30,11 @@ export interface NewConnection {
   readonly at: number;
 }
 
+/** Asks a node for the names (`user/client`) of its MQTT connections, for facts about some, or to close them. */
+export type ClientsQuestion =
+  | { readonly what: 'names'; readonly user: string | undefined }
+  | { readonly what: 'facts' | 'disconnect'; readonly names: readonly string[] };
+
 /**
  * A call from one node to another. Calls and answers are plain data, and their property names are part of the wire
  * format.
@@ -43,6 +48,7 @@ export type PeerCall =
   | { readonly type: 'appendToCatalog'; readonly entry: IEntry }
   /** Asks the catalog's leader to append encoded entries about MQTT sessions. The answer is the last offset. */
   | { readonly type: 'appendClientEntries'; readonly entries: readonly Uint8Array[] }
+  | { readonly type: 'clients'; readonly question: ClientsQuestion }
   /** Asks a node to close its MQTT connections with the same client ids. */
   | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
   /** Asks the leader of the metadata log for its commit position, confirmed after the call arrived. */

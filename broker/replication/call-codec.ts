@@ -54,6 +54,8 @@ function toCallRequest(call: PeerCall): ICallRequest {
       return { appendToCatalog: Entry.encode(call.entry).finish() };
     case 'appendClientEntries':
       return { appendClientEntries: encodePlain(call.entries) };
+    case 'clients':
+      return { clients: encodePlain(call.question) };
     case 'takeOver':
       return { takeOver: encodePlain(call.connections) };
     case 'catalogEnd':
@@ -125,7 +127,9 @@ function toCall(call: ICallRequest): PeerCall {
   return toSessionCall(call);
 }
 
-function toSessionCall({ appendClientEntries, takeOver }: ICallRequest): PeerCall {
+function toSessionCall({ appendClientEntries, takeOver, clients }: ICallRequest): PeerCall {
+  if (clients)
+    return checked({ type: 'clients', question: decodePlain(clients) }, { question: having({ what: isText }) });
   if (appendClientEntries) {
     const entries = decodePlain(appendClientEntries);
     return checked(

@@ -182,7 +182,7 @@ export class OutgoingCalls {
       throw new BrokerError('body_too_large', { detail: `A call between nodes has at most ${callBytesMax} bytes.` });
     }
     // Calls for clients fail at once. The client retries, and another node may lead by then.
-    const isForClient = ['request', 'query', 'appendClientEntries', 'takeOver'].includes(call.type);
+    const isForClient = ['request', 'query', 'appendClientEntries', 'takeOver', 'clients'].includes(call.type);
     if (this.#isSilent && isForClient) throw new PeerUnreachable(this.#target.node, false);
     const client = this.#channel.connected ?? (await this.#channel.connect());
     return this.#valueOf(await this.#ask(client, bytes, deadlineOf(call, this.#tools), signal));

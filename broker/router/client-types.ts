@@ -56,7 +56,8 @@ export interface ListClients {
   /** Lists only the clients with exactly this id. */
   readonly client?: string | undefined;
   readonly connected?: boolean | undefined;
-  readonly match?: string;
+  /** Words that `user/client` must all contain, ignoring case. `!word` must be absent. */
+  readonly search?: string | undefined;
   readonly limit: number;
   readonly cursor?: string;
   readonly part?: 'first' | 'last' | { readonly around: string };

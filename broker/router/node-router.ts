@@ -6,7 +6,7 @@ import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts
 import { mustBeAllowed } from '../core/catalog/may.ts';
 import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import type { LocalConnections } from './client-types.ts';
+import { RoutedClients } from './clients/routed-clients.ts';
 import { clusterView } from './cluster-view.ts';
 import { Directory } from './directory.ts';
 import { type EventSources, gatherEvents } from './gather-events.ts';
@@ -36,9 +36,9 @@ export class NodeRouter implements api.Router {
   readonly #storageKind: string;
   readonly #automatic: AutomaticTopics;
   readonly mqttTopics: MqttTopics;
+  readonly clients: RoutedClients;
   readonly sessions: ClientSessions;
   readonly sharedSubscriptions: SharedSubscriptions;
-  readonly clients: { local?: LocalConnections } = {};
   readonly queues: api.GroupCalls;
   readonly subscriptions: api.SubscriptionCalls;
   readonly topics: api.TopicCalls;
@@ -53,6 +53,8 @@ export class NodeRouter implements api.Router {
     this.mqttTopics = new MqttTopics(this.#directory, this.#automatic);
     this.sessions = new ClientSessions(this.#directory, this.mqttTopics);
     runtime.sessions = this.sessions;
+    this.clients = new RoutedClients(this.#directory, this.sessions);
+    runtime.clients = this.clients;
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.subscriptions, this.mqttTopics);

@@ -13,6 +13,7 @@ import type {
   QueueMeasure,
   StatusInGroup,
 } from '../runtime/queries/partition-query.ts';
+import type { ClientCalls } from './client-types.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 export type { Actor } from '../core/catalog/may.ts';
@@ -443,6 +444,7 @@ export interface Router {
   readonly queues: GroupCalls;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;
+  readonly clients: ClientCalls;
   readonly overview: OverviewCalls;
 
   createQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;

@@ -20,7 +20,7 @@ import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
 import { partitionFigures, refusingSends } from './figures/node-figures.ts';
-import { answerPeer, type NodeSessions } from './membership/answer-peer.ts';
+import { answerPeer, type NodeClients, type NodeSessions } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
@@ -74,6 +74,7 @@ export class NodeRuntime {
   answerFeed: (call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal) => Promise<object> = () =>
     Promise.reject(new BrokerError('shutting_down'));
   sessions: NodeSessions | undefined;
+  clients: NodeClients | undefined;
   readonly membership: Membership;
   readonly events: EventLog;
   /** A one-shot timer on the node's clock. */

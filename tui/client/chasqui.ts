@@ -8,6 +8,7 @@ import { encodeJson } from './encode-json.ts';
 import { type FeedMessage, type FeedOptions, followFeed, type OpenFeed } from './feed.ts';
 import type { ConsumerContext } from './group-client.ts';
 import { Messages } from './messages.ts';
+import { MqttClients } from './mqtt-clients.ts';
 import type { NodeDiscovery } from './node-discovery.ts';
 import { QueueClient, type QueueDependencies } from './queue-client.ts';
 import { Queues } from './queues.ts';
@@ -38,6 +39,7 @@ export class Chasqui implements AsyncDisposable {
   readonly sessions: Sessions;
   readonly queues: Queues;
   readonly topics: Topics;
+  readonly clients: MqttClients;
   readonly subscriptions: Subscriptions;
   readonly messages: Messages;
   /** Name of the saved connection (context) in use. Undefined if options or the environment gave the connection. */
@@ -64,6 +66,7 @@ export class Chasqui implements AsyncDisposable {
     this.tokens = new ServiceTokens(calls);
     this.sessions = new Sessions(calls);
     this.queues = new Queues(calls);
+    this.clients = new MqttClients(calls);
     this.topics = new Topics(calls);
     this.subscriptions = new Subscriptions(calls);
     this.messages = new Messages(calls);

@@ -60,6 +60,7 @@ const provoked: Partial<Record<ErrorCode, Provoke>> = {
   invalid_credentials: ({ run }) => run('login ana --password-stdin --json', { stdin: 'not the password' }),
   forbidden: withQueue(({ run }) => run('queue rm q --yes --context bob --json')),
   route_not_found: ({ run, url }) => run(`whoami --url ${url}/elsewhere --token x --json`),
+  client_not_found: ({ run }) => run('client info none --json'),
   queue_not_found: ({ run }) => run('queue info q --json'),
   topic_not_found: ({ run }) => run('topic publish nowhere/x 1 --json'),
   subscription_not_found: ({ run }) => run('sub receive nobody --json'),

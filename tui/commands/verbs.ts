@@ -1,3 +1,4 @@
+import * as client from './client/client-commands.ts';
 import { drain } from './cluster/drain.ts';
 import { lead } from './cluster/lead.ts';
 import type { AnyCommand } from './command.ts';
@@ -36,6 +37,7 @@ export const verbs = {
   ...verbsOf('sub ', { ...commandsOf(sub.subscriptionKind, ofGroups), create: sub.create, seek: sub.seek }),
   ...verbsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
   ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish }),
+  ...verbsOf('client ', { disconnect: client.disconnect, rm: client.rm }),
   ...verbsOf('user ', user),
   ...verbsOf('grant ', { add: grant.add, rm: grant.rm }),
   ...verbsOf('token ', { create: token.create, rm: token.rm }),

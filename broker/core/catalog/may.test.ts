@@ -38,7 +38,7 @@ const expected: Readonly<Record<Action, readonly string[]>> = {
   ...{ alter: change, pause: change, purge: change, seek: change, redrive: change },
   ...{ deleteMessage: change, delete: change },
   ...{ changePrivate: owned, share: owned },
-  ...{ manageTokens: own, changePassword: own },
+  ...{ manageTokens: own, changePassword: own, manageOwnClients: own, manageClients: ['A', ''] },
   ...{ manageGrants: ['A', ''], manageUsers: ['A', ''], manageNodes: ['A', ''] },
 };
 

@@ -23,7 +23,7 @@ const blockAddressesMax = 256;
 /** A block's checkpoint key is this plus the offset of the message that created it. Ids of groups and topics are lower. */
 const firstPart = 2 ** 52;
 
-/** A sorted range of addresses, packed into one string. A map would take five times the memory. */
+/** A sorted range of addresses, packed into one string. A million addresses take about 20 MB. */
 class Block {
   readonly part: number;
   readonly topic: number;
@@ -36,6 +36,7 @@ class Block {
   expiries: number[];
   /** No message of the block expires before this time. */
   nextExpiry: number;
+  #first: string | undefined;
 
   constructor(part: number, { topic, prefix, addresses, offsets, expiries }: IRetainedBlock) {
     this.part = part;
@@ -48,7 +49,8 @@ class Block {
   }
 
   get first(): string {
-    return this.prefix + this.addresses.slice(0, this.addresses.indexOf('\n'));
+    this.#first ??= this.prefix + this.addresses.slice(0, this.addresses.indexOf('\n'));
+    return this.#first;
   }
 
   /** The length of all addresses together. */
@@ -76,6 +78,7 @@ class Block {
     if (retained === undefined || previous === undefined) {
       const line = retained ? `${address.slice(this.prefix.length)}\n` : '';
       this.addresses = this.addresses.slice(0, start) + line + this.addresses.slice(end);
+      this.#first = undefined;
     }
     return previous;
   }
@@ -87,6 +90,7 @@ class Block {
   /** Replaces the block's contents with a sorted list. */
   pack(all: readonly Retained[], prefix = commonPrefix(all[0]?.address ?? '', all.at(-1)?.address ?? '')): void {
     this.prefix = prefix;
+    this.#first = undefined;
     this.addresses = all.map(({ address }) => `${address.slice(prefix.length)}\n`).join('');
     this.offsets = all.map(({ offset }) => offset);
     this.expiries = all.some(({ expiresAt }) => expiresAt > 0) ? all.map(({ expiresAt }) => expiresAt) : [];

@@ -2,6 +2,7 @@ import swagger from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import * as access from '../../../proto/http/access.ts';
+import * as clients from '../../../proto/http/clients.ts';
 import * as cluster from '../../../proto/http/cluster.ts';
 import * as feeds from '../../../proto/http/feeds.ts';
 import * as messages from '../../../proto/http/messages.ts';
@@ -35,9 +36,10 @@ const tags = {
   users: 'Accounts and sessions.',
   access: 'Grants give users extra rights. Service tokens give programs limited rights.',
   queues: 'Each message of a queue goes to one consumer, which settles it.',
-  topics: 'A topic retains published messages. Each message has an address: the topic and a path.',
+  topics: 'A topic keeps published messages. Each message has an address: the topic and a path.',
   subscriptions: 'A subscription gets the messages whose address matches its filter. It is consumed like a queue.',
   messages: 'Send, publish, look up and watch messages.',
+  clients: 'The MQTT clients of all nodes.',
   cluster: 'Nodes, partitions and statistics.',
   operations: 'For supervisors and tools; no token is needed.',
 };
@@ -69,7 +71,7 @@ function examples(): Record<string, { value: unknown }> {
 
 /** Registers every schema that has an `$id` and sets up the OpenAPI document. Call it before routes are added. */
 export function describeApi(app: FastifyInstance, version: string): void {
-  const exported = [access, cluster, feeds, messages, queues, shared, subscriptions, topics, users].flatMap(
+  const exported = [access, clients, cluster, feeds, messages, queues, shared, subscriptions, topics, users].flatMap(
     Object.values,
   );
   for (const schema of exported) if (schema.$id !== undefined) app.addSchema(schema);

@@ -1,4 +1,5 @@
 import type * as access from '../../../proto/http/access.ts';
+import type * as clients from '../../../proto/http/clients.ts';
 import type * as nodes from '../../../proto/http/cluster.ts';
 import type * as feeds from '../../../proto/http/feeds.ts';
 import type * as messages from '../../../proto/http/messages.ts';
@@ -63,6 +64,13 @@ const topic: topics.Topic = {
   bytes: 20_480,
   inPerSecond: 0.5,
   pending: false,
+};
+const client: clients.MqttClient = {
+  ...{ name: 'ann/lamp', user: 'ann', client: 'lamp', node: 'node1', from: '192.0.2.7:50312' },
+  ...{ connected: false, disconnectedAt: at('08:40:00'), persistent: true, inFlight: 0, waiting: 3, dropped: 0 },
+  filters: [{ filter: 'home/lamp/set', qos: 1 }],
+  problems: [],
+  why: ['It is not connected.'],
 };
 const cluster: nodes.Cluster = {
   id: '5f0c1d6e',
@@ -191,6 +199,9 @@ export const apiExamples = {
     cursor: 'f1-17',
     dropped: 0,
   } satisfies feeds.FeedPage,
+  MqttClient: client,
+  MqttClientPage: { clients: [client], downNodes: [] } satisfies clients.MqttClientPage,
+  DisconnectResult: { disconnected: true } satisfies clients.DisconnectResult,
   Cluster: cluster,
   ClusterEvents: {
     events: [

@@ -17,6 +17,7 @@ import {
   requestIdOf,
 } from './request-handling.ts';
 import { accessRoutes } from './routes/access.ts';
+import { clientRoutes } from './routes/clients.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { groupRoutes } from './routes/group.ts';
 import { messageRoutes } from './routes/messages.ts';
@@ -80,6 +81,7 @@ const routes = [
   subscriptionRoutes,
   groupRoutes,
   messageRoutes,
+  clientRoutes,
   clusterRoutes,
   operationRoutes,
 ].flat();

@@ -72,6 +72,7 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
     return alice('POST', '/v1/topics', { json: { name: 'news' } });
   },
   user_not_found: async ({ edge }) => (await edge.as('admin'))('PATCH', '/v1/users/nobody', { json: {} }),
+  client_not_found: ({ alice }) => alice('GET', '/v1/clients/alice/none'),
   token_not_found: ({ alice }) => alice('DELETE', '/v1/tokens/none'),
   subscription_exists: async ({ alice }) => {
     await alice('PUT', '/v1/subscriptions/s', { json: { filter: '#' } });

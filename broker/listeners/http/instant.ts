@@ -20,7 +20,17 @@ export function instantFormatter(): FormatInstant {
 
 export const toInstant: FormatInstant = instantFormatter();
 
-const instantFields = ['at', 'createdAt', 'dueAt', 'expiresAt', 'leaseUntil', 'oldestAt', 'startedAt'] as const;
+const instantFields = [
+  'at',
+  'connectedAt',
+  'createdAt',
+  'disconnectedAt',
+  'dueAt',
+  'expiresAt',
+  'leaseUntil',
+  'oldestAt',
+  'startedAt',
+] as const;
 
 type WithInstants<T> = { [K in keyof T]: K extends (typeof instantFields)[number] ? string : T[K] };
 

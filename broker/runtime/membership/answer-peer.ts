@@ -1,4 +1,4 @@
-import type { NewConnection, PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
+import type { ClientsQuestion, NewConnection, PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Definitions } from '../catalog/definitions.ts';
 import type { SharedCatalog } from '../catalog/shared-catalog.ts';
@@ -18,7 +18,13 @@ export interface NodeSessions {
   tick(): void;
 }
 
+/** Tells other nodes about this node's MQTT connections. The router implements it. */
+export interface NodeClients {
+  answer(question: ClientsQuestion): object;
+}
+
 interface AnsweringNode {
+  readonly clients: NodeClients | undefined;
   readonly sessions: NodeSessions | undefined;
   readonly catalog: CatalogRunner;
   readonly sharedCatalog: SharedCatalog;
@@ -51,6 +57,8 @@ export async function answerPeer(
       return countOf(await runtime.catalog.request({ type: 'append', entry: call.entry }));
     case 'appendClientEntries':
       return runtime.sharedCatalog.appendAsLeader(call.entries);
+    case 'clients':
+      return runtime.clients?.answer(call.question);
     case 'takeOver':
       return runtime.sessions?.takenOver(call.connections);
     case 'catalogEnd':

@@ -93,6 +93,10 @@ const table: Readonly<Record<string, Row>> = {
   drainNode: { needs: 'to be an admin', answer: noSuchNode },
   undrainNode: { needs: 'to be an admin', answer: noSuchNode },
   moveLeader: { needs: 'to be an admin', json: () => ({ node: 'nowhere' }), answer: noSuchNode },
+  listClients: { needs: 'a session' },
+  getClient: { needs: 'to be an admin', answer: 'client_not_found' },
+  disconnectClient: { needs: 'to be an admin', answer: 'client_not_found' },
+  deleteClient: { needs: 'to be an admin', answer: 'client_not_found' },
   listServiceTokens: { needs: 'a session' },
   createServiceToken: { needs: 'a session', json: () => ({ name: 'mine', pattern: '*', rights: ['admin'] }) },
   deleteServiceToken: { needs: 'a session', answer: 'token_not_found' },
@@ -215,7 +219,7 @@ function placeOf(path: string, things: Things, name: string | undefined): string
   const values: Readonly<Record<string, string>> = {
     name: name ?? (kind === undefined ? 'nowhere' : things[kind]),
     id: kind === 'subscription' ? things.published : things.queued,
-    ...{ username: 'nowhere', pattern: 'thing', partition: '1', token: 'none' },
+    ...{ username: 'nowhere', pattern: 'thing', partition: '1', token: 'none', client: 'none' },
   };
   return path.replaceAll(/\{(\w+)\}/g, (_, key: string) => values[key]!);
 }

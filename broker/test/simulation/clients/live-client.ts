@@ -48,7 +48,16 @@ export class LiveClient implements Participant {
       if (!runs.has(partition)) this.#runs.push({ partition, offsets: runs.set(partition, []).get(partition)! });
       if (dueAt === 0) runs.get(partition)!.push(offset);
     };
-    const reader = topics.openReader({ deliver: (messages) => messages.forEach(note), missed: () => runs.clear() });
+    // The loss may lie within the page that is delivered next.
+    const missed = () => {
+      runs.clear();
+      const count = this.#runs.length;
+      queueMicrotask(() => {
+        this.#runs.length = count;
+        runs.clear();
+      });
+    };
+    const reader = topics.openReader({ deliver: (messages) => messages.forEach(note), missed });
     await reader.watch('#', new AbortController().signal);
     const name = `device-${this.#random.between(0, 1)}/a`;
     const publishing: Promise<number[] | undefined>[] = [];
@@ -68,6 +77,8 @@ export class LiveClient implements Participant {
     ledger.sendAsked(text, { target: name, dueAt: 0, dedupId: undefined, at: time.now });
     ledger.sendUnknown(text);
     const result = (await topics.publish(actor, [{ name, payload: Buffer.from(text), qos: 1, retain: true }]))[0]!;
+    // The model learns of a commit at the end of the step.
+    await time.wait(1);
     if (!('error' in result)) ledger.sendAnswered(text, result);
     else if (result.error.code !== 'shutting_down') ledger.report('unexpected error', `${text}: ${result.error.code}`);
     return 'error' in result ? [] : [result.offset];

@@ -1,0 +1,80 @@
+// Explains why an MQTT client gets no messages, in sentences for people.
+import { matchesMqttFilter, nameOfAddress, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
+import type { ClientView } from '../client-types.ts';
+import { type Directory, Target } from '../directory.ts';
+import { readTopic } from '../read-messages.ts';
+
+/** The number of a client's filters that are compared with their topics, and the messages read from each topic. */
+const examined = { filters: 10, messages: 16 };
+
+/** Lists the reasons that follow from the client's own state, the most important first. */
+export function explainClient(
+  view: Omit<ClientView, 'why'>,
+  { isNodeDown, isUncounted }: Record<'isNodeDown' | 'isUncounted', boolean>,
+): string[] {
+  const { connected, node, filters, inFlight, waiting, dropped } = view;
+  const isBehind = connected && waiting > 0;
+  const reasons: [holds: boolean, sentence: string][] = [
+    [isNodeDown, `Its node ${node} is down.`],
+    [!connected && !isNodeDown, 'It is not connected.'],
+    [isUncounted, 'A partition is unavailable, so its stored messages are not counted.'],
+    [filters.length === 0, 'It has no subscriptions.'],
+    [!connected && filters.some(({ qos }) => qos === 0), 'Filters with QoS 0 collect nothing while it is away.'],
+    [isBehind && inFlight > 0, `It is behind: ${inFlight} not acknowledged, ${waiting} waiting.`],
+    [isBehind && inFlight === 0, `It is behind: ${waiting} waiting.`],
+    [dropped > 0, `Messages were dropped: ${dropped}.`],
+  ];
+  return reasons.flatMap(([holds, sentence]) => (holds ? [sentence] : []));
+}
+
+/** Lists the reasons that follow from the client's filters. It shows only topics that the client's user may read. */
+export async function explainFilters(
+  directory: Directory,
+  { user, filters, sent, waiting }: ClientView,
+): Promise<string[]> {
+  const { catalog } = directory;
+  const actor = { user, admin: catalog.user(user)?.admin ?? false, grants: catalog.grants.of(user) };
+  const reasons: string[] = [];
+  for (const { filter } of filters.slice(0, examined.filters)) {
+    const unshared = filter.replace(/^\$share\/[^/]+\//, '');
+    const reason = await explainFilter(directory, actor, unshared, !sent && waiting === 0);
+    if (reason !== undefined) reasons.push(`${filter}: ${reason}`);
+  }
+  return reasons;
+}
+
+async function explainFilter(
+  directory: Directory,
+  actor: Actor,
+  filter: string,
+  hasNothing: boolean,
+): Promise<string | undefined> {
+  const { topics, queues } = directory.catalog;
+  const name = topicOfMqttFilter(filter);
+  if (filter.startsWith('$SYS/')) return undefined;
+  if (filter.includes('*')) return 'In MQTT, * is no wildcard. Use + or #.';
+  if (name === undefined) return hasNothing ? 'A leading wildcard leaves out private topics.' : undefined;
+  const [topic, queue] = [topics.get(name), queues.get(name)];
+  if (topic !== undefined && !may(actor, 'browse', topic)) return `${actor.user} may not consume the topic ${name}.`;
+  if (queue !== undefined && may(actor, 'see', queue)) return `MQTT reads the topic ${name}, not the queue ${name}.`;
+  if (topic === undefined) return `There is no topic ${name}.`;
+  return compareWithLatest(directory, topic, filter, hasNothing).catch(() => `The topic ${name} is unavailable.`);
+}
+
+async function compareWithLatest(
+  { ports }: Directory,
+  topic: TopicRecord,
+  filter: string,
+  hasNothing: boolean,
+): Promise<string | undefined> {
+  const query = { from: { time: 0 }, order: 'newest', filter: undefined, limit: examined.messages } as const;
+  const { items } = await readTopic(new Target(topic, ports.ofRecord(topic), () => true), query);
+  const names = items.map(({ address }) => nameOfAddress(address!));
+  if (names.length === 0) return `The topic ${topic.name} has no recent messages.`;
+  const match = items.find((_, index) => matchesMqttFilter(filter, names[index]!));
+  if (match === undefined) return `It matches none of the latest messages. The newest went to ${names[0]}.`;
+  if (!hasNothing) return undefined;
+  return `Its last message was published at ${new Date(match.publishedAt).toISOString()}. Later subscribers get only retained messages.`;
+}

@@ -1,0 +1,186 @@
+import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
+import type { ClientsQuestion } from '../../cluster/peer-network.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
+import { NamedRecords } from '../../core/catalog/named-records.ts';
+import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
+import { withinTime } from '../../runtime/time/clock.ts';
+import type {
+  ClientCalls,
+  ClientPage,
+  ClientView,
+  ConnectionFacts,
+  ListClients,
+  LocalConnections,
+} from '../client-types.ts';
+import type { Directory } from '../directory.ts';
+import { pageOfNames } from '../page-of-names.ts';
+import type { ClientSessions } from '../sessions/client-sessions.ts';
+import { explainClient, explainFilters } from './explain-client.ts';
+
+/** A node that takes longer to list its connections counts as down. */
+const answerMs = 3_000;
+/** The session expiry interval that means "never". */
+const neverMs = 0xffff_ffff * 1000;
+
+/** Lists and manages MQTT clients. Sessions come from the catalog, and connections from the nodes that hold them. */
+export class RoutedClients implements ClientCalls {
+  readonly #directory: Directory;
+  readonly #sessions: ClientSessions;
+  /** Set if this node has an MQTT listener. */
+  local: LocalConnections | undefined;
+
+  constructor(directory: Directory, sessions: ClientSessions) {
+    this.#directory = directory;
+    this.#sessions = sessions;
+  }
+
+  async list(actor: Actor, given: ListClients): Promise<ClientPage> {
+    const {
+      owner = actor.admin ? undefined : actor.user,
+      client,
+      connected,
+      search,
+      ...paging
+    } = this.#directory.resolveOwner(given);
+    this.#mustManage(actor, owner);
+    const { answers, downNodes } = await this.#askNodes<string>({ what: 'names', user: owner });
+    const online = new Set([...answers.values()].flat());
+    const stored = this.#directory.catalog.clients.sorted().filter(({ user }) => user === (owner ?? user));
+    const names = new NamedRecords<{ name: string }>();
+    for (const name of [...stored.map((record) => record.name), ...online]) {
+      if (online.has(name) !== (connected ?? online.has(name))) continue;
+      if (client === undefined || splitName(name)[1] === client) names.set({ name });
+    }
+    const page = pageOfNames(names, paging, searchFor(search));
+    const { views } = await this.#viewsOf(
+      page.items.map(({ name }) => name),
+      [...answers.keys()],
+    );
+    return { ...page, items: views, downNodes };
+  }
+
+  async get(actor: Actor, user: string, client: string): Promise<ClientView> {
+    const name = this.#nameOf(actor, user, client);
+    const {
+      views: [view],
+      downNodes,
+    } = await this.#viewsOf([name]);
+    if (view === undefined) throw notFound(downNodes);
+    return { ...view, why: [...view.why, ...(await explainFilters(this.#directory, view))] };
+  }
+
+  async disconnect(actor: Actor, user: string, client: string): Promise<boolean> {
+    const name = this.#nameOf(actor, user, client);
+    const { answers, downNodes } = await this.#askNodes({ what: 'disconnect', names: [name] });
+    if ([...answers.values()].flat().length > 0) return true;
+    const record = this.#directory.catalog.clients.get(name);
+    if (record === undefined) throw notFound(downNodes);
+    if (!record.isConnected || !downNodes.includes(record.node)) return false;
+    throw new BrokerError('outcome_unknown', { detail: `The client's node ${record.node} is down.` });
+  }
+
+  async remove(actor: Actor, user: string, client: string): Promise<void> {
+    const name = this.#nameOf(actor, user, client);
+    await this.#directory.catchUp();
+    const record = this.#directory.catalog.clients.get(name);
+    await (record === undefined ? this.disconnect(actor, user, client) : this.#sessions.remove(record));
+  }
+
+  /** Answers a question about this node's connections. The node that asks has checked the rights. */
+  answer(question: ClientsQuestion): readonly (string | ConnectionFacts)[] {
+    const { local } = this;
+    if (local === undefined) return [];
+    if (question.what === 'names') {
+      const own = [...local.list()].filter(({ user }) => user === (question.user ?? user));
+      return own.map(({ user, client }) => clientName(user, client));
+    }
+    if (question.what === 'disconnect') return question.names.filter((name) => local.disconnect(...splitName(name)));
+    return question.names.flatMap((name) => local.get(...splitName(name)) ?? []);
+  }
+
+  /** Throws unless the actor may manage the clients of this user, or with `undefined` of all users. */
+  #mustManage(actor: Actor, user: string | undefined): void {
+    this.#directory.mustServe();
+    mustBeAllowed(actor, user === actor.user ? 'manageOwnClients' : 'manageClients');
+  }
+
+  #nameOf(actor: Actor, typedUser: string, client: string): string {
+    const user = this.#directory.catalog.users.find(typedUser)?.name ?? typedUser;
+    this.#mustManage(actor, user);
+    return clientName(user, client);
+  }
+
+  async #askNodes<T>(question: ClientsQuestion, nodes?: readonly string[]) {
+    const { name, membership, featureLevel, after } = this.#directory.runtime;
+    // Older nodes do not know the call, and no node has MQTT clients while there are any.
+    const asksPeers = !membership.isAlone && featureLevel.current >= mqttFeatureLevel;
+    const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
+    const asking = all.map((node) => {
+      const call = membership.calls.ask(node, { type: 'clients', question }).catch(() => undefined);
+      return withinTime<unknown>(after, answerMs, (answer) => call.then(answer)) as Promise<T[] | undefined>;
+    });
+    const results = await Promise.all(asking);
+    const answers = new Map(results.flatMap((result, index) => (result ? [[all[index]!, result]] : [])));
+    return { answers, downNodes: all.filter((node) => !answers.has(node)) };
+  }
+
+  /** Builds the views of the named clients. Clients that have gone meanwhile are left out. */
+  async #viewsOf(names: readonly string[], nodes?: readonly string[]) {
+    const { catalog } = this.#directory;
+    const { answers, downNodes } = await this.#askNodes<ConnectionFacts>({ what: 'facts', names }, nodes);
+    const all = [...answers].flatMap(([node, own]) => own.map((facts) => ({ ...facts, node, connected: true })));
+    // During a takeover two nodes have the client. The later connection counts.
+    all.sort((a, b) => a.connectedAt - b.connectedAt);
+    const connections = new Map(all.map((facts) => [clientName(facts.user, facts.client), facts]));
+    const records = names.flatMap((name) => catalog.clients.get(name) ?? []);
+    const counts = await this.#sessions.counts(records).catch(() => []);
+    const sessions = new Map(records.map((record, index) => [record.name, { record, stored: counts[index] }]));
+    const views = names.flatMap((name): ClientView[] => {
+      const { record, stored } = sessions.get(name) ?? {};
+      const facts = connections.get(name) ?? (record && factsOf(record));
+      if (facts === undefined) return [];
+      // The session's messages that the connection has not sent yet are waiting too.
+      const unsent = Math.max(0, (stored?.waiting ?? 0) + (stored?.inFlight ?? 0) - facts.inFlight);
+      const view = { ...facts, name, waiting: facts.waiting + unsent, dropped: facts.dropped + (stored?.dropped ?? 0) };
+      const isNodeDown = record?.isConnected === true && !answers.has(view.node);
+      return [{ ...view, why: explainClient(view, { isNodeDown, isUncounted: record !== undefined && !stored }) }];
+    });
+    return { views, downNodes };
+  }
+}
+
+/** Describes a client without a connection by its stored session. */
+function factsOf(record: ClientRecord): Omit<ClientView, 'name' | 'why'> {
+  const { client, user, node, from, isConnected, changedAt, expiryMs } = record;
+  return {
+    ...{ client, user, node, from, connected: false, persistent: expiryMs > 0, will: record.will?.name },
+    ...{ inFlight: 0, waiting: 0, dropped: 0, problems: [] },
+    filters: record.filters.map(({ filter, qos }) => ({ filter, qos })),
+    ...(!isConnected && { disconnectedAt: changedAt }),
+    ...(!isConnected && expiryMs < neverMs && { expiresAt: changedAt + expiryMs }),
+  };
+}
+
+/** Compiles a search for plain words. Unlike other names, a client id may contain any character. */
+function searchFor(search = ''): (client: { readonly name: string }) => boolean {
+  const words =
+    search
+      .toLowerCase()
+      .match(/\S+/g)
+      ?.filter((word) => word !== '!') ?? [];
+  return ({ name }) => {
+    const lower = name.toLowerCase();
+    return words.every((word) => (word.startsWith('!') ? !lower.includes(word.slice(1)) : lower.includes(word)));
+  };
+}
+
+function splitName(name: string): [user: string, client: string] {
+  const slash = name.indexOf('/');
+  return [name.slice(0, slash), name.slice(slash + 1)];
+}
+
+function notFound(downNodes: readonly string[]): BrokerError {
+  const detail = `It may be connected to a node that is down: ${downNodes.join(', ')}.`;
+  return new BrokerError('client_not_found', downNodes.length > 0 ? { detail } : {});
+}

@@ -1,0 +1,180 @@
+import { errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { MqttClient } from '../../client/client.ts';
+import { defineCommand, type Invocation } from '../command.ts';
+import { CommandError, usageError } from '../command-error.ts';
+import { confirmFlag } from '../confirm.ts';
+import { pageByPage } from '../connection/page-by-page.ts';
+import { choice, integer, one, text as textOption } from '../option.ts';
+import { defined } from '../parse/defined.ts';
+import { safeText } from '../print/safe-text.ts';
+import { countText } from '../print/units.ts';
+import { details, table, text } from '../print/view.ts';
+
+const clientArguments = { client: one('The client id') };
+const userOption = { user: textOption('name', 'The user of the client; needed if several users have this client id') };
+const needs = () => ({ action: 'manageOwnClients' }) as const;
+
+type Named = Pick<MqttClient, 'user' | 'client'>;
+
+/** Finds the client that a command names. */
+async function findClient({
+  args: { client },
+  options,
+  context,
+}: Invocation<typeof clientArguments, typeof userOption>): Promise<MqttClient> {
+  const query = { client, limit: 10, ...defined({ owner: options.user }) };
+  const { clients, downNodes } = await (await context.client()).clients.list(query, context.call);
+  if (clients.length === 1) return clients[0]!;
+  if (clients.length > 1)
+    throw usageError(
+      `Several users have this client id: ${clients.map(({ user }) => user).join(', ')}. Choose one with --user.`,
+    );
+  const hint = downNodes.length > 0 ? ` ${downText(downNodes)}` : '';
+  throw new CommandError('client_not_found', errorCatalogue.client_not_found.sentence + hint);
+}
+
+export const downText = (nodes: readonly string[]): string =>
+  `Down: ${nodes.join(', ')}. Clients there may be missing.`;
+
+export const stateOf = ({ connected }: MqttClient): string => (connected ? 'connected' : 'away');
+
+export const ls = defineCommand({
+  name: 'client ls',
+  summary: 'List the MQTT clients of all nodes',
+  details: 'A client that is away is listed while it has a session. An admin sees the clients of all users.',
+  arguments: {},
+  options: {
+    user: textOption('name', 'Only the clients of this user'),
+    state: choice('state', ['connected', 'away'], 'Only clients in this state'),
+    search: textOption('words', 'Only clients whose user or id contains all these words; ! negates one'),
+    count: integer('Show at most this many; default all'),
+  },
+  examples: ['chasqui client ls', 'chasqui client ls --state away --search sensor'],
+  client: true,
+  view: () =>
+    table<MqttClient>('There are no MQTT clients.', [
+      { title: 'CLIENT', cell: ({ client }) => client },
+      { title: 'USER', cell: ({ user }) => user },
+      { title: 'STATE', cell: stateOf },
+      { title: 'NODE', cell: ({ node }) => node },
+      { title: 'FROM', cell: ({ from }) => from },
+      { title: 'IN FLIGHT', align: 'right', cell: ({ inFlight }) => String(inFlight) },
+      { title: 'WAITING', align: 'right', cell: ({ waiting }) => String(waiting) },
+      { title: 'DROPPED', align: 'right', cell: ({ dropped }) => String(dropped) },
+      { title: 'FILTERS', cell: filtersText },
+    ]),
+  async *run({ options: { user, state, search, count = Number.POSITIVE_INFINITY }, context }) {
+    const query = defined({ owner: user, search, connected: state && state === 'connected' });
+    const { clients } = await context.client();
+    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
+      const { clients: rows, cursor, downNodes } = await clients.list({ ...query, ...page }, context.call);
+      if (downNodes.length > 0 && page.cursor === undefined) context.note(downText(downNodes));
+      return { rows, cursor };
+    });
+  },
+});
+
+/** A client's first filter, and the number of the others. */
+export function filtersText({ filters: [first, ...others] }: MqttClient): string {
+  return (first?.filter ?? '') + (others.length > 0 ? ` and ${others.length} more` : '');
+}
+
+function sessionText({ persistent, connected, expiresAt }: MqttClient): string {
+  if (!persistent) return 'ends with the connection';
+  return connected ? 'persistent' : `persistent, ${expiresAt === undefined ? 'never expires' : `expires ${expiresAt}`}`;
+}
+
+/** The labelled facts about a client. The command and the screen show the same. */
+export function clientFacts(view: MqttClient): [label: string, value: string][] {
+  const since = view.connectedAt ?? view.disconnectedAt;
+  const rows = (label: string, values: readonly string[]) => values.map((value): [string, string] => [label, value]);
+  const facts: [string, string | number | undefined][] = [
+    ['client', view.client],
+    ['user', view.user],
+    ['state', stateOf(view) + (since === undefined ? '' : ` since ${since}`)],
+    ...rows('why', view.why),
+    ...rows(
+      'problem',
+      view.problems.map(({ at, count, text }) => `${text} (${countText(count, 'time')}, last ${at})`),
+    ),
+    ['node', view.node],
+    ['from', view.from],
+    [
+      'protocol',
+      view.protocol && `MQTT ${view.protocol} over ${view.transport}, keep alive ${view.keepAliveSeconds} s`,
+    ],
+    ['session', sessionText(view)],
+    ['will', view.will],
+    ['published', view.received],
+    ['delivered', view.sent],
+    ['in flight', view.inFlight],
+    ['waiting', view.waiting],
+    ['dropped', view.dropped],
+    ...rows(
+      'filter',
+      view.filters.map(({ filter, qos }) => `${filter} (QoS ${qos})`),
+    ),
+  ];
+  return facts.flatMap(([label, value]) => (value === undefined ? [] : [[label, safeText(String(value))]]));
+}
+
+export const info = defineCommand({
+  name: 'client info',
+  summary: 'Show an MQTT client, and why it gets no messages',
+  arguments: clientArguments,
+  options: userOption,
+  examples: ['chasqui client info lamp', 'chasqui client info lamp --user ana'],
+  client: true,
+  view: () => text((view: MqttClient) => details(clientFacts(view))),
+  async run(invocation) {
+    const { user, client } = await findClient(invocation);
+    return (await invocation.context.client()).clients.info(user, client, invocation.context.call);
+  },
+});
+
+export const disconnect = defineCommand({
+  name: 'client disconnect',
+  summary: 'Close the connection of an MQTT client',
+  details:
+    'Its will is published, and a persistent session stays. Most clients connect again: to keep one out, revoke its token or change the password.',
+  arguments: clientArguments,
+  options: userOption,
+  examples: ['chasqui client disconnect lamp'],
+  client: true,
+  needs,
+  question: ({ args: { client } }) => `Disconnect client ${client}? It may connect again.`,
+  view: () =>
+    text(
+      ({ client, disconnected }: Named & { disconnected: boolean }) =>
+        `Client ${client} ${disconnected ? 'is disconnected' : 'was not connected'}.`,
+    ),
+  async run(invocation) {
+    const { user, client } = await findClient(invocation);
+    const { clients } = await invocation.context.client();
+    return { user, client, ...(await clients.disconnect(user, client, invocation.context.call)) };
+  },
+});
+
+export const rm = defineCommand({
+  name: 'client rm',
+  summary: 'Disconnect an MQTT client, and delete its session',
+  details: 'Its filters and waiting messages are deleted, and its will is published.',
+  arguments: clientArguments,
+  options: { ...userOption, yes: confirmFlag },
+  examples: ['chasqui client rm lamp', 'chasqui client rm lamp --user ana --yes'],
+  client: true,
+  needs,
+  async question(invocation) {
+    const { client, waiting, inFlight } = await findClient(invocation);
+    return `Delete the session of client ${client} with ${countText(waiting + inFlight, 'message')}?`;
+  },
+  view: () => text(({ client }: Named) => `Client ${client} deleted.`),
+  async run(invocation) {
+    const { context } = invocation;
+    const { user, client } = await findClient(invocation);
+    await context.confirm();
+    await (await context.client()).clients.remove(user, client, context.call);
+    return { user, client, deleted: true };
+  },
+});

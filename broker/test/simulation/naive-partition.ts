@@ -1,5 +1,6 @@
 import { Entry, type IEntry, Outcome, PurgeScope } from '../../../proto/log-messages.ts';
 import { reachesNaively } from './naive-filter.ts';
+import { NaiveInboxes } from './naive-inboxes.ts';
 import {
   accept,
   acceptFilled,
@@ -38,6 +39,7 @@ type Returned = NonNullable<IEntry['returned']>;
 
 export class NaivePartition {
   readonly queues = new Map<number, NaiveQueue>();
+  readonly inboxes = new NaiveInboxes();
   readonly #sequences = new Set<string>();
   readonly #byOffset = new Map<number, { readonly queue: NaiveQueue; readonly message: NaiveMessage }>();
   readonly #topics: NaiveTopics;
@@ -82,7 +84,7 @@ export class NaivePartition {
     this.#end = offset + 1;
     if (entry.message) this.#accept(offset, entry, entry.message);
     else if (!this.#applyToGroup(entry) && !this.#applyToTopic(offset, entry) && !this.#applyToPartition(entry)) {
-      must(false, `entry ${offset} is of no kind that a data partition has`);
+      must(this.inboxes.apply(entry), `entry ${offset} is of no kind that a data partition has`);
     }
   }
 
@@ -221,6 +223,7 @@ export class NaivePartition {
       },
       message.stream ?? 0,
     );
+    this.inboxes.publish(published);
     for (const queue of this.queues.values()) {
       const isReader = queue.filter !== '' && !queue.isRemoved && queue.filling === undefined;
       if (isReader && reachesNaively(queue.filter, published)) accept(queue, published);

@@ -65,7 +65,7 @@ export interface Profile {
   readonly rowCacheBytes: number;
   /** Overrides of proto/limits.ts, small enough for simulated queues to reach. */
   readonly caps: Readonly<
-    Partial<Record<'returnedMax' | 'scheduledMax' | 'deadMax' | 'leasedMax' | 'sliceMax', number>>
+    Partial<Record<'returnedMax' | 'scheduledMax' | 'deadMax' | 'leasedMax' | 'sliceMax' | 'inboxMessagesMax', number>>
   >;
   readonly producers: readonly { readonly style: ProducerStyle; readonly habits: Habits }[];
   readonly consumers: readonly ConsumerHabits[];
@@ -131,7 +131,8 @@ export function drawProfile(source: Random): Profile {
 
 function drawCaps(random: Random): Profile['caps'] {
   const cap = () => random.between(2, 12);
-  return { returnedMax: cap(), scheduledMax: cap(), deadMax: cap(), leasedMax: cap(), sliceMax: cap() };
+  const caps = { returnedMax: cap(), scheduledMax: cap(), deadMax: cap(), leasedMax: cap(), sliceMax: cap() };
+  return { ...caps, inboxMessagesMax: caps.deadMax };
 }
 
 function drawProducers(random: Random, pauseMs: number): Profile['producers'] {

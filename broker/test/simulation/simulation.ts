@@ -13,6 +13,7 @@ import { Ledger } from './checks/ledger.ts';
 import { TopicLedger } from './checks/topic-ledger.ts';
 import { ClientCalls } from './client-calls.ts';
 import { createClients } from './clients/create-clients.ts';
+import { Device } from './clients/device.ts';
 import { Guest } from './clients/guest.ts';
 import { Host } from './clients/host.ts';
 import { LiveClient } from './clients/live-client.ts';
@@ -365,6 +366,7 @@ export class Simulation {
     const count = (fault: string) => this.count(fault);
     add({ name: 'clocks', run: () => setClocks(this.world, new Random(this.#seed + 2), machines, count) });
     if (this.profile.topics) add(new LiveClient(this, new Random(this.#seed + 3)));
+    for (const n of this.profile.topics ? [4, 5] : []) add(new Device(`device-${n}`, this, new Random(this.#seed + n)));
     if (this.profile.guests.length === 0) return;
     const random = new Random(this.#seed + 1);
     const guests = this.profile.guests.map((name) => new Guest(name, this.world, this, random.fork()));

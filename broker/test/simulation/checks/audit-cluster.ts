@@ -35,7 +35,21 @@ export async function auditCluster(simulation: AuditedCluster, random: Random): 
 export async function auditReplicas(simulation: AuditedCluster): Promise<void> {
   const waited = () => `idle replicas: ${unsettled(simulation)}`;
   await simulation.pass(waited, () => unsettled(simulation).length === 0);
-  if (simulation.ledger.anomalies.length === 0) await auditFolds(simulation);
+  if (simulation.ledger.anomalies.length > 0) return;
+  auditInboxes(simulation);
+  await auditFolds(simulation);
+}
+
+/** Checks that every MQTT session accounts for each of its messages as the model does. */
+function auditInboxes({ models, foldOf, ledger }: AuditedCluster): void {
+  for (const [partition, { inboxes }] of models) {
+    for (const { session, counts } of foldOf(partition)?.inboxes.bySession.values() ?? []) {
+      const [found, expected] = [counts, inboxes.countsOf(session)].map((one) => JSON.stringify(one));
+      ledger.checks += 1;
+      if (found !== expected)
+        ledger.report('miscounted', `session ${session} in ${partition}: ${found}, not ${expected}`);
+    }
+  }
 }
 
 /** Describes the replicas that lag or have work in progress. */

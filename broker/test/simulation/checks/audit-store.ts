@@ -88,7 +88,7 @@ export async function auditSharedRows(
  */
 function isNeeded(model: NaivePartition, offset: number): boolean {
   const published = model.publishedAt(offset);
-  if (published === undefined) return true;
+  if (published === undefined || model.inboxes.holds(offset)) return true;
   const { isRemoved, trimmed, retained } = published.topic;
   if (!isRemoved && (offset >= trimmed || retained.get(published.address) === published)) return true;
   return [...model.queues.values()].some((queue) => {

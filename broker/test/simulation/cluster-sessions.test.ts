@@ -1,0 +1,94 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { NodeRouter } from '../../router/node-router.ts';
+import type { ClientSession } from '../../router/sessions/client-session.ts';
+import type { Attachment } from '../../router/sessions/client-sessions.ts';
+import { nodeGoneMs } from '../../router/sessions/session-sweeper.ts';
+import { calmCluster } from './scenarios/calm-cluster.ts';
+import { Simulation } from './simulation.ts';
+
+const clean = { cleanStart: true, expiryMs: 0, will: undefined };
+
+/** Three simulated nodes without random faults, with MQTT clients whose wills carry their ids. */
+class Cluster extends Simulation {
+  /** The connections that a node has ended, as `client reason`. */
+  readonly ends: string[] = [];
+
+  get wills(): string[] {
+    return this.models.get(1)!.published.map(({ payload }) => payload);
+  }
+
+  attach(node: string, clients: readonly string[], more: Partial<Attachment> = {}) {
+    const attach = async ({ sessions }: NodeRouter, client: string) => {
+      const message = { name: 'gone', payload: Buffer.from(client), qos: 1, retain: false } as const;
+      const onEnded = (why: string) => {
+        this.ends.push(`${client} ${why}`);
+        session.detach({ sendWill: true });
+      };
+      const settings = { client, from: node, cleanStart: false, expiryMs: 3_600_000, will: { message, delayMs: 0 } };
+      const session: ClientSession = await sessions.attach(this.world.actor, { ...settings, ...more, onEnded });
+    };
+    const attachAll = (router: unknown) => Promise.all(clients.map((client) => attach(router as NodeRouter, client)));
+    return this.wait('the CONNACKs', this.nodes.get(node)!.call(attachAll));
+  }
+
+  passMs(ms: number): Promise<void> {
+    return this.wait('time itself', this.time.wait(ms));
+  }
+}
+
+function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): void {
+  test(title, async () => {
+    const change = calmCluster({ nodes: 3, latecomers: 0, copies: 3, minInSync: 2, partitions: 1 });
+    const cluster = new Cluster(1, { cluster: true, change });
+    for (const node of cluster.nodes.values()) node.start();
+    await cluster.pass('the cluster is created', () => cluster.isServing());
+    await body(cluster).finally(() => assert.equal(cluster.ledger.anomalies, []));
+  });
+}
+
+for (const dead of ['n1', 'n2', 'n3']) {
+  testCluster(`when ${dead} dies, each will of its clients is published once, and before a new CONNACK`, async (cluster) => {
+    await cluster.attach(dead, ['back', 'gone']);
+    cluster.nodes.get(dead)!.crash(false);
+    await cluster.attach(dead === 'n1' ? 'n2' : 'n1', ['back']);
+    assert.equal(cluster.wills, ['back']);
+    await cluster.pass('the other will', () => cluster.wills.length > 1, 2 * nodeGoneMs);
+    await cluster.wait('a start', cluster.nodes.get(dead)!.start());
+    await cluster.passMs(nodeGoneMs);
+    assert.equal(cluster.wills, ['back', 'gone']);
+  });
+}
+
+testCluster('1,000 clients stay connected and send no will while the coordinator is away for 60 s', async (cluster) => {
+  for (const name of cluster.nodes.keys()) await cluster.attach(name, Array.from({ length: 334 }, (_, n) => `${name}-${n}`));
+  for (const node of cluster.nodes.values()) node.cutSession();
+  await cluster.passMs(60_000);
+  for (const node of cluster.nodes.values()) {
+    node.mendSession();
+    await cluster.passMs(3_000);
+  }
+  await cluster.passMs(2 * nodeGoneMs);
+  assert.equal([cluster.wills, cluster.ends], [[], []]);
+});
+
+testCluster('a node that was frozen for too long closes its connections, and repeats no will', async (cluster) => {
+  await cluster.attach('n2', ['frozen']);
+  cluster.nodes.get('n2')!.pause();
+  await cluster.pass('the will', () => cluster.wills.length > 0);
+  cluster.nodes.get('n2')!.resume();
+  await cluster.passMs(nodeGoneMs);
+  assert.equal([cluster.wills, cluster.ends], [['frozen'], ['frozen detached']]);
+});
+
+testCluster('a clean client is taken over across nodes, and is let in without a majority', async (cluster) => {
+  await cluster.attach('n1', ['earlier']);
+  for (const node of ['n1', 'n2']) await cluster.attach(node, ['clean'], clean);
+  assert.equal(cluster.ends, ['clean takenOver']);
+  for (const node of ['n1', 'n2']) cluster.nodes.get(node)!.crash(false);
+  const { now } = cluster.time;
+  await cluster.attach('n3', ['clean', 'earlier'], clean);
+  assert.ok(cluster.time.now - now < 5_000);
+});
+
+test.run();

@@ -74,6 +74,15 @@ export class SessionPump {
     };
   }
 
+  /**
+   * Sends a retained message at QoS 2, also during a pause. Its packet id is recorded first: a client that holds an
+   * unknown id after a reconnect would take the next message with that id for a repeat.
+   */
+  async sendRetained(publication: Publication, how: Sending): Promise<void> {
+    const [anySource] = this.#sources.values();
+    await anySource?.sendRetained(publication, how);
+  }
+
   /** Stops sending, and waits briefly until the last acks and the open packet ids are recorded. Never rejects. */
   async stop(): Promise<void> {
     this.#shared.session.onNewInbox = undefined;
@@ -118,6 +127,7 @@ class InboxSource implements Source {
   #delayed: { readonly offset: number; readonly dueAt: number }[] = [];
   /** The offsets of delayed messages that are now due. */
   readonly #due: number[] = [];
+  readonly #retained: { readonly publication: Publication; readonly how: Sending; done(): void }[] = [];
   #releasing: readonly number[] = [];
   #buffer: SessionMessage[] = [];
   #next = 0;
@@ -157,8 +167,17 @@ class InboxSource implements Source {
   async stop(): Promise<void> {
     this.#state = 'stopped';
     for (const stop of [this.#stopWatching, this.#stopIdTimer, this.#stopDelayTimer]) stop?.();
+    for (const { done } of this.#retained.splice(0)) done();
     this.#recordIds();
     await this.#lastRecord;
+  }
+
+  async sendRetained(publication: Publication, how: Sending): Promise<void> {
+    if (this.#state === 'stopped') return;
+    await new Promise<void>((done) => {
+      this.#retained.push({ publication, how, done });
+      this.pump();
+    });
   }
 
   pump(): void {
@@ -182,7 +201,12 @@ class InboxSource implements Source {
 
   get #hasWork(): boolean {
     const hasMessages = this.#hasMore || this.#buffer.length + this.#due.length > 0;
-    return hasMessages && this.#shared.pauses === 0 && this.#hasRoomFor(0);
+    return this.#retained.length > 0 ? this.#hasRoomFor(2) : hasMessages && !this.#isPaused && this.#hasRoomFor(0);
+  }
+
+  /** Repeats ignore a pause. It may wait for retained messages, which need the packet ids that the repeats hold. */
+  get #isPaused(): boolean {
+    return this.#shared.pauses > 0 && this.#repeats.size === 0;
   }
 
   #hasRoomFor(qos: number): boolean {
@@ -196,7 +220,8 @@ class InboxSource implements Source {
   async #run(): Promise<void> {
     this.#state = 'running';
     while (this.#state === 'running' && this.#hasWork) {
-      if (this.#buffer.length === 0) await this.#read();
+      if (this.#retained.length > 0) await this.#sendRetained();
+      else if (this.#buffer.length === 0) await this.#read();
       else {
         const batch = this.#prepare();
         if (batch.length === 0) break;
@@ -204,6 +229,17 @@ class InboxSource implements Source {
       }
     }
     if (this.#state === 'running') this.#state = 'idle';
+  }
+
+  async #sendRetained(): Promise<void> {
+    const batch: Prepared[] = [];
+    // No message has offset 0, so the inbox records only the packet id.
+    for (const { publication, how } of this.#retained) {
+      if (!this.#hasRoomFor(2)) break;
+      batch.push({ offset: 0, publication, how, packetId: this.#packetIdFor(0, 2), isRepeat: false });
+    }
+    await this.#send(batch);
+    for (const { done } of this.#retained.splice(0, batch.length)) done();
   }
 
   async #read(): Promise<void> {
@@ -253,7 +289,7 @@ class InboxSource implements Source {
       const match = message.isWithheld ? undefined : this.#shared.client.subscriptions.match(publication);
       const repeat = this.#repeats.get(offset);
       const qos = ((repeat ?? match)?.qos ?? 0) as Sending['qos'];
-      if (!this.#hasRoomFor(qos)) break;
+      if (this.#isPaused || !this.#hasRoomFor(qos)) break;
       const how = match && repeat ? { ...match, qos, dup: true } : match;
       batch.push({
         offset,

@@ -238,12 +238,15 @@ export class Subscriptions {
 
   #sendRetained(subscription: Subscription): Promise<void> {
     const { filter, subscriber } = subscription;
-    const send = (publications: readonly Publication[]) => {
+    const send = async (publications: readonly Publication[]) => {
+      const recorded: Promise<void>[] = [];
       for (const publication of this.active.has(filter) ? publications : []) {
-        if (subscriber.accepts(subscription, publication))
-          subscriber.send(publication, { ...sendingOf(publication, subscription), retain: true });
+        if (!subscriber.accepts(subscription, publication)) continue;
+        const how = { ...sendingOf(publication, subscription), retain: true };
+        if (how.qos === 2 && subscription.isDurable) recorded.push(this.#pump!.sendRetained(publication, how));
+        else subscriber.send(publication, how);
       }
-      return subscriber.emptied();
+      await Promise.all([...recorded, subscriber.emptied()]);
     };
     if (isSystemTopic(filter))
       return send(this.#live.systemMessages().filter(({ topic }) => matchesMqttFilter(filter, topic)));

@@ -29,11 +29,16 @@ export class ClusterRig {
     this.ensemble = ensemble;
   }
 
-  async start(name: string, cluster: Partial<ClusterSettings> | 'alone' = {}): Promise<NodeProcess> {
+  /** Starts a node. It listens on `moreUrls` besides its REST address. */
+  async start(
+    name: string,
+    cluster: Partial<ClusterSettings> | 'alone' = {},
+    moreUrls: string[] = [],
+  ): Promise<NodeProcess> {
     const data = join(this.#folder, name);
     const known = this.nodes.get(name);
-    const listen = known === undefined ? {} : { listen: [known.address] };
-    const settings = testNodeSettings(data, { node: name, logLevel: 'warn', ...listen });
+    const listen = [known?.address ?? 'http://127.0.0.1:0', ...moreUrls];
+    const settings = testNodeSettings(data, { node: name, logLevel: 'warn', listen });
     const node = new NodeProcess(
       { ...settings, cluster: cluster === 'alone' ? undefined : this.#clusterSettings(cluster) },
       0,

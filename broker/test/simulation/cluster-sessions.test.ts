@@ -15,7 +15,7 @@ class Cluster extends Simulation {
   readonly ends: string[] = [];
 
   get wills(): string[] {
-    return this.models.get(1)!.published.map(({ payload }) => payload);
+    return Array.from(this.models.get(1)!.published, ({ payload }) => payload);
   }
 
   attach(node: string, clients: readonly string[], more: Partial<Attachment> = {}) {
@@ -48,20 +48,27 @@ function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): 
 }
 
 for (const dead of ['n1', 'n2', 'n3']) {
-  testCluster(`when ${dead} dies, each will of its clients is published once, and before a new CONNACK`, async (cluster) => {
-    await cluster.attach(dead, ['back', 'gone']);
-    cluster.nodes.get(dead)!.crash(false);
-    await cluster.attach(dead === 'n1' ? 'n2' : 'n1', ['back']);
-    assert.equal(cluster.wills, ['back']);
-    await cluster.pass('the other will', () => cluster.wills.length > 1, 2 * nodeGoneMs);
-    await cluster.wait('a start', cluster.nodes.get(dead)!.start());
-    await cluster.passMs(nodeGoneMs);
-    assert.equal(cluster.wills, ['back', 'gone']);
-  });
+  testCluster(
+    `when ${dead} dies, each will of its clients is published once, and before a new CONNACK`,
+    async (cluster) => {
+      await cluster.attach(dead, ['back', 'gone']);
+      cluster.nodes.get(dead)!.crash(false);
+      await cluster.attach(dead === 'n1' ? 'n2' : 'n1', ['back']);
+      assert.equal(cluster.wills, ['back']);
+      await cluster.pass('the other will', () => cluster.wills.length > 1, 2 * nodeGoneMs);
+      await cluster.wait('a start', cluster.nodes.get(dead)!.start());
+      await cluster.passMs(nodeGoneMs);
+      assert.equal(cluster.wills, ['back', 'gone']);
+    },
+  );
 }
 
 testCluster('1,000 clients stay connected and send no will while the coordinator is away for 60 s', async (cluster) => {
-  for (const name of cluster.nodes.keys()) await cluster.attach(name, Array.from({ length: 334 }, (_, n) => `${name}-${n}`));
+  for (const name of cluster.nodes.keys())
+    await cluster.attach(
+      name,
+      Array.from({ length: 334 }, (_, n) => `${name}-${n}`),
+    );
   for (const node of cluster.nodes.values()) node.cutSession();
   await cluster.passMs(60_000);
   for (const node of cluster.nodes.values()) {

@@ -2,6 +2,7 @@ import type { AckStep, Source } from '../../../listeners/mqtt/outbox.ts';
 import type { Publication, Sending } from '../../../listeners/mqtt/publication.ts';
 import { SessionPump } from '../../../listeners/mqtt/session-pump.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
+import type { StoredMessage } from '../../../router/router.ts';
 import type { ClientSession } from '../../../router/sessions/client-session.ts';
 import type { Attachment } from '../../../router/sessions/client-sessions.ts';
 import { placeOf } from '../checks/send-ledger.ts';
@@ -63,7 +64,7 @@ export class DeviceConnection {
   /** Resolves with whether the device got a CONNACK. */
   async open(settings: Omit<Attachment, 'onEnded'>): Promise<boolean> {
     const match = ({ message }: Publication) => ({
-      qos: qosAt(placeOf(message.id)[1]),
+      qos: qosAt(placeOf((message as StoredMessage).id)[1]),
       retain: false,
       subscriptionIds: [],
     });
@@ -123,7 +124,7 @@ export class DeviceConnection {
 
   publish({ message }: Publication, { qos }: Sending, packetId = 0): boolean {
     this.#transmit(() => {
-      this.#receiver.onPublish(message.id, qos, packetId);
+      this.#receiver.onPublish((message as StoredMessage).id, qos, packetId);
       if (qos > 0) this.#answer(packetId, qos === 1 ? 'puback' : 'pubrec');
     });
     return true;

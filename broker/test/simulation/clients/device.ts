@@ -84,7 +84,7 @@ export class Device implements Participant, Receiver {
   }
 
   get #published(): NaivePublished[] {
-    return [...this.#cluster.models.values()].flatMap(({ published }) => published);
+    return [...this.#cluster.models.values()].flatMap(({ published }) => [...published]);
   }
 
   async #connect(): Promise<DeviceConnection> {
@@ -191,7 +191,7 @@ export class Device implements Participant, Receiver {
     const isWanted = (one: NaivePublished) =>
       [...this.#filters].some(([filter, earlier]) => !earlier.has(one) && reachesNaively(filter, one));
     for (const [partition, { published, inboxes }] of this.#cluster.models) {
-      const missed = published.find((one) => !inboxes.get(this.#session)?.states.has(one.offset) && isWanted(one));
+      const missed = [...published].find((one) => !inboxes.get(this.#session)?.states.has(one.offset) && isWanted(one));
       if (missed) this.#world.ledger.report('missed', `${this.name} did not collect ${partition}-${missed.offset}`);
     }
   }

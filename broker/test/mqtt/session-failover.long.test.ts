@@ -1,0 +1,55 @@
+import { connectAsync, type MqttClient } from 'mqtt';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { freePorts } from '../rig/free-ports.ts';
+import { registerUser } from '../rig/test-users.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { withEmptyCluster } from '../rig/with-cluster.ts';
+import { ana, numbers } from './mqtt-node.ts';
+import { PacketClient } from './packet-client.ts';
+
+const names = ['n1', 'n2', 'n3'];
+const texts = numbers(2_000);
+
+/** Connects mqtt.js with a persistent session. It reconnects by itself, to each port in turn. */
+async function connectTo(ports: readonly number[], clientId: string): Promise<MqttClient> {
+  const servers = ports.map((port) => ({ host: '127.0.0.1', port }));
+  const retries = { reconnectPeriod: 100, reconnectOnConnackError: true, resubscribe: false };
+  const client = await connectAsync({ ...ana, ...retries, servers, clientId, clean: false } as never);
+  return client.on('error', () => {});
+}
+
+test('the clients of a killed leader go on elsewhere with each QoS 2 message once, and a will is sent once', () =>
+  withEmptyCluster(async (rig) => {
+    const ports = await freePorts(3);
+    await Promise.all(names.map((name, index) => rig.start(name, {}, [`mqtt://127.0.0.1:${ports[index]}`])));
+    rig.token = await registerUser(rig.nodes.get('n1')!.address);
+    const { partitions } = await rig.settled('n1');
+    const { body: topic } = await rig.call('n1', 'POST', '/v1/topics', { name: 'meter' });
+    const { leader } = partitions.find(({ partition }) => partition === topic.partitions[0])!;
+    ports.unshift(...ports.splice(names.indexOf(leader), 1));
+    await waitUntil('MQTT is enabled', async () => (await rig.map(leader)).featureLevel! >= 3);
+    const [sender, receiver] = [await connectTo(ports, 'sender'), await connectTo(ports, 'receiver')];
+    try {
+      const received: Record<string, string[]> = { 'meter/value': [], 'meter/status': [] };
+      receiver.on('message', (name, payload) => {
+        if (received[name]!.push(String(payload)) === 500) rig.nodes.get(leader)!.kill('SIGKILL');
+      });
+      await receiver.subscribeAsync('meter/#', { qos: 2 });
+      const will = { topic: 'meter/status', payload: Buffer.from('offline'), qos: 2 } as const;
+      await new PacketClient(`mqtt://127.0.0.1:${ports[0]}`).connect({ ...ana, will });
+      const unsent = texts.values();
+      const send = async () => {
+        for (const text of unsent) await sender.publishAsync('meter/value', text, { qos: 2 });
+      };
+      await Promise.all(Array.from({ length: 50 }, send));
+      await waitUntil('the will', () => received['meter/status']!.length > 0);
+      await sender.publishAsync('meter/status', 'end', { qos: 2 });
+      await waitUntil('the last message', () => received['meter/status']!.includes('end'));
+      assert.equal(received, { 'meter/value': texts, 'meter/status': ['offline', 'end'] });
+    } finally {
+      await Promise.all([sender.endAsync(true), receiver.endAsync(true)]);
+    }
+  }));
+
+test.run();

@@ -1,6 +1,7 @@
 import type { View } from '../screen.ts';
 import { clusterView } from './cluster/cluster.ts';
 import { contextsView } from './contexts/contexts.ts';
+import { eventsView } from './events/events.ts';
 import { homeView } from './home/home.ts';
 import { queuesView, subscriptionsView } from './queues/queues.ts';
 import { topicsView } from './topics/topics.ts';
@@ -15,4 +16,5 @@ export const views: readonly View[] = [
   clusterView,
   usersView,
   contextsView,
+  eventsView,
 ];

@@ -1,0 +1,76 @@
+import { eventHelp } from '../../../../proto/event-table.ts';
+import type { ClusterEvents } from '../../../client/client.ts';
+import { List } from '../../lists/list.ts';
+import type { Page, Pane } from '../../page.ts';
+import type { Fetch } from '../../polls.ts';
+import type { Screen, View } from '../../screen.ts';
+import { splitRows } from '../../terminal/box.ts';
+import { paragraph, span } from '../../terminal/line.ts';
+import { formatAge, formatTime } from '../../terminal/numbers.ts';
+import type { Token } from '../../terminal/theme.ts';
+
+type Event = ClusterEvents['events'][number];
+
+export const eventsView: View = { name: 'events', open: eventsPage };
+
+const dayMs = 24 * 3_600_000;
+const levels: Readonly<Record<string, { sign: string; token: Token }>> = {
+  warn: { sign: '!', token: 'warn' },
+  error: { sign: '✖', token: 'danger' },
+};
+
+function eventsPage(screen: Screen): Page {
+  const ageOf = ({ at }: Event): number => screen.connection.now() - Date.parse(at);
+  const fetchEvents: Fetch<Event[]> = async (call) => {
+    const { events } = await screen.client.clusterEvents({}, call);
+    return events.filter((event) => ageOf(event) < dayMs).reverse();
+  };
+  const list = new List<Event>(screen, {
+    title: 'Events of the last day',
+    noun: 'event',
+    order: 'time',
+    id: ({ id }) => id,
+    rows: () => screen.read('events', fetchEvents, { everyMs: 2_000 }),
+    searchText: ({ node, level, code, text }) => `${node} ${level} ${code} ${text}`,
+    columns: [
+      {
+        title: '',
+        minWidth: 1,
+        text: ({ level }) => levels[level]?.sign ?? '',
+        token: ({ level }) => levels[level]?.token,
+        spoken: ({ level }) => level,
+      },
+      { title: 'time', text: ({ at }) => formatTime(Date.parse(at)) },
+      { title: 'age', align: 'right', minWidth: 4, drop: 1, text: (event) => formatAge(ageOf(event)) },
+      { title: 'node', drop: 2, text: ({ node }) => node, sort: ({ node }) => node },
+      { title: 'event', cut: 'end', minWidth: 44, text: ({ text }) => text, sort: ({ code }) => code },
+    ],
+    empty: () => [
+      'Nothing has happened in the last day.',
+      'Elections, full disks, nodes that go down or come back, and bursts of dead letters appear here.',
+    ],
+    copy: ({ at, node, text }) => [`${at} ${node} ${text}`, 'the event'],
+  });
+  const details: Pane = {
+    draw: ({ width }) => {
+      const { code, text } = list.selected!;
+      const help = eventHelp(code);
+      return {
+        title: [span(code, 'accent')],
+        lines: paragraph(text, width),
+        foot: help ? [span(`docs/${help}`, 'muted')] : [],
+      };
+    },
+  };
+  return {
+    layout: (area) => {
+      const [upper, lower] = splitRows(area, area.height - 5);
+      return list.selected === undefined
+        ? [[list, area]]
+        : [
+            [list, upper],
+            [details, lower],
+          ];
+    },
+  };
+}

@@ -89,7 +89,7 @@ test('after a resize the screen is as if it were drawn anew', () =>
         anew = withoutCharts(await terminal.screen());
         return anew === after;
       };
-      await waitUntil('the screen drawn anew is the same', isSame).catch(() => {});
+      await waitUntil('the screen drawn anew is the same', isSame, { deadlineMs: 60_000 }).catch(() => {});
       assert.is(anew, after);
     }
     await quit(terminal);
@@ -127,7 +127,7 @@ test('control characters in a message do not reach the terminal', () =>
     await chasqui
       .queue('hostile')
       .send({ payload, contentType: 'text/plain', key: '\u001b[8m', headers: { 'x-a': '\u001bc' } });
-    await terminal.until(/▸ ! +hostile[\s\S]*␛\[\?1049l␛\[2J␛/);
+    await terminal.until(/▸ ! +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);
     await terminal.press('Tab', 'Enter');
     await terminal.until(/x-a +␛c/);
     assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');

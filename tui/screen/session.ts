@@ -112,7 +112,8 @@ export class Session {
   /** Returns false if the input must wait for data. */
   #handle(input: Input): boolean {
     const { screen } = this;
-    if (isTooSmall(screen.size) && !('name' in input && ['q', 'escape'].includes(input.name))) return true;
+    if (isTooSmall(screen.size) && !('name' in input && ['q', 'escape', 'ctrl-l', 'ctrl-z'].includes(input.name)))
+      return true;
     screen.activity.dismiss();
     if ('name' in input) return this.#press(input);
     const pane = screen.focused();

@@ -1,11 +1,26 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { eventTable, eventText } from '../../../proto/event-table.ts';
 import { lineWidth } from '../terminal/line.ts';
 import { createShop } from '../test/shop.ts';
 import { withScreen } from '../test/with-screen.ts';
 
+const events = (['node_down', 'leaders_changed', 'disk_full', 'node_back'] as const).map((code) => {
+  const facts = { peer: 'n3', partitions: 11, leaders: 'n1 17, n2 16', freeMiB: 48 };
+  return {
+    id: code,
+    at: new Date().toISOString(),
+    node: 'n1',
+    code,
+    level: eventTable[code].level,
+    text: eventText(code, facts),
+    facts,
+  };
+});
+
 test('each view and dialog looks like its recorded frames, and fits from 60 to 300 columns', () =>
-  withScreen({ given: createShop, isSteady: true }, async (ui) => {
+  withScreen({ given: createShop, isSteady: true }, async (ui, client) => {
+    client.clusterEvents = async () => ({ cursor: '', events });
     const all = ['60x16', '80x24', '120x40', '200x60'];
     for (const [name, keys, sizes] of [
       ['home', '', all],
@@ -19,6 +34,7 @@ test('each view and dialog looks like its recorded frames, and fits from 60 to 3
       ['topics', '<escape>2', all.slice(1)],
       ['subscriptions', '3', all.slice(1)],
       ['users', '5', all.slice(1)],
+      ['events', '7j', all.slice(1)],
     ] as const) {
       await ui.press(keys);
       await ui.expectFrames(name, [...sizes]);

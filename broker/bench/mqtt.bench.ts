@@ -138,12 +138,18 @@ async function reconnectDevices(
     slowestMs = Math.max(slowestMs, performance.now() - since);
     return sockets.length > 0;
   };
+  let resets = 0;
+  const openDevice = (index: number): Promise<Socket> =>
+    openSocket(port, `devices/${index}/set`, { clientId: `device${index}`, username: `user${index % users}` }).catch((error) => {
+      // The system resets connections that overflow its accept queue. A real device tries again too.
+      if (error.code !== 'ECONNRESET') throw error;
+      resets += 1;
+      return openDevice(index);
+    });
   const connectAll = async () => {
     const opening: Promise<Socket>[] = [];
     for (let index = 0; index < devices; index++) {
-      opening.push(
-        openSocket(port, `devices/${index}/set`, { clientId: `device${index}`, username: `user${index % users}` }),
-      );
+      opening.push(openDevice(index));
       // Opening all sockets in one go would block this process, and with it the measured log-in.
       if (index % 100 === 0) await new Promise(setImmediate);
     }
@@ -155,6 +161,7 @@ async function reconnectDevices(
     waitUntil('all devices are back', logIn, { everyMs: 500 }),
   ]);
   rows.push(row);
+  if (resets > 0) note(`${resets} connections were reset and opened again`);
   const after = JSON.parse(await node.ask('memory'));
   const each = (kind: string) => (after[kind] - before[kind]) / devices / 1000;
   for (const socket of sockets) socket.destroy();

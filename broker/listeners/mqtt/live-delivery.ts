@@ -1,4 +1,4 @@
-import { topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import { firstLevel, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
 import { anyLevels, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
@@ -22,14 +22,14 @@ export class LiveDelivery {
   readonly #trie = new FilterTrie<Subscription>();
   readonly #all = new Set<Subscription>();
   readonly #startedAt: number;
+  /** Numbers the runs of messages that arrive together and share their first level. Rights are checked once for each run. */
+  #run = 0;
 
   constructor(context: MqttContext) {
     this.#context = context;
     this.#startedAt = context.steady();
     this.reader = context.router.mqttTopics.openReader({
-      deliver: (messages) => {
-        for (const message of messages) this.#route(new Publication(message), message);
-      },
+      deliver: (messages) => this.#deliver(messages),
       missed: (topics, atMost) => this.#reportGap(topics, atMost),
     });
   }
@@ -63,14 +63,29 @@ export class LiveDelivery {
   }
 
   publishSystemMessages(): void {
+    this.#run += 1;
     for (const publication of this.systemMessages()) this.#route(publication, undefined);
+  }
+
+  #deliver(messages: readonly LiveMessage[]): void {
+    let previous: string | undefined;
+    for (const message of messages) {
+      const publication = new Publication(message);
+      const level = firstLevel(publication.topic);
+      if (level !== previous) this.#run += 1;
+      previous = level;
+      this.#route(publication, message);
+    }
   }
 
   #route(publication: Publication, position: LiveMessage | undefined): void {
     const subscriptions = this.#trie.matches(levelsOf(publication.topic));
     for (const subscription of subscriptions) {
       const { subscriber } = subscription;
-      if (subscriber.accepts(subscription, publication)) subscriber.matched = combine(subscriber.matched, subscription);
+      const isConfirmed = subscription.allowedInRun === this.#run && !subscription.noLocal;
+      if (!isConfirmed && !subscriber.accepts(subscription, publication)) continue;
+      subscription.allowedInRun = this.#run;
+      subscriber.matched = combine(subscriber.matched, subscription);
     }
     for (const { subscriber } of subscriptions) {
       const { matched } = subscriber;

@@ -23,6 +23,8 @@ export interface Subscription extends Match {
   readonly noLocal: boolean;
   /** Partition → the offset at which the filter began. Only for partitions in which the client was behind at that time. */
   readonly startsAt: ReadonlyMap<number, number> | undefined;
+  /** The run of live messages for which the user's rights were last confirmed. */
+  allowedInRun: number;
 }
 
 /** Overlapping filters give one copy of a message, with the highest QoS and all subscription ids (§3.3.4). */
@@ -85,7 +87,7 @@ export class Subscriber implements Source {
     client.outbox.addSource(this);
   }
 
-  add(options: Omit<Subscription, 'subscriber' | 'startsAt'>): Subscription {
+  add(options: Omit<Subscription, 'subscriber' | 'startsAt' | 'allowedInRun'>): Subscription {
     const { filter, qos, noLocal, retainAsPublished, subscriptionIds, isDurable } = options;
     const positions =
       this.#behind &&
@@ -100,6 +102,7 @@ export class Subscriber implements Source {
       filter,
       noLocal,
       startsAt,
+ allowedInRun: 0,
     };
     this.#byFilter.set(filter, subscription);
     this.#withWildcards = undefined;

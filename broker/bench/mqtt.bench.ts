@@ -140,12 +140,14 @@ async function reconnectDevices(
   };
   let resets = 0;
   const openDevice = (index: number): Promise<Socket> =>
-    openSocket(port, `devices/${index}/set`, { clientId: `device${index}`, username: `user${index % users}` }).catch((error) => {
-      // The system resets connections that overflow its accept queue. A real device tries again too.
-      if (error.code !== 'ECONNRESET') throw error;
-      resets += 1;
-      return openDevice(index);
-    });
+    openSocket(port, `devices/${index}/set`, { clientId: `device${index}`, username: `user${index % users}` }).catch(
+      (error) => {
+        // The system resets connections that overflow its accept queue. A real device tries again too.
+        if (error.code !== 'ECONNRESET') throw error;
+        resets += 1;
+        return openDevice(index);
+      },
+    );
   const connectAll = async () => {
     const opening: Promise<Socket>[] = [];
     for (let index = 0; index < devices; index++) {

@@ -9,6 +9,7 @@ import { pageOfNames } from './page-of-names.ts';
 import { readTopic } from './read-messages.ts';
 import type * as api from './router.ts';
 import type { Actor } from './router.ts';
+import { removeSharesOf } from './shared-subscriptions.ts';
 import { topicUpdate } from './topics/automatic-topics.ts';
 import { readRetained } from './topics/read-retained.ts';
 import { topicView, topicViews } from './views.ts';
@@ -53,6 +54,7 @@ export class RoutedTopics implements api.TopicCalls {
 
   delete(actor: Actor, name: string): Promise<void> {
     return this.#directory.remove(actor, 'topic', name, async ({ id }) => {
+      await removeSharesOf(this.#directory, name, actor.user);
       this.#mustBeUnused(actor, name);
       const offset = await this.#directory.append({ topicRemoved: { id, by: actor.user } });
       // The catalog ignores the removal if a new subscription came first in the log.

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { limits } from '../../proto/limits.ts';
-import { matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
+import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { anyLevels, coreFilters } from '../core/routing/filter.ts';
@@ -19,6 +19,8 @@ export interface SharedSubscription {
 
 /** The owner of the subscriptions that MQTT clients cause. Their members need rights only to the topic. No user can have this name. */
 const broker: Actor = { user: '$share', admin: true };
+/** MQTT clients create no subscription beyond this number, so they cannot use up the limit of the cluster. */
+const subscriptionsMax = limits.subscriptionsMax / 2;
 const waitingMessagesMax = 100_000;
 /** A subscription is removed after this many checks in a row found no member. A member may be between two calls. */
 const unusedChecksMax = 3;
@@ -29,6 +31,13 @@ function nameOf(share: string): string {
     .group.replace(/[^\w.-]/g, '_')
     .slice(0, 64);
   return `${group}.share-${createHash('sha256').update(share).digest('hex').slice(0, 12)}`;
+}
+
+/** Prepares a topic's deletion: removes the subscriptions that MQTT clients caused, unless another one blocks it anyway. */
+export async function removeSharesOf(directory: Directory, topic: string, by: string): Promise<void> {
+  const readers = [...directory.catalog.subscriptions.values()].filter(({ filter }) => firstLevel(filter) === topic);
+  if (readers.some(({ owner }) => owner !== broker.user)) return;
+  await Promise.all(readers.map(({ id }) => directory.append({ groupRemoved: { id, by } })));
 }
 
 /** Maps MQTT's shared subscriptions to ordinary subscriptions, and removes them when their last member has gone. */
@@ -114,6 +123,11 @@ export class SharedSubscriptions {
     const name = nameOf(share);
     await this.#removals.get(name);
     if (directory.catalog.subscriptions.get(name) === undefined) {
+      if (directory.catalog.subscriptions.size >= subscriptionsMax) {
+        throw new BrokerError('limit_reached', {
+          detail: `The cluster has ${subscriptionsMax} subscriptions. Create one named like the group yourself.`,
+        });
+      }
       const description = share.slice(0, groupOptions.description.max).toWellFormed();
       const options = { description, maxAttempts: limits.maxAttemptsMax, maxLength: waitingMessagesMax };
       await this.#subscriptions.put(broker, name, { filter }, options).catch((error) => {

@@ -42,8 +42,6 @@ const protocolNames = { 3: '3.1', 4: '3.1.1', 5: '5.0' } as const;
 const never = 0xffff_ffff;
 /** The time that a closed connection waits for its last publishes and acks to be stored. */
 const lastWritesMs = 2_000;
-/** The time for which the publishes of a closed connection are still retried. It covers a change of leader. */
-const lastRetriesMs = 30_000;
 
 /** Waits for `work`, but no longer than `ms`. */
 export async function atMost(ms: number, work: Promise<unknown> | undefined): Promise<void> {
@@ -236,7 +234,7 @@ export class Client implements ClientState, ConnectionHandler {
     const { incoming } = this;
     const sendWill = this.#willTopic !== undefined && this.connection.isAccepted;
     this.login.close();
-    if (incoming) void atMost(lastRetriesMs, incoming.answered).then(() => incoming.giveUp());
+    if (incoming) void atMost(mqttLimits.afterCloseMs, incoming.answered).then(() => incoming.giveUp());
     const session = await this.#attaching?.catch(() => undefined);
     // The will must not overtake the client's last messages.
     await atMost(lastWritesMs, Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]));

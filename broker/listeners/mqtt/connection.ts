@@ -136,7 +136,10 @@ export class Connection {
 
   /** Closes the connection if the client has been silent for too long, or does not finish a packet. */
   checkTimeouts(now: number): void {
-    if (this.#holds > 0) return;
+    if (this.#holds > 0) {
+      if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) this.close();
+      return;
+    }
     const packetMs = this.isAccepted ? mqttLimits.packetMs : mqttLimits.connectMs;
     if (now - this.#heardAt > this.#silenceMs) {
       this.close(new MqttError('keepAliveTimeout', `The client sent nothing for ${this.#silenceMs / 1000} s.`));
@@ -211,7 +214,10 @@ export class Connection {
     if (bytes === 0 || !this.#socket.writable) return;
     this.#context.counts.packets.out += batch.length;
     this.#context.counts.bytes.out += bytes;
-    this.#socket.write(batch.length === 1 ? batch[0] : Buffer.concat(batch, bytes), () => {
+    const joined = batch.length === 1 ? batch[0]! : Buffer.concat(batch, bytes);
+    // A small buffer that has to wait is copied. Otherwise it would keep a whole block of Node's buffer pool in memory.
+    const mustCopy = this.#socket.writableLength > 0 && bytes < joined.buffer.byteLength;
+    this.#socket.write(mustCopy ? new Uint8Array(joined) : joined, () => {
       const wasCongested = !this.takesMessages;
       this.#unsentBytes -= bytes;
       if (!wasCongested || !this.takesMessages) return;

@@ -12,6 +12,8 @@ export const mqttLimits = {
   connectMs: 10_000,
   /** The time from a packet's first byte to its last. */
   packetMs: 120_000,
+  /** The time for which the last publishes of a client that has left are still retried. It covers a change of leader. */
+  afterCloseMs: 30_000,
   clientIdBytesMax: 256,
   filtersMax: 10_000,
   topicAliasMax: 10,

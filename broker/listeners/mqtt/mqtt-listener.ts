@@ -31,7 +31,7 @@ export async function openMqttListener(
   const at = toListenAddress(hasFallback ? new URL(url.href.replace(url.search, '')) : url, context);
   const files = transport === 'mqtts' || transport === 'wss' ? requireTls(url, context) : undefined;
   const secure = files && { ...readServerTls(files), handshakeTimeout: mqttLimits.connectMs };
-  const server = isWebSocket ? createWebServer(service, secure) : createTcpServer(service, secure);
+  const server = isWebSocket ? createWebServer(service, secure, context) : createTcpServer(service, secure);
   // The margin lets the service refuse a client with a reason code.
   server.maxConnections = mqttLimits.nodeConnectionsMax + 1_000;
   const sockets = new Set<net.Socket>();
@@ -65,8 +65,8 @@ async function listen(server: net.Server, host: string, [port, ...others]: reado
   });
 }
 
-function peerOf({ remoteAddress = '', remotePort = 0 }: net.Socket, transport: Transport, origin?: string): Peer {
-  return { transport, ip: remoteAddress.replace(/^::ffff:(?=\d+\.)/, ''), port: remotePort, origin };
+function peerOf({ remoteAddress = '', remotePort = 0 }: net.Socket, transport: Transport): Peer {
+  return { transport, ip: remoteAddress.replace(/^::ffff:(?=\d+\.)/, ''), port: remotePort };
 }
 
 function createTcpServer(service: MqttService, secure: tls.TlsOptions | undefined): net.Server {
@@ -75,7 +75,12 @@ function createTcpServer(service: MqttService, secure: tls.TlsOptions | undefine
 }
 
 /** Creates a server that takes MQTT over WebSocket on every path, because clients differ: `/`, `/mqtt`, `/ws`. */
-function createWebServer(service: MqttService, secure: tls.TlsOptions | undefined): net.Server {
+function createWebServer(
+  service: MqttService,
+  secure: tls.TlsOptions | undefined,
+  { trustedProxies = [] }: ListenerContext,
+): net.Server {
+  const isProxy = isAmong(trustedProxies);
   const { connectMs, connectBytesMax, packetBytesMax } = mqttLimits;
   const options = {
     ...socketOptions,
@@ -107,19 +112,39 @@ function createWebServer(service: MqttService, secure: tls.TlsOptions | undefine
       );
       // Pongs for a client that does not read would pile up.
       webSocket.on('ping', (data) => socket.writableNeedDrain || webSocket.pong(data));
-      const connection = service.accept(
-        createWebSocketStream(webSocket),
-        peerOf(socket, secure ? 'wss' : 'ws', foreignOrigin(request)),
-      );
+      const peer = peerOf(socket, secure ? 'wss' : 'ws');
+      const hops = [
+        ...String(request.headers['x-forwarded-for'] ?? '')
+          .split(',')
+          .map((hop) => hop.trim()),
+        peer.ip,
+      ];
+      const ip = hops.findLast((hop) => !isProxy(hop)) ?? '';
+      const connection = service.accept(createWebSocketStream(webSocket), {
+        ...peer,
+        ip: net.isIP(ip) ? ip : peer.ip,
+        origin: foreignOrigin(request),
+      });
       // The library collects a whole frame before it passes it on, so the limit before CONNECT is checked here.
       socket.on('data', () => {
-        if (connection.version !== undefined || socket.bytesRead <= 2 * connectBytesMax) return;
+        if (connection.isAccepted || socket.bytesRead <= 2 * connectBytesMax) return;
         connection.close(new MqttError('packetTooLarge', `CONNECT may have ${connectBytesMax} bytes.`));
         socket.destroy();
       });
     }),
   );
   return server;
+}
+
+/** Returns a test for IP addresses. A range is an address, or a network such as `10.0.0.0/8`. */
+function isAmong(ranges: readonly string[]): (ip: string) => boolean {
+  const familyOf = (ip: string) => (net.isIPv6(ip) ? 'ipv6' : 'ipv4');
+  const list = new net.BlockList();
+  for (const [ip = '', bits] of ranges.map((range) => range.split('/'))) {
+    if (bits === undefined) list.addAddress(ip, familyOf(ip));
+    else list.addSubnet(ip, Number(bits), familyOf(ip));
+  }
+  return (ip) => list.check(ip, familyOf(ip));
 }
 
 /**

@@ -140,7 +140,16 @@ export class MqttService implements ClientHost, LocalConnections {
       this.#clients.set(key, client);
       this.context.counts.connections += 1;
       connection.handler = client;
-      this.context.log.debug({ client: client.id, user: login.user, from: connection.from }, 'an MQTT client connects');
+      const audit = {
+        audit: 'logIn',
+        on: login.user,
+        token: client.actor.token?.name,
+        client: client.id,
+        from: connection.from,
+        status: 201,
+      };
+      // Anonymous strangers must not be able to fill the log.
+      this.context.log[connect.password?.length ? 'info' : 'debug'](audit, 'audit');
       await client.open(connect);
     } catch (error) {
       connection.close(error);

@@ -117,6 +117,7 @@ export class Publication {
   readonly qos: Qos;
   readonly retain: boolean;
   #properties: Properties | undefined;
+  #compact: Publication | undefined;
   #sharedPacket3: Buffer | undefined;
   #sharedPacket5: Buffer | undefined;
 
@@ -140,6 +141,12 @@ export class Publication {
     });
   }
 
+  /** A copy for queues. The original's payload is a view that keeps a whole page of the log in memory. */
+  get compact(): Publication {
+    this.#compact ??= new Publication({ ...this.message, payload: new Uint8Array(this.message.payload) });
+    return this.#compact;
+  }
+
   /** Returns the PUBLISH packet. `secondsLeft` is the time until the message expires. */
   encode(version: Version, how: Sending, packetId: number, secondsLeft: number | undefined): Buffer {
     const hasOwnProperties = how.subscriptionIds.length > 0 || secondsLeft !== undefined;
@@ -157,7 +164,7 @@ export class Publication {
     const properties = own ? { ...this.#properties, ...own } : (this.#properties ?? noProperties);
     return encodePublish(version, {
       topic,
-      payload: message.payload as Buffer,
+      payload: message.payload,
       qos,
       retain,
       dup: dup && qos > 0,

@@ -102,7 +102,7 @@ export class Subscriber implements Source {
       filter,
       noLocal,
       startsAt,
- allowedInRun: 0,
+      allowedInRun: 0,
     };
     this.#byFilter.set(filter, subscription);
     this.#withWildcards = undefined;
@@ -152,7 +152,7 @@ export class Subscriber implements Source {
     const { outbox, connection } = this.#client;
     if (this.#first === undefined && outbox.hasRoomFor(how)) this.#write(publication, how);
     else if (!connection.isClosed) {
-      const queued = { publication, how, next: undefined };
+      const queued = { publication: publication.compact, how, next: undefined };
       if (this.#last === undefined) this.#first = queued;
       else this.#last.next = queued;
       this.#last = queued;

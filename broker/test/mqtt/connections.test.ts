@@ -78,6 +78,14 @@ scenario('at a takeover the will comes before the new "online", and a DISCONNECT
   assert.is(await node.metric('takeovers_total'), 1);
 });
 
+scenario('more open QoS 2 messages than the announced maximum close the connection', async (node) => {
+  const client = await node.connect();
+  client.send(
+    ...numbers(client.connack.properties!.receiveMaximum! + 1).map((n) => client.message('greedy', n, { qos: 2 })),
+  );
+  assert.is(await client.closed(), 0x93);
+});
+
 scenario('two devices with one id are slowed down, and both addresses are named', async (node) => {
   for (const _ of numbers(6)) await node.connect({ clientId: 'twin' });
   const since = performance.now();

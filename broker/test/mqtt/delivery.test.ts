@@ -280,6 +280,11 @@ scenario('$share joins the REST subscription that has its name and filter', asyn
   );
 });
 
+scenario('a shared subscription does not block the deletion of its topic', async (node) => {
+  await (await node.connect()).subscribe('$share/g/doomed/#');
+  await node.router.topics.delete(admin, 'doomed');
+});
+
 scenario('$SYS is answered by the node, and clients cannot publish to it', async (node) => {
   const client = await node.connect();
   assert.is(await client.publish('$SYS/broker/version', 'forged', { retain: true }), 0x90);

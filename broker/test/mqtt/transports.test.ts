@@ -20,6 +20,7 @@ const server = new SharedServer<{ node: MqttNode; ca: Buffer }>((body) =>
     const settings = {
       listen,
       tls: { ...nodes.get('n1')!, ca },
+      trustedProxies: ['127.0.0.0/8'],
       mqttAnonymousUser: 'ana',
       mqttAnonymousOrigins: ['https://friend.test'],
     };
@@ -73,6 +74,15 @@ test('a web page needs a password, unless its origin is allowed', async () => {
     ],
     [5, 0, 0, 0],
   );
+});
+
+test("behind a trusted proxy, a client's address is the one that the proxy adds", async () => {
+  const client = await connect('ws', {
+    clientId: 'proxied',
+    wsOptions: { headers: { 'x-forwarded-for': '192.0.2.1, 192.0.2.7' } },
+  });
+  assert.match((await server.get()).node.router.clients.local!.get('ana', 'proxied')!.from, '192.0.2.7:');
+  await client.endAsync();
 });
 
 test('a packet may span WebSocket frames, and a text frame closes the connection', async () => {

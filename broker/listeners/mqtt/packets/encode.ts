@@ -87,7 +87,10 @@ export function encodeConnack(
   );
 }
 
-export function encodePublish(version: Version, publish: Omit<Publish, 'type' | 'size'>): Buffer {
+export function encodePublish(
+  version: Version,
+  publish: Omit<Publish, 'type' | 'size' | 'payload'> & { payload: Uint8Array },
+): Buffer {
   const { topic, payload, qos, retain, dup, packetId } = publish;
   const properties = encodeProperties(version, publish.properties);
   const topicBytes = Buffer.byteLength(topic);

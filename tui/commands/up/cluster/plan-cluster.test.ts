@@ -15,7 +15,10 @@ test('each node has a name, a folder and ports of its own, and a session for its
   assert.equal(plan.names, ['n1', 'n2', 'n3']);
   const settings = plan.settings('n2', 'zookeeper://zk/c', secret);
   assert.equal([settings.node, settings.data, settings.store], ['n2', '/d/n2', 'sqlite:/d/n2/chasqui.db']);
-  assert.equal([settings.listen, settings.cluster?.peerListen], [['http://127.0.0.1:0'], '127.0.0.1:0']);
+  assert.equal(
+    [settings.listen, settings.cluster?.peerListen],
+    [['http://127.0.0.1:0', 'mqtt://127.0.0.1:1884?fallback'], '127.0.0.1:0'],
+  );
   assert.equal([settings.partitions, settings.localAdmin, settings.cluster?.secret], [4, true, 'hush']);
   assert.is(settings.cluster?.expectNodes, 3);
 });
@@ -39,7 +42,10 @@ test('variables count as they do for one node, but for those that only one node 
   assert.equal(plan.unused, ['CHASQUI_NODE_LISTEN']);
   assert.equal([plan.data, plan.secret, plan.secretFile], ['/v', 'hush', undefined]);
   const settings = plan.settings('n1', 'zookeeper://zk/c', secret);
-  assert.equal([settings.cluster?.copies, settings.listen], [2, ['http://127.0.0.1:0']]);
+  assert.equal(
+    [settings.cluster?.copies, settings.listen],
+    [2, ['http://127.0.0.1:0', 'mqtt://127.0.0.1:1883?fallback']],
+  );
 });
 
 test('contradictory options are a usage error before anything starts', () => {

@@ -56,7 +56,11 @@ async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: Co
     if (onScreen)
       await showScreen(
         row,
-        { nodeNote: `${nodesText(row)} started`, nodesHere: cluster.members, startedHere: 'cluster' },
+        {
+          nodeNote: `${nodesText(row)} started, the first with ${row.nodes[0]!.mqtt}`,
+          nodesHere: cluster.members,
+          startedHere: 'cluster',
+        },
         context,
       );
     else {

@@ -1,0 +1,57 @@
+import { Duplex } from 'node:stream';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { MqttCounts } from '../../metrics/mqtt-counts.ts';
+import { Connection } from './connection.ts';
+import type { MqttContext } from './mqtt-context.ts';
+import { mqttLimits } from './mqtt-limits.ts';
+import { pingResponse } from './packets/encode.ts';
+
+/** A connection to a client that never reads, with a clock that the test moves. Without a keep alive it is not accepted. */
+function open(keepAliveSeconds?: number) {
+  let time = 0;
+  const socket = new Duplex({ read() {}, write() {} });
+  const context = { steady: () => time, counts: new MqttCounts() } as MqttContext;
+  const connection: Connection = new Connection(socket, { transport: 'mqtt', ip: '::1', port: 1 }, context, {
+    onPacket: () => connection.reply(pingResponse),
+    onClose: () => socket.destroy(),
+  });
+  connection.version = 4;
+  if (keepAliveSeconds !== undefined) connection.accept(keepAliveSeconds, false, {});
+  const send = (hex: string) => socket.emit('data', Buffer.from(hex, 'hex'));
+  const isClosedAfter = (ms: number) => {
+    time += ms;
+    connection.checkTimeouts(time);
+    return connection.isClosed;
+  };
+  return { connection, send, isClosedAfter };
+}
+
+test('a packet that arrives byte by byte has a deadline, before CONNECT and without keep alive', () => {
+  for (const [{ send, isClosedAfter }, limitMs] of [
+    [open(), mqttLimits.connectMs],
+    [open(0), mqttLimits.packetMs],
+  ] as const) {
+    send('107f');
+    assert.not(isClosedAfter(limitMs));
+    send('00');
+    assert.ok(isClosedAfter(1));
+  }
+});
+
+test('keep alive allows one and a half intervals, and does not count while the node does not read', async () => {
+  const { connection, isClosedAfter } = open(10);
+  const work = Promise.resolve();
+  connection.holdUntil(work);
+  assert.not(isClosedAfter(60_000));
+  await work;
+  assert.equal([isClosedAfter(15_000), isClosedAfter(1)], [false, true]);
+});
+
+test('a client that pings without reading the replies is closed', () => {
+  const { connection, send } = open(0);
+  send('c000'.repeat(300_000));
+  assert.ok(connection.isClosed);
+});
+
+test.run();

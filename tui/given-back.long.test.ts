@@ -14,7 +14,7 @@ import { assertGivenBack, main, narrow, processesOf, processOf, quit, wide, with
 const test = testUnless(missingPackage('tmux'));
 const node = process.execPath;
 
-test('Ctrl-C ends it, SIGTERM ends it with a word, and each time the terminal is given back', async () => {
+test('Ctrl-C and SIGTERM close the screen and restore the terminal', async () => {
   await withUp(narrow, async (rig) => {
     await rig.terminal.press('C-c');
     await assertGivenBack(rig);
@@ -32,7 +32,7 @@ test('after kill -9 of the screen its node ends too, and a new screen finds the 
     await terminal.until(/No queues yet/);
     await terminal.type('corders');
     await terminal.press('Enter');
-    await terminal.until(/✔ Created queue orders/);
+    await terminal.until(/✔ Queue orders created/);
     const serve = processOf(folder, 'serve');
     process.kill(processOf(folder, 'up'), 'SIGKILL');
     await waitUntil('the node has ended', () => !processIsAlive(serve));
@@ -45,7 +45,7 @@ test('after kill -9 of the screen its node ends too, and a new screen finds the 
     assert.is(await spawned.ended, 0);
   }));
 
-test('a node that dies is told, started again, and its return is seen', () =>
+test('a node that dies is started again, and the screen reconnects', () =>
   withUp(narrow, async ({ terminal, folder }) => {
     const serve = processOf(folder, 'serve');
     process.kill(serve, 'SIGSTOP');
@@ -63,10 +63,9 @@ test('a node that dies is told, started again, and its return is seen', () =>
     await chasqui.queues.create({ name: 'after-restart' });
     await terminal.until(/● live[\s\S]*after-restart/);
     await terminal.type('corders\r');
-    await terminal.until(/● live[\s\S]*✔ Created queue orders/);
-    await terminal.type('@');
+    await terminal.until(/● live[\s\S]*✔ Queue orders created/);
+    await terminal.type('@/SIGKILL\r');
     await terminal.until(/The node has ended, and is started again: SIGKILL ended it/);
-    await terminal.type('q');
     await quit(terminal);
     await terminal.until(/node stopped, data kept[\s\S]*exit code/);
   }));
@@ -100,19 +99,19 @@ test('Ctrl-Z gives the terminal to the shell, and fg brings the screen back', ()
     await waitUntil('no process is left', () => processesOf(folder).length === 0);
   }));
 
-/** What fails in the program, and what is said then. */
+/** The kinds of failure, each with its error message. */
 const failures = [
   ['exception', 'something failed'],
   ['promise', 'nobody caught this'],
-  ['nothing', 'Something failed and did not say what.'],
+  ['nothing', 'An unknown error ended the screen.'],
   ['drawing', 'this cannot be drawn'],
   ['input', 'The terminal has gone: its input has ended.'],
   ['output', 'The terminal has gone: write EIO.'],
 ] as const;
 
-test('whatever fails in the program, the terminal is given back before it is told', () =>
+test('after any failure the terminal is restored before the error is printed', () =>
   withTemporaryFolder(async (folder) => {
-    const program = join(import.meta.dirname, 'panes/test/failing-screen.js');
+    const program = join(import.meta.dirname, 'screen/test/failing-screen.js');
     const names = failures.map(([what]) => what).join(' ');
     const run = `"${node}" "${program}" http://127.0.0.1:9 $what; echo "exit code $?"; stty -a > "${folder}/$what"`;
     const command = `stty -a > "${folder}/before"; for what in ${names}; do ${run}; done; echo all done; cat`;

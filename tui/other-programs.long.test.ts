@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
+import { processIsAlive } from '../broker/test/rig/process-is-alive.ts';
 import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { connect } from './client/client.ts';
 import { narrow, withUp } from './test/with-up.ts';
 
@@ -18,7 +20,7 @@ function programsIn(folder: string): Record<string, string> {
   };
 }
 
-test('a payload goes to a file, the pager and the editor, and each time the screen comes back', () =>
+test('a payload goes to a file, the pager, a command and the editor, and each time the screen comes back', () =>
   withUp(
     narrow,
     async ({ terminal, folder }) => {
@@ -27,50 +29,28 @@ test('a payload goes to a file, the pager and the editor, and each time the scre
       const { id } = await chasqui.queue('orders').send({ payload: { city: 'Cusco' } });
       await terminal.until(/\[ready 1\][\s\S]*Cusco/);
       await terminal.press('Tab', 'Enter');
-      await terminal.until(/the queue orders: ready, not delivered yet/);
-      await terminal.type('s');
+      await terminal.until(/queue orders: ready, not delivered yet/);
+      await terminal.type('w');
       await terminal.until(/Saved as/);
       assert.equal(JSON.parse(readFileSync(`${folder}/message-${id}.json`, 'utf8')), { city: 'Cusco' });
-      await terminal.type('p');
+      await terminal.type('o');
       await terminal.until(/"city": "Cusco"[\s\S]*Return goes on/);
       assert.is(await terminal.format('#{alternate_on}'), '0');
-      await terminal.press('Enter');
-      await terminal.until(/● live[\s\S]*Message \d+-\d+ in orders/);
-      await terminal.type('|');
-      await terminal.until(/Give it to a command/);
-      await terminal.type('tr a-z A-Z; exit 3');
-      await terminal.press('Enter');
-      await terminal.until(/\{"CITY":"CUSCO"\}\s+It ended with 3\. Enter goes back to chasqui/);
-      await terminal.press('Enter');
-      await terminal.until(/● live[\s\S]*Message \d+-\d+ in orders/);
-      await terminal.type('|');
-      await terminal.until(/\| tr a-z A-Z; exit 3/);
+      // Ctrl-C ends the pager and not the screen.
+      await terminal.press('C-c');
+      await terminal.until(/● live.*Message \d+-\d+/s);
+      await terminal.type('|tr a-z A-Z; exit 3\r');
+      await terminal.until(/● live.*failed with 3.*\{"CITY":"CUSCO"\}/s);
       await terminal.press('Escape');
-      await terminal.until(/v other view/);
-      // What is typed while a command runs is for whoever reads it next: here for the question after it.
-      await terminal.type('|');
-      await terminal.until(/Give it to a command/);
-      await terminal.press('C-u');
-      await terminal.type('echo begun; sleep 1; echo ended');
-      await terminal.press('Enter');
-      await terminal.until(/^begun$/m);
-      await terminal.press('Enter');
-      await terminal.until(/v other view/);
-      // Ctrl-C is for the command, then for the question after it, and never for the screen.
-      await terminal.type('|');
-      await terminal.until(/Give it to a command/);
-      await terminal.press('C-u');
-      await terminal.type('echo sleeps; exec sleep 60');
-      await terminal.press('Enter');
-      await terminal.until(/^sleeps$/m);
-      await terminal.press('C-c');
-      await terminal.until(/It was stopped\. Enter goes back/);
-      await terminal.press('C-c');
-      await terminal.until(/v other view/);
+      await terminal.until(/v format/);
+      await terminal.type('|echo pid $$; exec sleep 600\r');
+      const [, pid] = /pid (\d+)/.exec(await terminal.until(/running.*pid \d+/s))!;
+      await terminal.press('Escape');
+      await waitUntil('the command has ended', () => !processIsAlive(Number(pid)));
       await terminal.type('E');
       await terminal.until(/Edit and resend/);
       await terminal.press('C-o');
-      await terminal.until(/● live[\s\S]*"city": "Lima"/);
+      await terminal.until(/● live[\s\S]*"city": ?"Lima"/);
       await terminal.press('Enter');
       await terminal.until(/✔ Sent/);
       const received = await chasqui.queue('orders').receiveBatch({ max: 2, waitMs: 5_000 });

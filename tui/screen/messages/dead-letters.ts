@@ -77,7 +77,8 @@ class DeadLetters implements Page {
       search,
       wanted: loadedMax,
       total: counts.dead,
-      version: String(counts.dead),
+      // Letters can also change while their number stays the same.
+      version: `${counts.dead} ${Math.floor(Date.now() / 15_000)}`,
       page: (query, call) => client.browse({ ...query, state: 'dead' }, call),
     });
     const { value: all } = reading;

@@ -59,10 +59,12 @@ function readLife(screen: Screen, id: string) {
     screen.read(`history ${id}`, async (call) => (await messages.status(id, { ...call, history: true })).groups, {
       version: value.map(({ name, state, attempts }) => [name, state, attempts]).join(),
     }).value;
-  const deliveries = value?.map((delivery): Delivery => {
-    const { events = [], eventsMissing = false } = history?.find(({ name }) => name === delivery.name) ?? {};
-    return { ...delivery, events, eventsMissing };
-  });
+  const deliveries = value
+    ?.toSorted((a, b) => a.name.localeCompare(b.name, 'en'))
+    .map((delivery): Delivery => {
+      const { events = [], eventsMissing = false } = history?.find(({ name }) => name === delivery.name) ?? {};
+      return { ...delivery, events, eventsMissing };
+    });
   return { deliveries, error };
 }
 

@@ -24,12 +24,15 @@ interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknow
 export class MessageList extends List<Message> {
   readonly #screen: Screen;
   readonly #spec: MessageListSpec;
+  /** The number of rows when the user asked for the last one, until the rest has arrived. */
+  #rowsBeforeJump: number | undefined;
 
   constructor(screen: Screen, spec: MessageListSpec) {
     super(screen, {
       searchHint: 'words  !word  key:order-*  header.NAME:value  after:2h',
       ...spec,
       id: ({ id }) => id,
+      rows: (query) => spec.rows(this.#rowsBeforeJump === undefined ? query : { ...query, wanted: Infinity }),
       columns: () => [
         { title: 'id', text: ({ id }) => id },
         ...spec.columns(),
@@ -48,7 +51,16 @@ export class MessageList extends List<Message> {
     return this.#screen.focused(this.#screen.pages[0]) === this;
   }
 
+  override move(by: number): void {
+    super.move(by);
+    this.#rowsBeforeJump = by === Infinity && this.#spec.loader?.hasMore ? this.rows.length : undefined;
+  }
+
   override draw({ width, height }: Size, isFocused: boolean): Box {
+    if (this.#rowsBeforeJump !== undefined && this.rows.length !== this.#rowsBeforeJump) {
+      if (this.rows.length > this.#rowsBeforeJump) super.move(Infinity);
+      this.#rowsBeforeJump = undefined;
+    }
     const { selected, rows, search } = this;
     const { progress, hasMore } = this.#spec.loader ?? {};
     const hasPreview = selected !== undefined && height >= 4;

@@ -1,0 +1,85 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { OutgoingMessage } from '../../client/client.ts';
+import { withScreen } from '../test/with-screen.ts';
+import { givenDeadLetters, orders, readyAndDead } from './test/given.ts';
+
+const withLetters = (messages: readonly OutgoingMessage[], body: Parameters<typeof withScreen>[1], isSteady = false) =>
+  withScreen({ view: 'queues', isSteady, given: (client) => givenDeadLetters(client, messages) }, body);
+
+const withHeaders = (count: number) => orders(count).map((message) => ({ ...message, headers: { type: 'invoice' } }));
+
+test('dead letters, the life of one and the form that repairs it look as recorded', () =>
+  withLetters(
+    withHeaders(40),
+    async (ui) => {
+      await ui.press('D  j');
+      await ui.expectFrames('dead-letters', ['60x16', '80x24', '120x40', '200x60']);
+      await ui.press('<enter>');
+      await ui.expectFrames('inspector');
+      await ui.press('E');
+      await ui.expectFrames('resend', ['80x24']);
+    },
+    true,
+  ));
+
+test('after a repair the inspector goes on to the next letter, and no letter is sent twice', () =>
+  withLetters(withHeaders(2), async (ui, client) => {
+    assert.match(await ui.press('D<enter>E<enter>'), /"order": 1001.*Resent as \S+, dead letter \S+ deleted/s);
+    assert.match(await ui.press('E<enter>E'), 'is no longer in this list');
+    for (const key of 'md') assert.match(await ui.press(key), 'is no longer in this list');
+    const { messages } = await client.queue('orders').browse();
+    assert.equal(
+      messages.map(({ key, payload, headers }) => ({ key, payload, headers })),
+      withHeaders(2),
+    );
+    assert.match(await ui.press('<escape>'), 'orders has no dead letters.');
+  }));
+
+test('a letter that somebody else redrives while it is edited is not sent', () =>
+  withLetters(orders(1), async (ui, client) => {
+    await ui.press('DE');
+    await client.queue('orders').redrive();
+    assert.match(await ui.press('<enter>'), 'is not a dead letter');
+    assert.equal(await readyAndDead(client), [1, 0]);
+  }));
+
+test('marks, a cause or a search decide which letters are redriven or deleted', () =>
+  withLetters(orders(20), async (ui, client) => {
+    assert.match(await ui.press('Dmm'), /18 +all causes.*14 +rejected: card declined.*4 +rejected: no stock/s);
+    assert.match(await ui.press('  m'), 'Redrive 2 marked dead letters of orders?');
+    await ui.press('<enter>');
+    await ui.until(/16 +all causes/);
+    assert.match(await ui.press('llM'), 'Redrive 4 listed dead letters of orders?');
+    await ui.press('<enter>');
+    await ui.until(/▸ +12 +all causes/);
+    assert.match(await ui.press('/ada<enter>d<down>'), '▸ Delete all 4 listed');
+    await ui.press('<enter>');
+    await ui.until(/No dead letter matches/);
+    assert.equal(await readyAndDead(client), [8, 8]);
+    await ui.press('<escape>d<down><enter>');
+    await ui.until(/orders has no dead letters/);
+    assert.equal(await readyAndDead(client), [8, 0]);
+  }));
+
+test('a redrive at a rate shows its progress, protects its letters from deletion, and stops at Esc', () =>
+  withLetters(orders(5), async (ui, client) => {
+    assert.match(await ui.press('DMfast<enter>'), '"fast" is not a rate');
+    await ui.press('<ctrl-u>1/h<enter>');
+    await ui.until(/1 of 5\. Esc stops/);
+    assert.match(await ui.press('d'), 'A redrive is running.');
+    await ui.press('<escape>');
+    await ui.until(/4 +all causes.*1 dead letter ready again/s);
+    assert.equal(await readyAndDead(client), [1, 4]);
+  }));
+
+test('redriving all matches includes the letters that are not loaded', () =>
+  withLetters(orders(2_800), async (ui, client) => {
+    assert.match(await ui.press('D'), /2,000\+ all causes.*first 2,000 of 2,800/s);
+    assert.match(await ui.press('/declined<enter>M'), 'Redrive all matching dead letters');
+    await ui.press('<enter>');
+    await ui.until(/✔ 2,?100 dead letters/);
+    assert.equal(await readyAndDead(client), [2_100, 700]);
+  }));
+
+test.run();

@@ -1,0 +1,60 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Chasqui } from '../../client/client.ts';
+import { FeedMessage } from '../../client/feed.ts';
+import { type TestScreen, withScreen } from '../test/with-screen.ts';
+import { openFeed } from './feed.ts';
+import { givenQueue, orders } from './test/given.ts';
+
+test('a feed follows, pauses on a move, searches, opens a message and says why it has ended', () =>
+  withScreen({ view: 'queues', given: (client) => givenQueue(client, []) }, async (ui, client) => {
+    await ui.press('f');
+    await ui.until(/● following.*New messages appear here/s);
+    await client.queue('orders').send(orders(3));
+    await ui.until(/▸ .*1002/);
+    await ui.press('k');
+    await client.queue('orders').send({ payload: 'latest' });
+    assert.not.match(await ui.until(/paused, 1 new/), 'latest');
+    assert.match(await ui.press('Z'), /▸ .*latest/);
+    assert.match(await ui.press('/key:customer-1 grace<enter>'), ' 1 of 1 ');
+    assert.match(await ui.press('<enter>'), /queue orders: ready.*"order": 1001/s);
+    await ui.press('<escape>');
+    await client.queues.remove('orders');
+    await ui.until(/The feed has ended/);
+  }));
+
+/** Opens a feed that gets these payloads at once. A number or `undefined` is a gap that the node reports. */
+function openScriptedFeed(ui: TestScreen, client: Chasqui, script: readonly (object | number | undefined)[]): void {
+  const common = { address: 'shop/eu', publishedAt: '2030-01-01T11:59:58.250Z', publishedBy: 'ana', contentType: '' };
+  client.feed = async function* (_, options) {
+    options?.onOpen?.();
+    for (const [index, payload] of script.entries())
+      if (typeof payload === 'object') yield new FeedMessage({ ...common, id: `3-${index}`, payload });
+      else options?.onDropped?.(payload);
+  };
+  openFeed(ui.screen, { filter: 'shop/#' });
+}
+
+test('a feed marks its gaps, and looks as recorded', () =>
+  withScreen({ view: 'topics', isSteady: true }, async (ui, client) => {
+    const payloads = orders(20).map(({ payload }) => payload as object);
+    openScriptedFeed(ui, client, [...payloads, 120, ...payloads.slice(0, 3)]);
+    await ui.until(/↑ 120 skipped/);
+    await ui.expectFrames('feed');
+    openScriptedFeed(ui, client, [undefined, {}]);
+    await ui.until(/↑ some skipped/);
+  }));
+
+test('a feed keeps a limited number of messages and bytes, also while it is paused', () =>
+  withScreen({ view: 'topics' }, async (ui, client) => {
+    openScriptedFeed(ui, client, Array(6_000).fill({}));
+    await ui.until(/6,000 seen, none skipped.*5,000 of 5,000/s);
+    openScriptedFeed(ui, client, Array(12).fill(['x'.repeat(1_000_000)]));
+    await ui.until(/12 seen.* 8 of 8 /s);
+    openScriptedFeed(ui, client, Array(3_000).fill({}));
+    await ui.press('z');
+    await ui.until(/paused, 3,000 new +3,000 seen, 500 skipped/);
+    assert.match(await ui.press('Zg'), /↑ 500 skipped.* 1 of 2,500/s);
+  }));
+
+test.run();

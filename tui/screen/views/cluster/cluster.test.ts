@@ -1,0 +1,140 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Chasqui, Cluster } from '../../../client/client.ts';
+import { type Setup, withScreen } from '../../test/with-screen.ts';
+import { LeaderChanges } from './health.ts';
+import { clusterProblems } from './problems.ts';
+
+/** A healthy cluster with three copies of each partition. */
+function clusterOf(nodeCount: number, partitionCount: number): Cluster {
+  const names = Array.from({ length: nodeCount }, (_, index) => `n${index + 1}`);
+  const partitions = Array.from({ length: partitionCount + 1 }, (_, partition) => {
+    const replicas = [0, 1, 2].map((copy) => ({ node: names[(partition + copy) % nodeCount]!, inSync: true, lag: 0 }));
+    return {
+      partition,
+      leader: replicas[0]!.node,
+      leaderEpoch: 3,
+      replicas,
+      minInSync: 2,
+      highWatermark: 90,
+      logEnd: 92,
+    };
+  });
+  const nodes = names.map((name, index) => ({
+    name,
+    address: `http://10.0.0.${index + 1}:7470`,
+    version: '0.1.0',
+    startedAt: '2020-01-01T00:00:00Z',
+    live: true,
+    draining: false,
+    freeBytes: 2 ** 35,
+    leads: partitions.filter(({ leader }) => leader === name).length,
+    replicas: partitions.filter(({ replicas }) => replicas.some(({ node }) => node === name)).length,
+  }));
+  const storage = { full: false, kind: 'sqlite', bytes: 0, durability: {} };
+  const control = { id: '5d3f09ab', coordinator: 'zookeeper', coordinatorReachable: true, controller: 'n1' };
+  return { ...control, partitionCount, underReplicated: 0, nodes, partitions, storage };
+}
+
+/** Marks a node as down, and lets the next copy lead its partitions. */
+function kill(cluster: Cluster, name: string): Cluster {
+  Object.assign(cluster.nodes.find((node) => node.name === name)!, { live: false, address: '', leads: 0 });
+  for (const partition of cluster.partitions)
+    if (partition.leader === name) partition.leader = partition.replicas[1]!.node;
+  return cluster;
+}
+
+function troubled(): Cluster {
+  const cluster = kill(clusterOf(4, 32), 'n4');
+  const { nodes, partitions } = cluster;
+  nodes[2]!.draining = true;
+  Object.assign(partitions[3]!, { leader: '', replicas: [{ node: 'n4', inSync: true }] });
+  Object.assign(partitions[7]!.replicas[2]!, { inSync: false, lag: 3 });
+  Object.assign(partitions[8]!.replicas[1]!, { inSync: false, lag: 1_204_000 });
+  partitions[12]!.target = ['n1', 'n2', 'n4'];
+  return { ...cluster, coordinatorReachable: false };
+}
+
+/** Shows a made-up status, because a real cluster does not stay in these states. */
+function withStatus(cluster: Cluster, body: Parameters<typeof withScreen>[1], setup: Setup = {}) {
+  const given = async (client: Chasqui) => {
+    client.cluster = async () => structuredClone(cluster);
+  };
+  return withScreen({ view: 'cluster', isSteady: true, given, ...setup }, body);
+}
+
+test('a healthy cluster looks as recorded', () =>
+  withStatus(clusterOf(3, 32), (ui) => ui.expectFrames('cluster', ['60x16', '80x24', '120x40', '200x60'])));
+
+test('a troubled cluster looks as recorded, and explains each node and partition', () =>
+  withStatus(troubled(), async (ui) => {
+    assert.match(await ui.press('j<enter>'), /Catching up +2: 7 \(3 behind\), 8 \(1,204,000 behind\)/);
+    await ui.press('<escape><tab>lll');
+    await ui.expectFrames('cluster-troubled', ['80x24', '120x40']);
+    assert.match(await ui.press('<enter>'), 'Waiting for n4 to return');
+    assert.match(await ui.press('<escape>:cluster lead'), 'The partition has no leader');
+    assert.match(await ui.press('<escape>llll:cluster lead'), 'No other node has a copy in sync.');
+  }));
+
+test('problems are listed with the severe ones first', () => {
+  const cluster = troubled();
+  cluster.nodes[0]!.freeBytes = 2 ** 30 - 1;
+  cluster.nodes[1]!.freeBytes = 0;
+  assert.equal(
+    clusterProblems(cluster).map(({ short }) => short),
+    [
+      'no coordinator',
+      'n2 disk full',
+      'n4 down',
+      '1 partition without a leader',
+      '1 partition with too few copies',
+      'n1 low on disk',
+      '23 partitions missing a copy',
+    ],
+  );
+  assert.equal(clusterProblems(clusterOf(3, 8)), []);
+});
+
+test('a large map scrolls, and a click selects a partition', () =>
+  withStatus(clusterOf(9, 256), async (ui) => {
+    assert.match(await ui.press('<tab>G'), /▸ 256 .*Partition 256: n5 leads/s);
+    assert.match(await ui.click(' 250 '), 'Partition 250:');
+  }));
+
+test('a new leader is marked for ten seconds, and the last real leader is named', () => {
+  const changes = new LeaderChanges();
+  const observe = (leader: string, now: number) => {
+    const cluster = clusterOf(3, 1);
+    cluster.partitions[0]!.leader = leader;
+    changes.observe(cluster, now);
+    return changes.recent(cluster.partitions[0]!, now)?.from;
+  };
+  const seen = [observe('n1', 0), observe('', 1), observe('n2', 2), observe('n2', 10_002), observe('n3', 99_000)];
+  assert.equal(seen, [undefined, 'n1', 'n1', undefined, undefined]);
+});
+
+test('the answer to a drain stays while leaders change, and a protected context asks for the name', () => {
+  const cluster = clusterOf(3, 8);
+  return withStatus(
+    cluster,
+    async (ui, client) => {
+      client.drainNode = async () => {
+        cluster.nodes[1]!.draining = true;
+        cluster.partitions[1]!.leader = '';
+      };
+      assert.match(await ui.press('jd<enter>n<enter>'), 'Type n2 to confirm');
+      assert.match(await ui.press('2<enter>'), /▼ draining.*1 without a leader.*✔ Draining n2/s);
+      assert.match(await ui.press('d'), 'n2 is already draining. Z cancels.');
+    },
+    { mark: { protected: true } },
+  );
+});
+
+test('a single node cannot be drained, and its last map stays when it cannot be read', () =>
+  withScreen({ view: 'cluster' }, async (ui, client) => {
+    assert.match(await ui.press('d'), /all on this node.*chasqui up --nodes 3.*This is the only node/s);
+    client.cluster = () => Promise.reject(new Error('No answer.'));
+    assert.match(await ui.press('<ctrl-r>'), /as they were \d+s ago.*No answer\..*cat L/s);
+  }));
+
+test.run();

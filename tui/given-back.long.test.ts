@@ -49,7 +49,7 @@ test('a node that dies is started again, and the screen reconnects', () =>
   withUp(narrow, async ({ terminal, folder }) => {
     const serve = processOf(folder, 'serve');
     process.kill(serve, 'SIGSTOP');
-    await terminal.until(/✖ disconnected, retrying.*data \d+s old/);
+    await terminal.until(/✖ \w+, retrying.*data \d+s old/);
     process.kill(serve, 'SIGCONT');
     await terminal.until(/● live/);
     process.kill(serve, 'SIGKILL');

@@ -14,7 +14,7 @@ test('dead letters, the life of one and the form that repairs it look as recorde
     withHeaders(40),
     async (ui) => {
       await ui.press('D  j');
-      await ui.expectFrames('dead-letters', ['60x16', '80x24', '120x40', '200x60']);
+      await ui.expectFrames('dead-letters', ['80x24', '120x40', '200x60', '60x16']);
       await ui.press('<enter>');
       await ui.expectFrames('inspector');
       await ui.press('E');
@@ -42,6 +42,13 @@ test('a letter that somebody else redrives while it is edited is not sent', () =
     await client.queue('orders').redrive();
     assert.match(await ui.press('<enter>'), 'is not a dead letter');
     assert.equal(await readyAndDead(client), [1, 0]);
+  }));
+
+test('a redriven letter cannot be deleted from a list that failed to refresh', () =>
+  withLetters(orders(1), async (ui, client) => {
+    await ui.press('D');
+    client.queues.messages.browse = () => Promise.reject(new Error('No answer.'));
+    assert.match(await ui.press('md'), 'The list is not current.');
   }));
 
 test('marks, a cause or a search decide which letters are redriven or deleted', () =>

@@ -41,7 +41,7 @@ class DeadLetters implements Page {
       empty: () => [`${group.name} has no dead letters.`, 'Esc  go back'],
       actions: (letters, onDone) => {
         const alternatives = letters.length < this.#listedCount ? [this.#deleteAll()] : [];
-        return repairActions(screen, group, letters, { onDone, alternatives }).toSpliced(1, 0, this.#redriveAll());
+        return repairActions(screen, group, letters, { onDone, alternatives }).toSpliced(2, 0, this.#redriveAll());
       },
     });
   }

@@ -35,6 +35,7 @@ interface MessageRequest {
 export class Loader {
   /** Whether the node has messages, or matches, that are not loaded. */
   hasMore = false;
+  hasFailed = false;
   /** The progress of a running search, as a sentence. */
   progress: string | undefined;
   readonly #screen: Screen;
@@ -57,6 +58,7 @@ export class Loader {
         everyMs: wanted === loadedMax && total > 500 ? 3_000 : 250,
       }),
     });
+    this.hasFailed = reading.error !== undefined;
     const partial = reading.isLoading && this.#partial?.key === key ? this.#partial : undefined;
     this.progress = partial && `Searched ${formatCount(partial.looked)} of ${formatCount(total)}. Esc stops.`;
     if (reading.value !== undefined || !partial?.found.length) return reading;

@@ -65,7 +65,7 @@ export class MessageList extends List<Message> {
     const { progress, hasMore } = this.#spec.loader ?? {};
     const hasPreview = selected !== undefined && height >= 4;
     const listHeight = hasPreview
-      ? Math.min(Math.max(rows.length + 1, 6), height - 2, Math.ceil(0.62 * height))
+      ? Math.min(Math.max(rows.length + 1, 6), height - 2, Math.ceil(0.68 * height))
       : height;
     const box = super.draw({ width, height: listHeight }, isFocused);
     const more = span(search !== '' && hasMore && selected ? '+' : '', 'muted');
@@ -80,7 +80,14 @@ export class MessageList extends List<Message> {
   }
 
   #actionsOn(message: Message | undefined): Action[] {
-    const { actions, noun } = this.#spec;
+    const { noun, loader } = this.#spec;
+    // After a failed refresh, the list may still show a message that the last action removed.
+    const actions: MessageActions = (messages, onDone) =>
+      this.#spec
+        .actions(messages, onDone)
+        .map((action) =>
+          loader?.hasFailed ? { ...action, refusal: 'The list is not current. Ctrl-R tries again.' } : action,
+        );
     const open = (): void => {
       // Any move pauses a feed, so the message stays in the list.
       this.move(0);

@@ -41,7 +41,7 @@ export function repairActions(
     ...common,
     verb: `${noun} resend`,
     key: 'resend',
-    label: 'edit, resend',
+    label: 'edit',
     refusal: editRefusal(messages),
     form: {
       title: `Edit and resend ${messages[0]?.id}`,
@@ -52,6 +52,7 @@ export function repairActions(
   // The list lags behind a running redrive, so a listed dead letter may already be a live message.
   const isRedriving = screen.activity.jobs.some(({ command }) => `${command} `.includes(`${noun} redrive ${name} `));
   return [
+    isDead ? resend : sendCopyAction(screen, messages, name),
     verbAction(screen, {
       ...common,
       ...redrive,
@@ -59,7 +60,7 @@ export function repairActions(
       label: 'redrive',
       refusal: !isDead && 'Only dead letters can be redriven.',
     }),
-    isDead ? resend : sendCopyAction(screen, messages, name),
+
     verbAction(screen, {
       ...common,
       verb: `${noun} delete`,
@@ -84,7 +85,7 @@ export function sendCopyAction(screen: Screen, messages: readonly Message[], que
     const verb = address === undefined ? 'queue send' : 'topic publish';
     return runVerb(screen, { verb, label: 'resend', form, values: address ? { address } : { queue } }, signal);
   };
-  return { key: 'resend', label: 'edit, resend', changes: true, refusal: editRefusal(messages), run };
+  return { key: 'resend', label: 'edit', name: 'edit and resend', changes: true, refusal: editRefusal(messages), run };
 }
 
 function editRefusal(messages: readonly Message[]): string | false {

@@ -74,7 +74,7 @@ function nodeColumns({ connection }: Screen): Column<ClusterNode>[] {
   const state = (node: ClusterNode) => nodeState(cluster(), node);
   return [
     { title: 'map', text: (node) => nodeLetters(cluster())[cluster().nodes.indexOf(node)] ?? '' },
-    nameColumn(({ name }) => name, { minWidth: 4 }),
+    nameColumn(({ name }) => name, { minWidth: 8, cut: 'end' }),
     { title: 'state', minWidth: 10, text: (node) => state(node).text, token: (node) => state(node).token },
     countColumn('leads', ({ leads }) => leads),
     countColumn('copies', ({ replicas }) => replicas),

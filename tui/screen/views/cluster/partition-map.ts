@@ -78,15 +78,19 @@ export class PartitionMap implements Pane {
       error === undefined ? joinFacts(clusterFacts(cluster), width - 2) : [span(errorText(error), 'danger')];
     const head = height < 8 ? [] : [[span(' '), ...about]];
     const grid = this.#gridLines(cluster, { width, height: height - head.length - 1 }, isFocused);
+    const hidden = cluster.partitions.length - (this.#grid.top + this.#grid.rows) * this.#grid.columns;
     const drawn = new Set(grid.flat().map(({ text }) => text));
     const legend = Object.entries(signs).filter(([meaning, { text }]) => meaning !== 'none' && drawn.has(text));
     return {
       title: [
-        span(`Partitions ${cluster.partitionCount}`, 'title'),
+        span('Partitions', 'title'),
         ...(error === undefined ? healthLine(cluster) : [span(`  ✖ as they were ${age} ago`, 'danger')]),
       ],
       foot: joinFacts(
-        legend.map(([meaning, sign]) => [sign, span(` ${meaning}`, 'muted')]),
+        [
+          ...(hidden > 0 ? [[span(`↓ ${hidden} more`, 'warn')]] : []),
+          ...legend.map(([meaning, sign]) => [sign, span(` ${meaning}`, 'muted')]),
+        ],
         width - 2,
       ),
       lines: [
@@ -109,7 +113,7 @@ export class PartitionMap implements Pane {
     const { partitions } = cluster;
     const nameWidth = Math.max(3, String(partitions.length).length);
     const heading = `  ${'#'.padStart(nameWidth)} ${nodeLetters(cluster).join('')}  lag `;
-    const columns = clamp(Math.floor(width / heading.length), 1, partitions.length);
+    const columns = clamp(Math.floor((width + 1) / heading.length), 1, partitions.length);
     const allRows = Math.ceil(partitions.length / columns);
     const rows = clamp(allRows, 1, height - 1);
     const cursor = Math.floor(this.index / columns);
@@ -124,7 +128,10 @@ export class PartitionMap implements Pane {
       });
     };
     const row = (index: number): Line => partitions.slice(index * columns, (index + 1) * columns).flatMap(cell);
-    return [[span(heading.repeat(columns), 'muted')], ...Array.from({ length: rows }, (_, index) => row(top + index))];
+    return [
+      [span(heading.repeat(columns).trimEnd(), 'muted')],
+      ...Array.from({ length: rows }, (_, index) => row(top + index)),
+    ];
   }
 
   #cell(cluster: Cluster, partition: Partition, nameWidth: number): Line {
@@ -176,7 +183,7 @@ function healthLine(cluster: Cluster): Line {
 
 /** Facts about the whole cluster, the most important first. */
 function clusterFacts(cluster: Cluster): Line[] {
-  const { id, controller, coordinator, coordinatorReachable, storage } = cluster;
+  const { id, controller, coordinator, coordinatorReachable, partitionCount, storage } = cluster;
   const alarms = [
     !coordinatorReachable && 'coordinator not reachable',
     storage.full && 'disk full: new messages are refused',
@@ -191,6 +198,6 @@ function clusterFacts(cluster: Cluster): Line[] {
       ];
   return [
     ...alarms.filter(Boolean).map((alarm) => [span(`✖ ${alarm}`, 'danger')]),
-    ...facts.map((fact) => [span(fact, 'muted')]),
+    ...[`${partitionCount} partitions and the catalog`, ...facts].map((fact) => [span(fact, 'muted')]),
   ];
 }

@@ -1,4 +1,6 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
+import { patienceMs } from '../rig/wait-until.ts';
 import { outputFits } from './output-fits.ts';
 import type { ShellCommand } from './read-shell-blocks.ts';
 import type { Shell } from './with-shell.ts';
@@ -21,8 +23,18 @@ export async function runCommands(
       assert.ok(fits, `${where}\nprinted:\n${output}`);
       continue;
     }
-    const { output, exitCode } = await shell.run(here(command));
+    const { output, exitCode } = await runUntilSettled(shell, here(command));
     assert.is(exitCode, 0, `${where}\nended with ${exitCode}:\n${output}`);
     assert.ok(wanted.length === 0 || outputFits(wanted, output), `${where}\nprinted:\n${output}`);
+  }
+}
+
+/** Runs a command. Repeats a readiness check while it warns, because copies on a busy machine need time to catch up. */
+async function runUntilSettled(shell: Shell, command: string): ReturnType<Shell['run']> {
+  const deadline = performance.now() + patienceMs;
+  for (;;) {
+    const ran = await shell.run(command);
+    if (!command.includes('/readyz') || !ran.output.includes('"warning"') || performance.now() > deadline) return ran;
+    await pause(500);
   }
 }

@@ -8,6 +8,9 @@ interface WaitOptions {
   readonly everyMs?: number;
 }
 
+/** The pause between two checks. It grows during a long wait, because checks take CPU from the process under test. */
+const defaultPauseMs = (waitedMs: number) => Math.min(20 + waitedMs / 20, 100);
+
 /**
  * Calls `condition` until it returns something other than `undefined` or `false`, and resolves with that. A condition that throws is called
  * again: the server may not be up yet. Fails at the deadline, with `what` and the last error.
@@ -17,8 +20,9 @@ export async function waitUntil<T>(
   condition: () => T | Promise<T>,
   options: WaitOptions = {},
 ): Promise<Exclude<T, undefined | false>> {
-  const { deadlineMs = patienceMs, everyMs = 20 } = options;
-  const deadline = performance.now() + deadlineMs;
+  const { deadlineMs = patienceMs, everyMs } = options;
+  const startedAt = performance.now();
+  const deadline = startedAt + deadlineMs;
   let cause: unknown;
   while (performance.now() < deadline) {
     try {
@@ -28,7 +32,7 @@ export async function waitUntil<T>(
     } catch (error) {
       cause = error;
     }
-    await pause(everyMs);
+    await pause(everyMs ?? defaultPauseMs(performance.now() - startedAt));
   }
   const why = cause instanceof Error ? `: ${cause.message}` : '';
   throw new Error(`gave up after ${deadlineMs} ms waiting until ${what}${why}`, { cause });

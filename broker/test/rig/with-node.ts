@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type NodeSettings, type RunningNode, startNode } from '../../main.ts';
+import type { NodeSettings, RunningNode } from '../../main.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { adminToken, registerUser } from './test-users.ts';
 
@@ -33,6 +33,7 @@ export function testNodeSettings(data: string, changes: Partial<NodeSettings> = 
 
 /** Runs `body` with a real node in this process. Fails if the closed node does not release its address. */
 export async function withNode<T>(changes: Partial<NodeSettings>, body: (node: TestNode) => Promise<T>): Promise<T> {
+  const { startNode } = await import('../../main.ts'); // Loaded late: many tests need only the settings.
   return withTemporaryFolder(async (data) => {
     const running = await startNode(testNodeSettings(data, changes));
     const address = running.addresses[0]!;

@@ -14,7 +14,7 @@ export const SubscriptionStart = Type.Union(
   ],
   {
     description:
-      'latest (default): messages accepted after the response. earliest: also all retained messages. Or a time, or an offset for each partition. Cannot be changed',
+      'latest (default): messages accepted after the response. earliest: also all kept messages. Or a time, or an offset for each partition. Cannot be changed',
   },
 );
 export type SubscriptionStart = Static<typeof SubscriptionStart>;

@@ -80,43 +80,37 @@ export function filtersText({ filters: [first, ...others] }: MqttClient): string
   return (first?.filter ?? '') + (others.length > 0 ? ` and ${others.length} more` : '');
 }
 
-function sessionText({ persistent, connected, expiresAt }: MqttClient): string {
+type TimeText = (instant: string) => string;
+
+function sessionText({ persistent, connected, expiresAt }: MqttClient, timeText: TimeText): string {
   if (!persistent) return 'ends with the connection';
-  return connected ? 'persistent' : `persistent, ${expiresAt === undefined ? 'never expires' : `expires ${expiresAt}`}`;
+  return connected ? 'persistent' : `persistent, ${expiresAt ? `expires ${timeText(expiresAt)}` : 'never expires'}`;
 }
 
-/** The labelled facts about a client. The command and the screen show the same. */
-export function clientFacts(view: MqttClient): [label: string, value: string][] {
-  const since = view.connectedAt ?? view.disconnectedAt;
-  const rows = (label: string, values: readonly string[]) => values.map((value): [string, string] => [label, value]);
-  const facts: [string, string | number | undefined][] = [
-    ['client', view.client],
-    ['user', view.user],
-    ['state', stateOf(view) + (since === undefined ? '' : ` since ${since}`)],
-    ...rows('why', view.why),
-    ...rows(
-      'problem',
-      view.problems.map(({ at, count, text }) => `${text} (${countText(count, 'time')}, last ${at})`),
-    ),
-    ['node', view.node],
-    ['from', view.from],
-    [
-      'protocol',
-      view.protocol && `MQTT ${view.protocol} over ${view.transport}, keep alive ${view.keepAliveSeconds} s`,
-    ],
-    ['session', sessionText(view)],
-    ['will', view.will],
-    ['published', view.received],
-    ['delivered', view.sent],
-    ['in flight', view.inFlight],
-    ['waiting', view.waiting],
-    ['dropped', view.dropped],
-    ...rows(
-      'filter',
-      view.filters.map(({ filter, qos }) => `${filter} (QoS ${qos})`),
-    ),
-  ];
-  return facts.flatMap(([label, value]) => (value === undefined ? [] : [[label, safeText(String(value))]]));
+/** The facts about a client, as lines by label. The command and the screen show the same. */
+export function clientFacts(view: MqttClient, timeText: TimeText): Record<string, string[]> {
+  const { connected, connectedAt, disconnectedAt, protocol, inFlight, waiting, dropped } = view;
+  const facts = {
+    connected: connectedAt && timeText(connectedAt),
+    left: disconnectedAt && timeText(disconnectedAt),
+    why: view.why,
+    problems: view.problems.map(({ at, count, text }) => `${text} (${countText(count, 'time')}, last ${timeText(at)})`),
+    from: `${view.from}, to node ${view.node}`,
+    protocol: protocol && `MQTT ${protocol} over ${view.transport}, keep alive ${view.keepAliveSeconds} s`,
+    session: sessionText(view, timeText),
+    will: view.will,
+    traffic: connected && `${view.received} published, ${view.sent} delivered`,
+    messages: `${inFlight} in flight, ${waiting} waiting, ${dropped} dropped`,
+    filters: view.filters.map(({ filter, qos }) => `${filter} (QoS ${qos})`),
+  };
+  return Object.fromEntries(Object.entries(facts).map(([label, lines]) => [label, [lines || []].flat().map(safeText)]));
+}
+
+function clientDetails(view: MqttClient): string {
+  const facts = Object.entries({ client: [safeText(view.client)], user: [view.user], ...clientFacts(view, String) });
+  return details(
+    facts.flatMap(([label, lines]) => lines.map((line, index) => [index === 0 ? label : '', line] as const)),
+  );
 }
 
 export const info = defineCommand({
@@ -126,7 +120,7 @@ export const info = defineCommand({
   options: userOption,
   examples: ['chasqui client info lamp', 'chasqui client info lamp --user ana'],
   client: true,
-  view: () => text((view: MqttClient) => details(clientFacts(view))),
+  view: () => text(clientDetails),
   async run(invocation) {
     const { user, client } = await findClient(invocation);
     return (await invocation.context.client()).clients.info(user, client, invocation.context.call);

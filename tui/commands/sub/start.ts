@@ -25,7 +25,7 @@ export function parseStart(typed: string): SubscriptionStart {
 
 export const startOption: Option<SubscriptionStart | undefined> = {
   describe:
-    'Where it begins: latest (default), earliest for all retained messages, a time, 2h for two hours ago, or partition:offset,…',
+    'Where it begins: latest (default), earliest for all kept messages, a time, 2h for two hours ago, or partition:offset,…',
   hint: 'latest, earliest, a time, or 2h for two hours ago',
   placeholder: 'where',
   absent: undefined,

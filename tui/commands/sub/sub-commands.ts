@@ -126,8 +126,7 @@ export const seek = defineCommand({
     to: {
       ...startOption,
       required: true,
-      describe:
-        'Where: latest, earliest for all retained messages, a time, 2h for two hours ago, or partition:offset,…',
+      describe: 'Where: latest, earliest for all kept messages, a time, 2h for two hours ago, or partition:offset,…',
     },
     yes: confirmFlag,
   },

@@ -17,6 +17,8 @@ type Row = any;
 
 export interface CommandRig {
   readonly url: string;
+  /** The URLs of all listeners. */
+  readonly addresses: readonly string[];
   readonly folder: string;
   /** Runs a command in this process; a text is split at its spaces. */
   run(command: string | readonly string[], given?: ShellGiven): Promise<Ran>;
@@ -40,7 +42,7 @@ export async function withCommands(
     const url = node.addresses[0]!;
     try {
       if (settings.registration !== 'closed') await logInUsers(url);
-      await body({ url, folder, run: runCommandLine });
+      await body({ url, addresses: node.addresses, folder, run: runCommandLine });
     } finally {
       process.env = before;
       await node.close();

@@ -1,0 +1,66 @@
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
+import { adminToken } from '../../../broker/test/rig/test-users.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { type CommandRig, password, withCommands } from '../test/with-commands.ts';
+
+const settings = { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] };
+const terminal = { terminal: { stdin: true, stdout: true, stderr: true } };
+const persistent = { clean: false, properties: { sessionExpiryInterval: 3_600, receiveMaximum: 1 } };
+
+const connect = ({ addresses }: CommandRig, username: string, clientId: string, more = {}) =>
+  new PacketClient(addresses[1]!).connect({ username, clientId, password: Buffer.from(password), ...more });
+
+test('users manage their own clients, and an admin chooses between users who have the same client id', () =>
+  withCommands(async (rig) => {
+    const { run, url, folder } = rig;
+    const asAdmin = `--url ${url} --token ${await adminToken(url, join(folder, 'data'))}`;
+    const [, ofBob] = [await connect(rig, 'ana', 'lamp'), await connect(rig, 'bob', 'lamp')];
+    const names = async (options: string) => (await run(`client ls ${options}`)).rows.map(({ name }) => name);
+    assert.equal([await names('--state connected'), await names(asAdmin)], [['ana/lamp'], ['ana/lamp', 'bob/lamp']]);
+    assert.equal([await names('--state away'), await names(`--search !ANA ${asAdmin}`)], [[], ['bob/lamp']]);
+    assert.is((await run('client disconnect lamp --user bob')).exitCode, 5);
+    assert.match((await run(`client disconnect lamp ${asAdmin}`)).err, 'ana, bob. Choose one with --user');
+    assert.is((await run(`client disconnect lamp --user BOB ${asAdmin}`)).rows[0].disconnected, true);
+    assert.is(await ofBob.closed(), 0x98);
+    for (const id of ['a/b?c %', '..', 'ü:\u202e']) {
+      await connect(rig, 'ana', id);
+      const { out, err } = await run(['client', 'info', id], terminal);
+      assert.match(out + err, 'It has no subscriptions.', id);
+      assert.not.match(out, '\u202e');
+      assert.is((await run(['client', 'rm', id, '--yes'])).exitCode, 0, id);
+    }
+    assert.equal(await names(asAdmin), ['ana/lamp']);
+  }, settings));
+
+test('info says why a client gets nothing, and its messages wait until its session is deleted', () =>
+  withCommands(async (rig) => {
+    const { run } = rig;
+    const info = async () => (await run('client info lamp')).rows[0];
+    await run('queue create jobs');
+    await run('topic create secret --private yes --context bob');
+    const lamp = await connect(rig, 'ana', 'lamp', persistent);
+    for (const filter of ['home/#', 'home/Lamp', 'home/*', 'jobs', 'quiet', 'secret']) await lamp.subscribe(filter);
+    for (const payload of '123') await lamp.publish('home/lamp', payload);
+    await lamp.take('publish');
+    const { why, problems } = await info();
+    assert.equal(why, [
+      'It is behind: 1 not acknowledged, 2 waiting.',
+      'home/Lamp: It matches none of the latest messages. The newest went to home/lamp.',
+      'home/*: In MQTT, * is no wildcard. Use + or #.',
+      'jobs: MQTT reads the topic jobs, not the queue jobs.',
+      'quiet: The topic quiet has no recent messages.',
+    ]);
+    assert.match(problems[0].text, 'secret');
+    await run('client disconnect lamp');
+    await waitUntil('the session is detached', async () => (await info()).expiresAt);
+    assert.equal([(await info()).waiting, (await run('client disconnect lamp')).rows[0].disconnected], [3, false]);
+    assert.is((await run('client rm lamp')).exitCode, 2);
+    assert.is((await run('client rm lamp --yes')).exitCode, 0);
+    assert.is((await run('client info lamp')).exitCode, 4);
+    assert.is((await connect(rig, 'ana', 'lamp', persistent)).connack.sessionPresent, false);
+  }, settings));
+
+test.run();

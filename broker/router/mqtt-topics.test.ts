@@ -208,4 +208,23 @@ test('a reader that falls behind the retention and the log reports the loss, and
     { maintenance, rowCacheBytes: 0 },
   ));
 
+test('a reader withholds the messages of a private topic that is deleted while they travel or are delayed', () =>
+  withRuntime(async (rig) => {
+    const { reader, lines } = openReader(rig);
+    await rig.router.topics.create(ann, 'home', { private: true });
+    await reader.watch('#', forever);
+    await sendToHome(rig, 'late', rig.clock.now() + 1_000);
+    await reader.watch('#', forever);
+    const release = holdAnswers(rig, 'live');
+    // This message answers the poll that began before the answers were held.
+    await sendToHome(rig, 'early');
+    await waitUntil('it has come', () => lines.length > 0);
+    await sendToHome(rig, 'travelling');
+    await rig.router.topics.delete(ann, 'home');
+    release();
+    await reader.watch('#', forever);
+    rig.clock.tick(1_000);
+    assert.equal(lines, ['home/early=rest']);
+  }));
+
 test.run();

@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
   accessPaths,
+  clientPaths,
   clusterPaths,
   feedPaths,
   messagePaths,
@@ -170,6 +171,7 @@ test('the document has exactly the paths of the contract', () =>
             .replaceAll('NAME', '{name}')
             .replace(/\bID\b/, '{id}')
             .replace('grants/{name}/{id}', 'grants/{username}/{pattern}')
+            .replace('clients/{name}/{id}', 'clients/{username}/{client}')
             .replace('tokens/{name}', 'tokens/{token}');
     const { docs, ...cluster } = clusterPaths;
     const contract = [
@@ -179,6 +181,7 @@ test('the document has exactly the paths of the contract', () =>
       messagePaths,
       topicPaths,
       subscriptionPaths,
+      clientPaths,
       feedPaths,
       statsPaths,
       cluster,

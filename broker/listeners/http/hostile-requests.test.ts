@@ -98,6 +98,15 @@ const easyRouter: EdgeScript['router'] = {
     latest: async () => ({ items: [], cursor: undefined }),
     read: async () => ({ items: [], looked: undefined, cursor: undefined }),
   },
+  clients: {
+    list: async () => ({ items: [], cursor: undefined, downNodes: [] }),
+    get: async (_actor, user, client) => ({
+      ...{ name: `${user}/${client}`, user, client, node: 'n1', from: '', connected: false, persistent: true },
+      ...{ will: undefined, filters: [], inFlight: 0, waiting: 0, dropped: 0, problems: [], why: [] },
+    }),
+    disconnect: async () => true,
+    remove: async () => {},
+  },
   send: async (_actor, messages) =>
     messages.map((_, offset) => ({ id: `1-${offset}`, partition: 1, offset, copies: 1, duplicate: false })),
   messageStatus: async () => ({ ...message, groups: [] }),

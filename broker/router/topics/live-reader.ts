@@ -24,6 +24,8 @@ export interface LiveMessage extends StoredMessage {
   readonly address: string;
   /** The delivery time of a delayed message, otherwise 0. */
   readonly dueAt: number;
+  /** The id of the message's topic if that was private, otherwise 0. */
+  readonly privateTopic: number;
 }
 
 export interface LiveListener {
@@ -113,9 +115,13 @@ export class LiveReader {
     onPage: (messages: LiveMessage[]) => void | Promise<void>,
   ): Promise<void> {
     const topic = topicOfMqttFilter(filter);
-    const isWanted = ({ address }: LiveMessage) => {
-      const name = nameOfAddress(address);
-      return matchesMqttFilter(filter, name) && this.#rights.mayRead(actor, name, topic === undefined);
+    const isWanted = (message: LiveMessage) => {
+      const name = nameOfAddress(message.address);
+      return (
+        this.#hasKnownRights(message) &&
+        matchesMqttFilter(filter, name) &&
+        this.#rights.mayRead(actor, name, topic === undefined)
+      );
     };
     const passOn = (messages: LiveMessage[]) => {
       const wanted = messages.filter(isWanted);
@@ -151,7 +157,8 @@ export class LiveReader {
     const page = await retrying(runtime, () => !this.#isClosed, read);
     const next = Math.min(page.next, this.position(partition));
     const messages = page.rows.filter(({ offset }) => offset < next).map((row) => liveMessage(partition, row));
-    return { messages: messages.filter(({ dueAt }) => dueAt <= runtime.now), next, missed: page.missed?.atMost ?? 0 };
+    const due = messages.filter((message) => message.dueAt <= runtime.now && this.#hasKnownRights(message));
+    return { messages: due, next, missed: page.missed?.atMost ?? 0 };
   }
 
   close(): void {
@@ -184,9 +191,14 @@ export class LiveReader {
       const message = liveMessage(partition, row);
       if (message.retain) for (const addresses of this.#replaced) addresses.add(message.address);
       if (message.dueAt > now) this.#delay(message, row.bytes.length + delayedOverheadBytes);
-      else due.push(message);
+      else if (this.#hasKnownRights(message)) due.push(message);
     }
     if (due.length > 0) this.#listener.deliver(due);
+  }
+
+  /** False for a message of a deleted private topic. Rights are checked by name, and a missing name counts as public. */
+  #hasKnownRights({ privateTopic }: LiveMessage): boolean {
+    return privateTopic === 0 || this.#directory.catalog.topicById(privateTopic)?.options.private === true;
   }
 
   #delay(read: LiveMessage, bytes: number): void {
@@ -203,7 +215,7 @@ export class LiveReader {
       if (message.dueAt > runtime.now) return wait();
       this.#delayed.delete(message);
       this.#delayedBytes -= bytes;
-      return this.#listener.deliver([message]);
+      return this.#hasKnownRights(message) && this.#listener.deliver([message]);
     };
     this.#delayedBytes += bytes;
     wait();
@@ -238,8 +250,10 @@ export class LiveReader {
 
 function liveMessage(partition: number, { offset, bytes }: ReadRow): LiveMessage {
   const entry = Entry.decode(bytes);
-  const place = { partition, offset, dueAt: entry.message!.dueAt ?? 0 };
-  return Object.assign(storedMessage(partition, offset, entry), place) as LiveMessage;
+  const { address, stream, dueAt } = entry.message!;
+  const stored = storedMessage(partition, offset, entry);
+  const privateTopic = address === stored.address ? 0 : stream;
+  return Object.assign(stored, { partition, offset, dueAt: dueAt ?? 0, privateTopic }) as LiveMessage;
 }
 
 /** Follows the end of one partition's log by long polls. It asks by offset, so it continues at any later leader. */
@@ -288,7 +302,7 @@ class PartitionTail {
     this.#isRunning = true;
     let failures = 0;
     while (this.#topics()?.size !== 0 && this.#runtime.notServing === undefined) {
-      const page = await this.#ask().catch(() => undefined);
+      const page = await this.#read().catch(() => undefined);
       failures = page === undefined ? failures + 1 : 0;
       if (page === undefined) await pauseAfter(this.#runtime, failures);
       else {
@@ -300,6 +314,14 @@ class PartitionTail {
     this.#newWaiters = undefined;
     this.position = undefined;
     this.#isRunning = false;
+  }
+
+  /** Reads the next page, and waits until this node knows its topics. */
+  async #read(): Promise<Answers['live']> {
+    const page = await this.#ask();
+    const { catalog, sharedCatalog } = this.#runtime;
+    if ((page.definedAt ?? -1) >= catalog.log.highWatermark) await sharedCatalog.catchUp();
+    return page;
   }
 
   #ask(): Promise<Answers['live']> {

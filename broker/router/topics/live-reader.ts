@@ -35,6 +35,9 @@ export interface LiveListener {
   missed(topics: string[], atMost: number): void;
 }
 
+/** A page of the log, with the decoded message of each row. */
+type LivePage = Answers['live'] & { readonly messages: readonly LiveMessage[] };
+
 interface Rights {
   mayRead(actor: Actor, name: string, byWildcard: boolean): boolean;
 }
@@ -76,7 +79,7 @@ export class LiveReader {
           directory.runtime,
           port,
           () => this.#topics,
-          (page) => this.#take(port.partition, page),
+          (page) => this.#take(page),
         ),
     );
   }
@@ -182,15 +185,14 @@ export class LiveReader {
     if (isWider) for (const tail of this.#tails) tail.restartPoll();
   }
 
-  #take(partition: number, { rows, missed }: Answers['live']): void {
+  #take({ rows, messages, missed }: LivePage): void {
     if (this.#isClosed) return;
     if (missed !== undefined) this.#listener.missed([...missed.topics], missed.atMost);
     const { now } = this.#directory.runtime;
     const due: LiveMessage[] = [];
-    for (const row of rows) {
-      const message = liveMessage(partition, row);
+    for (const [index, message] of messages.entries()) {
       if (message.retain) for (const addresses of this.#replaced) addresses.add(message.address);
-      if (message.dueAt > now) this.#delay(message, row.bytes.length + delayedOverheadBytes);
+      if (message.dueAt > now) this.#delay(message, rows[index]!.bytes.length + delayedOverheadBytes);
       else if (this.#hasKnownRights(message)) due.push(message);
     }
     if (due.length > 0) this.#listener.deliver(due);
@@ -261,7 +263,7 @@ class PartitionTail {
   readonly #runtime: NodeRuntime;
   readonly #port: PartitionPort;
   readonly #topics: () => ReadonlySet<string> | undefined;
-  readonly #onPage: (page: Answers['live']) => void;
+  readonly #onPage: (page: LivePage) => void;
   /** The next offset to read. Undefined before the first answer, and while no topic is watched. */
   position: number | undefined;
   /** The callers of `catchUp` since the running poll began. */
@@ -275,7 +277,7 @@ class PartitionTail {
     runtime: NodeRuntime,
     port: PartitionPort,
     topics: () => ReadonlySet<string> | undefined,
-    onPage: (page: Answers['live']) => void,
+    onPage: (page: LivePage) => void,
   ) {
     this.#runtime = runtime;
     this.#port = port;
@@ -316,12 +318,15 @@ class PartitionTail {
     this.#isRunning = false;
   }
 
-  /** Reads the next page, and waits until this node knows its topics. */
-  async #read(): Promise<Answers['live']> {
+  /** Reads the next page. Catches up with the catalog if another node has just created or adopted a private topic in it. */
+  async #read(): Promise<LivePage> {
     const page = await this.#ask();
-    const { catalog, sharedCatalog } = this.#runtime;
-    if ((page.definedAt ?? -1) >= catalog.log.highWatermark) await sharedCatalog.catchUp();
-    return page;
+    const messages = page.rows.map((row) => liveMessage(this.#port.partition, row));
+    const { fold, highWatermark } = this.#runtime.catalog.log;
+    const isNew = ({ privateTopic: id }: LiveMessage) =>
+      id > 0 && (id >= highWatermark || fold.topicById(id)?.automatic);
+    if (messages.some(isNew)) await this.#runtime.sharedCatalog.catchUp();
+    return { ...page, messages };
   }
 
   #ask(): Promise<Answers['live']> {
@@ -333,7 +338,7 @@ class PartitionTail {
     return this.#port.query({ ...query, waitMs: pollMs }, this.#poll.signal);
   }
 
-  #advance(page: Answers['live']): void {
+  #advance(page: LivePage): void {
     this.position = page.next;
     this.#onPage(page);
     for (const waiter of this.#waiters) waiter.end ??= page.end;

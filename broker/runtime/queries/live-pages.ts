@@ -38,10 +38,8 @@ async function readPage(source: QuerySource, topics: readonly TopicStream[], fro
   const rows = read.filter(({ bytes }) => ids.has(streamOfEntry(bytes)));
   const atMost = next - from - read.length;
   const behind = atMost === 0 ? [] : topics.filter(({ trimmed }) => trimmed > from);
-  const definedAt = topics.reduce((newest, { definition }) => Math.max(newest, definition.catalogOffset), 0);
-  const page = { rows, next, end, definedAt };
-  if (behind.length === 0) return page;
-  return { ...page, missed: { topics: behind.map(({ definition }) => definition.name), atMost } };
+  if (behind.length === 0) return { rows, next, end };
+  return { rows, next, end, missed: { topics: behind.map(({ definition }) => definition.name), atMost } };
 }
 
 function cachedRows(source: QuerySource, from: number, end: number): ReadRow[] {

@@ -81,6 +81,11 @@ export const limits = {
   /** Beyond this, the oldest dead letters are dropped and counted. */
   deadMax: 1_000_000,
   leasedMax: 100_000,
+  priorityMax: 9,
+  /** While lower priorities wait, they get one in this many deliveries. */
+  lowPriorityEvery: 20,
+  /** Messages with a priority or their own retry options, per queue or subscription. With key order or fair turns: all. */
+  indexedMax: 3_000_000,
   /** Messages that a leader makes ready, expires or drops in one step, before it yields to other work. */
   sliceMax: 1_000,
   /** Leases per partition that survive a planned leader change. */

@@ -20,6 +20,8 @@ interface OptionBase {
   readonly listed?: true;
   /** The log format version that the cluster must have enabled before the option can be set. */
   readonly level?: number;
+  /** The option can be chosen only at creation. */
+  readonly fixed?: true;
 }
 
 /**
@@ -35,7 +37,7 @@ export type OptionSpec = OptionBase &
         readonly default?: number;
       }
     | { readonly type: 'text'; readonly min?: number; readonly max: number; readonly default?: never }
-    | { readonly type: 'choice'; readonly choices: readonly string[]; readonly default: string }
+    | { readonly type: 'choice'; readonly choices: readonly string[]; readonly default?: string }
     | { readonly type: 'boolean'; readonly default: boolean }
     | { readonly type: 'headers'; readonly default?: never }
   );
@@ -53,6 +55,34 @@ const description = {
   summary: 'A note for people, such as its purpose',
   details: 'An empty text removes it',
 } as const;
+
+/** The pauses between delivery attempts, for a queue, a subscription or one message. */
+const retryPauses = {
+  retryDelayMs: {
+    type: 'duration',
+    min: 0,
+    max: limits.delayMsMax,
+    level: 3,
+    summary: 'Pause after a failed delivery',
+    details: 'Applies after an expired lease, and after a nack without a delay. 0 removes all three pause options',
+  },
+  retryMaxDelayMs: {
+    type: 'duration',
+    min: 0,
+    max: limits.delayMsMax,
+    level: 3,
+    summary: 'The pause doubles each time, up to this',
+    details: 'If absent or 0, the pause stays the same',
+  },
+  retryJitter: {
+    type: 'integer',
+    min: 0,
+    max: 100,
+    level: 3,
+    summary: 'Shorten pauses at random, up to this percent',
+  },
+} as const;
+const byKey = { type: 'choice', choices: ['none', 'key'], level: 3, fixed: true } as const;
 
 /** Options of queues and subscriptions. */
 export const groupOptions = {
@@ -114,6 +144,33 @@ export const groupOptions = {
   },
   private: privateOption,
   description,
+  ...retryPauses,
+  ordered: {
+    ...byKey,
+    summary: 'key: one message of a key at a time, in order',
+    details: 'Cannot be changed. Messages without a key never wait',
+  },
+  fairBy: {
+    ...byKey,
+    summary: 'key: the keys take turns',
+    details: 'Cannot be changed. Messages without a key count as one key. Needs a single partition',
+  },
+  rate: {
+    type: 'text',
+    max: 11,
+    level: 3,
+    placeholder: 'rate',
+    summary: 'Most deliveries, such as 10/s, 30/m or 5/h',
+    details: 'Retries count. 0 or an empty text removes the limit. Needs a single partition',
+  },
+  maxLeased: {
+    type: 'integer',
+    min: 0,
+    max: limits.leasedMax,
+    level: 3,
+    summary: 'Most messages that consumers hold at once',
+    details: 'Counted over all consumers. 0 removes the limit. Needs a single partition',
+  },
 } as const satisfies OptionTable;
 
 /** Options of topics that can be changed later. */
@@ -164,6 +221,32 @@ export const newTopicOptions = {
   ...topicOptions,
 } as const satisfies OptionTable;
 
+/** The options of a message that decide when and how often it is delivered. */
+export const deliveryOptions = {
+  priority: {
+    type: 'integer',
+    min: 0,
+    max: limits.priorityMax,
+    level: 3,
+    summary: 'From 0, the default, to 9. Higher goes first',
+    details: `Waiting lower priorities get one delivery in ${limits.lowPriorityEvery}. Key order goes before priority`,
+  },
+  maxAttempts: {
+    type: 'integer',
+    min: 1,
+    max: limits.maxAttemptsMax,
+    level: 3,
+    summary: 'Deliveries before this message is dead',
+    details: 'Replaces the limit of its queue or subscription',
+  },
+  ...retryPauses,
+  retryDelayMs: {
+    ...retryPauses.retryDelayMs,
+    min: 1,
+    details: 'Replaces all pause options of its queue or subscription',
+  },
+} as const satisfies OptionTable;
+
 export const messageOptions = {
   key: {
     type: 'text',
@@ -171,7 +254,7 @@ export const messageOptions = {
     placeholder: 'key',
     summary: 'The subject of the message, such as order-42',
     details:
-      'A topic keeps messages of one key in order, and uses the path if there is none. Several consumers may handle messages of one key at the same time',
+      'A topic keeps messages of one key in order, and uses the path if there is none. Several consumers may handle messages of one key at the same time, unless the queue or subscription is ordered by key',
   },
   delayMs: { type: 'duration', min: 0, max: limits.delayMsMax, summary: 'Deliver the message only after this time' },
   ttlMs: {
@@ -197,6 +280,7 @@ export const messageOptions = {
     details:
       "It gets the first one's receipt, marked as a duplicate. Ids are remembered for the queue's dedup window, in a topic for five minutes",
   },
+  ...deliveryOptions,
 } as const satisfies OptionTable;
 
 /** Options that only the messages of topics have. */
@@ -227,6 +311,15 @@ export type TopicOptions = OptionValues<typeof topicOptions>;
 export type MessageOptions = {
   readonly [K in keyof typeof messageOptions]?: OptionValue<(typeof messageOptions)[K]> | undefined;
 };
+
+export type DeliveryOptions = Pick<MessageOptions, keyof typeof deliveryOptions>;
+
+/** Picks a message's priority and retry options. Undefined if it has none, which must be cheap to find out. */
+export function deliveryOptionsOf(message: DeliveryOptions): DeliveryOptions | undefined {
+  const { priority, maxAttempts, retryDelayMs, retryMaxDelayMs, retryJitter } = message;
+  if ((priority ?? maxAttempts ?? retryDelayMs ?? retryMaxDelayMs ?? retryJitter) === undefined) return undefined;
+  return { priority, maxAttempts, retryDelayMs, retryMaxDelayMs, retryJitter } satisfies Required<DeliveryOptions>;
+}
 
 /** Builds an object with one property for each option. Options that map to `undefined` are left out. */
 export function mapOptions<V>(

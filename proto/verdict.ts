@@ -18,6 +18,8 @@ export interface Symptoms {
   full?: Fullness & { readonly since?: number | undefined };
   /** The oldest lease. */
   held?: { readonly consumer: string; readonly message: string; readonly since: number };
+  /** A failed message that holds back `blocks` later messages of its key. */
+  blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
   /** The newest dead letter. `error` is empty if the caller may not read messages. */
   lastDead?: { readonly since: number; readonly error: string };
   lastAck?: { readonly since: number };
@@ -34,7 +36,12 @@ export interface Health {
   readonly now: number;
   readonly counts: { readonly ready: number; readonly dead: number };
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };
-  readonly options: { readonly leaseMs: number; readonly overflow?: string };
+  readonly options: {
+    readonly leaseMs: number;
+    readonly overflow?: string;
+    readonly rate?: string;
+    readonly maxLeased?: number;
+  };
   readonly consumers: number;
   readonly paused: boolean;
   readonly oldestAt?: number | undefined;
@@ -130,16 +137,24 @@ const rules = [
     },
   },
   {
+    cause: 'blocked_key',
+    applies: ({ symptoms }) => symptoms.blocked !== undefined,
+    explain: ({ symptoms: { blocked } }) => ({
+      facts: blocked!,
+      sentence: `Blocked key: ${blocked!.message} failed and is retried, ${count(blocked!.blocks)} waiting behind it.`,
+    }),
+  },
+  {
     cause: 'falling_behind',
     applies: (health) =>
       health.rates.inPerSecond >= health.rates.outPerSecond + 0.1 &&
       !health.paused &&
       hasBacklog(health) &&
       hasConsumers(health),
-    explain: ({ counts: { ready }, rates, oldestAt }) => ({
+    explain: ({ counts: { ready }, rates, oldestAt, options }) => ({
       since: oldestAt,
       facts: { ready, ...rates },
-      sentence: `Falling behind: in ${rate(rates.inPerSecond)}, out ${rate(rates.outPerSecond)}.`,
+      sentence: `Falling behind: in ${rate(rates.inPerSecond)}, out ${rate(rates.outPerSecond)}${limitNote(options)}.`,
     }),
   },
   {
@@ -163,7 +178,7 @@ const keepingUp: Omit<Rule, 'applies'> = {
       rates,
       paused,
     } = health;
-    const working = `Catching up: ${count(ready)} waiting, out ${rate(rates.outPerSecond)}.`;
+    const working = `Catching up: ${count(ready)} waiting, out ${rate(rates.outPerSecond)}${limitNote(health.options)}.`;
     const sentence = paused ? 'Paused, nothing waiting.' : hasBacklog(health) ? working : 'Keeps up.';
     return { facts: { ready, ...rates }, sentence };
   },
@@ -195,6 +210,12 @@ export function troubleScore(health: Health, backlog: number): number {
 const count = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 const rate = (perSecond: number): string =>
   `${perSecond < 10 ? Number(perSecond.toFixed(1)) : count(Math.round(perSecond))}/s`;
+
+/** Names the options that limit delivery, because more consumers would then not help. */
+function limitNote(options: Health['options']): string {
+  const set = [options.rate, options.maxLeased && `${count(options.maxLeased)} at once`].filter(Boolean);
+  return set.length === 0 ? '' : `, limited to ${set.join(' and ')}`;
+}
 
 function age(ms: number): string {
   const seconds = Math.max(0, ms / 1000);

@@ -1,4 +1,5 @@
 import type { SettleRequest as Settlement } from '../../proto/http/messages.ts';
+import { type DeliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import type { Connection, Credentials, NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ListenerContext } from '../listeners/listener.ts';
@@ -15,7 +16,7 @@ type SubscriptionOptions = Partial<api.GroupOptions> & Parameters<api.Subscripti
 export type Destination = Queue | (Topic & { readonly path?: string | undefined });
 export type Source = Queue | Subscription;
 
-export interface Message {
+export interface Message extends DeliveryOptions {
   readonly payload: string | Uint8Array;
   /** The media type. Default: `text/plain` for a string, `application/octet-stream` for bytes. */
   readonly contentType?: string | undefined;
@@ -89,6 +90,7 @@ export class Session {
       ttlMs,
       dedupId,
       retain,
+      ...deliveryOptionsOf(message ?? {}),
     } as api.OutgoingMessage;
     const result = (await this.#router.send(this.#connection.identify(), [outgoing], {}))[0]!;
     if (!('error' in result)) return result;

@@ -6,6 +6,7 @@ import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
 import { QueueName } from '../../proto/http/shared.ts';
 import { isNestedDeeper } from '../../proto/json-text.ts';
 import { limits } from '../../proto/limits.ts';
+import { type DeliveryOptions, deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type * as api from './router.ts';
 
@@ -155,6 +156,7 @@ export class MessageBatch {
     this.#report(index, 'sequence', integerFault(message.sequence, 0, Number.MAX_SAFE_INTEGER));
     this.#report(index, 'partition', integerFault(message.partition, 1, limits.partitionsMax));
     this.#report(index, 'queue', destinationFault(message));
+    if (deliveryOptionsOf(message) !== undefined) this.#checkDeliveryOptions(index, message);
     if (message.retain !== undefined) this.#report(index, 'retain', retainFault(message));
     if (this.issues.length === before && !isParsed) this.#report(index, 'payload', payloadFault(payload, contentType));
     if (this.issues.length > before) return;
@@ -172,6 +174,12 @@ export class MessageBatch {
     if (this.issues.length > 0) throw new InvalidFields(this.issues);
     checkedBatches.add(this.#messages);
     return this.#messages;
+  }
+
+  #checkDeliveryOptions(index: number, options: DeliveryOptions): void {
+    for (const [name, { min, max }] of Object.entries(deliveryOptions)) {
+      this.#report(index, name, integerFault(options[name as keyof DeliveryOptions], min, max));
+    }
   }
 
   #report(index: number, field: string, message: Fault): void {

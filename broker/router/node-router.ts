@@ -1,6 +1,7 @@
 import { mqttFeatureLevel } from '../../proto/feature-level.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
 import { reservedTopic } from '../../proto/mqtt-names.ts';
+import { deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
 import { mustBeAllowed } from '../core/catalog/may.ts';
@@ -11,6 +12,7 @@ import { clusterView } from './cluster-view.ts';
 import { Directory } from './directory.ts';
 import { type EventSources, gatherEvents } from './gather-events.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
+import { type GroupPatch, toGroupOptions } from './group-options.ts';
 import { checkSend } from './input-checks.ts';
 import { listQueues, statistics } from './list-queues.ts';
 import { MqttTopics } from './mqtt-topics.ts';
@@ -18,7 +20,7 @@ import { Overview } from './overview.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
 import { feedName, mustReadFeed, pollFeed } from './poll-feed.ts';
 import { messageStatus } from './read-messages.ts';
-import { type GroupPatch, optionsUpdate, RoutedGroups, toGroupOptions } from './routed-groups.ts';
+import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import { RoutedSubscriptions } from './routed-subscriptions.ts';
 import { RoutedTopics } from './routed-topics.ts';
 import type * as api from './router.ts';
@@ -83,7 +85,7 @@ export class NodeRouter implements api.Router {
 
   async updateQueue(actor: Actor, name: string, patch: GroupPatch): Promise<api.QueueView> {
     const record = await this.#directory.alter(actor, 'alter', 'queue', name, (before) =>
-      optionsUpdate(this.#directory.catalog, actor, before, patch),
+      optionsUpdate(this.#directory, actor, before, patch),
     );
     return (await queueViews(this.#directory.ports, [record]))[0]!;
   }
@@ -102,6 +104,7 @@ export class NodeRouter implements api.Router {
     if (!this.mqttTopics.isEnabled && checked.some(({ retain }) => retain)) {
       await this.#runtime.featureLevel.ensure(mqttFeatureLevel);
     }
+    if (checked.some(deliveryOptionsOf)) await this.#runtime.featureLevel.ensure(deliveryOptions.priority.level);
     if (checked.some(({ topic }) => topic?.name === reservedTopic)) await this.#automatic.ensureReserved(actor, 'send');
     return sendMessages(this.#directory, actor, checked, identity);
   }

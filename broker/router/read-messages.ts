@@ -1,5 +1,6 @@
 import { BrowseQuery } from '../../proto/http/messages.ts';
 import { Entry, type IEntry } from '../../proto/log-messages.ts';
+import { decodeOptions, deliveryOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { isShownTo } from '../core/catalog/allowed.ts';
 import type { TopicRecord } from '../core/catalog/catalog-record.ts';
@@ -36,6 +37,10 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     key: message.key ?? '',
     address: message.address ? withoutMark(message.address) : undefined,
     payload: message.payload ?? new Uint8Array(0),
+    options:
+      message.lane || message.retry
+        ? decodeOptions(deliveryOptions, { ...message.retry, priority: message.lane })
+        : undefined,
     retain: message.retain || undefined,
     qos: message.qos ? ((message.qos - 1) as 0 | 1 | 2) : undefined,
     client: message.client || undefined,
@@ -56,6 +61,11 @@ export async function browseMessages(
   // Report an invalid search even if there are no messages.
   if (search !== undefined) parseSearch(search, 0);
   checkFields(BrowseQuery, { state });
+  if (state === 'blocking' && !('ordered' in target.record.options)) {
+    // Nothing can be blocked, and a leader of an older release would not know this query.
+    await target.mustExist();
+    return { items: [], looked: undefined, cursor: undefined };
+  }
   const kind = state[0]!;
   const { id: group } = target.record;
   return pageOverPartitions(target, {
@@ -65,13 +75,13 @@ export async function browseMessages(
     kind,
     isSearch: search !== undefined,
     ask: (port, from, until) => port.query({ type: 'browse', group, state, from, until, search }),
-    toItem: (partition, row) => browsed(partition, row, state),
+    toItem: (partition, row) => browsed(partition, row, row.state ?? (state as BrowseState)),
   });
 }
 
 function browsed(partition: number, row: BrowsedRow, state: BrowseState): BrowsedMessage {
-  const { attempts, dueAt, leaseUntil, consumer, reason, error } = row;
-  return { ...messageOfRow(partition, row), state, attempts, dueAt, leaseUntil, consumer, reason, error };
+  const { attempts, dueAt, leaseUntil, consumer, reason, error, keyOrder } = row;
+  return { ...messageOfRow(partition, row), state, attempts, dueAt, leaseUntil, consumer, reason, error, ...keyOrder };
 }
 
 const cursorKind = 't';

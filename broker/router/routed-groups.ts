@@ -1,18 +1,19 @@
 import { createHmac } from 'node:crypto';
 import { RedriveRequest } from '../../proto/http/messages.ts';
-import { PurgeRequest, QueueOptionsPatch } from '../../proto/http/queues.ts';
-import type { IEntry } from '../../proto/log-messages.ts';
+import { PurgeRequest } from '../../proto/http/queues.ts';
+import type { IEntry, IRetry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Action } from '../core/catalog/may.ts';
 import { formatLease, parseLease } from '../core/dispatch/lease-token.ts';
+import { retryPauseMs } from '../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../core/dispatch/sip-hash.ts';
-import { defaultGroupOptions, type GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
+import type { GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
 import type { SettleAction, SettleItem } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import type { Directory, Target } from './directory.ts';
+import { type GroupPatch, toGroupOptions } from './group-options.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { browseMessages, storedMessage } from './read-messages.ts';
@@ -48,7 +49,9 @@ export class RoutedGroups implements api.GroupCalls {
       const lostRight = granted.length === 0 ? undefined : this.#lostRight(actor, name);
       giveBack(granted.splice(signal.aborted || lostRight ? 0 : consumer.max));
       if (lostRight) throw lostRight;
-      return granted.map((one) => this.#delivery(one));
+      // The options may have changed during the wait.
+      const { options } = this.#directory.records(this.#kind).get(name) ?? { options: {} };
+      return granted.map((one) => this.#delivery(one, options));
     });
   }
 
@@ -131,7 +134,9 @@ export class RoutedGroups implements api.GroupCalls {
   #release(actor: Actor, target: Target, granted: readonly Granted[]): void {
     // Rights are not checked, because the actor may have lost them.
     if (granted.length === 0) return;
-    const actions = granted.map((one): LeaseAction => [this.#delivery(one).lease, { kind: 'release' }]);
+    const actions = granted.map(
+      ({ partition, grant }): LeaseAction => [formatLease(this.#leaseKey, partition, grant.lease), { kind: 'release' }],
+    );
     this.#settle(actor, target, actions).catch(() => undefined);
   }
 
@@ -159,12 +164,13 @@ export class RoutedGroups implements api.GroupCalls {
     return results;
   }
 
-  #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted): api.Delivery {
+  #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted, options: IRetry): api.Delivery {
     return Object.assign(storedMessage(partition, lease.offset, { timestamp: publishedAt, message }), {
       lease: formatLease(this.#leaseKey, partition, lease),
       attempt: lease.attempt,
       leaseUntil: lease.deadline,
       isAlone,
+      retryPauseMs: retryPauseMs(options, message.retry, lease) || undefined,
     });
   }
 }
@@ -194,33 +200,13 @@ function redefinition({ id, name, owner, createdAt, filter }: GroupRecord, optio
  * Builds the metadata log entry that applies `patch` to the options of a queue or subscription. Changing `private`
  * needs a right of its own.
  */
-export function optionsUpdate(catalog: CatalogFold, actor: Actor, group: GroupRecord, patch: GroupPatch): IEntry {
-  const options = toGroupOptions(group.kind, patch, group.options);
+export function optionsUpdate(
+  { catalog, ports }: Directory,
+  actor: Actor,
+  group: GroupRecord,
+  patch: GroupPatch,
+): IEntry {
+  const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
   if (options.private !== group.options.private) allowed(catalog, actor, 'changePrivate', group);
   return redefinition(group, options);
-}
-
-export type GroupPatch = Partial<api.GroupOptions>;
-
-/** Validates changed queue or subscription options and merges them into `before`, in the form that the log stores. */
-export function toGroupOptions(kind: GroupKind, patch: GroupPatch, before = defaultGroupOptions): LoggedOptions {
-  const { expiredTo, overflow, ...same } = checkFields(QueueOptionsPatch, patch);
-  const merged: LoggedOptions = {
-    ...before,
-    ...same,
-    ...(expiredTo === undefined ? {} : { deadOnExpiry: expiredTo === 'dead' }),
-    ...(overflow === undefined ? {} : { dropOldest: overflow === 'drop-oldest' }),
-  };
-  if (overflow !== undefined) checkOverflow(kind, overflow, merged);
-  return merged;
-}
-
-function checkOverflow(kind: GroupKind, overflow: string, { maxLength, maxBytes }: LoggedOptions): void {
-  if (kind === 'subscription' && overflow === 'reject') {
-    const detail = 'A subscription cannot reject messages published to its topic: its overflow is drop-oldest.';
-    throw new BrokerError('invalid_options', { detail });
-  }
-  if (maxLength === 0 && maxBytes === 0) {
-    throw new BrokerError('invalid_options', { detail: 'An overflow needs a maxLength or a maxBytes.' });
-  }
 }

@@ -7,9 +7,10 @@ import { fillOf } from '../core/catalog/definition-changes.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Directory } from './directory.ts';
+import { type GroupPatch, toGroupOptions } from './group-options.ts';
 import { pageOfNames } from './page-of-names.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
-import { type GroupPatch, optionsUpdate, RoutedGroups, toGroupOptions } from './routed-groups.ts';
+import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import type * as api from './router.ts';
 import type { Actor, SubscriptionStart } from './router.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
@@ -59,7 +60,7 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
 
   async update(actor: Actor, name: string, options: GroupPatch): Promise<api.SubscriptionView> {
     const record = await this.#directory.alter(actor, 'alter', kind, name, (before) =>
-      optionsUpdate(this.#directory.catalog, actor, before, this.#inheritPrivacy(before.filter, options)),
+      optionsUpdate(this.#directory, actor, before, this.#inheritPrivacy(before.filter, options)),
     );
     return (await subscriptionViews(this.#directory.ports, [record]))[0]!;
   }
@@ -88,7 +89,9 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
     directory.mustBeCreatable(actor, kind, name);
     if (topicOfFilter(filter.split('/')) === reservedTopic) await this.#automatic.ensureReserved(actor, 'browse');
     await directory.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
-    const options = toGroupOptions(kind, this.#inheritPrivacy(filter, patch));
+    const topic = directory.catalog.topics.get(topicOfFilter(filter.split('/')) ?? '');
+    const ports = topic === undefined ? directory.ports.all : directory.ports.ofRecord(topic);
+    const options = toGroupOptions(kind, this.#inheritPrivacy(filter, patch), ports.length);
     const start = from && { start: { ...from, offsets: [...from.offsets] } };
     const groupDefined = { name, owner: actor.user, createdAt: directory.runtime.now, filter, options, ...start };
     const id = await directory.append({ groupDefined });

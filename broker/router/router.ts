@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import type { Traffic } from '../../proto/http/shared.ts';
 import type { Rights, RightsQuery } from '../../proto/http/users.ts';
 import type { ListSort } from '../../proto/list-search.ts';
-import type { GroupOptions, TopicOptions } from '../../proto/options.ts';
+import type { DeliveryOptions, GroupOptions, TopicOptions } from '../../proto/options.ts';
 import type { Reason } from '../../proto/verdict.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { NodeEvent } from '../runtime/events/event-log.ts';
@@ -10,6 +10,7 @@ import type {
   BrowseState,
   ConsumerPart,
   GroupCounts,
+  KeyOrder,
   QueueMeasure,
   StatusInGroup,
 } from '../runtime/queries/partition-query.ts';
@@ -157,7 +158,7 @@ export interface ListQueues extends ListGroups {
 export type ConsumerView = ConsumerPart;
 
 /** A message to send. The payload is stored byte for byte; under a JSON content type it must be valid JSON. */
-export interface OutgoingMessage {
+export interface OutgoingMessage extends DeliveryOptions {
   /** The destination queue. Empty for a message to a topic. */
   readonly queue: string;
   /** The destination topic, and the path below it that subscription filters match. The path may be empty. */
@@ -215,6 +216,8 @@ export interface StoredMessage {
   /** The `topic/path` to which the message was published. Undefined for a message of a queue. */
   readonly address?: string | undefined;
   readonly payload: Uint8Array;
+  /** The priority and retry options that the message was sent with, if any. */
+  readonly options?: DeliveryOptions | undefined;
   /** The message was published as the retained message of its address. */
   readonly retain?: true | undefined;
   /** The quality of service and the client id of an MQTT publisher. */
@@ -229,6 +232,8 @@ export interface Delivery extends StoredMessage {
   readonly leaseUntil: number;
   /** The message's leases ran out repeatedly, so it may crash consumers. Handle no other message at the same time. */
   readonly isAlone?: true | undefined;
+  /** The pause that retry options put after this delivery if it fails. Undefined if no retry delay is set. */
+  readonly retryPauseMs?: number | undefined;
 }
 
 export interface ReceiveRequest {
@@ -261,14 +266,15 @@ export type SettleResult =
 export type PurgeScope = 'waiting' | 'dead' | 'all';
 
 export interface BrowseMessages {
-  readonly state: BrowseState;
+  /** `blocking` selects the messages that hold back later messages of their key. */
+  readonly state: BrowseState | 'blocking';
   /** Returns only the messages that match this search expression, for example `declined key:order-42`. */
   readonly search?: string | undefined;
   readonly limit: number;
   readonly cursor?: string;
 }
 
-export interface BrowsedMessage extends StoredMessage {
+export interface BrowsedMessage extends StoredMessage, KeyOrder {
   readonly state: BrowseState;
   /** The number of failed deliveries so far. */
   readonly attempts: number;

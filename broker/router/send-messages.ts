@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
-import type { IMessage } from '../../proto/log-messages.ts';
+import type { IMessage, IRetry } from '../../proto/log-messages.ts';
+import { deliveryOptionsOf } from '../../proto/options.ts';
 import { hashText, partitionOfTopicMessage } from '../../proto/partition-hash.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { may } from '../core/catalog/may.ts';
@@ -180,7 +181,23 @@ function toEntry(message: OutgoingMessage, { stream, address: plain, isPrivate }
   const { payload, contentType, key, dueAt, dedupId = null, retain = null } = message;
   const headers = message.headers as { name: string; value: string }[];
   const keyHash = key === '' ? 0 : hashText(key);
-  return { stream, payload, contentType, headers, key, keyHash, dueAt, dedupId, publishedBy: user, address, retain };
+  const entry = {
+    stream,
+    payload,
+    contentType,
+    headers,
+    key,
+    keyHash,
+    dueAt,
+    dedupId,
+    publishedBy: user,
+    address,
+    retain,
+  };
+  const options = deliveryOptionsOf(message);
+  if (options === undefined) return entry;
+  const { priority, ...retry } = options;
+  return { ...entry, lane: priority || null, retry: Object.values(retry).some(Boolean) ? (retry as IRetry) : null };
 }
 
 /**

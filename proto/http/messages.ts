@@ -124,6 +124,10 @@ export const Delivery = component('Delivery', {
     description:
       'true: the leases of this message ran out repeatedly. Handle it alone, or another crash costs other messages an attempt too',
   }),
+  retryPauseMs: optionalInteger({
+    minimum: 1,
+    description: 'With a retry delay: the pause that follows if the lease expires, or a nack has no delayMs',
+  }),
 });
 export type Delivery = Static<typeof Delivery>;
 export const Deliveries = component('Deliveries', { messages: Type.Array(Type.Ref('Delivery')) });
@@ -169,10 +173,21 @@ export const SettleResults = component('SettleResults', {
 });
 export type SettleResults = { results: (Settled | SettleRefused)[] };
 
-export const BrowseState = oneOf(['ready', 'leased', 'scheduled', 'dead']);
+/** A message's place among the messages of its key. */
+const keyOrder = {
+  blocks: optionalInteger({ minimum: 1, description: 'With key order: the number of messages that wait for this one' }),
+  blockedBy: optionalString({
+    description: "With key order: the id of the key's first message, if this one waits for it",
+  }),
+};
+
+const browseStates = ['ready', 'leased', 'scheduled', 'dead'] as const;
+export const BrowseState = oneOf(browseStates);
 export type BrowseState = Static<typeof BrowseState>;
 export const BrowseQuery = exact({
-  state: Type.Optional(BrowseState),
+  state: Type.Optional(
+    oneOf([...browseStates, 'blocking'], 'blocking: the messages that hold back later messages of their key'),
+  ),
   search: Type.Optional(SearchQuery),
   payloadText: PayloadText,
   ...PageQuery,
@@ -187,6 +202,7 @@ export const BrowsedMessage = component('BrowsedMessage', {
   consumer: optionalString(),
   reason: optionalString(),
   error: optionalString(),
+  ...keyOrder,
 });
 export type BrowsedMessage = Static<typeof BrowsedMessage>;
 export const BrowsePage = component('BrowsePage', {
@@ -237,6 +253,7 @@ export const MessageStatus = component('MessageStatus', {
       expiresAt: optionalString({ format: 'date-time', description: 'When the waiting message expires' }),
       leaseUntil: Type.Optional(Instant),
       consumer: optionalString({ description: 'The consumer that holds the lease' }),
+      ...keyOrder,
       events: Type.Optional(
         Type.Array(event, { description: 'With `history=true`: the history of the message, oldest first' }),
       ),

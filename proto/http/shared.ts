@@ -13,6 +13,7 @@ import { limits } from '../limits.ts';
 import { listSearchHelp, trafficSecondsMax } from '../list-search.ts';
 import {
   type AlwaysSet,
+  deliveryOptions,
   mapOptions,
   type OptionSpec,
   type OptionTable,
@@ -169,6 +170,7 @@ export const MessageFields = {
   address: optionalString({ description: 'The topic and path, for messages of topics' }),
   retain: optionalBoolean({ description: 'true: it was published as the retained message of its address' }),
   client: optionalString({ description: 'The client id of an MQTT publisher' }),
+  ...optionOutputs(deliveryOptions),
   headers: Type.Optional(Type.Record(Type.String(), Type.String())),
   payload: Type.Optional(Type.Unknown()),
   payloadBase64: optionalString(),

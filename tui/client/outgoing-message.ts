@@ -39,6 +39,16 @@ export interface OutgoingMessage extends MessageOptions {
   readonly contentType?: MessageOptions['contentType'];
   /** Within the dedup window, a second message with this id is not stored and gets the first one's receipt. */
   readonly dedupId?: MessageOptions['dedupId'];
+  /** From 0, the default, to 9. Messages with a higher priority are delivered first. */
+  readonly priority?: MessageOptions['priority'];
+  /** The number of deliveries before this message is a dead letter. Default: the limit of its queue. */
+  readonly maxAttempts?: MessageOptions['maxAttempts'];
+  /** The pause after a failed delivery, in milliseconds. It replaces all pause options of the queue. */
+  readonly retryDelayMs?: MessageOptions['retryDelayMs'];
+  /** The pause doubles after each failure, up to this many milliseconds. Default: the pause stays the same. */
+  readonly retryMaxDelayMs?: MessageOptions['retryMaxDelayMs'];
+  /** Shortens each pause at random, by up to this percentage. */
+  readonly retryJitter?: MessageOptions['retryJitter'];
 }
 
 /**

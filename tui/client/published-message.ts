@@ -21,6 +21,11 @@ export class PublishedMessage {
     return this.#json.key;
   }
 
+  /** From 0 to 9. Messages with a higher priority are delivered first. */
+  get priority(): number {
+    return this.#json.priority ?? 0;
+  }
+
   /** The topic and path that the message was published to. Undefined for a queue message. */
   get address(): string | undefined {
     return this.#json.address;

@@ -41,6 +41,11 @@ export class ReceivedMessage extends PublishedMessage {
     return this.#delivery.alone === true;
   }
 
+  /** The pause that follows a `nack` without a delay. Undefined unless the message or its queue has a retry delay. */
+  get retryPauseMs(): number | undefined {
+    return this.#delivery.retryPauseMs;
+  }
+
   /** The lease token, for the `settle` method of the queue or subscription. */
   get lease(): string {
     return this.#delivery.lease;
@@ -68,9 +73,9 @@ export class ReceivedMessage extends PublishedMessage {
   }
 
   /**
-   * Marks this attempt as failed. The message is delivered again after `delayMs`, and `error` is stored with it. Use
-   * `temporary` if the message is not at fault: no attempt is counted, and the pause grows with each such failure in a
-   * row.
+   * Marks this attempt as failed. The message is delivered again after `delayMs`, or else after `retryPauseMs`. `error`
+   * is stored with it. Use `temporary` if the message is not at fault: no attempt is counted, and the pause grows with
+   * each such failure in a row.
    */
   async nack(options: NackOptions = {}): Promise<void> {
     const error = options.error === undefined ? {} : { error: cut(options.error) };

@@ -17,7 +17,10 @@ export interface WorkOptions extends ReceiveOptions {
   readonly concurrency?: number | undefined;
   /** Most messages to fetch ahead while the handlers are quick. Default 0, which is fair to other workers. */
   readonly prefetch?: number | undefined;
-  /** Pause before a failed message is retried. It doubles with each attempt. Default: from 1 s up to 5 min. */
+  /**
+   * Pause before a failed message is retried, unless the message or its queue has a retry delay. It doubles with each
+   * attempt. Default: from 1 s up to 5 min.
+   */
   readonly backoff?: Backoff | undefined;
   /** Called when a handler throws or a settlement fails. After a failed settlement the message is delivered again. */
   readonly onError?: ((error: unknown, message: ReceivedMessage) => void) | undefined;
@@ -144,7 +147,7 @@ export class Worker {
     if (error instanceof Reject) return () => message.reject(text);
     // A handler that throws during shutdown costs the message no attempt.
     if (this.#stopping) return () => message.release();
-    const delayMs = backoffMs(this.#options.backoff ?? nackBackoff, message.attempt);
+    const delayMs = message.retryPauseMs ?? backoffMs(this.#options.backoff ?? nackBackoff, message.attempt);
     return () => message.nack({ delayMs, error: text });
   }
 }

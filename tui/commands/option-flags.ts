@@ -1,5 +1,6 @@
 // Turns the tables of proto/options.ts into command-line flags, and their values back into text.
 import {
+  deliveryOptions,
   mapOptions,
   type OptionPatch,
   type OptionSpec,
@@ -34,6 +35,17 @@ export function flagsOf<T extends OptionTable>(table: T): Flags<T> {
   ) as Flags<T>;
 }
 
+/** The flags of an `update` command. Its form leaves out fixed options, and an emptied field removes a number. */
+export function forUpdate(table: OptionTable, flags: Readonly<Record<string, Option<unknown>>> = flagsOf(table)) {
+  const changed = Object.entries(table).map(([name, spec]): [string, Option<unknown>] => {
+    const flag = flags[flagKey(name)]!;
+    if (spec.fixed) return [flagKey(name), { ...flag, shellOnly: true }];
+    const isRemovable = spec.default === undefined && spec.type !== 'text';
+    return [flagKey(name), isRemovable ? { ...flag, parse: (typed) => flag.parse(typed || '0') } : flag];
+  });
+  return { ...flags, ...Object.fromEntries(changed) };
+}
+
 /** The options that a form shows at once. The others are behind "more". */
 const everyday = ['leaseMs', 'maxAttempts', 'maxLength', 'private', 'partitions', 'retentionMs', 'key', 'headers'];
 
@@ -41,7 +53,7 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
   label: optionLabel(name, spec),
   hint: optionHint(spec, (value) => typedText(spec, value)),
   initial: typedText(spec, spec.default),
-  rare: !everyday.includes(name),
+  rare: !everyday.includes(name) || spec === deliveryOptions.maxAttempts,
   ...(spec.type === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
 });
 
@@ -102,8 +114,9 @@ export function flagWords(table: OptionTable, values: Values): string[] {
 }
 
 /** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
-export function typedText({ type }: OptionSpec, value: unknown): string {
-  if (value === undefined) return '';
+export function typedText(spec: OptionSpec, value: unknown): string {
+  const { type } = spec;
+  if (value === undefined) return type === 'choice' ? spec.choices[0]! : '';
   if (type === 'boolean') return value ? 'yes' : 'no';
   if (type === 'duration' && value !== 0) return durationText(value as number);
   return type === 'size' ? sizeText(value as number) : String(value);

@@ -12,7 +12,7 @@ import { hasCode } from './connection/has-code.ts';
 import { pageByPage } from './connection/page-by-page.ts';
 import { namesOptions } from './names-options.ts';
 import { type Argument, choice, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
-import { flagsOf, optionSummary, readFlags, typedValues } from './option-flags.ts';
+import { flagsOf, forUpdate, optionSummary, readFlags, typedValues } from './option-flags.ts';
 import { defined } from './parse/defined.ts';
 import { type TableView, text } from './print/view.ts';
 
@@ -149,7 +149,7 @@ export const update = (kind: ResourceKind) =>
     name: `${kind.noun} update`,
     summary: `Change options of a ${kind.word}`,
     arguments: nameArgument(kind),
-    options: kind.update.options ?? flagsOf(kind.update.table),
+    options: forUpdate(kind.update.table, kind.update.options),
     examples: kind.update.examples ?? [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
     client: true,
     needs: right(kind, 'alter'),

@@ -2,10 +2,13 @@ import { limits } from '../../../proto/limits.ts';
 import { Entry, type IMessage } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
+import type { Choice, DeliveryOrder } from '../group/delivery-order.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';
 import type { MatchRun } from '../group/known-matches.ts';
+import { BacklogReader, scanLimit } from './backlog-reader.ts';
 import type { LeaseClaim } from './lease-token.ts';
-import { type Candidate, MatchWindow } from './match-window.ts';
+import type { Candidate } from './match-window.ts';
+import type { RateLimits } from './rate-limits.ts';
 
 /** The user who holds leases in a queue or subscription, and the id of the service token used, if known. */
 export interface LeaseHolder {
@@ -58,6 +61,8 @@ export interface DispatchHost {
   readonly leaderEpoch: number;
   /** A planned leader change is under way, so no leases are granted. */
   readonly isHandingOver: boolean;
+  readonly now: number;
+  readonly rateLimits: RateLimits;
   nextNonce(): number;
   /** Counts the consecutive times that a message's lease ran out. */
   readonly lastEnds: { lost(lease: Lease): number };
@@ -73,7 +78,7 @@ export interface DispatchHost {
 }
 
 interface Taken {
-  readonly candidate: Candidate;
+  readonly candidate: Choice;
   readonly message: IMessage;
   readonly publishedAt: number;
 }
@@ -81,13 +86,18 @@ interface Taken {
 /** A running check for expired messages at the head of a queue or subscription. Requeued messages come first. */
 interface HeadCheck {
   at: 'returned' | 'order';
+  /** The check walks through the backlog on its own, because delivery need not begin with the oldest message. */
+  backlog: BacklogReader;
   deadline: number;
 }
 
 /** How many of a queue's or subscription's oldest messages are read at a time to check them for expiry. */
 const headCheckRows = 100;
 
-const scanLimit = 1_000;
+/** A running read of the store: a scan for message offsets, or the messages picked for delivery or an expiry check. */
+type Reading =
+  | { readonly type: 'scan'; readonly backlog: BacklogReader }
+  | { readonly type: 'delivery' | 'check'; readonly picked: readonly Choice[] };
 
 /**
  * Delivers the messages of one queue or subscription to its waiting consumers, evenly and in order of arrival. It
@@ -106,31 +116,26 @@ export class GroupDispatcher {
   /** The offset of the message whose deletion is appended but not committed. */
   deleting: number | undefined;
   readonly #fold: GroupFold;
-  // Every match below this offset has ended, is leased, is in an exception set or is in `#released`.
-  #position: number;
-  #returnedFrom = 0;
-  #released: Candidate[] = [];
-  #window = new MatchWindow();
-  /** Where the stored index of message offsets ended when its scan began. The scan may miss blocks stored since. */
-  #scanEnd = 0;
-  #reading: readonly Candidate[] | 'scan' | undefined;
-  /** Whether the running index scan began before a seek, so that its result must be ignored. */
-  #isScanObsolete = false;
+  /** The messages that are delivered oldest first. The order index chooses among the others. */
+  #backlog: BacklogReader;
+  #reading: Reading | undefined;
   #headCheck: HeadCheck | undefined;
 
   constructor(group: DeliveryGroup, fold: GroupFold) {
     this.group = group;
     this.#fold = fold;
-    this.#position = group.cursor;
+    this.#backlog = this.#restartDelivery();
   }
 
   get isIdle(): boolean {
-    return this.isUnused && this.#released.length === 0;
+    return this.isUnused && !this.#backlog.hasReleased;
   }
 
   /** Whether the queue or subscription has no waiting consumers, leases, reads or other pending work. */
   get isUnused(): boolean {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
+    // A new dispatcher would have to walk past all messages with a priority again.
+    if (this.group.index?.order.byPriority.count) return false;
     return isEmpty && this.#reading === undefined && this.#headCheck === undefined;
   }
 
@@ -149,57 +154,106 @@ export class GroupDispatcher {
   /** Starts reading messages for waiting consumers, or else for an expiry check. Only one read runs at a time. */
   pump(host: DispatchHost): void {
     if (this.#reading !== undefined || this.held) return;
-    const mayGrant = !host.isHandingOver && !this.group.definition.paused;
-    const isWanted = this.waiters.size > 0 && this.ready > 0 && mayGrant;
-    const wanted = isWanted ? this.#wanted() : 0;
-    if (wanted > 0) this.#pick(wanted, host);
-    const isCheckingHead = this.#headCheck !== undefined && this.group.seek === undefined;
-    if (this.#reading === undefined && isCheckingHead) this.#continueHeadCheck(this.#headCheck!, host);
+    const wanted = this.waiters.size > 0 && this.ready > 0 ? this.#wanted(host) : 0;
+    if (wanted > 0) {
+      const order = this.group.index?.order;
+      if (order?.live) this.#pickByOrder(order, wanted, host);
+      else this.#pick(wanted, host);
+    }
+    this.#continueHeadCheck(host);
   }
 
   /** Expires overdue messages at the head of the queue or subscription, even if no consumer waits. */
   checkHead(host: DispatchHost): void {
-    this.#headCheck ??= { at: 'returned', deadline: Number.POSITIVE_INFINITY };
+    this.#headCheck ??= { at: 'returned', backlog: this.#wholeBacklog(), deadline: Number.POSITIVE_INFINITY };
     this.pump(host);
   }
 
+  #wholeBacklog(): BacklogReader {
+    return new BacklogReader(this.group, this.#fold.matches, (offset) => this.isTaken(offset));
+  }
+
+  /** Forgets which messages were picked for delivery, and returns a reader that starts at the oldest one. */
+  #restartDelivery(): BacklogReader {
+    this.group.index?.order.putBackAll();
+    return new BacklogReader(
+      this.group,
+      this.#fold.matches,
+      (offset) => this.isTaken(offset) || this.#isOrdered(offset),
+    );
+  }
+
+  /** Whether the order index decides when this message is delivered. */
+  #isOrdered(offset: number): boolean {
+    return this.group.index?.orders(offset) === true;
+  }
+
+  /** Starts reading the oldest messages. Requeued ones come first. */
   #pick(wanted: number, host: DispatchHost): void {
     const picked: Candidate[] = [];
-    this.#pickReturned(picked, wanted);
-    if (this.group.seek !== undefined) {
-      if (picked.length > 0) this.#read(picked, false, host);
+    this.#backlog.pickReturned(picked, wanted);
+    const isInOrder = picked.length === 0;
+    const rest = this.#pickInOrder(picked, wanted);
+    if (picked.length > 0) this.#read('delivery', picked, isInOrder, host);
+    else if (rest === 'stored') this.#scan(this.#backlog, host);
+  }
+
+  #pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
+    if (this.group.seek !== undefined) return undefined;
+    // Each new lease may be requeued, and the number of requeued messages is limited.
+    const capacity = Math.max(0, limits.returnedMax - this.group.returned.count - this.leases.size);
+    return this.#backlog.pickInOrder(picked, Math.min(wanted, picked.length + capacity));
+  }
+
+  /** Starts reading the messages that come next by key order, priority and fair turns. */
+  #pickByOrder(order: DeliveryOrder, wanted: number, host: DispatchHost): void {
+    const { seek, isSeekStalled, live } = this.group;
+    // A seek may still find messages that must come first.
+    if (seek !== undefined && !isSeekStalled) return;
+    const plain: Candidate[] = [];
+    const lookAhead = () => {
+      if (live === order.live) return undefined;
+      this.#backlog.pickReturned(plain, 1);
+      return this.#pickInOrder(plain, 1);
+    };
+    if (lookAhead() === 'stored') {
+      this.#scan(this.#backlog, host);
       return;
     }
-    const isInOrder = picked.length === 0;
-    const wantedInOrder = Math.min(wanted, picked.length + this.#capacityInOrder());
-    this.#pickReleased(picked, wantedInOrder);
-    const mixed = picked.length > 0;
-    const rest = this.#pickInOrder(picked, wantedInOrder);
-    if (mixed) picked.sort((a, b) => a.offset - b.offset);
-    if (picked.length > 0) this.#read(picked, isInOrder, host);
-    else if (rest === 'stored') this.#scan(host);
+    const picked = order.choose(wanted, {
+      below: seek?.next ?? Number.POSITIVE_INFINITY,
+      isTaken: (offset) => this.isTaken(offset),
+      hasPlain: () => plain.length > 0,
+      takePlain: () => {
+        const next = plain.pop()!;
+        lookAhead();
+        return next;
+      },
+    });
+    for (const candidate of plain) this.#backlog.putBack(candidate);
+    if (picked.length > 0) this.#read('delivery', picked, false, host);
   }
 
-  #read(picked: readonly Candidate[], inOrder: boolean, host: DispatchHost): void {
-    this.#reading = picked;
+  #read(type: 'delivery' | 'check', picked: readonly Choice[], inOrder: boolean, host: DispatchHost): void {
+    this.#reading = { type, picked };
     const offsets = picked.map((candidate) => candidate.offset);
-    host.rows(this.group.id, offsets, inOrder);
+    host.rows(this.group.id, isReordered(picked) ? offsets.sort((a, b) => a - b) : offsets, inOrder);
   }
 
-  #continueHeadCheck(check: HeadCheck, host: DispatchHost): void {
+  #scan(backlog: BacklogReader, host: DispatchHost): void {
+    this.#reading = { type: 'scan', backlog };
+    host.scan(this.group.id, backlog.beginScan(), scanLimit);
+  }
+
+  #continueHeadCheck(host: DispatchHost): void {
+    const check = this.#headCheck;
+    if (check === undefined || this.#reading !== undefined || this.held || this.group.seek !== undefined) return;
     const picked: Candidate[] = [];
-    if (check.at === 'returned') this.#pickReturned(picked, headCheckRows);
+    if (check.at === 'returned') check.backlog.pickReturned(picked, headCheckRows);
     if (picked.length === 0) check.at = 'order';
-    if (check.at === 'order') {
-      this.#pickReleased(picked, headCheckRows);
-      const rest = this.#pickInOrder(picked, headCheckRows);
-      picked.sort((a, b) => a.offset - b.offset);
-      if (picked.length === 0 && rest === 'stored') {
-        this.#scan(host);
-        return;
-      }
-    }
-    if (picked.length > 0) this.#read(picked, false, host);
+    const rest = check.at === 'order' ? check.backlog.pickInOrder(picked, headCheckRows) : undefined;
+    if (picked.length > 0) this.#read('check', picked, false, host);
+    else if (rest === 'stored') this.#scan(check.backlog, host);
     else this.#endHeadCheck(check, host);
   }
 
@@ -218,26 +272,44 @@ export class GroupDispatcher {
   }
 
   scanned(run: MatchRun | undefined, host: DispatchHost): void {
-    assert(this.#reading === 'scan', 'a scan that was not asked for');
+    assert(this.#reading?.type === 'scan', 'a scan that was not asked for');
+    // After a seek this reader is no longer in use, so the outdated result has no effect.
+    this.#reading.backlog.scanned(run);
     this.#reading = undefined;
-    if (this.#isScanObsolete) this.#isScanObsolete = false;
-    else if (run !== undefined) this.#window.add(run);
-    else if (this.#window.left > 0) this.#window.nothingBelow(this.#scanEnd);
-    else this.#position = Math.max(this.#position, this.#scanEnd);
     this.pump(host);
   }
 
-  /** Delivers messages read from the log to waiting consumers. They may be only a prefix of the requested ones. */
+  /** Delivers or expires messages read from the log. They may be only a prefix of the requested ones. */
   rowsRead(rows: readonly ReadRow[], host: DispatchHost, now: number): void {
-    const picked = this.#reading;
-    assert(picked !== undefined && picked !== 'scan', 'rows that were not asked for');
+    const reading = this.#reading;
+    assert(reading !== undefined && reading.type !== 'scan', 'rows that were not asked for');
     this.#reading = undefined;
-    const taken = this.#match(picked, rows);
-    const fresh = this.held ? taken : this.#endOverdue(taken, host, now);
+    if (reading.type === 'delivery') this.#deliver(reading.picked, rows, host, now);
+    else {
+      const check = this.#headCheck!;
+      const free = reading.picked.filter(({ offset }) => this.#isFree(offset));
+      const { taken, unread } = this.#match(free, rows);
+      for (const candidate of unread) check.backlog.putBack(candidate);
+      this.#noteHeadDeadline(check, this.#endOverdue(taken, host, now), host);
+    }
+    // Deliveries and expiry checks take turns, so that neither starves the other.
+    if (reading.type === 'delivery') this.#continueHeadCheck(host);
+    this.pump(host);
+  }
+
+  #deliver(picked: readonly Choice[], rows: readonly ReadRow[], host: DispatchHost, now: number): void {
+    const free = picked.filter(({ offset }) => this.#isDeliverable(offset));
+    const { taken, unread } = this.#match(free, rows);
+    if (unread.length > 0 && isReordered(picked)) {
+      // The read hit its byte limit. It has the oldest messages instead of the first ones, so it is repeated for fewer.
+      for (const candidate of free.splice(rows.length)) this.#putBack(candidate);
+      this.#read('delivery', free, false, host);
+      return;
+    }
+    const fresh = this.#endOverdue(taken, host, now);
     const given = this.#share(fresh, host, now);
     for (const { candidate } of fresh.slice(given)) this.#putBack(candidate);
-    if (this.#headCheck !== undefined) this.#noteHeadDeadline(this.#headCheck, fresh, host);
-    this.pump(host);
+    for (const candidate of unread) this.#putBack(candidate);
   }
 
   /** Ends a lease and makes its message deliverable again, without counting a delivery attempt. */
@@ -254,93 +326,47 @@ export class GroupDispatcher {
 
   /** Restarts delivery from the subscription's cursor after a seek, and discards the buffered offsets. */
   reset(): void {
-    this.#position = this.group.cursor;
-    this.#returnedFrom = 0;
-    this.#released = [];
-    this.#window = new MatchWindow();
-    this.#isScanObsolete = this.#reading === 'scan';
+    this.#backlog = this.#restartDelivery();
+    if (this.#headCheck !== undefined) this.#headCheck.backlog = this.#wholeBacklog();
   }
 
   /** Rewinds the search for requeued messages, so that the one at this offset is delivered. */
   returned(offset: number): void {
-    this.#returnedFrom = Math.min(this.#returnedFrom, offset);
+    if (!this.#isOrdered(offset)) this.#backlog.returned(offset);
   }
 
-  #wanted(): number {
+  #wanted(host: DispatchHost): number {
     let wanted = 0;
     for (const waiter of this.waiters.values()) wanted += waiter.max;
-    return Math.min(wanted, limits.receiveMax, limits.leasedMax - this.leases.size);
+    return Math.min(wanted, limits.receiveMax, this.#allowance(host));
   }
 
-  /** How many more new messages may be leased. Each may be requeued, and the number of requeued ones is limited. */
-  #capacityInOrder(): number {
-    return Math.max(0, limits.returnedMax - this.group.returned.count - this.leases.size);
+  /** The number of leases that may be granted now. */
+  #allowance(host: DispatchHost): number {
+    const { paused, maxLeased = limits.leasedMax } = this.group.definition;
+    if (this.held || host.isHandingOver || paused) return 0;
+    return Math.min(maxLeased - this.leases.size, host.rateLimits.allowance(this.group, host.now));
   }
 
-  #pickReturned(picked: Candidate[], wanted: number): void {
-    const { returned } = this.group;
-    for (let i = returned.indexFrom(this.#returnedFrom); i < returned.count && picked.length < wanted; i++) {
-      const offset = returned.offsetAt(i);
-      if (!this.#isSought(offset)) return;
-      this.#returnedFrom = offset + 1;
-      if (!this.isTaken(offset)) picked.push({ offset, from: offset });
-    }
-  }
-
-  #pickReleased(picked: Candidate[], wanted: number): void {
-    let looked = 0;
-    for (const candidate of this.#released) {
-      if (picked.length >= wanted) break;
-      looked += 1;
-      const { offset } = candidate;
-      if (!this.isTaken(offset) && this.group.isWaitingInOrder(offset)) picked.push(candidate);
-    }
-    this.#released.splice(0, looked);
-  }
-
-  #pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
-    while (picked.length < wanted) {
-      if (this.#window.left === 0) {
-        this.#skipSettled();
-        const next = this.#fold.matches.after(this.group.id, this.#position, scanLimit);
-        if (next === 'stored' || next === undefined) return next;
-        this.#window.add(next);
-      } else if (picked.length === 0 && this.#isShort(wanted)) return 'stored';
-      this.#takeFromWindow(picked, wanted);
-    }
-    return undefined;
-  }
-
-  #scan(host: DispatchHost): void {
-    this.#reading = 'scan';
-    this.#scanEnd = this.#fold.matches.storedUntil(this.group.id);
-    host.scan(this.group.id, this.#window.left > 0 ? this.#window.end : this.#position, scanLimit);
-  }
-
-  /** Whether too few message offsets are buffered, so that more should be loaded from the index before reading. */
-  #isShort(wanted: number): boolean {
-    return this.#window.left < wanted && this.#window.end < this.#fold.matches.storedUntil(this.group.id);
-  }
-
-  /**
-   * Pairs the messages picked for delivery with the log entries read for them. Skips any that are not deliverable now.
-   */
-  #match(picked: readonly Candidate[], rows: readonly ReadRow[]): Taken[] {
+  /** Pairs picked messages with the log entries read for them. `unread` has those beyond the read's byte limit. */
+  #match(picked: readonly Choice[], rows: readonly ReadRow[]): { taken: Taken[]; unread: Choice[] } {
     const taken: Taken[] = [];
+    const unread: Choice[] = [];
     const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
-    let index = 0;
+    let byOffset: Map<number, ReadRow> | undefined;
     for (const candidate of picked) {
-      const row = rows[index];
-      const found = row?.offset === candidate.offset;
-      if (found) index += 1;
-      if (!this.#isFree(candidate.offset)) continue;
-      if (found) taken.push(this.#decode(candidate, row));
+      let row = rows[taken.length];
+      if (row?.offset !== candidate.offset) {
+        byOffset ??= new Map(rows.map((one) => [one.offset, one]));
+        row = byOffset.get(candidate.offset);
+      }
+      if (row !== undefined) taken.push(this.#decode(candidate, row));
       else {
         assert(candidate.offset > readUntil, `message ${candidate.offset} of group ${this.group.id} has no row`);
-        this.#putBack(candidate);
+        unread.push(candidate);
       }
     }
-    return taken;
+    return { taken, unread };
   }
 
   #decode(candidate: Candidate, row: ReadRow): Taken {
@@ -352,7 +378,7 @@ export class GroupDispatcher {
 
   /** Expires the overdue messages and returns the others. */
   #endOverdue(taken: readonly Taken[], host: DispatchHost, now: number): readonly Taken[] {
-    if (this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty) return taken;
+    if (this.held || (this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty)) return taken;
     const isOver = ({ candidate, publishedAt }: Taken) => this.group.deadlineOf(candidate.offset, publishedAt) <= now;
     const overdue = taken.filter(isOver);
     if (overdue.length === 0) return taken;
@@ -361,22 +387,6 @@ export class GroupDispatcher {
     });
     host.expire(this, messages);
     return taken.filter((one) => !isOver(one));
-  }
-
-  #skipSettled(): void {
-    const { cursor, settled } = this.group;
-    const position = Math.max(this.#position, cursor);
-    this.#position = settled.endOfIntervalAt(position) ?? position;
-  }
-
-  #takeFromWindow(picked: Candidate[], wanted: number): void {
-    while (picked.length < wanted) {
-      const candidate = this.#window.take();
-      if (candidate === undefined) return;
-      this.#position = candidate.offset + 1;
-      const isWaiting = this.group.isWaitingInOrder(candidate.offset);
-      if (isWaiting && !this.isTaken(candidate.offset)) picked.push(candidate);
-    }
   }
 
   isTaken(offset: number): boolean {
@@ -394,36 +404,36 @@ export class GroupDispatcher {
     return this.group.isWaitingInOrder(offset) || this.group.returned.has(offset);
   }
 
-  /** Makes a message that was leased or picked for delivery available to consumers again. */
-  #putBack({ offset, from }: Candidate): void {
-    if (this.group.returned.has(offset)) {
-      this.returned(offset);
-      return;
-    }
-    // A token of an earlier leader may release a message that this dispatcher has not reached or is reading. That needs
-    // no action.
-    if (offset >= this.#position || !this.group.isWaitingInOrder(offset) || this.#isBeingRead(offset)) return;
-    const before = this.#released.findLastIndex((other) => other.offset <= offset);
-    if (this.#released[before]?.offset !== offset) this.#released.splice(before + 1, 0, { offset, from });
+  /** Whether a message that was picked for delivery may still be delivered. */
+  #isDeliverable(offset: number): boolean {
+    return this.#isOrdered(offset)
+      ? this.group.index!.order.isChosen(offset) && !this.isTaken(offset)
+      : this.#isFree(offset);
   }
 
-  #isBeingRead(offset: number): boolean {
-    return Array.isArray(this.#reading) && this.#reading.some((candidate) => candidate.offset === offset);
+  /** Makes a message that was leased or picked for delivery available to consumers again. */
+  #putBack(candidate: Candidate): void {
+    const { offset } = candidate;
+    // A token of an earlier leader may release a message that is being read for delivery. That needs no action.
+    if (this.#reading?.type === 'delivery' && this.#reading.picked.some((one) => one.offset === offset)) return;
+    if (this.#isOrdered(offset)) this.group.index!.order.putBack(offset);
+    else this.#backlog.putBack(candidate);
   }
 
   /** Shares the messages among the waiting consumers, and returns how many were delivered. */
   #share(taken: readonly Taken[], host: DispatchHost, now: number): number {
-    if (this.held || host.isHandingOver || this.group.definition.paused) return 0;
+    const allowed = Math.min(taken.length, this.#allowance(host));
     let given = 0;
     for (const waiter of [...this.waiters.values()]) {
-      const left = taken.length - given;
-      if (left === 0) break;
+      const left = allowed - given;
+      if (left <= 0) break;
       const count = Math.min(waiter.max, Math.ceil(left / this.waiters.size));
       const grants = taken.slice(given, given + count).map((one) => this.#grant(one, waiter, host, now));
       given += count;
       this.waiters.delete(waiter.id);
       host.granted(waiter, grants);
     }
+    host.rateLimits.delivered(this.group, given, now);
     return given;
   }
 
@@ -447,6 +457,7 @@ export class GroupDispatcher {
       settling: undefined,
     };
     this.leases.set(offset, lease);
+    this.group.index?.order.delivered(candidate);
     if (returned === undefined || !this.#isAlone(lease, host)) return { lease, message, publishedAt };
     return { lease, message, publishedAt, isAlone: true };
   }
@@ -455,6 +466,9 @@ export class GroupDispatcher {
   #isAlone(lease: Lease, host: DispatchHost): boolean {
     const times = host.lastEnds.lost(lease);
     // One expired lease usually means that a machine stopped, so it takes two, or one before the last attempt.
-    return times > 1 || (times === 1 && lease.attempt >= this.group.definition.maxAttempts);
+    return times > 1 || (times === 1 && lease.attempt >= this.group.maxAttemptsOf(lease.offset));
   }
 }
+
+/** Whether the order index chose these messages, so that their offsets need not ascend. */
+const isReordered = (picked: readonly Choice[]): boolean => picked[0]?.turn !== undefined;

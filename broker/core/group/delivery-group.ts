@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import {
   type IFilledMessage,
   type ILeaseState,
@@ -16,6 +17,7 @@ import type { FoldSize } from './fold-size.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupSets } from './group-sets.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
+import type { OrderIndex } from './order-index.ts';
 
 /** The target and progress of a subscription's running seek. */
 export interface Seek {
@@ -104,6 +106,10 @@ export class DeliveryGroup {
   handedOver: readonly ILeaseState[] = [];
   /** Leases that the previous leader logged, so that consumers keep their messages under the current one. */
   adopted: readonly ILeaseState[] = [];
+  /** The deliveries before the last planned leader change, as pairs of time and count. They count towards the rate. */
+  recentDeliveries: readonly number[] = [];
+  /** Absent until a message needs key order, fair turns, a priority or its own retry options. */
+  index: OrderIndex | undefined;
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;
   readonly #observer: EndObserver;
@@ -137,6 +143,7 @@ export class DeliveryGroup {
       size.packedBytes += this.settled.memoryBytes;
     }
     this.#sets.addSize(size);
+    size.packedBytes += this.index?.memoryBytes ?? 0;
   }
 
   get returned(): Readable<ExceptionSet> {
@@ -161,6 +168,16 @@ export class DeliveryGroup {
 
   get droppedTotal(): number {
     return this.dropped.reduce((sum, count) => sum + count, 0);
+  }
+
+  /** Whether a seek has requeued so many messages that it must wait for consumers to ack some. This bounds memory. */
+  get isSeekStalled(): boolean {
+    // Only messages that the seek has processed count, since consumers cannot receive the others.
+    return this.seek !== undefined && this.returned.indexFrom(this.seek.next) >= limits.returnedMax / 2;
+  }
+
+  maxAttemptsOf(offset: number): number {
+    return this.index?.get(offset)?.retry?.maxAttempts || this.definition.maxAttempts;
   }
 
   /** Whether the offset is in the unacked backlog. False for requeued, scheduled and dead messages. */
@@ -272,12 +289,14 @@ export class DeliveryGroup {
       const at = message.dueAt ?? 0;
       const details = { attempts: message.attempts ?? 0, size: message.size ?? 0, at };
       this.#sets.add(at > 0 ? 'scheduled' : 'returned', offset, details);
+      this.index?.setState([offset], at > 0 ? 'retrying' : 'ready');
     }
   }
 
   /** Makes scheduled messages ready. */
   due(offsets: readonly number[]): void {
     this.#sets.makeReady(offsets);
+    this.index?.setState(offsets, 'ready');
   }
 
   /** Makes dead letters ready again, with the new deadline `expiresAt` (0 for none). */
@@ -287,6 +306,7 @@ export class DeliveryGroup {
     const redriven = new Set(offsets);
     this.handedOver = this.handedOver.filter(({ offset }) => !redriven.has(offset ?? 0));
     for (const offset of offsets ?? []) this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt ?? 0);
+    this.index?.setState(offsets ?? [], 'ready');
   }
 
   /** Drops all ready, leased and scheduled messages, and ends a running seek. Dead letters stay. */
@@ -302,6 +322,7 @@ export class DeliveryGroup {
     for (const { offset } of this.scheduled) this.#endMessage(offset, outcome);
     this.#sets.returned = undefined;
     this.#sets.scheduled = undefined;
+    this.index?.clear(this.dead.offsets());
     if (this.live > 0) for (const [from, to] of this.#gaps()) this.#recordEnd(from, to, outcome);
     this.#removeLive(this.live, this.liveBytes);
   }
@@ -353,7 +374,8 @@ export class DeliveryGroup {
     this.#sets.add(dueAt > 0 ? 'scheduled' : 'returned', offset, { attempts: 0, size, at: dueAt });
   }
 
-  handOver({ leases, isFirst }: ILeases): void {
+  handOver({ leases, isFirst, recentDeliveries }: ILeases): void {
+    if (recentDeliveries?.length) this.recentDeliveries = recentDeliveries;
     this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
   }
 
@@ -368,6 +390,7 @@ export class DeliveryGroup {
     this.dropped[1]! += this.dead.count;
     for (const { offset, at } of this.dead) {
       this.#endMessage(offset, Outcome.DROPPED_PURGED);
+      this.index?.end(offset, offset + 1, false);
       this.#observer.deadLetters(at, -1);
     }
     this.#sets.dead = undefined;
@@ -375,6 +398,7 @@ export class DeliveryGroup {
 
   /** Releases all log entries of a deleted queue or subscription for garbage collection. */
   end(): void {
+    this.index?.clear();
     for (const set of [this.returned, this.scheduled, this.dead]) {
       for (const { offset } of set) this.#observer.messageEnded(offset);
     }
@@ -411,6 +435,7 @@ export class DeliveryGroup {
     this.#settleInterval(start, to);
     // The first match's interval may cover messages that a seek brought back from before `start`. They stay live.
     this.#sets.forgetDeadlines(Math.max(start, this.start), to);
+    this.index?.end(Math.max(start, this.start), to, outcome === Outcome.DEAD);
     if (outcome === Outcome.DEAD) this.#observer.movedToExceptions(start, to);
     else this.#recordEnd(start, to, outcome);
   }
@@ -431,6 +456,7 @@ export class DeliveryGroup {
     const kind = this.returned.has(offset) ? 'returned' : 'scheduled';
     const { size } = wasDead ? this.#removeDead(offset) : this.#sets.remove(kind, offset);
     this.#sets.forgetDeadlines(offset, offset + 1);
+    this.index?.end(offset, offset + 1, outcome === Outcome.DEAD);
     if (outcome !== Outcome.DEAD) this.#endMessage(offset, outcome);
     return { wasDead, size };
   }

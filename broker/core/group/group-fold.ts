@@ -23,6 +23,7 @@ import { Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { decodeGroupState, encodeGroupState } from './group-state.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
+import { isIndexed, OrderIndexes, orderFieldsOf } from './order-index.ts';
 import { ProducerTable } from './producer-table.ts';
 import { RetainedIndex } from './retained-index.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
@@ -68,6 +69,7 @@ export class GroupFold implements Fold {
   trimmed = 0;
   readonly #subscriptions = new FilterTrie<DeliveryGroup>();
   readonly #dirty = new Set<number>();
+  readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
 
   apply(offset: number, entry: IEntry): void {
@@ -177,6 +179,7 @@ export class GroupFold implements Fold {
       producers: this.producers.encode(),
       oneShots: this.oneShots.encode(),
       dedup: this.dedup.encode(),
+      orderBlocks: this.orderIndexes.created || null,
     }).finish();
   }
 
@@ -189,20 +192,21 @@ export class GroupFold implements Fold {
     this.producers.restore(state.producers);
     this.oneShots.restore(state.oneShots);
     this.dedup.restore(state.dedup);
-    for (const part of parts) {
-      const { topic, group, retained, inbox } = PartState.decode(part.state);
-      if (inbox) {
-        this.inboxes.restore(part.group, inbox);
-        continue;
-      }
-      if (retained) {
-        this.retained.restore(part.group, retained);
-        continue;
-      }
+    this.orderIndexes.created = state.orderBlocks;
+    for (const part of parts) this.#restorePart(part.group, part.state);
+    this.orderIndexes.attach(this.groups);
+  }
+
+  #restorePart(id: number, state: Uint8Array): void {
+    const { topic, group, retained, inbox, order } = PartState.decode(state);
+    if (inbox) this.inboxes.restore(id, inbox);
+    else if (retained) this.retained.restore(id, retained);
+    else if (order) this.orderIndexes.restore(id, order);
+    else {
       const decoded = topic ? TopicStream.decode(topic) : decodeGroupState(group ?? new Uint8Array(), this.#observerOf);
       if ('topic' in decoded) this.topics.set(decoded.topic.id, decoded.topic);
       else this.#add(decoded.group);
-      if (decoded.storedUntil > 0) this.matches.setStored(part.group, decoded.storedUntil);
+      if (decoded.storedUntil > 0) this.matches.setStored(id, decoded.storedUntil);
     }
   }
 
@@ -213,6 +217,7 @@ export class GroupFold implements Fold {
       ...this.topics.keys(),
       ...this.inboxes.bySession.keys(),
       ...this.retained.parts.keys(),
+      ...this.orderIndexes.parts.keys(),
     ].sort((a, b) => a - b)) {
       const state = this.#encodePart(id, 0)!;
       // The key and length are included, so that moving bytes from one part to another changes the hash.
@@ -228,6 +233,8 @@ export class GroupFold implements Fold {
     if (inbox !== undefined) return PartState.encode({ inbox: inbox.encode() }).finish();
     const retained = this.retained.parts.get(id);
     if (retained !== undefined) return PartState.encode({ retained }).finish();
+    const order = this.orderIndexes.encode(id);
+    if (order !== undefined) return PartState.encode({ order }).finish();
     const topic = this.topics.get(id);
     return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
   }
@@ -253,10 +260,15 @@ export class GroupFold implements Fold {
     this.reached = message.address
       ? this.#acceptInTopic(offset, message, size, timestamp)
       : [this.#queueOf(offset, message)];
+    const dueAt = message.dueAt ?? 0;
     for (const group of this.reached) {
       this.#dirty.add(group.id);
       this.matches.add(group.id, group.nextMatchFrom, offset);
-      group.accept(offset, size, message.dueAt ?? 0, group.ownDeadline(message.expiresAt ?? 0, timestamp));
+      if (isIndexed(group.definition, message)) {
+        const fields = orderFieldsOf(group.definition, message);
+        this.orderIndexes.add(group, { offset, size, dueAt, ...fields }, group.nextMatchFrom);
+      }
+      group.accept(offset, size, dueAt, group.ownDeadline(message.expiresAt ?? 0, timestamp));
     }
   }
 
@@ -359,6 +371,7 @@ export class GroupFold implements Fold {
       const match = message.offset ?? 0;
       group.start = Math.min(group.start, match);
       this.matches.add(group.id, group.nextMatchFrom, match);
+      this.orderIndexes.add(group, message, group.nextMatchFrom);
       group.accept(match, size ?? 0, dueAt ?? 0, group.ownDeadline(expiresAt ?? 0, publishedAt ?? 0));
     }
     group.fillFrom = done ? undefined : (until ?? 0);
@@ -371,6 +384,7 @@ export class GroupFold implements Fold {
     const group = this.#group(seekBegun?.group ?? sought?.group);
     if (seekBegun) group.beginSeek(seekBegun, offset);
     else group.sought(sought!, offset);
+    for (const message of sought?.again ?? []) this.orderIndexes.add(group, message, message.offset ?? 0, true);
     this.#classify(group);
   }
 

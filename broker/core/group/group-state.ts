@@ -25,6 +25,7 @@ export function encodeGroupState(group: DeliveryGroup, storedUntil: number): Uin
     seekUntil: group.movedAt,
     handedOver: [...group.handedOver],
     adopted: [...group.adopted],
+    recentDeliveries: [...group.recentDeliveries],
     sealDefinedAt: group.seal?.definedAt ?? null,
     sealedAt: group.seal?.at ?? null,
   }).finish();
@@ -43,6 +44,7 @@ export function decodeGroupState(
   group.movedAt = state.seekUntil;
   group.handedOver = state.handedOver;
   group.adopted = state.adopted;
+  group.recentDeliveries = state.recentDeliveries;
   if (state.sealDefinedAt > 0) group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
   return { group, storedUntil: state.storedUntil };
 }

@@ -1,6 +1,7 @@
 import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log-messages.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
+import { orderFieldsOf } from '../group/order-index.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
@@ -84,6 +85,7 @@ export class Filling {
     if (!fold.subscriptionsOf(message.address).includes(group)) return [];
     const dueAt = (message.dueAt ?? 0) > now ? message.dueAt! : 0;
     const expiresAt = message.expiresAt ?? 0;
-    return [{ offset, size: messageSize(message), dueAt, expiresAt, publishedAt: timestamp ?? 0 }];
+    const fields = orderFieldsOf(group.definition, message);
+    return [{ offset, size: messageSize(message), dueAt, expiresAt, publishedAt: timestamp ?? 0, ...fields }];
   }
 }

@@ -41,6 +41,10 @@ export class HandOver {
       last = this.#append(group.id, left);
       this.#left.add(group.id);
     }
+    for (const [group, recentDeliveries] of this.#leader.rateLimits.recent()) {
+      if (this.#leader.liveGroup(group)?.definition.rate)
+        last = this.#leader.append({ leases: { group, recentDeliveries } });
+    }
     if (last < 0) {
       this.#leader.done(id, count);
       return;

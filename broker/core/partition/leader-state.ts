@@ -9,6 +9,7 @@ import {
   type Lease,
   type Waiter,
 } from '../dispatch/group-dispatcher.ts';
+import { RateLimits } from '../dispatch/rate-limits.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
@@ -51,6 +52,7 @@ export class LeaderState implements DispatchHost {
   sliceBudget: number;
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
+  readonly rateLimits = new RateLimits();
   readonly leaseDeadlines = new Deadlines<Lease>(256);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);
   /** Ids of queues, subscriptions and topics whose deletion is appended but not committed. */
@@ -272,6 +274,7 @@ export class LeaderState implements DispatchHost {
 
   /** Shifts the deadlines of leases and waiting consumers after a clock jump, so that they keep their length. */
   clockSet(byMs: number): void {
+    this.rateLimits.clockSet(byMs, this.now);
     const running = this.leaseDeadlines.takeAll();
     for (const { leases } of this.dispatchers.values()) for (const lease of leases.values()) lease.deadline += byMs;
     for (const lease of running) this.leaseDeadlines.add(lease, lease.deadline);

@@ -44,10 +44,10 @@ export class LimitedGroup {
     return count > 0 || bytes > 0 ? { count, bytes } : undefined;
   }
 
-  accepted(offset: number, size: number, isScheduled: boolean): void {
+  accepted(offset: number, size: number, isScheduled: boolean, priority: number): void {
     this.#count += 1;
     this.#bytes += size;
-    if (this.dropsOldest) this.oldest.accepted(offset, size, isScheduled);
+    if (this.dropsOldest) this.oldest.accepted(offset, size, isScheduled, priority);
   }
 
   filled(entryOffset: number, { messages, done }: NonNullable<IEntry['filled']>): void {
@@ -98,12 +98,11 @@ export class LimitedGroup {
     if (over === undefined) return [];
     const taken: EndingMessage[] = [];
     let { count, bytes } = over;
-    while ((count > 0 || bytes > 0) && taken.length < max) {
-      const next = this.oldest.take(isFree);
-      if (next === undefined) break;
+    for (const next of this.oldest.take(isFree)) {
       taken.push(next);
       count -= 1;
       bytes -= next.size;
+      if ((count <= 0 && bytes <= 0) || taken.length >= max) break;
     }
     return taken;
   }
@@ -210,7 +209,7 @@ export class LimitedGroups {
 
   #apply(limited: LimitedGroup, offset: number, entry: IEntry): void {
     const { message, settled, redriven, purged, filled, sought, seekBegun } = entry;
-    if (message) limited.accepted(offset, messageSize(message), Boolean(message.dueAt));
+    if (message) limited.accepted(offset, messageSize(message), Boolean(message.dueAt), message.lane ?? 0);
     else if (settled) limited.settled(settled);
     else if (redriven) limited.redriven(redriven.offsets ?? []);
     else if (filled) limited.filled(offset, filled);

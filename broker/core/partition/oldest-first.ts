@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 
@@ -7,12 +8,17 @@ export interface Amount {
   readonly bytes: number;
 }
 
+interface Prioritized extends EndingMessage {
+  readonly priority: number;
+}
+
 /** Above this size, the cache of a queue's oldest messages (the candidates to drop on overflow) is cut back. */
 const knownMax = 2_000;
 
 /**
- * Chooses the messages that a full queue or subscription drops: the oldest ready ones, then scheduled ones, which would
- * otherwise evade the limit. Leased messages stay. So does the newest, for a consumer that has leased the whole limit.
+ * Chooses the messages that a full queue or subscription drops: ready ones, then scheduled ones, which would otherwise
+ * evade the limit. Of each kind, the oldest of the lowest priority goes first. Leased messages stay. So does the newest,
+ * for a consumer that has leased the whole limit, unless a ready message of a higher priority would go in its place.
  */
 export class OldestFirst {
   // All uncommitted messages are cached, and the committed ones that were read. So a small group needs no reads, and a
@@ -26,6 +32,8 @@ export class OldestFirst {
   /** Uncommitted messages that become candidates to drop on overflow once the older backlog is loaded. */
   #suffix: EndingMessage[] = [];
   #scheduledSuffix: EndingMessage[] = [];
+  /** Uncommitted messages with a priority. The order index has the committed ones, and the lists above have neither. */
+  #prioritySuffix: Prioritized[] = [];
   readonly #log: { readonly highWatermark: number };
   #nextMatchFrom: number;
   /** An uncommitted purge drops all messages below this offset. 0 if there is none. */
@@ -48,10 +56,11 @@ export class OldestFirst {
     return Math.max(this.#nextMatchFrom, this.#purgedBelow, this.#filledEnd);
   }
 
-  accepted(offset: number, size: number, isScheduled: boolean): void {
+  accepted(offset: number, size: number, isScheduled: boolean, priority: number): void {
     const message = { offset, from: this.#nextMatchFrom, size, isReturned: isScheduled };
     this.#nextMatchFrom = offset + 1;
-    if (isScheduled) this.#scheduledSuffix.push(message);
+    if (priority > 0) this.#prioritySuffix.push({ ...message, priority });
+    else if (isScheduled) this.#scheduledSuffix.push(message);
     else if (this.unreadFrom === undefined) this.#known.push(message);
     else this.#suffix.push(message);
   }
@@ -72,6 +81,7 @@ export class OldestFirst {
     if (this.#log.highWatermark >= this.#purgedBelow) this.#purgedBelow = 0;
     this.#scheduledSuffix = this.#uncommitted(this.#scheduledSuffix);
     this.#suffix = this.#uncommitted(this.#suffix);
+    this.#prioritySuffix = this.#uncommitted(this.#prioritySuffix);
     if (this.unreadFrom === undefined && this.#known.length > knownMax) this.#forgetNewer();
   }
 
@@ -81,12 +91,14 @@ export class OldestFirst {
     this.#known = [];
     this.#suffix = [];
     this.#scheduledSuffix = [];
+    this.#prioritySuffix = [];
     this.unreadFrom = undefined;
   }
 
   /** Makes a message whose lease was released a candidate for drop-oldest overflow again. */
   putBack(message: EndingMessage): void {
     const { offset } = message;
+    if (this.hasPriority(offset)) return;
     if (message.isReturned) this.noteReturn();
     else if (this.unreadFrom === undefined || offset < this.unreadFrom) {
       const before = this.#known.findLastIndex((other) => other.offset <= offset);
@@ -126,16 +138,62 @@ export class OldestFirst {
     return countLeft <= 0 && bytesLeft <= 0;
   }
 
-  /** Takes the next message to drop on overflow. Undefined if none may be dropped, or the log must be read first. */
-  take(isFree: (offset: number) => boolean): EndingMessage | undefined {
+  /** Whether the committed message at this offset has a priority above 0. */
+  hasPriority(offset: number): boolean {
+    const { index } = this.#group;
+    return Boolean(index?.order.byPriority.count && index.get(offset)?.priority);
+  }
+
+  /** Takes the messages to drop on overflow, one by one. Ends when none may be dropped, or the log must be read first. */
+  *take(isFree: (offset: number) => boolean): Generator<EndingMessage> {
+    for (let next = this.#takeReady(isFree); next; next = this.#takeReady(isFree)) yield next;
+    if (this.unreadFrom !== undefined) return;
+    let newest = this.#newestWithoutPriority(isFree);
+    for (const message of this.#prioritized(false, isFree)) {
+      if (newest !== undefined) yield newest;
+      newest = this.#isNewest(message.offset) ? message : undefined;
+      if (newest === undefined) yield message;
+    }
+    for (let next = this.#takeScheduled(isFree); next; next = this.#takeScheduled(isFree)) yield next;
+    for (const message of this.#prioritized(true, isFree)) if (!this.#isNewest(message.offset)) yield message;
+  }
+
+  /** The newest message, if it is ready and has priority 0. */
+  #newestWithoutPriority(isFree: (offset: number) => boolean): EndingMessage | undefined {
+    const offset = this.#nextMatchFrom - 1;
+    if (offset < this.#purgedBelow || !isFree(offset) || this.hasPriority(offset)) return undefined;
+    const returned = this.#group.returned.get(offset);
+    if (returned !== undefined) return { offset, from: offset, size: returned.size, isReturned: true };
+    return this.#isPresent(offset) ? this.#known.find((one) => one.offset === offset) : undefined;
+  }
+
+  /** The free ready or scheduled messages with a priority: lowest priority first, then oldest first. */
+  *#prioritized(isScheduled: boolean, isFree: (offset: number) => boolean): Generator<EndingMessage> {
+    for (let priority = 1; priority <= limits.priorityMax; priority++) {
+      for (const message of this.#withPriority(priority, isScheduled)) if (isFree(message.offset)) yield message;
+    }
+  }
+
+  *#withPriority(priority: number, isScheduled: boolean): Generator<EndingMessage> {
+    const index = this.#purgedBelow > 0 ? undefined : this.#group.index;
+    for (const row of index?.order.byPriority.from([Number(isScheduled), priority]) ?? []) {
+      if (row[0] !== Number(isScheduled) || row[1] !== priority) break;
+      const { offset, from, size } = index!.get(row[2]!)!;
+      yield { offset, from, size, isReturned: !this.#group.isWaitingInOrder(offset) };
+    }
+    yield* this.#prioritySuffix.filter(
+      (message) => message.priority === priority && message.isReturned === isScheduled,
+    );
+  }
+
+  #takeReady(isFree: (offset: number) => boolean): EndingMessage | undefined {
     const inOrder = this.#firstInOrder(isFree);
     const returned = this.#firstReturned(isFree);
     if (returned !== undefined && returned.offset < (inOrder?.offset ?? this.unreadFrom ?? Number.POSITIVE_INFINITY)) {
       this.#returnedFrom = returned.offset + 1;
       return returned;
     }
-    if (inOrder !== undefined) return this.#known.shift();
-    return this.unreadFrom === undefined ? this.#takeScheduled(isFree) : undefined;
+    return inOrder && this.#known.shift();
   }
 
   #firstInOrder(isFree: (offset: number) => boolean): EndingMessage | undefined {
@@ -153,6 +211,7 @@ export class OldestFirst {
     for (let i = returned.indexFrom(this.#returnedFrom); i < returned.count; i++) {
       const { offset, size } = returned.at(i);
       if (this.#mayEnd(offset, isFree)) return { offset, from: offset, size, isReturned: true };
+      if (!this.#isNewest(offset) && this.hasPriority(offset)) this.#returnedFrom = offset + 1;
     }
     return undefined;
   }
@@ -174,7 +233,7 @@ export class OldestFirst {
   }
 
   #mayEnd(offset: number, isFree: (offset: number) => boolean): boolean {
-    return offset >= this.#purgedBelow && isFree(offset) && !this.#isNewest(offset);
+    return offset >= this.#purgedBelow && isFree(offset) && !this.#isNewest(offset) && !this.hasPriority(offset);
   }
 
   #isPresent(offset: number): boolean {
@@ -185,7 +244,7 @@ export class OldestFirst {
     return offset === this.#nextMatchFrom - 1;
   }
 
-  #uncommitted(messages: EndingMessage[]): EndingMessage[] {
+  #uncommitted<M extends EndingMessage>(messages: M[]): M[] {
     if (messages.length === 0 || messages[0]!.offset >= this.#log.highWatermark) return messages;
     return messages.filter(({ offset }) => offset >= this.#log.highWatermark);
   }

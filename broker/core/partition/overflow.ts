@@ -145,7 +145,7 @@ export class Overflow {
     const { group, oldest } = limited;
     const candidates = offsets.map((offset, i) => ({ offset, from: i === 0 ? from : offsets[i - 1]! + 1 }));
     // This includes leased messages, which may be released during the read.
-    const waiting = candidates.filter(({ offset }) => group.isWaitingInOrder(offset));
+    const waiting = candidates.filter(({ offset }) => group.isWaitingInOrder(offset) && !oldest.hasPriority(offset));
     if (waiting.length === 0) {
       oldest.found([], offsets.at(-1)! + 1);
       return false;

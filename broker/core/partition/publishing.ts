@@ -1,9 +1,11 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage } from '../../../proto/log-messages.ts';
+import { retryContradiction } from '../dispatch/retry-policy.ts';
 import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
+import { isIndexed } from '../group/order-index.ts';
 import { ProducerTable, type SequenceVerdict } from '../group/producer-table.ts';
 import { topicRefusal } from '../routing/filter.ts';
 import type { InboxOperations } from './inbox-operations.ts';
@@ -220,6 +222,8 @@ export class Publishing {
     const { message } = item;
     const ttlMs = this.#ttlOf(item);
     if ((message.payload?.length ?? 0) > limits.payloadBytesMax) return { refused: 'payload_too_large' };
+    const contradiction = message.retry && retryContradiction(message.retry);
+    if (contradiction) return { refused: 'invalid_options', detail: contradiction };
     if (this.lacksReplicas) return { refused: 'not_enough_replicas' };
     if (this.#leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return tooManyUncommitted;
     if (this.isDiskFull) return { refused: 'storage_full' };
@@ -234,20 +238,21 @@ export class Publishing {
     const group = this.#leader.liveGroup(stream ?? 0);
     if (group === undefined) return { refused: 'queue_not_found' };
     const least = Math.min(ttlMs || Number.POSITIVE_INFINITY, group.definition.ttlMs || Number.POSITIVE_INFINITY);
-    const refusal = this.#dueRefusal(dueAt ?? 0, least) ?? groupRefusal(group, dueAt ?? 0, ttlMs);
+    const refusal = this.#dueRefusal(dueAt ?? 0, least) ?? groupRefusal(group, message, ttlMs);
     if (refusal !== undefined || this.#leader.limited.isEmpty) return refusal;
     const limited = this.#leader.limited.get(group.id);
     return limited && limitRefusal(limited, messageSize(message));
   }
 
-  #topicRefusal({ stream, dueAt }: IMessage, address: string, ttlMs: number): Refused | undefined {
+  #topicRefusal(message: IMessage, address: string, ttlMs: number): Refused | undefined {
+    const { stream, dueAt } = message;
     const id = stream ?? 0;
     if (!this.#leader.fold.topics.has(id) || this.#leader.removing.has(id)) return { refused: topicRefusal(address) };
-    if (!dueAt && ttlMs === 0) return undefined;
+    if (!dueAt && ttlMs === 0 && !this.#leader.fold.orderIndexes.mayBeFull) return undefined;
     const refusal = this.#dueRefusal(dueAt ?? 0, ttlMs || Number.POSITIVE_INFINITY);
     if (refusal !== undefined) return refusal;
     for (const group of this.#leader.fold.subscriptionsOf(address)) {
-      const full = groupRefusal(group, dueAt ?? 0, ttlMs);
+      const full = groupRefusal(group, message, ttlMs);
       if (full !== undefined) return full;
     }
     return undefined;
@@ -258,13 +263,22 @@ export class Publishing {
   }
 }
 
-/** Refuses a message with a delay or time to live if its queue or subscription has the maximum of such messages. */
-function groupRefusal(group: DeliveryGroup, dueAt: number, ttlMs: number): Refused | undefined {
-  const isScheduleFull = dueAt !== 0 && group.scheduled.count >= limits.scheduledMax;
-  if (!isScheduleFull && (ttlMs === 0 || group.expiries.count < limits.expiriesMax)) return undefined;
+/** Describes the limit of individually tracked messages that this message would exceed, if there is one. */
+function reachedLimit(group: DeliveryGroup, message: IMessage, ttlMs: number): string | undefined {
+  if (message.dueAt && group.scheduled.count >= limits.scheduledMax) {
+    return `${limits.scheduledMax} scheduled messages (scheduledMax)`;
+  }
+  if (ttlMs > 0 && group.expiries.count >= limits.expiriesMax) {
+    return `${limits.expiriesMax} messages with a time to live of their own (expiriesMax)`;
+  }
+  if ((group.index?.count ?? 0) < limits.indexedMax || !isIndexed(group.definition, message)) return undefined;
+  return `${limits.indexedMax} messages with key order, fair turns, a priority or their own retries (indexedMax)`;
+}
+
+/** Refuses a message if its queue or subscription has the maximum of such messages. */
+function groupRefusal(group: DeliveryGroup, message: IMessage, ttlMs: number): Refused | undefined {
+  const held = reachedLimit(group, message, ttlMs);
+  if (held === undefined) return undefined;
   const name = group.isSubscription ? `The subscription ${group.definition.name}` : 'The queue';
-  const held = isScheduleFull
-    ? `${limits.scheduledMax} scheduled messages (scheduledMax)`
-    : `${limits.expiriesMax} messages with a time to live of their own (expiriesMax)`;
   return { refused: 'limit_reached', detail: `${name} holds ${held}.` };
 }

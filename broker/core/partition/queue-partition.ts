@@ -104,6 +104,7 @@ export class QueuePartition {
     return Math.min(
       nextSlice,
       waiterDeadlines.next,
+      this.#leader.rateLimits.waiting.next,
       this.#topics.next,
       this.#inboxes.next,
       this.#filling.next,
@@ -327,6 +328,7 @@ export class QueuePartition {
     this.activity.meters.delete(group);
     if (this.#watched.delete(group)) this.#leader.emit({ type: 'watchEnded', group });
     this.#leader.headChecks.delete(group);
+    this.#leader.rateLimits.remove(group);
     this.#leader.limited.removed(group);
     const dispatcher = this.#leader.dispatchers.get(group);
     if (dispatcher === undefined) return;

@@ -84,8 +84,10 @@ export class Receiving {
     this.#leader.dropIfIdle(dispatcher);
   }
 
-  /** Sends an empty answer to consumers whose wait is over. */
+  /** Serves the consumers that a rate held back, and sends an empty answer to consumers whose wait is over. */
   endWaits(): void {
+    const { rateLimits, dispatchers, now } = this.#leader;
+    for (const group of rateLimits.waiting.takeDue(now)) dispatchers.get(group)?.pump(this.#leader);
     for (const waiter of this.#leader.waiterDeadlines.takeDue(this.#leader.now)) {
       if (this.#early.has(waiter.id)) this.#endEarly(waiter);
       const dispatcher = this.#leader.dispatchers.get(waiter.group);

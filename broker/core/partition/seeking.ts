@@ -1,8 +1,8 @@
-import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../../proto/log-messages.ts';
 import type { EndingMessage, GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup, Seek } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
+import { orderFieldsOf } from '../group/order-index.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { settledOf } from './settle-entries.ts';
@@ -102,7 +102,7 @@ export class Seeking {
       this.#answer(id, false);
       return;
     }
-    if (mustWaitForConsumers(group, group.seek) || this.#leader.dispatchers.get(id)?.held) {
+    if (group.isSeekStalled || this.#leader.dispatchers.get(id)?.held) {
       this.#waiting.add(id);
       if (!this.#leader.dispatchers.get(id)?.held) this.#answer(id, true);
       return;
@@ -245,14 +245,9 @@ export class Seeking {
     const { ttlMs } = group.definition;
     if ((expiresAt > 0 && expiresAt <= now) || (ttlMs > 0 && publishedAt + ttlMs <= now)) return;
     const dueAt = (message?.dueAt ?? 0) > now ? message!.dueAt! : 0;
-    again.push({ offset, size: messageSize(message!), dueAt, expiresAt, publishedAt });
+    const fields = orderFieldsOf(group.definition, message!);
+    again.push({ offset, size: messageSize(message!), dueAt, expiresAt, publishedAt, ...fields });
   }
-}
-
-/** Whether a seek has requeued so many messages that it must wait for consumers to ack some. This bounds memory. */
-export function mustWaitForConsumers({ returned }: DeliveryGroup, { next }: Seek): boolean {
-  // Only messages that the seek has processed count, since consumers cannot receive the others.
-  return returned.indexFrom(next) >= limits.returnedMax / 2;
 }
 
 function isBeforeSeek({ from, time }: Seek, offset: number, { timestamp }: IEntry): boolean {

@@ -2,6 +2,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
@@ -97,10 +98,16 @@ function act(
   if (action.kind === 'ack') acked.push(lease);
   else if (action.kind === 'reject') failed.push({ lease, dueAt: 0, reason: 'rejected', error: action.reason });
   else {
-    const dueAt = action.delayMs > 0 ? leader.now + action.delayMs : 0;
+    const dueAt = action.delayMs > 0 ? leader.now + action.delayMs : retryTime(leader, lease, dispatcher.group);
     failed.push({ lease, dueAt, reason: 'nacked', error: action.error });
   }
   return outcomeOf(action, lease, dispatcher.group);
+}
+
+/** When a failed message is ready again according to the retry options, in ms since 1970. 0 means at once. */
+function retryTime({ now }: LeaderState, lease: Lease, { definition, index }: DeliveryGroup): number {
+  const pauseMs = retryPauseMs(definition, index?.get(lease.offset)?.retry, lease);
+  return pauseMs > 0 ? now + pauseMs : 0;
 }
 
 /** Ends a lease and makes its message deliverable again, without counting a delivery attempt. */
@@ -186,7 +193,7 @@ export function expireLeases(leader: LeaderState): void {
       if (lease.settling !== undefined || dispatcher.leases.get(lease.offset) !== lease) continue;
       lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
       leader.lastEnds.add(lease, 'lost');
-      failed.push({ lease, dueAt: 0, reason: 'lease_expired', error: '' });
+      failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error: '' });
     }
     const last = appendEndings(leader, group, [], failed, '');
     if (last >= 0) leader.spendBudget(failed.length, last);
@@ -201,7 +208,7 @@ function outcomeOf(action: SettleAction, lease: Lease, group: DeliveryGroup): Se
 }
 
 function isDead({ lease, reason, isFree }: Omit<FailedLease, 'dueAt' | 'error'>, group: DeliveryGroup): boolean {
-  return !isFree && (reason === 'rejected' || lease.attempt >= group.definition.maxAttempts);
+  return !isFree && (reason === 'rejected' || lease.attempt >= group.maxAttemptsOf(lease.offset));
 }
 
 /** Whether a purge, seek, deletion, expiry or redrive has invalidated a lease token from an earlier leader. */

@@ -53,6 +53,7 @@ function writeMessage(out: JsonChunks, message: api.StoredMessage, asText: AsTex
   );
   if (message.key !== '') out.write(`,"key":${quote(message.key)}`);
   if (message.address !== undefined) out.write(`,"address":${quote(message.address)}`);
+  if (message.options) out.write(optionalFields(message.options));
   if (message.retain) out.write(',"retain":true');
   if (message.client !== undefined) out.write(`,"client":${quote(message.client)}`);
   if (message.headers.length > 0) out.write(`,"headers":${headersJson(message.headers)}`);
@@ -93,9 +94,10 @@ function pageJson<M extends api.StoredMessage>(
   return out.join();
 }
 
-function deliveryFields({ lease, attempt, leaseUntil, isAlone }: api.Delivery): string {
+function deliveryFields({ lease, attempt, leaseUntil, isAlone, retryPauseMs }: api.Delivery): string {
   const alone = isAlone ? ',"alone":true' : '';
-  return `,"lease":${quote(lease)},"attempt":${attempt},"leaseUntil":"${leaseInstant(leaseUntil)}"${alone}`;
+  const pause = retryPauseMs ? `,"retryPauseMs":${retryPauseMs}` : '';
+  return `,"lease":${quote(lease)},"attempt":${attempt},"leaseUntil":"${leaseInstant(leaseUntil)}"${alone}${pause}`;
 }
 
 export function deliveriesJson(deliveries: readonly api.Delivery[], asText?: AsText): Buffer {
@@ -122,8 +124,18 @@ const carriageReturn = 13;
 const space = 32;
 
 export function browsePageJson({ items, looked, cursor }: api.SearchedPage<api.BrowsedMessage>, asText?: AsText) {
-  const fieldsOf = ({ state, attempts, dueAt, leaseUntil, consumer, reason, error }: api.BrowsedMessage) =>
-    optionalFields(withInstants({ state, attempts, dueAt, leaseUntil, consumer, reason, error }));
+  const fieldsOf = ({
+    state,
+    attempts,
+    dueAt,
+    leaseUntil,
+    consumer,
+    reason,
+    error,
+    blocks,
+    blockedBy,
+  }: api.BrowsedMessage) =>
+    optionalFields(withInstants({ state, attempts, dueAt, leaseUntil, consumer, reason, error, blocks, blockedBy }));
   return pageJson(items, asText, fieldsOf, optionalFields({ looked, cursor }));
 }
 

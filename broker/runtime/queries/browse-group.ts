@@ -1,8 +1,9 @@
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
 import { waitingInOrder } from './find-matches.ts';
-import type { Answers, BrowsedRow, BrowseState, QueryOf } from './partition-query.ts';
+import type { Answers, BrowsedRow, KeyOrder, QueryOf } from './partition-query.ts';
 import {
   buildPage,
   type DeadLetterCause,
@@ -50,14 +51,27 @@ export async function browseGroup(
   });
 }
 
+export function keyOrderOf(partition: number, { index }: DeliveryGroup, offset: number): KeyOrder | undefined {
+  const message = index?.get(offset);
+  if (index === undefined || message === undefined) return undefined;
+  const blocker = index.order.blockerOf(message);
+  if (blocker !== undefined) return { blockedBy: formatMessageId(partition, blocker) };
+  const blocks = index.order.countBlockedBy(offset);
+  return blocks > 0 ? { blocks } : undefined;
+}
+
 function browsed(
-  { leader }: QuerySource,
+  { leader, partition }: QuerySource,
   group: DeliveryGroup,
   { offset, bytes }: ReadRow,
-  state: BrowseState,
+  asked: QueryOf<'browse'>['state'],
   cause: DeadLetterCause | undefined,
 ): BrowsedRow {
-  const lease = state === 'leased' ? leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
+  const lease =
+    asked === 'leased' || asked === 'blocking' ? leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
+  const unleased = group.scheduled.has(offset) ? 'scheduled' : 'ready';
+  const state = asked !== 'blocking' ? asked : lease ? 'leased' : unleased;
+  const keyOrder = keyOrderOf(partition, group, offset);
   const exception = group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);
   return {
     offset,
@@ -68,17 +82,20 @@ function browsed(
     consumer: lease?.consumer,
     reason: cause?.reason,
     error: cause?.error || undefined,
+    ...(asked === 'blocking' && { state }),
+    ...(keyOrder && { keyOrder }),
   };
 }
 
 async function offsetsInState(
   source: QuerySource,
   group: DeliveryGroup,
-  state: BrowseState,
+  state: QueryOf<'browse'>['state'],
   from: number,
   limit: number,
 ): Promise<number[]> {
   const leases = source.leader?.dispatcher(group.id)?.leases;
+  if (state === 'blocking') return group.index?.order.blockingFrom(from, limit) ?? [];
   if (state === 'leased') {
     const leased = [...(leases?.keys() ?? [])].filter((offset) => offset >= from);
     return leased.sort((a, b) => a - b).slice(0, limit);

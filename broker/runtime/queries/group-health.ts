@@ -58,11 +58,26 @@ export function symptomsOf({ leader, partition }: QuerySource, group: DeliveryGr
   if (full) symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
   if (lastDead) symptoms.lastDead = lastDead;
   if (meters?.out.lastAt) symptoms.lastAck = { since: meters.out.lastAt };
+  const blocked = blockedKey(partition, group);
+  if (blocked) symptoms.blocked = blocked;
   if (lease) {
     const message = formatMessageId(partition, lease.offset);
     symptoms.held = { consumer: lease.consumer, message, since: Math.max(since, lease.grantedAt ?? 0) };
   }
   return symptoms;
+}
+
+/** The number of blocking messages, oldest first, that a verdict examines. */
+const blockingExamined = 100;
+
+/** The oldest message that has failed and holds back its key. Waiting behind a first attempt is no trouble. */
+function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'] {
+  const order = group.index?.order;
+  const hasFailed = (offset: number) => group.attemptsOfLive(offset)! > 0 || group.scheduled.has(offset);
+  const offset = order?.blockingFrom(0, blockingExamined).find(hasFailed);
+  if (order === undefined || offset === undefined) return undefined;
+  const message = formatMessageId(partition, offset);
+  return { message, attempts: group.attemptsOfLive(offset)!, blocks: order.countBlockedBy(offset) };
 }
 
 /** The input of the verdict's rules for a queue. It is exact enough to sort and search, and reads nothing. */

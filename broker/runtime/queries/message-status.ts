@@ -2,6 +2,7 @@ import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.t
 import { BrokerError } from '../../core/broker-error.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/group/group-fold.ts';
+import { keyOrderOf } from './browse-group.ts';
 import { droppedReasons, eventOf } from './event-of.ts';
 import { matchesFrom } from './find-matches.ts';
 import type { Answers, MessageEvent, MessageState, QueryOf, StatusInGroup } from './partition-query.ts';
@@ -60,7 +61,8 @@ async function statusIn(
   const due = dueAt === undefined ? {} : { dueAt };
   const expiresAt = state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
   const expiry = Number.isFinite(expiresAt) ? { expiresAt } : {};
-  return { kind, name: group.definition.name, state, reason, attempts, ...due, ...expiry, ...now };
+  const keyOrder = keyOrderOf(source.partition, group, offset);
+  return { kind, name: group.definition.name, state, reason, attempts, ...due, ...expiry, ...now, ...keyOrder };
 }
 
 /** Why a message became a dead letter or was dropped. Undefined in other states. */

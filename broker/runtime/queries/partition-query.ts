@@ -101,7 +101,7 @@ export type PartitionQuery =
   | {
       readonly type: 'browse';
       readonly group: number;
-      readonly state: BrowseState;
+      readonly state: BrowseState | 'blocking';
       readonly from: number;
       readonly until: PageLimits;
       /** A search expression that the listed messages must match. */
@@ -223,6 +223,9 @@ export interface ConsumerPart {
 
 /** A stored message and its delivery state in one queue or subscription, as listed by browsing. */
 export interface BrowsedRow extends ReadRow {
+  /** Present if blocking messages were asked for. */
+  readonly state?: BrowseState;
+  readonly keyOrder?: KeyOrder;
   /** The number of failed deliveries. */
   readonly attempts: number;
   readonly dueAt: number | undefined;
@@ -232,7 +235,15 @@ export interface BrowsedRow extends ReadRow {
   readonly error: string | undefined;
 }
 
-export interface StatusInGroup {
+/** A message's place among the messages of its key, in a queue or subscription that is ordered by key. */
+export interface KeyOrder {
+  /** The number of messages that wait for this one. */
+  readonly blocks?: number | undefined;
+  /** The id of the key's first message, if this one waits for it. */
+  readonly blockedBy?: string | undefined;
+}
+
+export interface StatusInGroup extends KeyOrder {
   readonly kind: 'queue' | 'subscription';
   readonly name: string;
   readonly state: MessageState;

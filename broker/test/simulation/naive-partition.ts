@@ -10,6 +10,7 @@ import {
   find,
   inIntervals,
   isAscending,
+  isBlocked,
   isHeld,
   isLive,
   limitOf,
@@ -196,6 +197,8 @@ export class NaivePartition {
       size,
       payload: payloadOf(message),
       publishedAt: sentAt,
+      key: message.key ?? '',
+      ...optionsOf(message),
       dedupId,
       dueAt: message.dueAt ?? 0,
       expiresAt: message.expiresAt ?? 0,
@@ -215,6 +218,7 @@ export class NaivePartition {
         key: message.key ?? '',
         payload: payloadOf(message),
         size: sizeOf(message),
+        ...optionsOf(message),
         publishedAt: timestamp ?? 0,
         dueAt: message.dueAt ?? 0,
         expiresAt: message.expiresAt ?? 0,
@@ -257,6 +261,10 @@ export class NaivePartition {
     mustBeSaid(all, settled.count ?? 0, settled.bytes ?? 0);
     const outcome = settled.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
     if (outcome === Outcome.DROPPED_OVERFLOW) mustBeTooMuch(queue, all);
+    must(
+      !all.some((one) => outcome === Outcome.ACKED && isBlocked(queue, one)),
+      `${queue.name} acks a blocked message`,
+    );
     if (outcome === Outcome.DEAD) this.#bury(queue, settled, all, now);
     else for (const message of all) end(message, outcome);
     if (outcome === Outcome.EXPIRED) for (const message of all) mustHaveExpired(queue, message, now, false);
@@ -279,7 +287,8 @@ export class NaivePartition {
       const reasons = ['rejected', 'attempts_exhausted', 'expired'];
       must(reasons.includes(letter.reason ?? ''), `a reason ${letter.reason}`);
       if (letter.reason === 'attempts_exhausted') {
-        must(attempts >= queue.maxAttempts, `${letter.offset} died at ${attempts} of ${queue.maxAttempts}`);
+        const allowed = message.maxAttempts || queue.maxAttempts;
+        must(attempts >= allowed, `${letter.offset} died at ${attempts} of ${allowed}`);
       }
       message.state = 'dead';
       message.isException = true;
@@ -303,7 +312,9 @@ export class NaivePartition {
       must(message.isException || inOrder.includes(message), `${message.offset} is given back without its interval`);
       must(one.size === message.size, `${message.offset} is given back with the wrong size`);
       must(one.attempts === message.attempts + 1, `${message.offset} is given back with ${one.attempts} attempts`);
-      must(one.attempts < queue.mostAttempts, `${message.offset} is given back after its last attempt`);
+      must(!isBlocked(queue, message), `${message.offset} is given back while its key is blocked`);
+      const allowed = message.maxAttempts || queue.mostAttempts;
+      must(one.attempts < allowed, `${message.offset} is given back after its last attempt`);
       message.isException = true;
       message.attempts = one.attempts;
       message.dueAt = one.dueAt ?? 0;
@@ -318,6 +329,7 @@ export class NaivePartition {
       const message = find(queue, offset);
       must(message.state === 'scheduled', `${offset} comes due and is ${message.state}`);
       must(message.dueAt <= now, `${offset} is due at ${message.dueAt}, not at ${now}`);
+      message.joined = Math.min(message.joined, ++queue.joins);
       message.state = 'waiting';
     }
   }
@@ -333,6 +345,7 @@ export class NaivePartition {
       message.attempts = 0;
       message.expiresAt = expiresAt;
       message.wasRedriven = true;
+      message.joined = ++queue.joins;
       message.reason = '';
     }
   }
@@ -364,6 +377,7 @@ export class NaivePartition {
     known.definedAt = definedAt;
     if (definedAt > known.sealedFor) known.sealedFor = 0;
     known.isPaused = defined.options?.paused ?? false;
+    known.isThrottled ||= Boolean(defined.options?.rate || defined.options?.maxLeased);
     known.mostLeaseMs = Math.max(known.mostLeaseMs, defined.options?.leaseMs ?? 0);
     // An outcome may have been decided under either definition, so the model accepts both.
     known.maxAttempts = Math.min(known.maxAttempts, maxAttempts);
@@ -407,3 +421,8 @@ export class NaivePartition {
     return queue;
   }
 }
+
+const optionsOf = ({ lane, retry }: NonNullable<IEntry['message']>) => ({
+  priority: lane ?? 0,
+  maxAttempts: retry?.maxAttempts ?? 0,
+});

@@ -26,6 +26,14 @@ export interface NaiveMessage {
   expiresAt: number;
   readonly dedupId: string;
   wasRedriven: boolean;
+  /** The topic's id and the key; empty without a key. */
+  readonly key: string;
+  readonly priority: number;
+  /** The message's own attempt limit; 0 for none. */
+  readonly maxAttempts: number;
+  /** Counts up in the order in which messages join their key. Infinity until a delayed message is due. */
+  joined: number;
+  readonly wasDelayed: boolean;
   /** The reason why the message is dead or dropped. */
   reason: string;
   /** Number of times that the message became a dead letter. */
@@ -61,6 +69,12 @@ export interface NaiveQueue {
   /** The offset and time from which the subscription is filled, or `nothing`. */
   readonly fill: string;
   isPaused: boolean;
+  readonly isOrdered: boolean;
+  readonly isFair: boolean;
+  /** Whether any definition had a rate or a maximum of leases. */
+  isThrottled: boolean;
+  /** The highest `joined` of its messages. */
+  joins: number;
   /** Longest lease time among the group's definitions. */
   mostLeaseMs: number;
   maxAttempts: number;
@@ -164,7 +178,10 @@ export function mustBeTooMuch(queue: NaiveQueue, all: readonly NaiveMessage[]): 
     bytes - sizes.reduce((sum, size) => sum + size, 0) + Math.max(...sizes) > queue.least.bytes;
   must(isTooMuch, `queue ${queue.id} drops ${going.length} of ${count}, which is not too much`);
   must(
-    going.every(({ offset }) => offset !== queue.nextFrom - 1),
+    going.every(
+      ({ offset, priority }) =>
+        offset !== queue.nextFrom - 1 || queue.messages.some((other) => isLive(other) && other.priority > priority),
+    ),
     `queue ${queue.id} drops its newest message`,
   );
 }
@@ -212,6 +229,18 @@ export function intervalsNeeded(queue: NaiveQueue): number {
     }
   }
   return count;
+}
+
+/**
+ * Whether an earlier message of the same key has not ended. Undefined if the order is not specified: a seek has mixed
+ * redelivered messages with delayed or redriven ones.
+ */
+export function isBlocked(queue: NaiveQueue, { key, offset, joined }: NaiveMessage): boolean | undefined {
+  if (!queue.isOrdered || key === '') return false;
+  const same = [...queue.former, ...queue.messages].filter((other) => other.key === key);
+  if (queue.moves === 0) return same.some((other) => isLive(other) && other.joined < joined);
+  if (same.some(({ wasDelayed, wasRedriven }) => wasDelayed || wasRedriven)) return undefined;
+  return same.some((other) => isLive(other) && other.offset < offset);
 }
 
 /** Whether the queue still holds the message. */
@@ -285,6 +314,10 @@ export function newQueue(id: number, definedAt: number, defined: NonNullable<IEn
     fill: fill ? `${from} ${time}` : 'nothing',
     filling: fill ? { from, time } : undefined,
     isPaused: options?.paused ?? false,
+    isOrdered: options?.ordered === 'key',
+    isFair: options?.fairBy === 'key',
+    isThrottled: Boolean(options?.rate || options?.maxLeased),
+    joins: 0,
     mostLeaseMs: options?.leaseMs ?? 0,
     ...boundsOf(options),
     limit: limitOf(options),
@@ -322,7 +355,10 @@ function boundsOf(options: Options) {
   };
 }
 
-type Acceptable = Omit<NaivePublished, 'topic' | 'address' | 'isPrivate' | 'key'>;
+type Acceptable = { readonly topic?: NaivePublished['topic'] } & Omit<
+  NaivePublished,
+  'topic' | 'address' | 'isPrivate'
+>;
 
 /** Adds a new message to a group. */
 export function accept(queue: NaiveQueue, message: Acceptable): NaiveMessage {
@@ -333,12 +369,16 @@ export function accept(queue: NaiveQueue, message: Acceptable): NaiveMessage {
 }
 
 function acceptedFrom(
-  { moves }: NaiveQueue,
-  { offset, size, payload, publishedAt, dedupId, dueAt, expiresAt }: Acceptable,
+  queue: NaiveQueue,
+  { offset, size, payload, publishedAt, dedupId, dueAt, expiresAt, topic, key, priority, maxAttempts }: Acceptable,
   from: number | undefined,
 ): NaiveMessage {
   return {
-    ...{ offset, size, payload, publishedAt, dedupId, dueAt, expiresAt, from, moves },
+    ...{ offset, size, payload, publishedAt, dedupId, dueAt, expiresAt, from, priority, maxAttempts },
+    moves: queue.moves,
+    key: key && `${topic?.id}/${key}`,
+    joined: dueAt > 0 ? Number.POSITIVE_INFINITY : ++queue.joins,
+    wasDelayed: dueAt > 0,
     state: dueAt > 0 ? 'scheduled' : 'waiting',
     isException: dueAt > 0,
     isOwn: true,

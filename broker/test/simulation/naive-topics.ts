@@ -10,6 +10,9 @@ export interface NaivePublished {
   readonly address: string;
   readonly isPrivate: boolean;
   readonly key: string;
+  readonly priority: number;
+  /** The message's own attempt limit; 0 for none. */
+  readonly maxAttempts: number;
   readonly payload: string;
   readonly size: number;
   readonly publishedAt: number;

@@ -18,7 +18,11 @@ export const browse = (kind: GroupKind) =>
     summary: 'Look at messages without receiving them',
     arguments: { name: kind.argument },
     options: {
-      state: choice('state', ['ready', 'leased', 'scheduled', 'dead'], 'State of the messages; default ready'),
+      state: choice(
+        'state',
+        ['ready', 'leased', 'scheduled', 'dead', 'blocking'],
+        'State of the messages; default ready. A blocking message holds back others of its key',
+      ),
       search: searchOption,
       count: integer(`Maximum number to list; default ${countDefault}`),
     },
@@ -34,12 +38,14 @@ export const browse = (kind: GroupKind) =>
         { title: 'PUBLISHED', cell: ({ publishedAt }) => publishedAt },
         { title: 'ATTEMPTS', align: 'right', cell: ({ attempts }) => String(attempts) },
         ...stateColumns[state],
+        { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
         { title: 'KEY', cell: ({ key = '' }) => key },
         { title: 'PAYLOAD', cell: payloadText },
       ]),
     async *run({ args: { name }, options: { state, search, count = countDefault }, context }) {
       const groups = kind.calls(await context.client());
-      const total = async () => (await groups.info(name, context.call)).counts[state ?? 'ready'];
+      const total = async () =>
+        (await groups.info(name, context.call)).counts[state === undefined || state === 'blocking' ? 'ready' : state];
       using progress = new SearchProgress(context, total);
       const isMore = yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {
         const query = { ...page, ...defined({ state, search }) };
@@ -52,11 +58,15 @@ export const browse = (kind: GroupKind) =>
   });
 
 const stateColumns = {
-  ready: [],
+  ready: [{ title: 'BLOCKED BY', isOptional: true, cell: ({ blockedBy = '' }: BrowsedMessage) => blockedBy }],
+  blocking: [
+    { title: 'STATE', cell: ({ state }: BrowsedMessage) => state },
+    { title: 'BLOCKS', cell: ({ blocks = 0 }: BrowsedMessage) => String(blocks) },
+  ],
   leased: [
     { title: 'CONSUMER', cell: ({ consumer = '' }: BrowsedMessage) => consumer },
     { title: 'LEASE UNTIL', cell: ({ leaseUntil = '' }: BrowsedMessage) => leaseUntil },
   ],
   scheduled: [{ title: 'DUE', cell: ({ dueAt = '' }: BrowsedMessage) => dueAt }],
   dead: [{ title: 'REASON', cell: ({ reason, error }: BrowsedMessage) => [reason, error].filter(Boolean).join(': ') }],
-};
+} as const;

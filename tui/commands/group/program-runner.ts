@@ -128,7 +128,7 @@ export class ProgramRunner {
     if (context.forced.aborted) return message.release();
     const error = end.signal === undefined ? `exit code ${end.exitCode}` : `ended by ${end.signal}`;
     const temporary = end.exitCode === tryAgain;
-    const delayMs = temporary ? 0 : backoffMs(backoff, attempt);
+    const delayMs = temporary ? 0 : (message.retryPauseMs ?? backoffMs(backoff, attempt));
     await message.nack({ delayMs, error, temporary });
     const isDead = message.outcome?.outcome === 'dead';
     if (isDead) this.#dead += 1;

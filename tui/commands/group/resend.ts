@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { compactJson, prettyJson } from '../../../proto/json-format.ts';
-import { messageOptions } from '../../../proto/options.ts';
+import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
 import type { MessageStatus, Receipt } from '../../client/client.ts';
 import { payloadBytes } from '../../client/payload-bytes.ts';
 import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
@@ -11,6 +11,7 @@ import { sendBatch } from '../message/send-lines.ts';
 import { parseAddress, payloadArgument } from '../message/send-options.ts';
 import { one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
+import { defined } from '../parse/defined.ts';
 import { headerLines } from '../parse/headers.ts';
 import { isJson, outgoingPayload, utf8Of } from '../parse/payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
@@ -80,6 +81,7 @@ export const resend = (kind: GroupKind) =>
       const scope = kind.noun === 'sub' ? `-${(await groups.info(name, context.call)).id}` : '';
       const message = {
         ...(letter.address === undefined ? { queue: name } : parseAddress(letter.address)),
+        ...defined({ ...deliveryOptionsOf(letter) }),
         ...(letter.key && { key: letter.key }),
         ...(options.header.length === 0 && letter.headers && { headers: letter.headers }),
         ...readFlags(changeable, { ...options, header: options.header.filter(Boolean) }),

@@ -56,6 +56,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     paused: own('resume'),
     no_consumers: own('receive'),
     held_too_long: ['message', 'status', String(facts.message)],
+    blocked_key: own('browse', '--state', 'blocking'),
     falling_behind: own('consumers'),
     dead_letters: own('redrive'),
     keeping_up: undefined,

@@ -10,8 +10,10 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
   const holder = consumer === undefined ? '' : `, by ${consumer} until ${leaseUntil}`;
   const end = expiresAt === undefined ? '' : `, expires at ${expiresAt}`;
   const why = reason === undefined ? '' : `, ${reason}`;
+  const blocked = place.blockedBy === undefined ? '' : `, blocked by ${place.blockedBy}`;
+  const blocking = place.blocks === undefined ? '' : `, blocks ${place.blocks} more of its key`;
   return [
-    [`${kind} ${name}`, `${state}${holder}, ${attempts} failed attempts${end}${why}`],
+    [`${kind} ${name}`, `${state}${holder}${blocked}${blocking}, ${attempts} failed attempts${end}${why}`],
     ...(eventsMissing ? [['', 'earlier events are no longer in the log, or too far back'] as const] : []),
     ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),
   ];

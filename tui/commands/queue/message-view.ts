@@ -1,6 +1,8 @@
 import { onOneLine } from '../../../proto/json-format.ts';
+import { deliveryOptions } from '../../../proto/options.ts';
 import type { BrowsedMessage, Delivery, FeedMessageJson, MessageStatus } from '../../client/client.ts';
 import { payloadBytes } from '../../client/payload-bytes.ts';
+import { optionDetails } from '../option-flags.ts';
 import { utf8Of } from '../parse/payload.ts';
 import { safeText } from '../print/safe-text.ts';
 import { bytesText } from '../print/units.ts';
@@ -22,6 +24,7 @@ export const messageDetails = (message: Shown): (readonly [string, string | unde
   ['published', `${message.publishedAt} by ${message.publishedBy}`],
   ['address', message.address],
   ['key', message.key],
+  ...optionDetails(deliveryOptions, message),
   [
     'type',
     message.payloadBase64 === undefined && message.contentType === 'application/json' ? undefined : message.contentType,

@@ -1,3 +1,5 @@
+import type { IRetry } from '../../../../proto/log-messages.ts';
+import { hashText } from '../../../../proto/partition-hash.ts';
 import type { Grant } from '../../dispatch/group-dispatcher.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../group/group-options.ts';
 import type { PublishMessage, ReplyValue, SettleAction } from '../partition-input.ts';
@@ -47,11 +49,21 @@ export class OneQueueLeader extends TestLeader {
       readonly dueAt?: number;
       readonly dedupId?: string;
       readonly size?: number;
+      readonly key?: string;
+      readonly priority?: number;
+      readonly retry?: IRetry | null;
     })[]
   ): ReplyValue {
-    const items = messages.map(({ dueAt = 0, dedupId = '', size = 10, ...rest }) => {
-      return { message: { stream: group, payload: new Uint8Array(size), dueAt, dedupId }, sequence: 0, ...rest };
-    });
+    const items = messages.map(
+      ({ dueAt = 0, dedupId = '', size = 10, key = '', priority = 0, retry = null, ...rest }) => {
+        const order = { key, keyHash: key === '' ? 0 : hashText(key), lane: priority, retry };
+        return {
+          message: { stream: group, payload: new Uint8Array(size), dueAt, dedupId, ...order },
+          sequence: 0,
+          ...rest,
+        };
+      },
+    );
     return this.ask({ type: 'publish', messages: items, producer: undefined });
   }
 
@@ -106,9 +118,9 @@ export class OneQueueLeader extends TestLeader {
     super.failOver(kept);
   }
 
-  override read(): void {
+  override read(rowsMax?: number): void {
     this.delaysReads = false;
-    super.read();
+    super.read(rowsMax);
   }
 
   #answerAfter(ms: number): ReplyValue {

@@ -8,6 +8,7 @@ import {
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { deliveryOptionsOf } from '../../../../proto/options.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import {
   checkSendIdentity,
@@ -153,7 +154,6 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
   const { payload, headers, path = '', key = '', partition, ttlMs, dedupId, sequence } = json;
   return {
     queue,
-    ...(json.retain && { retain: true }),
     payload: payload ?? Buffer.from(json.payloadBase64 ?? '', 'base64'),
     contentType: json.contentType ?? (payload === undefined ? 'application/octet-stream' : 'application/json'),
     headers: headers === undefined ? [] : Object.entries(headers).map(([name, value]) => ({ name, value })),
@@ -162,8 +162,10 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
     ttlMs,
     dedupId,
     sequence,
-    // The spread comes last, because V8 adds all later fields one by one.
+    // The spreads come last, because V8 adds all later fields one by one.
     ...(topic !== undefined && { topic: { name: topic, path }, partition }),
+    ...(json.retain && { retain: true }),
+    ...deliveryOptionsOf(json),
   };
 }
 

@@ -15,7 +15,9 @@ interface First {
  * may have leased unseen. `judged` is the number of messages checked.
  */
 export function checkOrder(history: History): { readonly anomalies: Anomaly[]; readonly judged: number } {
-  const anomalies: Anomaly[] = [];
+  const anomalies = history.groups.flatMap(({ name, isOrderedByKey }) =>
+    isOrderedByKey ? checkKeyOrder(history, name) : [],
+  );
   let judged = 0;
   const failed = Map.groupBy(withTheirEnds(history), ({ group }) => group);
   const sentAt = firstAskedAt(history);
@@ -33,6 +35,19 @@ export function checkOrder(history: History): { readonly anomalies: Anomaly[]; r
     }
   }
   return { anomalies, judged };
+}
+
+/** Checks that no message was delivered before a consumer began to ack the previous message of its key. */
+function checkKeyOrder({ deliveries, settlements }: History, name: string): Anomaly[] {
+  const acks = settlements.filter(({ group, kind }) => group === name && kind === 'ack');
+  const acksById = Map.groupBy(acks, ({ id }) => id);
+  const nextOfKey = new Map<string | undefined, Delivery>();
+  return firstDeliveries(deliveries.filter(({ group }) => group === name)).flatMap(({ delivery }): Anomaly[] => {
+    const next = nextOfKey.get(delivery.key);
+    nextOfKey.set(delivery.key, delivery);
+    if (next === undefined || acksById.get(delivery.id)?.some(({ askedAt }) => askedAt <= next.receivedAt)) return [];
+    return [{ kind: 'disordered', text: `${name}: ${next.id} came before ${delivery.id} of its key was acked` }];
+  });
 }
 
 function firstAskedAt({ sends }: History): ReadonlyMap<string, number> {

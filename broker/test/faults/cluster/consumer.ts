@@ -124,6 +124,7 @@ function pathsOf({ kind }: Group) {
 interface DeliveryJson {
   readonly id: string;
   readonly payload: unknown;
+  readonly key?: string;
   readonly lease: string;
   readonly attempt: number;
   readonly leaseUntil: string;
@@ -134,9 +135,9 @@ function deliveriesOf(
   group: string,
   call: Pick<Delivery, 'via' | 'askedAt' | 'receivedAt'>,
 ): Delivery[] {
-  return (body.messages as readonly DeliveryJson[]).map(({ id, payload, lease, attempt, leaseUntil }, place) => {
+  return (body.messages as readonly DeliveryJson[]).map(({ id, key, payload, lease, attempt, leaseUntil }, place) => {
     const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
-    return { group, id, payload: text, lease, attempt, leaseUntil: Date.parse(leaseUntil), place, ...call };
+    return { group, id, key, payload: text, lease, attempt, leaseUntil: Date.parse(leaseUntil), place, ...call };
   });
 }
 

@@ -4,6 +4,8 @@ export interface Group {
   readonly kind: 'queue' | 'subscription';
   /** Whether first deliveries must follow publish order, which holds only within a single partition. */
   readonly isOrdered: boolean;
+  /** Whether it delivers one message of a key at a time. */
+  readonly isOrderedByKey?: true;
 }
 
 /** One attempt to send one message. All times are milliseconds on the test process's clock. */
@@ -28,6 +30,7 @@ export interface Delivery {
   readonly group: string;
   readonly id: string;
   readonly payload: string;
+  readonly key?: string | undefined;
   readonly lease: string;
   readonly attempt: number;
   readonly leaseUntil: number;

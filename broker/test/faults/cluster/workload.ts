@@ -13,6 +13,17 @@ const subscriptions = [
 ];
 /** Queue options: short leases so that many expire, and enough attempts that no message is dead-lettered. */
 const options = { leaseMs: 3_000, maxAttempts: 1_000 };
+/** A queue with all delivery options. Its limits are high enough for the consumers to keep up. */
+const keyed = {
+  name: 'keyed',
+  ordered: 'key',
+  fairBy: 'key',
+  rate: '1000/s',
+  maxLeased: 200,
+  retryDelayMs: 20,
+  retryMaxDelayMs: 200,
+  retryJitter: 50,
+};
 const deadlineMs = 30_000;
 const producersPerQueue = 2;
 const consumersPerGroup = 2;
@@ -31,9 +42,10 @@ export class Workload {
     this.#queues = queueInEach(partitions);
     this.history = new History([
       ...this.#queues.map((name) => ({ name, kind: 'queue', isOrdered: true }) as const),
+      { name: keyed.name, kind: 'queue', isOrdered: false, isOrderedByKey: true },
       ...subscriptions.map(({ name }) => ({ name, kind: 'subscription', isOrdered: false }) as const),
     ]);
-    const streams = [...this.#queues.map(queueStream), topicStream(partitions)];
+    const streams = [...this.#queues.map(queueStream), keyedStream, topicStream(partitions)];
     const place = { client, history: this.history };
     this.#producers = streams.flatMap((stream) =>
       Array.from({ length: producersPerQueue }, () => new Producer({ ...place, stream, random: random.fork() })),
@@ -47,6 +59,7 @@ export class Workload {
     const create = (path: string, body: unknown, method: 'POST' | 'PUT' = 'POST') =>
       this.#client.insist({ method, path, body, timeoutMs: deadlineMs });
     for (const name of this.#queues) await create(queuePaths.all, { name, ...options });
+    await create(queuePaths.all, { ...keyed, ...options });
     await create(topicPaths.all, topic);
     for (const { name, filter } of subscriptions) {
       await create(subscriptionPaths.one(name), { filter, ...options }, 'PUT');
@@ -102,6 +115,14 @@ function queueInEach(partitions: number): string[] {
 function queueStream(name: string): Stream {
   return { name, place: () => ({ fields: { queue: name }, groups: [name], counter: name }) };
 }
+
+const keyedStream: Stream = {
+  name: keyed.name,
+  place(random) {
+    const fields = { queue: keyed.name, key: `k${random.between(1, 300)}`, priority: random.pick([0, 0, 5, 9]) };
+    return { fields, groups: [keyed.name], counter: keyed.name };
+  },
+};
 
 /**
  * Picks random destinations in the test topic. The key selects the partition and its sequence counter. The path selects

@@ -1,5 +1,4 @@
 import type { GroupFold } from '../../../core/group/group-fold.ts';
-import { mustWaitForConsumers } from '../../../core/partition/seeking.ts';
 import type { NaiveDefinition } from '../naive-catalog.ts';
 import { auditGroup, liveGroups } from './audit-groups.ts';
 import { auditTopics } from './audit-topics.ts';
@@ -21,7 +20,7 @@ export function isSettled(fold: GroupFold): boolean {
 
 /** Whether every remaining seek is blocked until consumers take the messages that it returned. */
 export function isInPlace(fold: GroupFold): boolean {
-  return [...fold.seeking].every((group) => group.seek && mustWaitForConsumers(group, group.seek));
+  return [...fold.seeking].every((group) => group.isSeekStalled);
 }
 
 /** Checks that listings match the catalog's log. */

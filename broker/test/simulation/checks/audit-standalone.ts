@@ -4,6 +4,7 @@ import { MemoryStorageAdapter } from '../../../../storage-adapters/memory-storag
 import { placesOf } from '../../../core/routing/place.ts';
 import type { QueueRunner } from '../../../runtime/partition/partition-runner.ts';
 import { installSnapshot } from '../../../runtime/store/snapshot.ts';
+import { isBlocked } from '../naive-queue.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { auditReplicas } from './audit-cluster.ts';
@@ -99,10 +100,12 @@ function readyIn({ models, time }: Audited, { partition, machine, log }: QueueRu
   const group = log.fold.groups.get(id);
   const dispatcher = machine?.dispatcher(id);
   if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) return [];
-  const messages = models.get(partition)?.queues.get(id)?.messages ?? [];
+  const queue = models.get(partition)?.queues.get(id);
+  if (queue === undefined || queue.isThrottled) return [];
   const isFree = (offset: number) => group.stateOf(offset) === 'waiting' && !dispatcher?.isTaken(offset);
   // On a full disk an expired message cannot be removed, but it must not be delivered.
-  return messages
+  return queue.messages
     .filter(({ offset, publishedAt }) => isFree(offset) && group.deadlineOf(offset, publishedAt) > time.now)
+    .filter((message) => isBlocked(queue, message) === false)
     .map(({ offset }) => `${partition}-${offset}`);
 }

@@ -1,6 +1,6 @@
 import type { Delivery, SettleResult } from '../../../router/router.ts';
 import type { NaivePartition } from '../naive-partition.ts';
-import { deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';
+import { deadlineOf, isBlocked, isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';
 import { placeOf, type Send, SendLedger } from './send-ledger.ts';
 
 /** Positions of fields in a lease token. */
@@ -126,6 +126,7 @@ export class Ledger extends SendLedger {
       const leasedAt = found ? this.#leasedSince(found.queue, delivery, now, leaseMs) : now;
       if (found !== undefined) {
         this.#checkTime(found, delivery, leasedAt);
+        this.#checkKey(found, delivery);
         this.#checkLeft(found, delivery, leasedAt);
         this.#checkPause(found.queue, delivery, askedAt, leaseMs);
       }
@@ -167,7 +168,7 @@ export class Ledger extends SendLedger {
     if (record.wasDelivered) return false;
     record.wasDelivered = true;
     const wasUnseen = attempt > 1 || found.message.deaths > 0 || send.startedAt < this.#unseenBefore(queue);
-    if (wasUnseen || send.dueAt > 0 || mayComeLate(found.queue)) return false;
+    if (wasUnseen || send.dueAt > 0 || mayComeLate(found.queue) || isReordered(found)) return false;
     // A seek counts no attempt for the leases that it ends, and redelivers out of order.
     if (found.message.offset < found.queue.movedAt) return false;
     this.#checkOrder(found.queue, id, askedAt);
@@ -218,6 +219,12 @@ export class Ledger extends SendLedger {
     const deadline = deadlineOf(queue, message);
     if (leasedAt - this.skewMs >= deadline)
       this.report('late', `${id} expires at ${deadline} and was leased at ${leasedAt}`);
+  }
+
+  /** Checks key order. A late answer may predate a redrive or seek, which moves a message within its key. */
+  #checkKey({ queue, message }: Found, { id }: Delivery): void {
+    if (message.wasRedriven || queue.moves > 0 || !isBlocked(queue, message)) return;
+    this.report('out of order', `${id} of ${queue.name} is delivered while its key is blocked`);
   }
 
   /** Checks that the next leader honours a lease that was handed over, unless the consumer gave the message back. */
@@ -442,6 +449,11 @@ export class Ledger extends SendLedger {
     }
     return record;
   }
+}
+
+/** Whether key order, fair turns or a priority may deliver the message out of log order. */
+function isReordered({ queue, message }: Found): boolean {
+  return message.priority > 0 || ((queue.isOrdered || queue.isFair) && message.key !== '');
 }
 
 /** Whether a seek has ended the lease. */

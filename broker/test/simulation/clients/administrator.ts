@@ -55,7 +55,8 @@ export class Administrator implements Participant {
 
   async create(queue: string): Promise<void> {
     const { queues, actor } = this.#world;
-    const options = this.#options();
+    const byKey = () => this.#random.weighted({ none: 3, key: 1 });
+    const options = { ...this.#options(), ordered: byKey(), fairBy: byKey() };
     const removals = queues.removals(queue);
     const outcome = await this.#attempt(`creates ${queue}`, ['queue_exists'], async (router) => {
       const { name, id } = await router.createQueue(actor, queue, options);
@@ -80,6 +81,9 @@ export class Administrator implements Participant {
       ttlMs: this.#random.chance(0.3) ? this.#random.between(200, 4_000) : 0,
       expiredTo: this.#random.pick(['drop', 'dead'] as const),
       dedupWindowMs: this.#random.pick([0, 300, 2_000, 300_000]),
+      ...(random.chance(0.2) ? { retryDelayMs: 100, retryMaxDelayMs: 500, retryJitter: 50 } : { retryDelayMs: 0 }),
+      rate: random.chance(0.08) ? `${random.between(3, 20)}/s` : '',
+      maxLeased: random.chance(0.08) ? random.between(1, 5) : 0,
     };
   }
 

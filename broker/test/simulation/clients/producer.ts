@@ -48,6 +48,8 @@ export class Producer implements Participant {
   readonly #style: ProducerStyle;
   readonly #takeAim: TakeAim;
   readonly #sequences = new Map<number, number>();
+  /** Whether some messages get a priority or their own retry options. */
+  readonly #isPicky: boolean;
   #lives = 0;
   #sent = 0;
   #batches = 0;
@@ -65,6 +67,7 @@ export class Producer implements Participant {
     this.#random = random;
     this.#habits = habits;
     this.#style = style;
+    this.#isPicky = random.chance(0.3);
   }
 
   async run(): Promise<void> {
@@ -125,6 +128,9 @@ export class Producer implements Participant {
         dueAt,
         ttlMs,
         dedupId,
+        ...(this.#isPicky && this.#random.chance(0.4) && { priority: this.#random.pick([1, 5, 9]) }),
+        ...(this.#isPicky &&
+          this.#random.chance(0.2) && { maxAttempts: this.#random.between(1, 5), retryDelayMs: 200 }),
         sequence: this.#style === 'sequenced' ? sequence : undefined,
       },
     };

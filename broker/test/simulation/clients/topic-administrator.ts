@@ -157,7 +157,9 @@ export class TopicAdministrator implements Participant {
     const { subscriptions, actor, topicLedger } = this.#world;
     const removals = subscriptions.removals(name);
     const reading = { filter: this.#filter(), start: this.#start() };
-    const options = this.#options();
+    // Key order cannot be changed, and this call may update an existing subscription. So the name decides.
+    const ordered = name === this.#world.subscriptions.names[1] ? 'key' : 'none';
+    const options = { ...this.#options(), ordered } as const;
     const expected = ['subscription_exists', 'subscription_not_found', 'topic_not_found'] as const;
     const what = `subscribes ${name} to ${reading.filter} from ${JSON.stringify(reading.start)}`;
     const outcome = await this.#attempt(what, expected, async (router) => {

@@ -1,0 +1,128 @@
+import type { DeliveryGroup } from '../group/delivery-group.ts';
+import type { KnownMatches, MatchRun } from '../group/known-matches.ts';
+import { type Candidate, MatchWindow } from './match-window.ts';
+
+/** The most message offsets that one read of the message index returns. */
+export const scanLimit = 1_000;
+
+/** Walks through the ready messages of a queue or subscription, oldest first. It picks each once, unless it is put back. */
+export class BacklogReader {
+  readonly #group: DeliveryGroup;
+  readonly #matches: KnownMatches;
+  readonly #skips: (offset: number) => boolean;
+  // Every match below this offset has ended, was picked or skipped, is in an exception set or is in `#released`.
+  #position: number;
+  #returnedFrom = 0;
+  readonly #released: Candidate[] = [];
+  readonly #window = new MatchWindow();
+  /** Where the stored index of message offsets ended when its scan began. The scan may miss blocks stored since. */
+  #scanEnd = 0;
+
+  /** Starts at the oldest message. `skips` names the messages to leave out, such as leased ones. */
+  constructor(group: DeliveryGroup, matches: KnownMatches, skips: (offset: number) => boolean) {
+    this.#group = group;
+    this.#matches = matches;
+    this.#skips = skips;
+    this.#position = group.cursor;
+  }
+
+  get hasReleased(): boolean {
+    return this.#released.length > 0;
+  }
+
+  /** Adds requeued messages to `picked`, until it has `wanted`. Stops at the position of a running seek. */
+  pickReturned(picked: Candidate[], wanted: number): void {
+    const { returned, seek } = this.#group;
+    for (let i = returned.indexFrom(this.#returnedFrom); i < returned.count && picked.length < wanted; i++) {
+      const offset = returned.offsetAt(i);
+      if (seek !== undefined && offset >= seek.next) return;
+      this.#returnedFrom = offset + 1;
+      if (!this.#skips(offset)) picked.push({ offset, from: offset });
+    }
+  }
+
+  /**
+   * Adds messages that wait in log order to `picked`, until it has `wanted`, and sorts it. Returns 'stored' if the next
+   * ones must be looked up with a scan.
+   */
+  pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
+    this.#pickReleased(picked, wanted);
+    const isMixed = picked.length > 0;
+    const rest = this.#pickNew(picked, wanted);
+    if (isMixed) picked.sort((a, b) => a.offset - b.offset);
+    return rest;
+  }
+
+  /** Returns the offset from which to scan the stored index. Pass the scan's result to `scanned`. */
+  beginScan(): number {
+    this.#scanEnd = this.#matches.storedUntil(this.#group.id);
+    return this.#window.left > 0 ? this.#window.end : this.#position;
+  }
+
+  scanned(run: MatchRun | undefined): void {
+    if (run !== undefined) this.#window.add(run);
+    else if (this.#window.left > 0) this.#window.nothingBelow(this.#scanEnd);
+    else this.#position = Math.max(this.#position, this.#scanEnd);
+  }
+
+  /** Rewinds the search for requeued messages, so that the one at this offset is picked. */
+  returned(offset: number): void {
+    this.#returnedFrom = Math.min(this.#returnedFrom, offset);
+  }
+
+  /** Lets a message be picked again. */
+  putBack({ offset, from }: Candidate): void {
+    if (this.#group.returned.has(offset)) this.returned(offset);
+    else if (offset < this.#position && this.#group.isWaitingInOrder(offset)) {
+      const before = this.#released.findLastIndex((other) => other.offset <= offset);
+      if (this.#released[before]?.offset !== offset) this.#released.splice(before + 1, 0, { offset, from });
+    }
+  }
+
+  #pickReleased(picked: Candidate[], wanted: number): void {
+    let looked = 0;
+    for (const candidate of this.#released) {
+      if (picked.length >= wanted) break;
+      looked += 1;
+      if (this.#isWanted(candidate)) picked.push(candidate);
+    }
+    this.#released.splice(0, looked);
+  }
+
+  #pickNew(picked: Candidate[], wanted: number): 'stored' | undefined {
+    while (picked.length < wanted) {
+      if (this.#window.left === 0) {
+        this.#skipSettled();
+        const next = this.#matches.after(this.#group.id, this.#position, scanLimit);
+        if (next === 'stored' || next === undefined) return next;
+        this.#window.add(next);
+      } else if (picked.length === 0 && this.#isShort(wanted)) return 'stored';
+      this.#takeFromWindow(picked, wanted);
+    }
+    return undefined;
+  }
+
+  /** Whether too few message offsets are buffered, so that more should be loaded from the index before reading. */
+  #isShort(wanted: number): boolean {
+    return this.#window.left < wanted && this.#window.end < this.#matches.storedUntil(this.#group.id);
+  }
+
+  #skipSettled(): void {
+    const { cursor, settled } = this.#group;
+    const position = Math.max(this.#position, cursor);
+    this.#position = settled.endOfIntervalAt(position) ?? position;
+  }
+
+  #takeFromWindow(picked: Candidate[], wanted: number): void {
+    while (picked.length < wanted) {
+      const candidate = this.#window.take();
+      if (candidate === undefined) return;
+      this.#position = candidate.offset + 1;
+      if (this.#isWanted(candidate)) picked.push(candidate);
+    }
+  }
+
+  #isWanted({ offset }: Candidate): boolean {
+    return this.#group.isWaitingInOrder(offset) && !this.#skips(offset);
+  }
+}

@@ -1,0 +1,67 @@
+import { parseRate } from '../../../proto/typed-rate.ts';
+import type { DeliveryGroup } from '../group/delivery-group.ts';
+import { Deadlines } from './deadlines.ts';
+
+/** Deliveries are counted in this many slots per period. That bounds the memory, and costs at most 1 % of the rate. */
+const slotsPerPeriod = 100;
+
+/** A number of deliveries, and the time of the last of them in ms since 1970. */
+interface Slot {
+  at: number;
+  count: number;
+}
+
+/** Enforces the `rate` option with a sliding window: no period has more deliveries than the rate allows. */
+export class RateLimits {
+  /** Ids of the queues and subscriptions whose consumers wait for the rate, by the time when delivery may go on. */
+  readonly waiting = new Deadlines<number>(4);
+  /** The deliveries of the last period, oldest first, by queue or subscription. */
+  readonly #slots = new Map<number, Slot[]>();
+
+  /** The number of messages that may be delivered now. If it is 0, the queue or subscription is added to `waiting`. */
+  allowance(group: DeliveryGroup, now: number): number {
+    if (group.definition.rate === undefined) return Number.POSITIVE_INFINITY;
+    const { count, periodMs } = parseRate(group.definition.rate)!;
+    const slots = this.#slotsOf(group, now);
+    while (slots.length > 0 && slots[0]!.at + periodMs <= now) slots.shift();
+    const left = slots.reduce((rest, slot) => rest - slot.count, count);
+    if (left <= 0) this.waiting.add(group.id, slots[0]!.at + periodMs);
+    return Math.max(0, left);
+  }
+
+  delivered(group: DeliveryGroup, count: number, now: number): void {
+    if (group.definition.rate === undefined || count === 0) return;
+    const slotMs = parseRate(group.definition.rate)!.periodMs / slotsPerPeriod;
+    const slots = this.#slotsOf(group, now);
+    const isSameSlot = slots.length > 0 && Math.floor(slots.at(-1)!.at / slotMs) === Math.floor(now / slotMs);
+    slots.push({ at: now, count: count + (isSameSlot ? slots.pop()!.count : 0) });
+  }
+
+  /** The recent deliveries of each queue and subscription as flat pairs of time and count, for the next leader. */
+  recent(): Map<number, number[]> {
+    const pairs = (slots: readonly Slot[]) => slots.flatMap(({ at, count }) => [Math.ceil(at), count]);
+    return new Map(Array.from(this.#slots, ([id, slots]) => [id, pairs(slots)]));
+  }
+
+  remove(group: number): void {
+    this.#slots.delete(group);
+  }
+
+  /** Shifts the recorded deliveries after a clock jump, so that they keep their age. */
+  clockSet(byMs: number, now: number): void {
+    for (const slots of this.#slots.values()) for (const slot of slots) slot.at += byMs;
+    for (const group of this.waiting.takeAll()) this.waiting.add(group, now);
+  }
+
+  #slotsOf({ id, recentDeliveries }: DeliveryGroup, now: number): Slot[] {
+    let slots = this.#slots.get(id);
+    if (slots === undefined) {
+      slots = [];
+      for (let i = 0; i < recentDeliveries.length; i += 2) {
+        slots.push({ at: Math.min(recentDeliveries[i]!, now), count: recentDeliveries[i + 1]! });
+      }
+      this.#slots.set(id, slots);
+    }
+    return slots;
+  }
+}

@@ -1,0 +1,28 @@
+import type { IRetry } from '../../../proto/log-messages.ts';
+import { hashText } from '../../../proto/partition-hash.ts';
+import type { LeaseClaim } from './lease-token.ts';
+
+/**
+ * The pause after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own` retry delay ignores
+ * the pauses of its queue or subscription.
+ */
+export function retryPauseMs(shared: IRetry, own: IRetry | null | undefined, delivery: LeaseClaim): number {
+  const { retryDelayMs, retryMaxDelayMs, retryJitter } = own?.retryDelayMs ? own : shared;
+  if (!retryDelayMs) return 0;
+  const { group, offset, attempt } = delivery;
+  const pauseMs = Math.min(retryDelayMs * 2 ** (attempt - 1), retryMaxDelayMs || retryDelayMs);
+  if (!retryJitter) return pauseMs;
+  // A hash spreads retries as well as a random number does, and lets a delivery announce its pause.
+  const fraction = hashText(`${group}/${offset}/${attempt}`) / 2 ** 32;
+  return Math.ceil(pauseMs * (1 - (fraction * retryJitter) / 100));
+}
+
+/** Explains why retry options contradict each other. Undefined if they do not. */
+export function retryContradiction({ retryDelayMs, retryMaxDelayMs, retryJitter }: IRetry): string | undefined {
+  if (!retryDelayMs) {
+    return retryMaxDelayMs || retryJitter ? 'retryMaxDelayMs and retryJitter need a retryDelayMs.' : undefined;
+  }
+  return retryMaxDelayMs && retryMaxDelayMs < retryDelayMs
+    ? 'retryMaxDelayMs must be at least retryDelayMs.'
+    : undefined;
+}

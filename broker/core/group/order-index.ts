@@ -1,0 +1,216 @@
+import { limits } from '../../../proto/limits.ts';
+import type { IFilledMessage, IMessage, IOrderBlock, IRetry } from '../../../proto/log-messages.ts';
+import { DeliveryOrder, indexedStates, type OrderedMessage, usesKeys } from './delivery-order.ts';
+import type { GroupDefinition } from './group-definition.ts';
+import type { GroupOptions } from './group-options.ts';
+import { type BlockObserver, blockRowsMax, type Row, SortedTable, TableBlock } from './sorted-table.ts';
+
+export interface IndexedMessage extends OrderedMessage {
+  readonly size: number;
+  /** The message's own retry options. */
+  readonly retry: IRetry | undefined;
+}
+
+/** A message's priority (`lane`), key hash and retry options, as far as its queue or subscription needs them. */
+export type OrderFields = Pick<IFilledMessage, 'lane' | 'keyHash' | 'retry'>;
+
+/** Whether a queue or subscription with these options keeps the message in its order index. */
+export function isIndexed(options: GroupOptions, { lane, retry }: OrderFields): boolean {
+  return Boolean(lane || retry) || usesKeys(options);
+}
+
+/** Picks the fields of a message for the order index. Unused fields are left out. */
+export function orderFieldsOf(options: GroupOptions, { lane, retry, key, keyHash, stream }: IMessage): OrderFields {
+  const fields: OrderFields = {};
+  if (lane) fields.lane = lane;
+  if (retry) fields.retry = retry;
+  // The topic's id is mixed in, so that equal keys of different topics do not wait for each other.
+  if (key && usesKeys(options)) fields.keyHash = ((keyHash ?? 0) + Math.imul(stream ?? 0, 0x9e3779b1)) >>> 0 || 1;
+  return fields;
+}
+
+const rowWidth = 11;
+
+function toRow({ offset, from, size, key, priority, state, round, retry }: IndexedMessage): Row {
+  const row = [offset, offset - from, size, key, priority, indexedStates.indexOf(state), round];
+  row.push(retry?.maxAttempts ?? 0, retry?.retryDelayMs ?? 0, retry?.retryMaxDelayMs ?? 0, retry?.retryJitter ?? 0);
+  return row;
+}
+
+function fromRow(row: Row): IndexedMessage {
+  const hasRetry = row[7]! > 0 || row[8]! > 0;
+  return {
+    offset: row[0]!,
+    from: row[0]! - row[1]!,
+    size: row[2]!,
+    key: row[3]!,
+    priority: row[4]!,
+    state: indexedStates[row[5]!]!,
+    round: row[6]!,
+    retry: hasRetry
+      ? { maxAttempts: row[7]!, retryDelayMs: row[8]!, retryMaxDelayMs: row[9]!, retryJitter: row[10]! }
+      : undefined,
+  };
+}
+
+/**
+ * The key, priority and retry options of the unfinished messages and dead letters of one queue or subscription, by
+ * offset. Part of the replicated state. It holds only the messages for which `isIndexed` is true.
+ */
+export class OrderIndex {
+  order: DeliveryOrder;
+  readonly #rows: SortedTable;
+  /** The options at the time of creation. Only `ordered` and `fairBy` are used, and they never change. */
+  readonly #options: GroupOptions;
+
+  /** Creates an empty index. Pass `blocks` to restore a checkpoint. */
+  constructor(options: GroupOptions, observer: BlockObserver, blocks?: readonly TableBlock[]) {
+    this.#options = options;
+    this.#rows = new SortedTable(rowWidth, 1, observer);
+    this.order = this.#emptyOrder();
+    if (blocks !== undefined) this.#rows.restore(blocks);
+    for (const row of this.#rows.from([0])) this.order.update(undefined, fromRow(row));
+  }
+
+  get count(): number {
+    return this.#rows.count;
+  }
+
+  get memoryBytes(): number {
+    return this.#rows.memoryBytes + this.order.memoryBytes;
+  }
+
+  get(offset: number): IndexedMessage | undefined {
+    const row = this.#rows.get([offset]);
+    return row && fromRow(row);
+  }
+
+  /** Whether `order` decides when the message at this offset is delivered. */
+  orders(offset: number): boolean {
+    return this.order.live > 0 && this.order.covers(this.get(offset));
+  }
+
+  /** Adds a message at the end of its key. A message that a seek delivers again takes its place in log order. */
+  add(message: IFilledMessage, from: number, isSought: boolean): void {
+    const [offset, size, key, priority] = [
+      message.offset ?? 0,
+      message.size ?? 0,
+      message.keyHash ?? 0,
+      message.lane ?? 0,
+    ];
+    const round = isSought ? this.order.firstRound(key) : this.order.lastRound(key, offset);
+    const state = message.dueAt ? 'delayed' : 'ready';
+    this.#write(undefined, { offset, from, size, key, priority, state, round, retry: message.retry ?? undefined });
+  }
+
+  /** Changes the state of indexed messages. A delayed message or a dead letter joins at the end of its key. */
+  setState(offsets: readonly number[], state: 'ready' | 'retrying'): void {
+    for (const offset of offsets) {
+      const before = this.get(offset);
+      if (before === undefined) continue;
+      const joins = before.state === 'delayed' || before.state === 'dead';
+      this.#write(before, { ...before, state, round: joins ? this.order.lastRound(before.key, offset) : before.round });
+    }
+  }
+
+  /** Removes the messages at offsets [from, to). Dead letters stay, because a redrive needs their key and priority. */
+  end(from: number, to: number, isDead: boolean): void {
+    for (let next = from; next < to; ) {
+      const row = this.#rows.first([next]);
+      if (row === undefined || row[0]! >= to) return;
+      const before = fromRow(row);
+      this.#write(before, isDead ? { ...before, state: 'dead' } : undefined);
+      next = before.offset + 1;
+    }
+  }
+
+  /** Removes all messages except the dead letters at these offsets. */
+  clear(deadOffsets: Iterable<number> = []): void {
+    const kept = new SortedTable(rowWidth, 1);
+    for (const offset of deadOffsets) {
+      const row = this.#rows.get([offset]);
+      if (row !== undefined) kept.set(row);
+    }
+    this.#rows.clear();
+    for (const row of kept.from([0])) this.#rows.set(row);
+    this.order = this.#emptyOrder();
+  }
+
+  #write(before: IndexedMessage | undefined, after: IndexedMessage | undefined): void {
+    if (after === undefined) this.#rows.remove([before!.offset]);
+    else this.#rows.set(toRow(after));
+    this.order.update(before, after);
+  }
+
+  #emptyOrder(): DeliveryOrder {
+    return new DeliveryOrder(this.#options, (offset) => this.get(offset)!);
+  }
+}
+
+/** The checkpoint keys of order index blocks start here: above all ids, and below the blocks of retained messages. */
+const firstPart = 2 ** 51;
+
+interface IndexOwner {
+  readonly definition: GroupDefinition;
+  index: OrderIndex | undefined;
+}
+
+/** Creates the order indexes of a partition. Each block is a checkpoint part, so only changed blocks are written. */
+export class OrderIndexes {
+  /** The number of blocks ever created. It gives each block its checkpoint key. */
+  created = 0;
+  readonly parts = new Map<number, { readonly group: number; readonly block: TableBlock }>();
+  readonly #dirty: Set<number>;
+
+  /** `dirty` collects the keys of the parts that the next checkpoint must write or delete. */
+  constructor(dirty: Set<number>) {
+    this.#dirty = dirty;
+  }
+
+  /** False if no index can have reached its limit, so that a publish need not check each subscription. */
+  get mayBeFull(): boolean {
+    return this.parts.size * blockRowsMax >= limits.indexedMax;
+  }
+
+  /** Indexes a new message of a queue or subscription, if it needs that. `from` is the offset after the previous one. */
+  add(owner: IndexOwner, message: IFilledMessage, from: number, isSought = false): void {
+    if (!isIndexed(owner.definition, message)) return;
+    owner.index ??= this.#create(owner);
+    owner.index.add(message, from, isSought);
+  }
+
+  encode(part: number): IOrderBlock | undefined {
+    const found = this.parts.get(part);
+    return found && { group: found.group, rows: found.block.encode() };
+  }
+
+  /** Loads one block of a checkpoint. Call `attach` after the last one. */
+  restore(part: number, { group, rows }: IOrderBlock): void {
+    const block = TableBlock.decode(rows!, rowWidth);
+    block.part = part;
+    this.parts.set(part, { group: group ?? 0, block });
+  }
+
+  /** Builds the indexes of the restored queues and subscriptions from their blocks. */
+  attach(owners: ReadonlyMap<number, IndexOwner>): void {
+    for (const [id, parts] of Map.groupBy(this.parts.values(), ({ group }) => group)) {
+      const owner = owners.get(id)!;
+      const blocks = parts.map(({ block }) => block);
+      owner.index = this.#create(owner, blocks);
+    }
+  }
+
+  #create({ definition }: IndexOwner, blocks?: readonly TableBlock[]): OrderIndex {
+    const changed = (block: TableBlock) => {
+      if (block.part === 0) {
+        block.part = firstPart + this.created++;
+        this.parts.set(block.part, { group: definition.id, block });
+      }
+      this.#dirty.add(block.part);
+    };
+    const removed = ({ part }: TableBlock) => {
+      if (this.parts.delete(part)) this.#dirty.add(part);
+    };
+    return new OrderIndex(definition, { changed, removed }, blocks);
+  }
+}

@@ -1,0 +1,66 @@
+// Checks the options of queues and subscriptions, and converts them to the form that the log stores.
+import { QueueOptionsPatch } from '../../proto/http/queues.ts';
+import { groupOptions, type OptionSpec } from '../../proto/options.ts';
+import { parseRate } from '../../proto/typed-rate.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import { retryContradiction } from '../core/dispatch/retry-policy.ts';
+import { decodeGroupOptions, defaultGroupOptions, type GroupOptions } from '../core/group/group-options.ts';
+import { checkFields, invalidField } from './input-checks.ts';
+import type * as api from './router.ts';
+
+export type GroupPatch = Partial<api.GroupOptions>;
+type GroupKind = GroupRecord['kind'];
+
+/**
+ * Validates the options of a new queue or subscription, or merges changed ones into `before`. `partitions` is the
+ * number of partitions that it reads.
+ */
+export function toGroupOptions(
+  kind: GroupKind,
+  patch: GroupPatch,
+  partitions = 1,
+  before?: GroupOptions,
+): GroupOptions {
+  const { expiredTo, overflow, ...same } = checkFields(QueueOptionsPatch, patch);
+  const merged = decodeGroupOptions({
+    ...(before ?? defaultGroupOptions),
+    ...(same.retryDelayMs === 0 && { retryMaxDelayMs: 0, retryJitter: 0 }),
+    ...same,
+    ...(same.ordered === 'none' && { ordered: '' }),
+    ...(same.fairBy === 'none' && { fairBy: '' }),
+    ...(same.rate === '0' && { rate: '' }),
+    ...(expiredTo !== undefined && { deadOnExpiry: expiredTo === 'dead' }),
+    ...(overflow !== undefined && { dropOldest: overflow === 'drop-oldest' }),
+  });
+  if (merged.rate !== undefined && parseRate(merged.rate) === undefined) {
+    throw invalidField('rate', 'is not a rate such as 10/s, 30/m or 5/h, or 0 for no limit');
+  }
+  const detail =
+    (overflow && overflowFault(kind, overflow, merged)) ??
+    retryContradiction(merged) ??
+    (before && fixedFault(kind, before, merged)) ??
+    partitionsFault(partitions, merged);
+  if (detail !== undefined) throw new BrokerError('invalid_options', { detail });
+  return merged;
+}
+
+function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes }: GroupOptions): string | undefined {
+  if (kind === 'subscription' && overflow === 'reject') {
+    return 'A subscription cannot reject messages published to its topic: its overflow is drop-oldest.';
+  }
+  return maxLength === 0 && maxBytes === 0 ? 'An overflow needs a maxLength or a maxBytes.' : undefined;
+}
+
+function fixedFault(kind: GroupKind, before: GroupOptions, after: GroupOptions): string | undefined {
+  const specs = Object.entries(groupOptions) as [keyof GroupOptions, OptionSpec][];
+  const [changed] = specs.find(([name, { fixed }]) => fixed && before[name] !== after[name]) ?? [];
+  return changed && `${changed} cannot be changed. Create a new ${kind} instead.`;
+}
+
+/** Each partition's leader would enforce these options alone, so they would not hold for the whole subscription. */
+function partitionsFault(partitions: number, options: GroupOptions): string | undefined {
+  const name = (['rate', 'maxLeased', 'fairBy'] as const).find((one) => options[one] !== undefined);
+  if (partitions <= 1 || name === undefined) return undefined;
+  return `${name} needs a single partition, and this subscription reads ${partitions}. Use a queue, or a topic with one partition.`;
+}

@@ -25,7 +25,7 @@ import { decodeGroupState, encodeGroupState } from './group-state.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './order-index.ts';
 import { ProducerTable } from './producer-table.ts';
-import { RetainedIndex } from './retained-index.ts';
+import { RetainedIndex } from './retained-addresses.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Retained, RetainedIndex } from '../../core/group/retained-index.ts';
+import type { Retained, RetainedIndex } from '../../core/group/retained-addresses.ts';
 import type { TopicStream } from '../../core/group/topic-stream.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts';

@@ -1,10 +1,10 @@
-import { firstLevel, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { anyLevels, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { Publication } from './publication.ts';
-import { combine, isSystemTopic, type Subscription } from './subscriber.ts';
+import { combine, type Subscription } from './subscriber.ts';
 
 /** Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT lacks, so they get a prefix. */
 function levelsOf(text: string): string[] {
@@ -30,7 +30,9 @@ export class LiveDelivery {
     this.#startedAt = context.steady();
     this.reader = context.router.mqttTopics.openReader({
       deliver: (messages) => this.#deliver(messages),
-      missed: (topics, atMost) => this.#reportGap(topics, atMost),
+      missed: (topics, atMost) => {
+        for (const one of new Set(Array.from(this.#all, ({ subscriber }) => subscriber))) one.missed(topics, atMost);
+      },
     });
   }
 
@@ -91,17 +93,6 @@ export class LiveDelivery {
       const { matched } = subscriber;
       subscriber.matched = undefined;
       if (matched !== undefined && !matched.isDurable) subscriber.offer(publication, matched, position);
-    }
-  }
-
-  /** Tells the subscribers of these topics that the node could not read some of their messages in time. */
-  #reportGap(topics: readonly string[], atMost: number): void {
-    const affected = [...this.#all].filter(({ filter, isDurable }) => {
-      const topic = topicOfMqttFilter(filter);
-      return !isDurable && !isSystemTopic(filter) && (topic === undefined || topics.includes(topic));
-    });
-    for (const [subscriber, own] of Map.groupBy(affected, ({ subscriber }) => subscriber)) {
-      subscriber.missed({ qos: own.some(({ qos }) => qos > 0) ? 1 : 0 }, atMost);
     }
   }
 }

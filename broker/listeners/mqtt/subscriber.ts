@@ -1,4 +1,4 @@
-import { matchesMqttFilter } from '../../../proto/mqtt-names.ts';
+import { matchesMqttFilter, topicOfMqttFilter, topicOfName } from '../../../proto/mqtt-names.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
@@ -144,7 +144,7 @@ export class Subscriber implements Source {
     if (!isFull) this.send(publication, sendingOf(publication, match));
     // A delayed message comes long after its offset, so reading from there would repeat others.
     else if (position?.dueAt === 0) this.#fallBehind(position);
-    else if (position !== undefined) this.missed(match, 1);
+    else if (position !== undefined) this.missed([topicOfName(publication.topic)], 1);
   }
 
   /** Sends a message, or queues it. The caller limits the queue, for example by waiting for `emptied`. */
@@ -167,11 +167,16 @@ export class Subscriber implements Source {
     await this.#emptied.promise;
   }
 
-  /** Reports messages that left the log before they could be sent. A QoS 1 or 2 client learns of it by a disconnect. */
-  missed({ qos }: Pick<Match, 'qos'>, atMost: number): void {
+  /** Reports that these topics dropped messages before they were sent. A QoS 1 or 2 client learns of it by a disconnect. */
+  missed(topics: readonly string[], atMost: number): void {
+    const affected = [...this.#byFilter.values()].filter(({ filter, isDurable }) => {
+      const topic = topicOfMqttFilter(filter);
+      return !isDurable && !isSystemTopic(filter) && (topic === undefined || topics.includes(topic));
+    });
+    if (affected.length === 0) return;
     const { counts, connection } = this.#client;
     counts.noteDrop('too_slow', 'The topic dropped messages before the client had read them.', atMost);
-    if (qos > 0)
+    if (affected.some(({ qos }) => qos > 0))
       connection.close(
         new MqttError('quotaExceeded', `The client reads too slowly, and has missed up to ${atMost} messages.`),
       );
@@ -232,11 +237,7 @@ export class Subscriber implements Source {
       await this.emptied();
       if (this.#client.connection.isClosed) return;
       const { messages, next, missed } = await this.#reader.readAgain(partition, from);
-      if (missed > 0)
-        this.missed(
-          { qos: [...this.#byFilter.values()].some(({ qos, isDurable }) => qos > 0 && !isDurable) ? 1 : 0 },
-          missed,
-        );
+      if (missed !== undefined) this.missed(missed.topics, missed.atMost);
       for (const message of messages) this.#sendFromLog(message);
       behind.delete(partition);
       if (next < this.#reader.position(partition)) behind.set(partition, next);

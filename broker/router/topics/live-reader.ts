@@ -154,14 +154,17 @@ export class LiveReader {
   }
 
   /** Reads delivered messages again, for a client that fell behind. Delayed messages are left out until they are due. */
-  async readAgain(partition: number, from: number): Promise<{ messages: LiveMessage[]; next: number; missed: number }> {
+  async readAgain(
+    partition: number,
+    from: number,
+  ): Promise<{ messages: LiveMessage[]; next: number; missed: Answers['live']['missed'] }> {
     const { runtime, ports } = this.#directory;
     const read = () => ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
     const page = await retrying(runtime, () => !this.#isClosed, read);
     const next = Math.min(page.next, this.position(partition));
     const messages = page.rows.filter(({ offset }) => offset < next).map((row) => liveMessage(partition, row));
     const due = messages.filter((message) => message.dueAt <= runtime.now && this.#hasKnownRights(message));
-    return { messages: due, next, missed: page.missed?.atMost ?? 0 };
+    return { messages: due, next, missed: page.missed };
   }
 
   close(): void {

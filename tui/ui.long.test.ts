@@ -108,7 +108,7 @@ test('ten kilobytes are pasted as one text, and sent as they are', () =>
     await terminal.type('p');
     await terminal.until(/Send to orders/);
     await terminal.paste(JSON.stringify(value, undefined, 1));
-    await terminal.until(/"q": "quit/);
+    await terminal.until(/JSON, 9\.8 KiB/);
     await terminal.press('Enter');
     await terminal.until(/✔ Sent/);
     const [message] = await chasqui.queue('orders').receiveBatch({ waitMs: 5_000 });

@@ -1,3 +1,4 @@
+import { bytesText } from '../../commands/print/units.ts';
 import { type Field, FieldError, type Values } from '../../commands/verb.ts';
 import { errorText } from '../connection.ts';
 import type { Action, Page, Pane } from '../page.ts';
@@ -211,7 +212,9 @@ class Form implements Pane {
   }
 
   #hint(width: number): Line[] {
-    const { hint, kind } = this.#field;
+    const { kind, name } = this.#field;
+    const { value } = this.#text(this.#field);
+    const hint = name === 'payload' && value !== '' ? payloadHint(value) : this.#field.hint;
     if (this.#error !== undefined) return [[], ...paragraph(`✖ ${this.#error}`, width, 'danger').slice(0, 5)];
     return [[], ...paragraph(kind === 'choice' ? `${hint} (← → choose)` : hint, width, 'muted').slice(0, 2)];
   }
@@ -235,6 +238,16 @@ class Form implements Pane {
     return hidden.length === 0
       ? blocks
       : [...blocks, rows(this.#shown, 'more', [[span(`↓ ${hidden.join(', ')}`, 'muted')]])];
+  }
+}
+
+function payloadHint(text: string): string {
+  const size = bytesText(Buffer.byteLength(text));
+  try {
+    JSON.parse(text);
+    return `JSON, ${size}`;
+  } catch {
+    return /^\s*[{[]/.test(text) ? `Not valid JSON, ${size}` : `Text, ${size}`;
   }
 }
 

@@ -4,7 +4,7 @@ import { type Action, moveActions, type Pane } from '../page.ts';
 import type { CallOptions, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
-import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
+import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
 import { clamp, formatCount } from '../terminal/numbers.ts';
 import { truncateText } from '../terminal/text.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
@@ -343,8 +343,12 @@ export class List<Row> implements Pane {
       [span(isSelected ? '▸' : ' '), span(this.#marks.has(rowId) ? '●' : ' ', 'accent'), ...cells],
       width,
     );
+    // An inverse chart would look upside down.
     const styled = line.map(
-      (each) => ({ ...each, token: isFocused ? 'selected' : (each.token ?? 'selected-elsewhere') }) as const,
+      (each): Span => ({
+        ...each,
+        token: isFocused && each.token !== 'chart-in' ? 'selected' : (each.token ?? 'selected-elsewhere'),
+      }),
     );
     return clickable(isSelected ? styled : line, () => {
       const now = this.rows.findIndex((row) => id(row) === rowId);

@@ -20,6 +20,9 @@ const highest = (samples: Samples): number => Math.max(0, ...samples.map((sample
 const lastOf = (samples: Samples, count: number): Samples =>
   Array.from({ length: count }, (_, index) => samples[samples.length - count + index] ?? null);
 
+const topOf = (series: readonly Series[], seconds: number): number =>
+  highest(series.flatMap(({ samples }) => lastOf(samples, seconds)));
+
 /** Draws a bar for each sample, the top row first. Zero is a thin line, and any traffic is higher than that. */
 function bars(samples: Samples, top: number, height: number): string[] {
   // A full block in a one-row chart would touch the row above.
@@ -45,7 +48,7 @@ export function minuteSparkline(samples: Samples): string {
 
 /** Rates in one row, each with a chart of `seconds` bars. The charts share one scale. */
 export function rateLine(series: readonly Series[], seconds: number): Line {
-  const top = highest(series.flatMap(({ samples }) => lastOf(samples, seconds)));
+  const top = topOf(series, seconds);
   return series.flatMap(({ name, perSecond, samples }) => [
     span(`  ${name} `, 'muted'),
     span(seconds === 0 ? '' : `${bars(lastOf(samples, seconds), top, 1)[0]} `, `chart-${name}`),
@@ -53,10 +56,15 @@ export function rateLine(series: readonly Series[], seconds: number): Line {
   ]);
 }
 
+export const scaledRateLine = (series: readonly Series[], seconds: number): Line => [
+  span(`top ${formatCount(topOf(series, seconds))}/s`, 'muted'),
+  ...rateLine(series, seconds),
+];
+
 /** A heading, then a chart for each series. A bar is one second, and the heading gives the top of the common scale. */
 export function chartLines(series: readonly Series[], { width, height }: Size): Line[] {
   const seconds = Math.min(trafficSecondsMax, width - 6);
-  const top = roundUp(highest(series.flatMap(({ samples }) => lastOf(samples, seconds))));
+  const top = roundUp(topOf(series, seconds));
   const rates = series.map(({ name, perSecond }) => span(` ${name} ${formatRate(perSecond)}/s `, `chart-${name}`));
   const rows = Math.max(1, Math.floor((height - 1) / series.length));
   return [

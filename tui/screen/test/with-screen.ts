@@ -135,7 +135,7 @@ export function withScreen(
 export const keyEvents = (keys: string): KeyEvent[] =>
   [...keys.matchAll(/<([a-z-]+)>|./gsu)].map(([text, name]) => (name ? { name, text: '' } : { name: text, text }));
 
-const steadyNow = Date.parse('2030-01-01T12:00:00Z');
+export const steadyNow = Date.parse('2030-01-01T12:00:00Z');
 
 function makeSteady({ client, connection }: Screen): void {
   const read = connection.polls.read.bind(connection.polls);
@@ -161,7 +161,8 @@ function steady(value: unknown, key = ''): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, steady(each, name)]));
 }
 
-const steadyTime = (ms: number): number => steadyNow + (ms > Date.now() + 1_000 ? 25_000 : -90_000);
+const steadyTime = (ms: number): number =>
+  Math.abs(ms - steadyNow) < 3_600_000 ? ms : steadyNow + (ms > Date.now() + 1_000 ? 25_000 : -90_000);
 
 function steadyText(text: string, key: string): string {
   if (/^\d{4}-\d\d-\d\dT/.test(text)) return new Date(steadyTime(Date.parse(text))).toISOString();

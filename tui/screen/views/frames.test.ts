@@ -3,13 +3,13 @@ import * as assert from 'uvu/assert';
 import { eventTable, eventText } from '../../../proto/event-table.ts';
 import { lineWidth } from '../terminal/line.ts';
 import { createShop } from '../test/shop.ts';
-import { withScreen } from '../test/with-screen.ts';
+import { steadyNow, withScreen } from '../test/with-screen.ts';
 
-const events = (['node_down', 'leaders_changed', 'disk_full', 'node_back'] as const).map((code) => {
+const events = (['node_down', 'leaders_changed', 'disk_full', 'node_back'] as const).map((code, index) => {
   const facts = { peer: 'n3', partitions: 11, leaders: 'n1 17, n2 16', freeMiB: 48 };
   return {
     id: code,
-    at: new Date().toISOString(),
+    at: new Date(steadyNow - 600_000 + 70_000 * index).toISOString(),
     node: 'n1',
     code,
     level: eventTable[code].level,

@@ -9,8 +9,8 @@ import type { CallOptions } from '../polls.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../terminal/box.ts';
-import { chartLines, minuteSparkline, rateLine, type Series } from '../terminal/charts.ts';
-import { joinFacts, type Line, sliceLine, span, wrapFacts } from '../terminal/line.ts';
+import { chartLines, minuteSparkline, type Series, scaledRateLine } from '../terminal/charts.ts';
+import { joinFacts, type Line, span, wrapFacts } from '../terminal/line.ts';
 import { clamp } from '../terminal/numbers.ts';
 import { truncateName } from '../terminal/text.ts';
 
@@ -48,7 +48,7 @@ export const resourceColumns = {
     minWidth: 12,
     drop: 7,
     text: ({ traffic }) => minuteSparkline(traffic?.in ?? []),
-    token: () => 'chart-in',
+    token: ({ traffic }) => (traffic?.in.slice(-60).some(Boolean) ? 'chart-in' : undefined),
   },
   owner: { title: 'owner', drop: 10, text: ({ owner }) => owner, token: () => 'muted' },
   description: {
@@ -123,7 +123,11 @@ export function resourcePage<Row extends Resource>(
         ? splitColumns(lower, Math.min(trafficSecondsMax, Math.floor(area.width * 0.42)))
         : splitRows(
             lower,
-            clamp(parts.details(row, area.width - 2).verdict.length + 2, lower.height > 20 ? 5 : 3, lower.height - 6),
+            clamp(
+              parts.details(row, area.width - 2).verdict.length + 2,
+              clamp(Math.floor(lower.height / 3), 3, 5),
+              lower.height - 6,
+            ),
           );
     return [
       [list, upper],
@@ -145,7 +149,7 @@ function detailsBox(name: string, { verdict, series, counts, facts, table }: Det
   const factLines = facts.map((fact) => [span(fact, 'muted')]);
   if (height < 7) {
     const rest = height > verdict.length ? [[span(' '), ...joinFacts(factLines, width - 2)]] : [];
-    return { title, lines: [...verdict, ...rest], foot: sliceLine(rateLine(series, width < 70 ? 8 : 16), 2, width) };
+    return { title, lines: [...verdict, ...rest], foot: scaledRateLine(series, width < 70 ? 8 : 16) };
   }
   const cellWidth = Math.min(26, Math.floor((width - 4) / 2));
   const cells = counts.map(([label, value]) => [

@@ -8,7 +8,7 @@ import type { Action, Page, Pane } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
-import { chartLines, inAndOut } from '../../terminal/charts.ts';
+import { chartLines, inAndOut, minuteSparkline } from '../../terminal/charts.ts';
 import { joinFacts, span } from '../../terminal/line.ts';
 import { clamp, counted, formatRate } from '../../terminal/numbers.ts';
 import type { Token } from '../../terminal/theme.ts';
@@ -17,7 +17,18 @@ import { type Group, groupActions, groupColumns, nounOf, searchHint } from '../q
 import { lookOf, reasonText, troublesIn } from '../queues/verdict.ts';
 import { fetchWindow, showResource } from '../resources.ts';
 
-export const homeView: View = { name: 'home', open: homePage };
+export const homeView: View = { name: 'home', open: homePage, watch: recordFailures };
+
+/** The dead letters and redeliveries of the last minute, by second. A node keeps no history of them. */
+const failureHistory = () => new Map<number, Record<'dead' | 'redeliveredPerSecond', number>>();
+const currentSecond = ({ connection }: Screen): number => Math.floor(connection.now() / 1000);
+
+function recordFailures(screen: Screen): void {
+  const history = screen.keep(failureHistory);
+  const { value, error } = screen.connection.totals();
+  if (value !== undefined && error === undefined) history.set(currentSecond(screen), value);
+  if (history.size > 60) history.delete(history.keys().next().value!);
+}
 
 /** A row of "Needs attention". */
 interface Problem {
@@ -73,7 +84,16 @@ function homePage(screen: Screen): Page {
   };
 }
 
-function overviewPane({ connection }: Screen): Pane {
+function overviewPane(screen: Screen): Pane {
+  const { connection } = screen;
+  const trend = (of: 'dead' | 'redeliveredPerSecond'): string => {
+    const history = screen.keep(failureHistory);
+    const samples = Array.from(
+      { length: 60 },
+      (_, index) => history.get(currentSecond(screen) - 59 + index)?.[of] ?? null,
+    );
+    return screen.size.width < 110 ? '' : ` ${minuteSparkline(samples)}`.trimEnd();
+  };
   return {
     draw: ({ width, height }) => {
       const title = [span('Broker', 'title')];
@@ -82,8 +102,8 @@ function overviewPane({ connection }: Screen): Pane {
       const stored = connection.cluster().value?.storage.bytes;
       const facts = [
         `${counted(totals.messages, 'message')} waiting`,
-        counted(totals.dead, 'dead letter'),
-        `redelivered ${formatRate(totals.redeliveredPerSecond)}/s`,
+        counted(totals.dead, 'dead letter') + trend('dead'),
+        `redelivered ${formatRate(totals.redeliveredPerSecond)}/s${trend('redeliveredPerSecond')}`,
         ...(stored === undefined ? [] : [`store ${bytesText(stored)}`]),
         ...(totals.programs === undefined ? [] : [counted(totals.programs, 'program')]),
       ];

@@ -42,7 +42,7 @@ function userList(screen: Screen): List<User> {
   return new List<User>(screen, {
     title: () => [
       span('Users', 'title'),
-      span(me?.admin === false ? '  Only admins see other users' : '  :user lists more commands', 'muted'),
+      span(me?.admin === false ? ' (Only admins see other users)' : ' (:user lists more commands)', 'muted'),
     ],
     noun: 'user',
     order: 'name',

@@ -1,6 +1,6 @@
 import { BrokerError } from '../core/broker-error.ts';
-import { isShownTo } from '../core/catalog/allowed.ts';
-import type { QueueRecord } from '../core/catalog/catalog-record.ts';
+import { isShownTo, withTopicPrivacy } from '../core/catalog/allowed.ts';
+import type { GroupRecord, QueueRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { QueryOf, RankedPart, RankedQueue, Ranking, RankPlace } from '../runtime/queries/partition-query.ts';
 import { isBefore, Nearest, type RankWindow } from '../runtime/queries/rank-queues.ts';
 import { waitFor } from '../runtime/time/clock.ts';
@@ -181,7 +181,8 @@ async function nodeTotals(directory: Directory, actor: Actor, seconds: number | 
   const hidden = new Map(ports.all.map((port) => [port, [] as number[]]));
   const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
     const records = directory.records(kind);
-    const others = actor.admin && actor.scope === undefined ? [] : records.sorted().filter((one) => !isShown(one));
+    const candidates = actor.scope ? records.sorted() : actor.admin ? [] : privateRecords(directory, kind);
+    const others = candidates.filter((one) => !isShown(one));
     for (const record of others) for (const port of ports.ofRecord(record)) hidden.get(port)!.push(record.id);
     return records.size - others.length;
   };
@@ -198,4 +199,17 @@ async function nodeTotals(directory: Directory, actor: Actor, seconds: number | 
     rssBytes: process.memoryUsage.rss(),
     ...(seconds !== undefined && { topics, subscriptions, traffic, missingPartitions: survey.missing.size }),
   };
+}
+
+const privateCache = new WeakMap<object, { readonly version: number; readonly found: (GroupRecord | TopicRecord)[] }>();
+
+/** The private queues, topics or subscriptions. They are cached, because each open screen asks once a second. */
+function privateRecords(directory: Directory, kind: 'queue' | 'topic' | 'subscription') {
+  const records = directory.records(kind);
+  const { highWatermark: version, fold } = directory.runtime.catalog.log;
+  if (privateCache.get(records)?.version !== version) {
+    const found = records.sorted().filter((record) => withTopicPrivacy(fold, record).options.private);
+    privateCache.set(records, { version, found });
+  }
+  return privateCache.get(records)!.found;
 }

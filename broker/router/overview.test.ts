@@ -237,4 +237,30 @@ scenario('a burst of dead letters is one event, and a few are none', async ({ qu
   );
 });
 
+scenario(
+  'pages of mostly idle queues equal those of a full sort, also after changes',
+  async ({ queue, send, ack, list, router, clock }) => {
+    for (let n = 0; n < 150; n++) await queue(`q${n}`, n % 29 === 0 ? 1 + (n % 3) : 0);
+    const changes = [
+      async () => {},
+      () => ack('q29', 9).then(() => clock.tick(200_000)),
+      () => send('q29', 5),
+      () => router.updateQueue(ann, 'q7', { private: true }),
+      () => router.deleteQueue(ann, 'q8'),
+    ];
+    const parts = ['first', 'last', ...['q0', 'q29', 'q31', 'q60', 'q99'].map((around) => ({ around }))] as const;
+    const queries = parts.flatMap((part) =>
+      (['asc', 'desc'] as const).map((order) => ({ sort: 'depth' as const, limit: 5, part, order })),
+    );
+    for (const change of changes) {
+      await change();
+      for (const query of queries) {
+        const pages = [await list(query, 'queue', bob), await router.listQueues(bob, query)];
+        const [quick, full] = pages.map(({ items, ...page }) => [page, items.map(({ name }) => name)]);
+        assert.equal(quick, full);
+      }
+    }
+  },
+);
+
 test.run();

@@ -151,7 +151,10 @@ class Listing {
     const { directory } = this.#survey;
     const records = directory.records(this.#kind);
     const { sort = 'name', part, cursor, limit } = this.#query;
-    if (sort === 'name' && this.#search.states.length === 0) return pageOfNames(records, this.#query, this.#isWanted);
+    // Leaders keep their queues sorted by name, which spares this node a pass over the whole catalog.
+    const isLeftToLeaders = this.#kind === 'queue' && this.#query.order !== 'desc';
+    if (sort === 'name' && this.#search.states.length === 0 && !isLeftToLeaders)
+      return pageOfNames(records, this.#query, this.#isWanted);
     const { order: given = sort === 'name' ? 'asc' : 'desc' } = this.#query;
     const order = sort === 'name' && given === 'desc' ? 'reverseNames' : given;
     const measured = this.#kind === 'queue' ? undefined : await this.#measure(this.#wanted());
@@ -163,7 +166,8 @@ class Listing {
     const page = await rankedPage(rankers, (name) => records.get(name), { order, from, limit, isCentred });
     const { start, total, next } = page;
     return {
-      items: page.records,
+      // A leader may not know yet that a queue has become private.
+      items: page.records.filter(this.#isWanted),
       cursor: next && formatCursor(sort, ` ${next.value} ${next.name}`),
       place: part && { start, total },
     };

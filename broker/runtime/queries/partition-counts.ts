@@ -91,7 +91,7 @@ export function topicParts(source: QuerySource, { ids, span }: QueryOf<'topics'>
 export function partitionTotals(source: QuerySource, { hidden = [], span }: QueryOf<'totals'>): Answers['totals'] {
   const { log, leader, now, redelivered } = source;
   let [messages, dead] = [log.fold.liveTotal, 0];
-  for (const group of log.fold.groups.values()) dead += group.dead.count;
+  for (const group of activeGroups(source)) dead += group.dead.count;
   const rates = { in: leader?.totals.in.rate(now) ?? 0, out: leader?.totals.out.rate(now) ?? 0 };
   const traffic = span && trafficOf(source, leader?.totals, span);
   const leaveOut = (id: number, side: 'in' | 'out') => {
@@ -196,4 +196,12 @@ async function oldestOffset(source: QuerySource, group: DeliveryGroup): Promise<
   const candidates = [group.returned.firstOffset(), group.scheduled.firstOffset(), inOrder[0]];
   const offsets = candidates.filter((offset) => offset !== undefined);
   return offsets.length === 0 ? undefined : Math.min(...offsets);
+}
+
+/** The queues and subscriptions that may have messages or recent traffic. */
+export function activeGroups({ leader, log }: QuerySource): DeliveryGroup[] {
+  const { groups } = log.fold;
+  const ids = leader?.activity.activeIds(groups);
+  if (ids === undefined || ids.size > groups.size / 2) return [...groups.values()];
+  return [...ids].map((id) => groups.get(id)).filter((group) => group !== undefined);
 }

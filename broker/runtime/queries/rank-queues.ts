@@ -5,7 +5,7 @@ import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { GroupDefinition } from '../../core/group/group-definition.ts';
 import { isCalm, loadLastDead, queueHealth } from './group-health.ts';
-import { cachedOldest, consumerNames, oldestMessages } from './partition-counts.ts';
+import { activeGroups, cachedOldest, consumerNames, oldestMessages } from './partition-counts.ts';
 import type { Answers, QueryOf, QueueMeasure, RankedPart, RankedQueue, Ranking } from './partition-query.ts';
 import { type QuerySource, readAtOnce } from './query-source.ts';
 
@@ -16,21 +16,79 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   const isWanted = wantedBy(query);
   const search = overview?.search ? parseListSearch(overview.search) : undefined;
   const measure = measureOf(source, overview?.sort ?? query.by);
+  // In most orders, all idle queues have the value 0.
+  const acceptsSends =
+    (source.leader?.activity.lacksCopiesSince ?? source.leader?.activity.diskFullSince) === undefined;
+  const skipsIdle = overview && overview.sort !== 'consumers' && !search?.states.length && acceptsSends;
   const queues: RankedQueue[] = [];
-  for (const group of source.log.fold.groups.values()) {
+  for (const group of skipsIdle ? activeGroups(source) : source.log.fold.groups.values()) {
     const { id, name } = group.definition;
     if (group.isSubscription || search?.matches(name) === false || !isWanted(group.definition)) continue;
     if (search?.states.length && !search.hasStates(queueHealth(source, group, now))) continue;
     queues.push({ id, name, value: measure(group) });
   }
-  return { ...rankAround(queues, query), ...(overview && { isOverview: true }) };
+  const ranked = skipsIdle ? rankWithIdle(queues, wantedByName(source, query), query) : rankAround(queues, query);
+  return { ...ranked, ...(overview && { isOverview: true }) };
+}
+
+/** Ranks the `measured` queues together with the rest of `byName`, of which it looks only at those near the page. */
+function rankWithIdle(
+  measured: readonly RankedQueue[],
+  byName: readonly RankedQueue[],
+  window: RankWindow,
+): RankedPart {
+  if (measured.length === byName.length) return rankAround(measured, window);
+  const { from, order } = window;
+  let [place, end] = [from === 'last' ? byName.length : 0, byName.length];
+  while (typeof from === 'object' && place < end) {
+    const middle = (place + end) >> 1;
+    if (isBefore(byName[middle]!, from, order)) place = middle + 1;
+    else end = middle;
+  }
+  const first = Math.max(0, place - window.before - measured.length);
+  const ids = new Set(measured.map(({ id }) => id));
+  const near = byName.slice(first, place + window.after + measured.length).filter(({ id }) => !ids.has(id));
+  const skipped = first - measured.filter(({ name }) => name < (byName[first]?.name ?? '')).length;
+  const ranked = rankAround([...measured, ...near], window);
+  return { ...ranked, preceding: ranked.preceding + skipped, total: byName.length };
+}
+
+/** The results of `wantedByName` for each leader, by their filter, until a definition changes. */
+const nameLists = new WeakMap<object, { readonly version: string; readonly lists: Map<string, RankedQueue[]> }>();
+const nameListsMax = 8;
+
+/** The queues that pass a ranking's filters, sorted by name and with the value 0. */
+function wantedByName(source: QuerySource, ranking: Ranking, search = ranking.overview?.search): RankedQueue[] {
+  const holder = source.leader ?? source;
+  const version = `${source.log.fold.catalogApplied} ${source.log.fold.groups.size}`;
+  if (nameLists.get(holder)?.version !== version) nameLists.set(holder, { version, lists: new Map() });
+  const { lists } = nameLists.get(holder)!;
+  const key = JSON.stringify([ranking.shownTo, ranking.owner, ranking.prefix, ranking.match, search]);
+  let list = lists.get(key);
+  if (list === undefined && search) {
+    const { matches } = parseListSearch(search);
+    list = wantedByName(source, ranking, '').filter(({ name }) => matches(name));
+  }
+  list ??= Array.from(source.log.fold.groups.values())
+    .filter((group) => !group.isSubscription)
+    .map(({ definition }) => definition)
+    .filter(wantedBy(ranking))
+    .map(({ id, name }) => ({ id, name, value: 0 }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  // A map keeps the order of insertion, so its first list is the least recently used.
+  lists.delete(key);
+  lists.set(key, list);
+  if (lists.size > nameListsMax) lists.delete(lists.keys().next().value!);
+  return list;
 }
 
 /** Ranks a partition's queues, after reading what the order by trouble or age needs. */
 export async function answerRanking(source: QuerySource, query: QueryOf<'ranking'>): Promise<RankedPart> {
-  if (query.overview?.sort === 'trouble') await loadLastDead(source, source.log.fold.groups.values());
+  if (query.overview?.sort === 'trouble') await loadLastDead(source, activeGroups(source));
   if (query.overview?.sort === 'oldest') {
-    const ids = [...source.log.fold.groups.values()].filter(({ live }) => live > 0).map(({ id }) => id);
+    const ids = activeGroups(source)
+      .filter(({ live }) => live > 0)
+      .map(({ id }) => id);
     while (ids.length > 0) await oldestMessages(source, { type: 'oldest', ids: ids.splice(-readAtOnce.rows) });
   }
   return rankQueues(source, query);

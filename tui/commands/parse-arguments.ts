@@ -150,6 +150,8 @@ export function optionFlags(key: string, { short, placeholder }: Option<unknown>
 function toCommander(options: OptionSet): CommanderOption[] {
   return Object.entries(options).map(([key, option]) => {
     const built = new CommanderOption(optionFlags(key, option), describeOption(option));
+    // Commander would treat --no-mouse as the opposite of an option --mouse.
+    built.negate = false;
     return option.placeholder === undefined ? built : built.argParser(parserOf(key, option));
   });
 }

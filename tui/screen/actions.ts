@@ -90,7 +90,7 @@ async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
     text,
     answers: [
       { label: 'Stop it', note: 'Its data is kept.', run: () => terminal.quit('quit') },
-      ...(options.startedHere === 'node' ? [keep] : []),
+      keep,
       { label: 'Stay', run: () => {} },
     ],
   });

@@ -1,4 +1,5 @@
 import { markOfContext } from '../context/contexts.ts';
+import { flag } from '../option.ts';
 
 /** Ink and React are imported only here, because loading them takes a second. */
 const load = () => import('../../screen/terminal/run-screen.tsx');
@@ -10,3 +11,8 @@ export async function openScreen(options: ScreenOptions): Promise<{ readonly isK
   const { runScreen } = await load();
   return { isKept: (await runScreen({ ...options, mark })) === 'keep' };
 }
+
+export const noMouse = flag('Leave the mouse to the terminal: no clicks and no wheel on the screen');
+
+/** The options of the screen that the command line chooses. */
+export type Shown = Pick<ScreenOptions, 'view' | 'isReadOnly' | 'noMouse'>;

@@ -11,9 +11,9 @@ import { localContext, ownerOf } from '../up/local-context.ts';
 import { isReady } from '../up/local-node.ts';
 import { type NodePlan, planNode } from '../up/plan-node.ts';
 import { upOnScreen } from '../up/up-on-screen.ts';
-import { openScreen } from './open-screen.ts';
+import { noMouse, openScreen, type Shown } from './open-screen.ts';
 import { sizeOption, snapshot } from './snapshot.ts';
-import { type ViewName, views } from './views.ts';
+import { views } from './views.ts';
 
 export const ui = defineCommand({
   name: 'ui',
@@ -24,6 +24,7 @@ export const ui = defineCommand({
   options: {
     view: choice('name', views, 'The view to open'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
+    noMouse,
     snapshot: flag('Print the screen once, without a terminal, and end'),
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),
@@ -40,19 +41,16 @@ export const ui = defineCommand({
       const sentence = `The screen needs ${where}; chasqui --help lists the commands for scripts.`;
       throw new CommandError('no_terminal', sentence);
     }
-    const { readOnly: isReadOnly, view } = shown;
-    if (!(await needsNode(context))) await openOnContext(context, { view, isReadOnly });
-    else if (await wantsNode(context)) await upOnScreen(localPlan(context), context, { view, isReadOnly });
-    else await openOnContexts(context, isReadOnly);
+    const chosen = { view: shown.view, isReadOnly: shown.readOnly, noMouse: shown.noMouse };
+    if (!(await needsNode(context))) await openOnContext(context, chosen);
+    else if (await wantsNode(context)) await upOnScreen(localPlan(context), context, chosen);
+    else await openOnContexts(context, chosen);
     return undefined;
   },
 });
 
 /** Opens the terminal UI on the selected connection. The UI asks for a login if needed. */
-async function openOnContext(
-  context: CommandContext,
-  shown: { readonly view: ViewName | undefined; readonly isReadOnly: boolean },
-): Promise<void> {
+async function openOnContext(context: CommandContext, shown: Shown): Promise<void> {
   const { common, note, shell } = context;
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   const logInAsOwner = await ownerHere(unsaved, context);
@@ -75,10 +73,10 @@ async function ownerHere(saved: NamedContext, context: CommandContext): Promise<
 }
 
 /** Opens the terminal UI on the list of saved connections, where the user can choose or add a broker. */
-async function openOnContexts({ common, note, shell }: CommandContext, isReadOnly: boolean): Promise<void> {
+async function openOnContexts({ common, note, shell }: CommandContext, shown: Shown): Promise<void> {
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   await using client = await openAnonymousClient(unsaved.context, common, note);
-  await openScreen({ client, contextName: unsaved.name, unsaved, note, view: 'contexts', isReadOnly });
+  await openScreen({ client, contextName: unsaved.name, unsaved, note, ...shown, view: 'contexts' });
 }
 
 /** Whether to offer starting a node: there is no saved connection, or the local node is not running. */

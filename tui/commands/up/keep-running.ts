@@ -16,7 +16,7 @@ interface Keeping<R extends Running> {
   readonly now?: () => number;
 }
 
-interface Kept<R extends Running> {
+export interface Kept<R extends Running> {
   /** The supervised server's current process. It changes at each restart. */
   readonly running: R;
   /** Stops the process without restarting it. */

@@ -57,6 +57,7 @@ export async function startChild(settings: ServeSettings, { signal, spawned }: S
     clearTimeout(killTimer);
   };
   const release = async (): Promise<void> => {
+    if (hasEnded()) return;
     await new Promise((sent) => child.send(stayMessage, sent));
     child.disconnect();
     child.unref();

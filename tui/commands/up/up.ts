@@ -5,6 +5,7 @@ import { nodeOptions, nodeVariables } from '../serve/node-options.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
 import { noteServing, servingText } from '../serve/serving-text.ts';
 import { hasScreen } from '../shell/shell.ts';
+import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';
 import { type ClusterRow, clusterText } from './cluster/cluster-text.ts';
 import { nodesMax, planCluster } from './cluster/plan-cluster.ts';
@@ -18,7 +19,7 @@ export const up = defineCommand({
   name: 'up',
   summary: 'Start a node here, or find the one that runs, and open the screen on it',
   details: [
-    'Leaving the screen stops a node that was started for it; the data stays. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen.',
+    'Leaving the screen stops a node that was started for it; the data stays. If programs use it, you can keep it running. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen.',
     'Without --listen, MQTT clients connect to mqtt://127.0.0.1:1883. If that port is taken, up shows the one it uses instead.',
     'The context local is saved, logged in as admin.',
     '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. Two nodes both store each message before it is confirmed, so sends stop while one is down. Three nodes keep working without one.',
@@ -26,21 +27,22 @@ export const up = defineCommand({
   arguments: {},
   options: {
     ...nodeOptions,
+    noMouse,
     nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
   },
   examples: ['chasqui up', 'chasqui up --data ./try-it', 'chasqui up --nodes 3'],
   client: false,
   view: () => text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
-  async *run({ options: { nodes, ...options }, context }) {
+  async *run({ options: { nodes, noMouse, ...options }, context }) {
     if (nodes !== undefined) {
-      yield* upCluster(planCluster(nodes, options, nodeVariables(options, context.shell.env)), context);
+      yield* upCluster(planCluster(nodes, options, nodeVariables(options, context.shell.env)), context, { noMouse });
       return;
     }
     const plan = planNode(options, context.shell.env);
     const { data } = plan.settings;
     const cluster = await findRunningCluster(data, context);
-    if (cluster !== undefined) yield* upAttached(cluster, { data }, context);
-    else if (hasScreen(context.shell)) await upOnScreen(plan, context);
+    if (cluster !== undefined) yield* upAttached(cluster, { data }, context, { noMouse });
+    else if (hasScreen(context.shell)) await upOnScreen(plan, context, { noMouse });
     else yield* upInForeground(plan, context);
   },
 });

@@ -61,6 +61,14 @@ export class ClusterMembers implements NodesHere {
     await Promise.all([...this.#members.values()].map(({ node }) => node.stop()));
   }
 
+  /** Lets the nodes keep running after this process exits. Returns the process ids of those that run. */
+  async release(): Promise<number[]> {
+    await Promise.allSettled(this.#starts.values());
+    const nodes = [...this.#members.values()].map(({ node }) => node).filter((node) => node.endReason() === undefined);
+    await Promise.all(nodes.map((node) => node.release()));
+    return nodes.map(({ pid }) => pid);
+  }
+
   async #startAgain({ node: ended, settings }: Member): Promise<void> {
     const { node: name } = settings;
     if (ended.endReason() === undefined)

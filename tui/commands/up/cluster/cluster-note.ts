@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +24,7 @@ export interface NodePlace {
 
 /** The content of cluster.json, which describes the local cluster in a data folder. */
 export interface ClusterNote {
-  /** Process id of the `chasqui up` command that runs the cluster. */
+  /** Process id of the `chasqui up` command that runs the cluster, or of its background keeper. */
   readonly pid: number;
   /** When `chasqui up` started the local cluster, in ms since 1970. */
   readonly startedAt: number;
@@ -37,6 +39,20 @@ export interface ServingCluster {
   readonly zookeeper?: { readonly address: string; readonly pid: number; readonly data: string };
   readonly nodes: readonly NodePlace[];
 }
+
+/**
+ * The script that owns a cluster in the background. SIGTERM stops the nodes. After the last node it stops ZooKeeper and
+ * frees the folder. It forgets each process that ends, because its id may be used again.
+ */
+const keeper = `
+file=$1 nodes=$2 zookeeper=$3
+alive() { for pid; do kill -0 "$pid" && echo "$pid"; done; }
+trap 'trap "" TERM; kill $nodes' TERM
+while [ -n "$nodes" ]; do sleep 1; nodes=$(alive $nodes); zookeeper=$(alive $zookeeper); done
+kill $zookeeper
+while [ -n "$(alive $zookeeper)" ]; do sleep 0.1; done
+rm -f -- "$file"
+`;
 
 const claimMs = 10_000;
 const bootedAt = (): number => Date.now() - uptime() * 1_000;
@@ -97,6 +113,7 @@ export async function claimCluster(data: string): Promise<Claimed> {
 export class ClusterClaim {
   readonly #file: string;
   readonly #startedAt = Date.now();
+  #owner = process.pid;
   #processes: readonly ClusterProcess[];
   #serving: ServingCluster | undefined;
   #written: Promise<void> = Promise.resolve();
@@ -133,10 +150,20 @@ export class ClusterClaim {
     });
   }
 
+  /** Passes the folder and these processes to a keeper in the background. */
+  async handOver(nodes: readonly number[], zookeeper: number | undefined): Promise<void> {
+    const words = ['-c', keeper, 'chasqui-cluster', this.#file, nodes.join(' '), String(zookeeper ?? '')];
+    const child = spawn('sh', words, { stdio: 'ignore', detached: true });
+    await once(child, 'spawn');
+    child.unref();
+    this.#owner = child.pid!;
+    await this.write();
+  }
+
   write(): Promise<void> {
     this.#written = this.#written.then(async () => {
       const note: ClusterNote = {
-        ...{ pid: process.pid, startedAt: this.#startedAt, processes: this.#processes },
+        ...{ pid: this.#owner, startedAt: this.#startedAt, processes: this.#processes },
         ...(this.#serving && { serving: this.#serving }),
       };
       const draft = `${this.#file}.new`;

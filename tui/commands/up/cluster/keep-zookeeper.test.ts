@@ -12,6 +12,7 @@ class Server implements LocalZooKeeper {
     hasEnded: false,
     endSignal: undefined,
     ended: this.#end.promise,
+    release: async () => {},
     stop: async () => this.end(),
   };
   readonly endReason = (): string => 'why';

@@ -15,11 +15,14 @@ export interface FollowingChild {
   readonly ended: Promise<void>;
   /** Sends SIGTERM, and SIGKILL after ten seconds. */
   stop(): Promise<void>;
+  /** Lets the program keep running after this process exits. */
+  release(): Promise<void>;
 }
 
 /**
  * A wrapper script for a program that has no IPC channel to us. It watches a pipe from this process, which closes even
- * after kill -9, and then stops the program. Its first output line is the program's pid.
+ * after kill -9, and then stops the program. A line on the pipe releases the program instead. The
+ * script's first output line is the program's pid.
  */
 const follow = `
 exec 3<&0
@@ -28,7 +31,7 @@ program=$!
 echo "$program"
 exec >&2
 {
-  cat <&3 >/dev/null
+  read -r released <&3 && exit
   kill "$program"
   tenths=100
   while kill -0 "$program" && [ "$tenths" -gt 0 ]; do sleep 0.1; tenths=$((tenths - 1)); done
@@ -71,6 +74,10 @@ export async function runWithParent(command: readonly string[], log: NodeLog): P
       return endSignal;
     },
     ended,
+    async release() {
+      await new Promise<void>((sent) => stdin.end('\n', sent));
+      shell.unref();
+    },
     async stop() {
       stdin.end();
       await ended;

@@ -21,6 +21,8 @@ export interface LocalCluster {
   readonly members: Pick<ClusterMembers, 'commands' | 'over' | 'start'>;
   /** Ends the nodes, then ZooKeeper; resolves when all are gone. */
   stop(): Promise<void>;
+  /** Lets the cluster keep running after this process exits, until `chasqui down`. */
+  release(): Promise<void>;
 }
 
 interface StartOptions {
@@ -143,7 +145,7 @@ function describe(coordinator: string, members: readonly Member[], zookeeper?: L
 interface Processes {
   readonly members: readonly Member[];
   readonly secret: Secret;
-  readonly zookeeper: { stop(): Promise<void> } | undefined;
+  readonly zookeeper: ReturnType<typeof keepZooKeeper> | undefined;
 }
 
 function keepAll(
@@ -160,6 +162,11 @@ function keepAll(
   return {
     serving,
     members,
+    async release() {
+      zookeeper?.leave();
+      await zookeeper?.running.release();
+      await claim.handOver(await members.release(), zookeeper?.running.pid);
+    },
     async stop() {
       await members.stop();
       await zookeeper?.stop();

@@ -130,11 +130,18 @@ interface Keeping {
 }
 
 const toRunning = ({ address, endReason, process }: LocalZooKeeper) => {
-  return { address, endReason, ended: process.ended, stop: () => process.stop() };
+  return {
+    address,
+    endReason,
+    pid: process.pid,
+    ended: process.ended,
+    stop: () => process.stop(),
+    release: () => process.release(),
+  };
 };
 
 /** Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders. */
-export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: Keeping): { stop(): Promise<void> } {
+export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: Keeping) {
   return keepRunning(toRunning(first), {
     startAgain: async (signal) => toRunning(await startAgain(signal)),
     hasEnded: (why) => tell(`ZooKeeper has ended, the nodes go on, and it is started again: ${why}`),

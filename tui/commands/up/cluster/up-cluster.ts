@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import type { CommandContext } from '../../command.ts';
 import { openClient } from '../../connection/open-client.ts';
+import { shellLine } from '../../print/shell-line.ts';
 import { hasScreen } from '../../shell/shell.ts';
-import { openScreen } from '../../ui/open-screen.ts';
+import { openScreen, type Shown } from '../../ui/open-screen.ts';
 import { localContext, saveLocalContext } from '../local-context.ts';
 import { isReady } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
@@ -15,11 +16,11 @@ import { type LocalCluster, startCluster } from './start-cluster.ts';
 type Rows = AsyncGenerator<ClusterRow, void, undefined>;
 
 /** Starts a local cluster or attaches to a running one. Opens the terminal UI if there is a terminal. */
-export async function* upCluster(plan: ClusterPlan, context: CommandContext): Rows {
+export async function* upCluster(plan: ClusterPlan, context: CommandContext, shown: Shown): Rows {
   for (const name of plan.unused) context.note(`${name} is for one node: it is not used here`);
   const found = await attachOrClaim(plan.data, context);
-  if (found instanceof ClusterClaim) yield* upOwnCluster(plan, found, context);
-  else yield* upAttached(found, plan, context);
+  if (found instanceof ClusterClaim) yield* upOwnCluster(plan, found, context, shown);
+  else yield* upAttached(found, plan, context, shown);
 }
 
 /** Attaches to a cluster that another process runs, and never stops it. */
@@ -27,6 +28,7 @@ export async function* upAttached(
   held: HeldCluster,
   { data, names }: { readonly data: string; readonly names?: readonly string[] },
   context: CommandContext,
+  shown: Shown,
 ): Rows {
   context.note(`A cluster runs on this data folder already, started by process ${held.pid}.`);
   if (names !== undefined && names.length !== held.nodes.length) {
@@ -34,15 +36,16 @@ export async function* upAttached(
   }
   const row = { ...held, data, attached: true };
   await saveContext(row, context);
-  if (hasScreen(context.shell)) await showScreen(row, { nodeNote: `attached to ${nodesText(row)}` }, context);
+  if (hasScreen(context.shell)) await showScreen(row, { ...shown, nodeNote: `attached to ${nodesText(row)}` }, context);
   else yield* announced(row, context);
 }
 
-async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: CommandContext): Rows {
+async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: CommandContext, shown: Shown): Rows {
   const { data } = plan;
   const onScreen = hasScreen(context.shell);
   const losses: string[] = [];
   let cluster: LocalCluster | undefined;
+  let isKept = false;
   try {
     const lost = (...sentences: readonly string[]) => {
       const isShown = onScreen && cluster !== undefined;
@@ -54,9 +57,10 @@ async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: Co
     const row = { ...cluster.serving, data, pid: process.pid };
     await saveContext(row, context);
     if (onScreen)
-      await showScreen(
+      isKept = await showScreen(
         row,
         {
+          ...shown,
           nodeNote: `${nodesText(row)} started, the first with ${row.nodes[0]!.mqtt}`,
           nodesHere: cluster.members,
           startedHere: 'cluster',
@@ -69,9 +73,15 @@ async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: Co
     }
   } finally {
     for (const sentence of losses) context.note(sentence);
-    if (cluster !== undefined) await stopCluster(cluster, data, context);
-    await claim.release();
+    if (cluster !== undefined) await (isKept ? keepCluster : stopCluster)(cluster, data, context);
+    if (!isKept) await claim.release();
   }
+}
+
+async function keepCluster(cluster: LocalCluster, data: string, { note }: CommandContext): Promise<void> {
+  await cluster.release();
+  note(`The cluster keeps running, and its logs are ${join(data, '*', 'node.log')}.`);
+  note(`To stop it: ${shellLine(['chasqui', 'down', '--data', data])}`);
 }
 
 async function stopCluster(cluster: LocalCluster, data: string, { note }: CommandContext): Promise<void> {
@@ -88,21 +98,23 @@ async function saveContext({ nodes, data }: ClusterRow, context: CommandContext)
   await saveLocalContext(addresses, join(data, one.name), context);
 }
 
+/** Runs the screen. Returns whether the user wants the cluster to keep running. */
 async function showScreen(
   row: ClusterRow,
-  shown: { readonly nodeNote: string; readonly nodesHere?: NodesHere; readonly startedHere?: 'cluster' },
+  shown: Shown & { readonly nodeNote: string; readonly nodesHere?: NodesHere; readonly startedHere?: 'cluster' },
   context: CommandContext,
-): Promise<void> {
+): Promise<boolean> {
   const { shell, common, note } = context;
   const connection = { ...common, url: undefined, token: undefined, context: localContext };
   await using client = await openClient(connection, shell.env, note);
-  await openScreen({
+  const { isKept } = await openScreen({
     client,
     contextName: localContext,
     logInAsOwner: () => saveContext(row, context),
     note,
     ...shown,
   });
+  return isKept;
 }
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {

@@ -1,0 +1,46 @@
+import { existsSync } from 'node:fs';
+import * as assert from 'uvu/assert';
+import { processIsAlive } from '../../../../broker/test/rig/process-is-alive.ts';
+import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
+import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
+import { connect } from '../../../client/client.ts';
+import { withTmuxTerminal } from '../../../pictures/tmux-terminal.ts';
+import { main, wide } from '../../../test/with-up.ts';
+import { runCommandLine } from '../../test/with-commands.ts';
+import { readClusterNote } from './cluster-note.ts';
+
+const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
+
+test('a cluster that is kept running outlives its terminal, up joins it, and down stops it', () =>
+  withTemporaryFolder(async (folder) => {
+    process.env.CHASQUI_CONFIG_DIR = folder;
+    const data = `${folder}/data`;
+    const command = `"${process.execPath}" "${main}" up --nodes 2 --partitions 2 --no-mouse --data "${data}"; echo "exit code $?"; cat`;
+    await using stack = new AsyncDisposableStack();
+    stack.defer(async () => void (await runCommandLine(['down', '--data', data])));
+    await withTmuxTerminal(
+      { size: wide, command, env: { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' } },
+      async (terminal) => {
+        await terminal.until(/● live/);
+        assert.is(await terminal.format('#{mouse_any_flag}'), '0');
+        await using program = await connect({ context: 'local' });
+        await program.queues.create({ name: 'orders' }, { ifNotExists: true });
+        program.messages.receive('orders', { waitMs: 60_000 }).catch(() => {});
+        await program.queue('orders').send({ payload: 1, delayMs: 3_600_000 });
+        await terminal.type('q');
+        await terminal.until(/Keep it running/);
+        await terminal.press('Down', 'Enter');
+        await terminal.until(/To stop it: chasqui down[\s\S]*exit code 0/);
+      },
+    );
+    const { processes } = (await readClusterNote(data))!;
+    const running = () => processes.filter(({ pid }) => processIsAlive(pid)).length;
+    assert.is((await runCommandLine(['up', '--data', data])).rows[0].attached, true);
+    assert.is((await runCommandLine('queue send orders 2 --timeout 2m')).rows[0].copies, 2);
+    assert.is(running(), 3);
+    assert.is((await runCommandLine(['down', '--data', data])).exitCode, 0);
+    assert.equal([running(), existsSync(`${data}/cluster.json`)], [0, false]);
+  }));
+
+test.run();

@@ -75,7 +75,7 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   /** Fetches the present values of what the command changes, to fill its form. */
   current?(args: ArgumentsOf<A>, context: CommandContext): Promise<TypedValues>;
   /** Sums up the results in one line for the screen. Default: the text of the only result. */
-  sentence?(rows: readonly NoInfer<Row>[]): string;
+  sentence?(rows: readonly NoInfer<Row>[], invocation: Omit<Invocation<A, O>, 'context'>): string;
   view(options: ValuesOf<O>, common: CommonValues): View<Row>;
   /**
    * Runs the command and returns the results to print: one, none or a stream. A result with an `error` counts as

@@ -3,7 +3,7 @@
 import { limits } from '../../proto/limits.ts';
 import { type ListSort, parseListSearch } from '../../proto/list-search.ts';
 import { fullness, type Health, type Reason, verdict } from '../../proto/verdict.ts';
-import type { CallOptions, Chasqui, Queue, Stats, Subscription, Topic } from '../client/client.ts';
+import type { CallOptions, Chasqui, Queue, Stats, Subscription, Topic, Traffic } from '../client/client.ts';
 import { hasCode } from './connection/has-code.ts';
 import { type GroupView, waitingIn } from './group/group-kind.ts';
 import { defined } from './parse/defined.ts';
@@ -49,7 +49,8 @@ export async function listWindow<Noun extends keyof Listed>(
     return { items: page[plural as never], start: page.start ?? 0, total: page.total ?? 0 };
   };
   try {
-    return await list({ ...query, search });
+    const page = await list({ ...query, search });
+    return { ...page, items: page.items.map(withChartedRates) };
   } catch (error) {
     if (!hasCode(error, 'invalid_request')) throw error;
   }
@@ -82,7 +83,20 @@ export async function totals(
     if (!hasCode(error, 'invalid_request')) throw error;
     return client.stats({ scope: 'names' }, call);
   });
-  return { ...node, at };
+  return { ...withChartedRates(node), at };
+}
+
+const rateSeconds = 5;
+
+/** Takes the rates from the chart's last seconds. The node's own averages still fade long after a burst has ended. */
+function withChartedRates<Item extends { readonly traffic?: Traffic }>(item: Item): Item {
+  const recent = (side: 'in' | 'out') =>
+    item.traffic?.[side].slice(-rateSeconds).filter((count) => count !== null) ?? [];
+  const { length } = recent('in');
+  if (length === 0) return item;
+  const mean = (side: 'in' | 'out') => recent(side).reduce((sum, count) => sum + count, 0) / length;
+  const rates = { inPerSecond: mean('in'), outPerSecond: mean('out') };
+  return { ...item, ...('rates' in item ? { rates } : rates) };
 }
 
 /** The input of the verdict's rules, as far as an older node's counts give it. */

@@ -206,7 +206,7 @@ async function runOnScreen(command: AnyCommand, parsed: Parsed, base: CommandCon
     notes.push(`${rows.length - done.length} of ${rows.length} failed: ${message}`);
   }
   const view = command.view(parsed.options, context.common);
-  if (done.length > 0 && view.kind === 'text') notes.unshift(command.sentence?.(done) ?? view.show(done[0]));
+  if (done.length > 0 && view.kind === 'text') notes.unshift(command.sentence?.(done, parsed) ?? view.show(done[0]));
   return { sentence: notes.join(' '), rows, complete: isFinished && refused === undefined };
 }
 

@@ -7,6 +7,7 @@ import { readFlags } from '../option-flags.ts';
 import { decodeText } from '../parse/decode-text.ts';
 import { jsonType, looksLikeBrokenJson, type OutgoingPayload, outgoingPayload } from '../parse/payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
+import { durationText } from '../print/units.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
 import type { sendOptions } from './send-options.ts';
@@ -15,11 +16,16 @@ type SendValues = ValuesOf<typeof sendOptions>;
 
 type Target = { readonly queue: string } | { readonly topic: string; readonly path?: string; readonly retain?: true };
 
-export const receiptView = (verb: 'Sent' | 'Published'): TextView<Receipt> =>
-  textView(({ id, copies, duplicate }) => {
-    if (duplicate === true) return `${verb} ${id} before; nothing was added.`;
-    return `${verb} ${id}, ${copies} ${copies === 1 ? 'copy' : 'copies'}.`;
-  });
+type SendVerb = 'Sent' | 'Published';
+
+/** Describes a receipt. The screen adds the destination and the delay, which a shell shows in the command itself. */
+export function receiptText(verb: SendVerb, { id, copies, duplicate }: Receipt, to?: string, delayMs?: number): string {
+  const sent = `${verb} ${id}${to ? ` to ${to}` : ''}`;
+  if (duplicate === true) return `${sent} before; nothing was added.`;
+  return `${sent}, ${copies} ${copies === 1 ? 'copy' : 'copies'}${delayMs ? `, due in ${durationText(delayMs)}` : ''}.`;
+}
+
+export const receiptView = (verb: SendVerb): TextView<Receipt> => textView((receipt) => receiptText(verb, receipt));
 
 /** Sends one payload, or each line of the input. Yields a receipt or a refusal for each message. */
 export async function* sendPayloads(

@@ -3,7 +3,7 @@ import type { Queue } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { countColumn, type GroupKind, groupContent, groupDetails, groupList, groupTable } from '../group/group-kind.ts';
 import { payloadArgument, sendOptions } from '../message/send-options.ts';
-import { receiptView, sendPayloads } from '../message/send-payloads.ts';
+import { receiptText, receiptView, sendPayloads } from '../message/send-payloads.ts';
 import { type Argument, flag, one } from '../option.ts';
 import type { Creatable } from '../resource-commands.ts';
 
@@ -49,5 +49,6 @@ export const send = defineCommand({
   client: true,
   needs: ({ queue }) => ({ action: 'send', kind: 'queue', name: queue }),
   view: () => receiptView('Sent'),
+  sentence: ([receipt], { args, options }) => receiptText('Sent', receipt!, args.queue, options.delay),
   run: ({ args: { queue, payload }, options, context }) => sendPayloads(context, { queue }, payload, options),
 });

@@ -7,7 +7,7 @@ import { confirmFlag } from '../confirm.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { tailCommand } from '../feed/tail-command.ts';
 import { parseAddress, payloadArgument, sendOptions, storedForm, topicName } from '../message/send-options.ts';
-import { receiptView, sendPayloads } from '../message/send-payloads.ts';
+import { receiptText, receiptView, sendPayloads } from '../message/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
 import { optionColumns, optionDetails } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
@@ -112,6 +112,7 @@ export const publish = defineCommand({
   client: true,
   needs: ({ address }) => ({ action: 'send', kind: 'topic', name: address && storedForm(address).split('/')[0] }),
   view: () => receiptView('Published'),
+  sentence: ([receipt], { args, options }) => receiptText('Published', receipt!, args.address, options.delay),
   run: ({ args: { address, payload }, options, context }) =>
     sendPayloads(context, { ...parseAddress(address), ...(options.retain && { retain: true }) }, payload, options),
 });

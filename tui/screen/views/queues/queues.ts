@@ -137,6 +137,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
     rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 2 }),
     {
       title: 'oldest',
+      sort: 'oldest',
       align: 'right',
       drop: 3,
       text: ({ oldestAt }) => (oldestAt ? formatAge(screen.connection.now() - Date.parse(oldestAt)) : nothing),

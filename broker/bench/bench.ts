@@ -10,10 +10,11 @@ import { neighbour } from './neighbour.bench.ts';
 import { receive, send, stores } from './node.bench.ts';
 import type { Answer, Question, Scale } from './question.ts';
 import { reportAnswer, reportConditions } from './report.ts';
+import { screen } from './screen.bench.ts';
 
 const questions: readonly Question[] = [send, receive];
 /** These benches run only when they are named. */
-const longQuestions: readonly Question[] = [neighbour, stores, guards, mqtt];
+const longQuestions: readonly Question[] = [neighbour, stores, guards, screen, mqtt];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions];
 

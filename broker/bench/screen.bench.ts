@@ -1,0 +1,139 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
+import { limits } from '../../proto/limits.ts';
+import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
+import { createQueues } from './create-queues.ts';
+import { readThreadTimes, sumTimes } from './measure.ts';
+import type { Answer, Finding, Question, Scale } from './question.ts';
+
+const program = join(import.meta.dirname, '..', '..', 'tui', `main${extname(import.meta.filename)}`);
+const escapeKey = '\x1b';
+
+/** Runs the real screen in a pseudo-terminal of 120×40, which `script` from util-linux provides. */
+async function openScreen({ token, url, folder }: BenchBroker) {
+  const connection = { CHASQUI_URL: url, CHASQUI_TOKEN: token, CHASQUI_CONFIG_DIR: join(folder, 'config') };
+  const env = { ...connection, PATH: process.env.PATH, TERM: 'xterm-256color', NODE: process.execPath, MAIN: program };
+  const command = 'stty cols 120 rows 40; echo "pid $$"; exec "$NODE" "$MAIN" ui --view queues';
+  const child = spawn('script', ['-qfc', command, '/dev/null'], { env });
+  let output = '';
+  child.stdout.setEncoding('utf8').on('data', (text) => {
+    output = (output + text).slice(-100_000);
+  });
+  /** Types keys, and returns the ms until the screen has drawn the expected text. */
+  const press = async (keys: string, expected: RegExp): Promise<number> => {
+    const [since, signal] = [performance.now(), AbortSignal.timeout(60_000)];
+    output = '';
+    child.stdin.write(keys);
+    while (!expected.test(stripVTControlCharacters(output))) {
+      await once(child.stdout, 'data', { signal }).catch(() => {
+        throw new Error(`The screen did not draw ${expected}:\n${stripVTControlCharacters(output).slice(-5_000)}`);
+      });
+    }
+    return performance.now() - since;
+  };
+  await press('', /pid \d+\s/);
+  return { pid: Number(/pid (\d+)/.exec(output)![1]), press, [Symbol.dispose]: () => void child.kill() };
+}
+
+type Screen = Awaited<ReturnType<typeof openScreen>>;
+
+/** One round of keys, each with the text that shows its result. Steps without a name only lead to the next. */
+const steps: readonly (readonly [name: string, keys: string, expected: RegExp])[] = [
+  ['j', 'j', / 2 of /],
+  ['PgDn', '\x1b[6~', / \d\d of /],
+  ['G', 'G', / ([\d,]+) of \1 /],
+  ['g', 'g', / 1 of /],
+  ['s', 's', /Sort by/],
+  ['Enter on another order', 'j\r', /▸[^\n]*orders/],
+  ['', 's', /Sort by/],
+  ['Enter on another order', 'k\r', /▸[^\n]*q-000077/],
+  ['', '/', /must/],
+  ['a letter of a filter', 'o', / 1 of 1 /],
+  ['Esc from a filter', escapeKey, / of [\d,]{3,}/],
+  ['', 'g', / 1 of /],
+  [':', ':', /Go to/],
+  ['a name in :', 'q-000042', /queue q-000042/],
+  ['', escapeKey, /quit/],
+];
+
+async function keyFindings(screen: Screen, pids: readonly number[], rounds: number): Promise<Finding[]> {
+  const samples: { name: string; ms: number; cpuMs: number }[] = [];
+  for (let round = 0; round < rounds; round++) {
+    for (const [name, keys, expected] of steps) {
+      await pause(100);
+      const before = readThreadTimes(pids).main;
+      const ms = await screen.press(keys, expected);
+      if (name !== '') samples.push({ name, ms, cpuMs: (readThreadTimes(pids).main - before) / 1000 });
+    }
+  }
+  const p95 = (values: number[]) => values.sort((a, b) => a - b)[Math.ceil(0.95 * values.length) - 1]!;
+  return [...Map.groupBy(samples, ({ name }) => name)].flatMap(([name, own]): Finding[] => [
+    { what: `${name}: p95`, value: p95(own.map(({ ms }) => ms)), unit: 'ms', atMost: 50 },
+    { what: `${name}: p95 of the CPU of screen and node`, value: p95(own.map(({ cpuMs }) => cpuMs)), unit: 'ms' },
+  ]);
+}
+
+/** Sends and acks 1,000 messages a second. */
+async function runTraffic({ client: { messages } }: BenchBroker, seconds: number): Promise<void> {
+  const since = performance.now();
+  for (let sent = 0; sent < seconds * 1_000; sent += 100) {
+    await messages.send(
+      Array.from({ length: 100 }, (_, n) => ({ queue, payload: { order: sent + n, customer: 'Ada' } })),
+    );
+    await pause(Math.max(0, since + sent + 100 - performance.now()));
+    await messages.settle(queue, { ack: (await messages.receive(queue, { max: 100 })).map(({ lease }) => lease) });
+  }
+}
+
+async function loadFindings(screen: Screen, node: BenchBroker, seconds: number): Promise<Finding[]> {
+  const memory = () => Number(readFileSync(`/proc/${screen.pid}/statm`, 'latin1').split(' ')[1]);
+  const cpuMs = () => sumTimes(readThreadTimes([screen.pid])) / 1000;
+  const findings: Finding[] = [];
+  const places = [
+    ['home', '0', /Needs attention/],
+    ['queues', '1j', /▸[^\n]*orders/],
+    ['the feed', 'f', /feed/i],
+  ] as const;
+  for (const [name, keys, expected] of places) {
+    await screen.press(keys, expected);
+    await runTraffic(node, seconds);
+    const before = { cpuMs: cpuMs(), at: performance.now(), memory: memory() };
+    await runTraffic(node, 3 * seconds);
+    const value = (100 * (cpuMs() - before.cpuMs)) / (performance.now() - before.at);
+    findings.push(
+      { what: `${name} at 1,000 messages a second`, value, unit: '% of a core', atMost: 10 },
+      { what: `${name}: memory after ${3 * seconds} s`, value: memory() / before.memory, unit: '×' },
+    );
+  }
+  return findings;
+}
+
+async function answer(scale: Scale): Promise<Answer> {
+  await using node = await startBroker(scale);
+  const count = Math.min(10 * scale.queues, limits.queuesMax) - 1;
+  scale.note(`creating ${count} queues`);
+  await createQueues(
+    node.client,
+    Array.from({ length: count }, (_, n) => `q-${String(n).padStart(6, '0')}`),
+  );
+  await node.client.messages.send(Array.from({ length: 500 }, () => ({ queue: 'q-000077', payload: 1 })));
+  using screen = await openScreen(node);
+  await screen.press('', /▸[^\n]*q-000077/);
+  scale.note('measuring');
+  const keys = await keyFindings(screen, [screen.pid, node.processes[0]!.pid], 7 * scale.rounds);
+  return {
+    rows: [],
+    findings: [...keys, ...(await loadFindings(screen, node, scale.seconds))],
+    durability: node.durability,
+  };
+}
+
+export const screen: Question = {
+  name: 'screen',
+  asks: 'How soon the screen shows the result of a key among 100,000 queues, and its CPU and memory under traffic',
+  answer,
+};

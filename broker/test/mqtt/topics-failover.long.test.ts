@@ -47,7 +47,7 @@ test('clean clients of the other nodes miss nothing when a leader is killed, and
       clients.map(({ client, node }: MqttClient) => `${client} ${node}`),
       [`receiver ${far}`, `sender ${near}`],
     );
-    assert.equal((await rig.call(near, 'DELETE', '/v1/clients/ana/receiver', {})).status, 204);
+    assert.equal((await rig.call(near, 'DELETE', '/v1/clients/ana/receiver')).status, 204);
     await receiver.closed();
   }));
 

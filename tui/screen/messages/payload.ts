@@ -94,7 +94,8 @@ function jsonLines(rows: readonly string[]): LazyLines {
   // Each row gets a prefix that restores the state of the row before: inside a string, and after a backslash.
   const prefixes = [''];
   for (const row of rows) {
-    const rest = (prefixes.at(-1) + row).replace(/\\./g, '').replace(/"[^"]*"/g, '');
+    const text = prefixes.at(-1) + row;
+    const rest = text.includes('"') ? text.replace(/\\./g, '').replace(/"[^"]*"/g, '') : '';
     prefixes.push((rest.includes('"') ? '"' : '') + (rest.endsWith('\\') ? '\\' : ''));
   }
   return lazyLines(rows.length, (row) => {

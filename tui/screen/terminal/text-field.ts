@@ -182,7 +182,12 @@ export function fieldLine({ value, cursor, isProposed }: TextField, width: numbe
 }
 
 /** Draws a field in at most `height` rows, scrolled to its cursor. */
-export function fieldLines({ value, cursor }: TextField, width: number, height: number): Line[] {
+export function fieldLines(field: TextField, width: number, height: number): Line[] {
+  // Only the text near the cursor is wrapped. That part moves in large steps, so the rows stay steady while typing.
+  const step = 4 * (width - 1) * height;
+  const from = graphemeStart(field.value, Math.max(0, Math.floor(field.cursor / step) - 1) * step);
+  const value = field.value.slice(from, from + 3 * step);
+  const cursor = field.cursor - from;
   const rows = wrapText(value, width - 1);
   const cursorRow = rows.findLastIndex(({ start }) => start <= cursor);
   const top = Math.max(0, Math.min(cursorRow - Math.floor(height / 2), rows.length - height));

@@ -2,21 +2,27 @@ import stringWidth from 'string-width';
 import { safeText } from '../../commands/print/safe-text.ts';
 
 const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
-const asciiOnly = /^[\x20-\x7e]*$/;
 
-/** Whether the text is printable ASCII, in which each character takes one column. */
-export const isPlain = (text: string): boolean => asciiOnly.test(text);
+/** ASCII, Latin and Cyrillic letters, and the characters of borders, charts and signs. */
+const oneColumnEach = /^[\x20-\x7e\xc0-\u024f\u0400-\u045f\u2500-\u259f·…‖●○▸✔✖■←↑→↓]*$/;
+
+/** Whether each character takes one column. Such text skips the slow split into graphemes. */
+const isPlain = (text: string): boolean => oneColumnEach.test(text);
 
 export function graphemes(text: string): string[] {
   return isPlain(text) ? [...text] : Array.from(segmenter.segment(text), ({ segment }) => segment);
 }
 
-/** The characters of borders, charts and signs. Each takes one column. */
-const oneColumnEach = /^[\x20-\x7e\u2500-\u259f·…‖●○▸✔✖■←↑→↓]*$/;
+/** The widths of texts that were measured lately. Most of them occur again in the next frame. */
+const widths = new Map<string, number>();
 
-/** Measures text in terminal columns. Splitting into graphemes is slow, so common text skips it. */
+/** Measures text in terminal columns. */
 export function textWidth(text: string): number {
-  return oneColumnEach.test(text) ? text.length : stringWidth(text);
+  if (isPlain(text)) return text.length;
+  if (widths.size > 5_000) widths.clear();
+  // The key is a copy, because a slice would keep its whole payload in memory.
+  if (!widths.has(text)) widths.set(structuredClone(text), stringWidth(text));
+  return widths.get(text)!;
 }
 
 /** Characters that combine emoji: variation selectors, skin tones and joiners. */
@@ -28,14 +34,15 @@ const pictureParts =
  * disagree about their width.
  */
 export function rowText(text: string): string {
-  return oneColumnEach.test(text) ? text : safeText(text.replace(pictureParts, ''));
+  return isPlain(text) ? text : safeText(text.replace(pictureParts, ''));
 }
 
 /** The longest beginning of `text` that takes at most `width` columns. */
 export function headOf(text: string, width: number): string {
+  if (isPlain(text)) return text.slice(0, Math.max(0, width));
   let head = '';
   let used = 0;
-  for (const grapheme of graphemes(text)) {
+  for (const { segment: grapheme } of segmenter.segment(text)) {
     used += textWidth(grapheme);
     if (used > width) break;
     head += grapheme;
@@ -47,8 +54,7 @@ export function headOf(text: string, width: number): string {
 export function truncateText(text: string, width: number): string {
   // A payload may be a mebibyte long, so only its start is examined.
   const clean = rowText(text.length > 32 * (width + 1) ? text.slice(0, 32 * (width + 1)) : text);
-  if (clean.length <= width && isPlain(clean)) return clean;
-  if (textWidth(clean) <= width) return clean;
+  if (headOf(clean, width) === clean) return clean;
   return width < 1 ? '' : `${headOf(clean, width - 1)}…`;
 }
 

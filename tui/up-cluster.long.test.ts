@@ -34,7 +34,7 @@ function withScreenOnCluster(body: (rig: Rig) => Promise<void>): Promise<void> {
 const processesIn = ({ folder }: Rig): ClusterNote['processes'] =>
   (JSON.parse(readFileSync(`${folder}/data/cluster.json`, 'utf8')) as ClusterNote).processes;
 
-test('the screen goes on when a node is killed, and says so when it is left, which ends all', () =>
+test('the screen survives a killed node and starts it again, and quitting stops the cluster', () =>
   withScreenOnCluster(async (rig) => {
     const { terminal } = rig;
     await terminal.until(/No queues yet/);
@@ -65,7 +65,7 @@ test('the screen goes on when a node is killed, and says so when it is left, whi
       if (processIsAlive(pid)) throw new Error(`${name} still runs`);
   }));
 
-test('Ctrl-C before all serve ends what was begun', () =>
+test('Ctrl-C during the start stops the processes that already run', () =>
   withTemporaryFolder(async (folder) => {
     const command = `"${process.execPath}" "${main}" up --nodes 3 --data "${folder}/data"; echo "exit code $?"; cat`;
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };

@@ -12,14 +12,14 @@ test('text stays text, escaped, each word at its column', () => {
   assert.match(svg, /<title>a &lt;title&gt;<\/title>/);
 });
 
-test('frames and bars are drawn, not written', () => {
+test('borders and bars are drawn as shapes', () => {
   const svg = draw('╭─╮\n│▇│\n╰─╯\n');
   assert.not.match(svg, /<text/);
   assert.is(svg.match(/<path/g)?.length, 4);
   assert.is(svg.match(/<rect/g)?.length, 1 + 2 + 3);
 });
 
-test('inverse text is written in the colour of the ground on its own', () => {
+test('inverse text swaps its colour with the background', () => {
   const svg = draw('\u001b[7mx\u001b[27m\u001b[1;32my');
   assert.match(svg, /<rect x="12" y="12" width="8.4" height="18" fill="#d7dae0"\/>/);
   assert.match(svg, /fill="#16181d">x</);

@@ -10,7 +10,7 @@ const sixteen = [
   ...['#5c6370', '#ff7b86', '#b1e18b', '#efcf8a', '#79c0ff', '#d68fe8', '#6fd3df', '#ffffff'],
 ] as const;
 
-/** A screen as an SVG picture: text stays text, lines and bars are drawn so that no font leaves gaps in them. */
+/** Converts a screen to SVG. Borders and bars become shapes, because fonts leave gaps between their characters. */
 export function drawSvg(rows: readonly (readonly Run[])[], columns: number, title: string): string {
   const width = round(columns * cell.width + 2 * margin);
   const height = round(rows.length * cell.height + 2 * margin);
@@ -63,7 +63,7 @@ interface Piece {
   readonly column: number;
 }
 
-/** Stretches without a gap of two spaces, and drawn characters each alone: so nothing that a font does adds up. */
+/** Splits text at wide gaps and at shapes. Each piece is placed alone, so errors in a font's width do not add up. */
 function pieces(text: string, column: number): Piece[] {
   const found: Piece[] = [];
   let at = column;
@@ -87,7 +87,7 @@ function drawText({ text, column }: Piece, row: number, ink: string, more: strin
 
 type Box = readonly [left: number, top: number, width: number, height: number];
 
-/** Parts of a cell that are filled, in shares of it; a corner is a curve. */
+/** The shapes that replace border and bar characters, measured in fractions of a cell. */
 type Shape = { readonly boxes: readonly Box[] } | { readonly corner: readonly [dx: 1 | -1, dy: 1 | -1] };
 
 const thin = { x: 0.07, y: 0.035 };

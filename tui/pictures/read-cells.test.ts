@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readCells } from './read-cells.ts';
 
-test('styles begin and end where their sequences say, over the ends of rows', () => {
+test('a style lasts until the next escape sequence, also across rows', () => {
   const rows = readCells('a\u001b[1;31mb\u001b[22mc\nd\u001b[0me\n');
   const told = rows.map((row) => row.map(({ text, style }) => [text, style.bold, style.foreground]));
   assert.equal(told, [

@@ -1,4 +1,4 @@
-/** How a stretch of cells looks. Colours are numbers of the terminal's sixteen. */
+/** The look of a terminal cell. A colour is an index into the terminal's sixteen colours. */
 export interface CellStyle {
   readonly foreground: number | undefined;
   readonly background: number | undefined;
@@ -8,7 +8,7 @@ export interface CellStyle {
   readonly inverse: boolean;
 }
 
-/** Text in one style, from a column on. */
+/** A piece of text in one style, with its first column. */
 export interface Run {
   readonly text: string;
   readonly style: CellStyle;
@@ -26,7 +26,7 @@ const plain: CellStyle = {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these sequences begin with one
 const styling = /\u001b\[([\d;]*)m/;
 
-/** The rows of a captured screen as runs. A style goes on over the end of a row. */
+/** Splits each row of a captured screen into runs of one style. A style continues in the next row. */
 export function readCells(styled: string): Run[][] {
   let style = plain;
   return styled

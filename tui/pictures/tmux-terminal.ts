@@ -11,35 +11,35 @@ export interface Size {
 
 interface TerminalOptions {
   readonly size: Size;
-  /** What runs in it, for a shell. */
+  /** The shell command that runs in the terminal. */
   readonly command: string;
   readonly env?: Readonly<Record<string, string>>;
 }
 
 /** A real terminal that a program types into and reads. */
 export interface TmuxTerminal {
-  /** Keys by tmux's names: `Enter`, `Escape`, `C-c`, `j`. All go in one write. */
+  /** Presses keys by their tmux names, such as `Enter` or `C-c`, in one write. */
   readonly press: (...keys: readonly string[]) => Promise<void>;
-  /** Characters as they are, in one write. */
+  /** Types literal text in one write. */
   readonly type: (text: string) => Promise<void>;
-  /** As a terminal pastes it: bracketed, if the program asked for that. */
+  /** Pastes text, as a bracketed paste if the program has enabled that. */
   readonly paste: (text: string) => Promise<void>;
   readonly resize: (size: Size) => Promise<void>;
-  /** Empties the screen behind the program's back: what is on it after that, the program has drawn since. */
+  /** Clears the screen without telling the program, which shows what it draws afterwards. */
   readonly wipe: () => Promise<void>;
   /** The rows that are on the screen now. */
   readonly screen: () => Promise<string>;
-  /** The same with the sequences that colour them. */
+  /** The rows on the screen, with their colour sequences. */
   readonly styled: () => Promise<string>;
-  /** The screen once it fits; fails with the screen that there is when it does not come. */
+  /** Waits until the screen matches, and returns it. The error after a timeout contains the screen. */
   readonly until: (what: RegExp, deadlineMs?: number) => Promise<string>;
-  /** What tmux knows about the terminal, in its own words: `#{alternate_on}`. */
+  /** Evaluates a tmux format, such as `#{alternate_on}`. */
   readonly format: (format: string) => Promise<string>;
 }
 
 let count = 0;
 
-/** A terminal in a tmux server of its own, which ends with everything in it when `body` does. */
+/** Runs `body` with a terminal in its own tmux server, then stops that server and its programs. */
 export async function withTmuxTerminal<T>(
   options: TerminalOptions,
   body: (terminal: TmuxTerminal) => Promise<T>,

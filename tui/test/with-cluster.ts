@@ -11,7 +11,7 @@ const names = ['n1', 'n2', 'n3'] as const;
 type Name = (typeof names)[number];
 
 export interface TestCluster {
-  /** Of a node that runs. */
+  /** The URL of a running node. */
   readonly address: (name: Name) => string;
   /** Access token of the admin. */
   readonly token: string;
@@ -21,7 +21,7 @@ export interface TestCluster {
   readonly start: (name: Name) => Promise<void>;
 }
 
-/** Three nodes as processes of their own, over a ZooKeeper, with all copies in sync. All of it ends with `body`. */
+/** Runs `body` with ZooKeeper and three node processes, once all copies are in sync. */
 export async function withCluster(body: (cluster: TestCluster) => Promise<void>): Promise<void> {
   await withZooKeeper({}, (zookeeper) =>
     withTemporaryFolder(async (folder) => {
@@ -61,7 +61,7 @@ function spawnNode(name: Name, folder: string, coordinator: string): Spawned {
   return spawnChasqui(['serve', '--node', name, ...places, ...options], { env });
 }
 
-/** Where the process says that it listens. */
+/** Reads a node's URL from its data folder. */
 function addressOf(data: string, pid: number): string {
   const note = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as { address: string; pid: number };
   if (note.pid !== pid) throw new Error(`${data} belongs to a process that has ended`);
@@ -70,6 +70,6 @@ function addressOf(data: string, pid: number): string {
 
 async function isSound(client: Chasqui): Promise<boolean> {
   const { nodes, underReplicated } = await client.cluster();
-  // The first leaders are not yet spread over all of them.
+  // Right after the start, some nodes lead no partition yet.
   return underReplicated === 0 && nodes.length === names.length && nodes.every(({ live, leads }) => live && leads > 0);
 }

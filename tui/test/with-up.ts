@@ -16,7 +16,7 @@ export interface Rig {
   readonly folder: string;
 }
 
-/** A terminal in which `up` runs in and on a folder of its own, between two looks at the terminal's settings. */
+/** Runs `chasqui up` in tmux and a temporary folder. Records the terminal's settings before and after. */
 export async function withUp(
   size: Size,
   body: (rig: Rig) => Promise<void>,
@@ -63,13 +63,13 @@ export function processesOf(folder: string): string[] {
   });
 }
 
-/** The one that runs this command. */
+/** The id of the process that runs this command. */
 export function processOf(folder: string, command: 'up' | 'serve'): number {
   const runs = (pid: string) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`\0${command}\0`);
   return Number(processesOf(folder).find(runs));
 }
 
-/** The terminal is as it was: its settings, the shell's screen and the cursor. */
+/** Asserts that the terminal's settings, the shell's screen and the cursor are restored. */
 export async function assertGivenBack({ terminal, folder }: Rig): Promise<void> {
   const screen = await terminal.until(/exit code \d+/);
   await waitUntil('the settings are written', () => existsSync(`${folder}/stty-after`));

@@ -7,11 +7,11 @@ const none = { ctrl: false, meta: false, shift: false } as Key;
 const names = (input: string, key: Partial<Key> = {}): string[] =>
   splitKeys(input, { ...none, ...key }).map(({ name }) => name);
 
-test('characters that arrive together are as many keys', () => {
+test('characters that arrive together are separate keys', () => {
   assert.equal(names('jjjq'), ['j', 'j', 'j', 'q']);
 });
 
-test('controls inside text are the keys that they stand for', () => {
+test('control characters inside text are read as their keys', () => {
   assert.equal(names('ab\r'), ['a', 'b', 'enter']);
   assert.equal(names('a\tb\r\nc\u0015'), ['a', 'tab', 'b', 'enter', 'c', 'ctrl-u']);
   assert.equal(names('x\n'), ['x', 'ctrl-j']);
@@ -37,7 +37,7 @@ test('ctrl and alt with a letter are keys of their own and write nothing', () =>
   assert.equal(splitKeys('b', { ...none, meta: true }), [{ name: 'alt-b', text: '' }]);
 });
 
-test('letting a key go is no key', () => {
+test('a key release is ignored', () => {
   assert.equal(names('j', { eventType: 'release' }), []);
 });
 

@@ -4,7 +4,7 @@ import { lineWidth, overlayLine, span } from './line.ts';
 
 const textOf = (line: ReturnType<typeof overlayLine>): string => line.map(({ text }) => text).join('');
 
-test('what is laid over a line hides what is below it and moves nothing', () => {
+test('an overlay hides a part of a line and does not shift the rest', () => {
   const line = [span('abc', 'key'), span('def'), span('ghi', 'ok')];
   assert.equal(overlayLine(line, 2, [span('1'), span('2')]), [
     span('ab', 'key'),

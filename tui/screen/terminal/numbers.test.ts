@@ -14,12 +14,12 @@ test('rates keep a decimal below ten', () => {
   assert.equal([0, 0.04, 0.4, 9.94, 9.96, 1000].map(formatRate), ['0', '0', '0.4', '9.9', '10', '1.0k']);
 });
 
-test('ages come in a unit of which there are two at least, so that none looks younger than a younger one', () => {
+test('an age uses the largest unit that occurs at least twice', () => {
   const ages = [-5, 999, 42_000, 119_999, 120_000, 7_199_000, 7_200_000, 47 * 3600_000, 50 * 3600_000].map(formatAge);
   assert.equal(ages, ['0s', '0s', '42s', '119s', '2m', '119m', '2h', '47h', '2d']);
 });
 
-test('what is left says one second until it is over', () => {
+test('a remaining time shows one second until it is over', () => {
   assert.equal([1, 1000, 1400, 1600, 30_100, 0, -1].map(formatLeft), ['1s', '1s', '1s', '2s', '30s', '0s', '0s']);
 });
 

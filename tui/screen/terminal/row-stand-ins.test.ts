@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RowStandIns } from './row-stand-ins.ts';
 
-test('what stands for a row is another exactly when the row is', () => {
+test('the placeholder of a row changes exactly when the row changes', () => {
   const standIns = new RowStandIns();
   const before = standIns.of(['a', 'b', 'c']).split('\n');
   const after = standIns.of(['a', 'B', 'c']).split('\n');
@@ -12,7 +12,7 @@ test('what stands for a row is another exactly when the row is', () => {
   );
 });
 
-test('however often a row changed unseen, what stands for it is not what was written last', () => {
+test('after many unwritten changes, a placeholder still differs from the last written one', () => {
   const standIns = new RowStandIns();
   const written = standIns.of(['0']);
   assert.is(standIns.replacedIn(written), '0');
@@ -20,7 +20,7 @@ test('however often a row changed unseen, what stands for it is not what was wri
   assert.is(standIns.replacedIn(written), '19', 'only the last is ever written');
 });
 
-test('rows take the place of what stands for them, wherever it is written', () => {
+test('placeholders are replaced by their rows anywhere in the output', () => {
   const standIns = new RowStandIns();
   const [first = '', second = ''] = standIns.of(['\u001b[1mone\u001b[0m  ', 'two $& \ue000']).split('\n');
   const written = standIns.replacedIn(`\u001b[2K${second}\u001b[E${first}\n\uf8ff`);

@@ -34,14 +34,14 @@ test('words are runs of letters and digits', () => {
   assert.is(move('a ❤\ufe0f|', 'word-left'), 'a |❤\ufe0f');
 });
 
-test('the line is the reach of home, end, kill and cut', () => {
+test('home, end and the line deletions stay within the current line', () => {
   assert.is(move('ab\ncd|e\nf', 'line-start'), 'ab\n|cde\nf');
   assert.is(move('ab\ncd|e\nf', 'line-end'), 'ab\ncde|\nf');
   assert.is(remove('ab\ncd|e', 'line-start'), 'ab\n|e');
   assert.is(remove('ab|c\nd', 'line-end'), 'ab|\nd');
 });
 
-test('up and down keep the column as far as the other line has it', () => {
+test('up and down keep the column if the other line is long enough', () => {
   assert.is(move('abc\nd|ef', 'line-up'), 'a|bc\ndef');
   assert.is(move('abc|\nd', 'line-down'), 'abc\nd|');
   assert.is(move('ab|c', 'line-up'), 'ab|c');
@@ -55,7 +55,7 @@ test('at the ends nothing happens', () => {
   assert.is(move('|', 'word-left'), '|');
 });
 
-test('what is typed takes the place of a proposal, and moving in it keeps it', () => {
+test('typing replaces a suggestion, and moving the cursor keeps it', () => {
   const typed = { kind: 'insert', text: '5' } as const;
   const kept = editField(proposedField('1m'), { kind: 'move', by: 'line-start' });
   assert.is(editField(proposedField('1m'), typed).value, '5');

@@ -21,7 +21,7 @@ test('wide characters are never cut in half', () => {
   assert.is(fitText('👍👍👍', 5), '👍👍…');
 });
 
-test('a picture made of several characters is shown as those whose width all terminals agree on', () => {
+test('a combined emoji is split into parts whose width all terminals agree on', () => {
   assert.is(fitText('👍🏽x', 4), '👍x ');
   assert.is(fitText('👩🏾‍🚀❤️', 8), '👩🚀❤   ');
   assert.is(fitText('👩‍👩‍👧', 6), '👩👩👧');
@@ -41,7 +41,7 @@ test('whatever the text, the cell is exactly as wide as asked', () => {
   assert.is(textWidth(fitText('x'.repeat(2_000_000), 30)), 30);
 });
 
-test('frames, charts and marks are as wide as they are long', () => {
+test('each character of borders, charts and signs takes one column', () => {
   const drawn = ['╭─╮│╰╯┃├└', '▁▂▃▄▅▆▇█░', '·…‖●○▸✔✖', 'in ▇▇ 3/s'];
   assert.equal(
     drawn.map(textWidth),
@@ -65,7 +65,7 @@ test('wide characters move to the next row whole', () => {
   );
 });
 
-test('the places of all rows join to the text, and no row is too wide', () => {
+test('wrapped rows cover the whole text, and no row is too wide', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 2, max: 20 }), (text, width) => {
       const rows = wrapText(text, width);
@@ -81,7 +81,7 @@ test('the places of all rows join to the text, and no row is too wide', () => {
   );
 });
 
-test('prose is broken between words, and a word that is too long inside', () => {
+test('prose wraps between words, and inside a word that is too long', () => {
   assert.equal(wrapWords('one two three', 8), ['one two', 'three']);
   assert.equal(wrapWords('abcdefghij k', 4), ['abcd', 'efgh', 'ij k']);
   assert.equal(wrapWords('a\n\nb', 4), ['a', '', 'b']);

@@ -91,7 +91,7 @@ class Inspector implements Pane {
       refusal: list.rows[list.rows.indexOf(list.selected!) + by] === undefined && `There is no ${key} message.`,
       run: () => {
         list.move(by);
-        advance();
+        this.#show(list.selected!);
       },
     });
     return [
@@ -111,10 +111,16 @@ class Inspector implements Pane {
 
   #followList(): void {
     if (this.isLoading()) return;
-    const next = this.#mayAdvance || !this.#isGone ? this.#list.selected : undefined;
-    if (next !== undefined && next.id !== this.#message.id) this.#text.top = 0;
-    this.#message = next ?? this.#message;
+    const next = this.#list.selected;
+    // The list may have changed to another tab. A repeated key must not reach a message there.
+    const advances = this.#mayAdvance && next?.state === this.#message.state;
+    if (next !== undefined && (advances || !this.#isGone)) this.#show(next);
     this.#mayAdvance = false;
+  }
+
+  #show(message: Message): void {
+    if (message.id !== this.#message.id) this.#text.top = 0;
+    this.#message = message;
   }
 
   #content({ width }: Size) {

@@ -13,8 +13,12 @@ import type { Loader } from './loader.ts';
 import { type Message, triesOf } from './message.ts';
 import { previewLines, summaryOf } from './payload.ts';
 
+/** The list of queues, subscriptions or topics whose selected row has the messages. */
+export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
+
 interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
   readonly loader?: Loader;
+  readonly parent?: ParentList<unknown>;
   /** The columns between the id and the key. */
   columns(): readonly Column<Message>[];
   readonly actions: MessageActions;
@@ -51,6 +55,16 @@ export class MessageList extends List<Message> {
     return this.#screen.focused(this.#screen.pages[0]) === this;
   }
 
+  /** While the parent list loads, these may still be the messages of its previous row. */
+  override isLoading(): boolean {
+    return super.isLoading() || this.#spec.parent?.isLoading() === true;
+  }
+
+  override actions(): Action[] {
+    const actions = super.actions();
+    return this.#spec.parent?.isLoading() ? actions.map((action) => ({ ...action, isInstant: false })) : actions;
+  }
+
   override move(by: number): void {
     super.move(by);
     this.#rowsBeforeJump = by === Infinity && this.#spec.loader?.hasMore ? this.rows.length : undefined;
@@ -62,14 +76,13 @@ export class MessageList extends List<Message> {
       this.#rowsBeforeJump = undefined;
     }
     const { selected, rows, search } = this;
-    const { progress, hasMore } = this.#spec.loader ?? {};
+
     const hasPreview = selected !== undefined && height >= 4;
     const listHeight = hasPreview
       ? Math.min(Math.max(rows.length + 1, 6), height - 2, Math.ceil(0.68 * height))
       : height;
     const box = super.draw({ width, height: listHeight }, isFocused);
-    const more = span(search !== '' && hasMore && selected ? '+' : '', 'muted');
-    const foot = progress === undefined ? [...(box.foot ?? []), more] : [span(progress, 'warn')];
+    const foot = this.#foot(box.foot ?? []);
     if (!hasPreview) return { ...box, foot };
     const lines = [
       ...Array.from({ length: listHeight }, (_, row) => box.lines[row] ?? []),
@@ -77,6 +90,16 @@ export class MessageList extends List<Message> {
       ...previewLines(selected, { width, height: height - listHeight - 1 }).map((line) => underlined(line, search)),
     ];
     return { ...box, foot, lines };
+  }
+
+  #foot(position: Line): Line {
+    const { selected, rows, search } = this;
+    const { progress, hasMore } = this.#spec.loader ?? {};
+    if (progress !== undefined) return [span(progress, 'warn')];
+    if (selected === undefined) return position;
+    if (search !== '' && hasMore) return [...position, span('+', 'muted')];
+    const isAtLimit = selected === rows.at(-1) && rows.length >= 100 && rows.length < (this.#spec.total?.() ?? 0);
+    return isAtLimit ? [span('/ searches the rest · ', 'muted'), ...position] : position;
   }
 
   #actionsOn(message: Message | undefined): Action[] {

@@ -15,7 +15,7 @@ import {
   rateColumn,
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { GroupMessages } from '../../messages/group-messages.ts';
+import { GroupBrowser } from '../../messages/group-browser.ts';
 import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
@@ -84,7 +84,7 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
     columns: groupColumns(screen, noun === 'sub'),
     empty: () => empty,
   });
-  const messages = new GroupMessages(screen, noun, () => list.selected);
+  const messages = new GroupBrowser(screen, noun, list);
   return resourcePage(screen, {
     list,
     messages: messages.pane,

@@ -14,7 +14,7 @@ import {
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed.ts';
-import { TopicMessages } from '../../messages/topic-messages.ts';
+import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
@@ -71,7 +71,7 @@ function topicPage(screen: Screen): Page {
       'T  start demo traffic; T stops it again',
     ],
   });
-  const messages = new TopicMessages(screen, () => list.selected);
+  const messages = new TopicBrowser(screen, list);
   return resourcePage(screen, {
     list,
     messages: messages.pane,

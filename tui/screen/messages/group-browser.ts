@@ -8,26 +8,26 @@ import { feedAction } from './feed.ts';
 import { Leases } from './leases.ts';
 import { Loader } from './loader.ts';
 import { type Group, groupClient, type Message } from './message.ts';
-import { MessageList, messageColumns, messageTabs } from './message-list.ts';
+import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { redriveMany, repairActions } from './repair.ts';
 
 const noMessages = { value: [] };
 
 /** The messages of the selected queue or subscription, with a tab for each state. */
-export class GroupMessages {
+export class GroupBrowser {
   readonly pane: MessageList;
   readonly #screen: Screen;
   readonly #noun: Group['noun'];
-  readonly #selected: () => Queue | Subscription | undefined;
+  readonly #parent: ParentList<Queue | Subscription>;
   readonly #leases: Leases;
   readonly #loader: Loader;
   /** The user's choice of tab. `received` is the leased tab for as long as the user holds a lease. */
   #choice: { readonly name: string; readonly tab: BrowseState | 'received' } | undefined;
 
-  constructor(screen: Screen, noun: Group['noun'], selected: () => Queue | Subscription | undefined) {
+  constructor(screen: Screen, noun: Group['noun'], parent: ParentList<Queue | Subscription>) {
     this.#screen = screen;
     this.#noun = noun;
-    this.#selected = selected;
+    this.#parent = parent;
     this.#leases = new Leases(screen);
     this.#loader = new Loader(screen);
     const { age, left, consumer, due, cause, tries, address } = messageColumns(screen);
@@ -37,12 +37,13 @@ export class GroupMessages {
       noun: 'message',
       canMark: true,
       loader: this.#loader,
+      parent,
       scope: () => `${this.#group.name} ${this.#tab}`,
       rows: (query) => this.#read(query),
-      total: () => (this.pane.search === '' && this.#loader.hasMore ? selected()?.counts[this.#tab] : undefined),
+      total: () => (this.pane.search === '' && this.#loader.hasMore ? parent.selected?.counts[this.#tab] : undefined),
       follows: () => (this.pane.hasFocus ? undefined : 'first'),
       columns: () => [...columns[this.#tab], tries, ...(noun === 'sub' ? [{ ...address, drop: 1 }] : [])],
-      empty: () => emptyTexts(selected(), this.#tab),
+      empty: () => emptyTexts(parent.selected, this.#tab),
       actions: (messages, onDone) => [
         ...this.#leases.actions(this.#group, messages, onDone),
         ...repairActions(screen, this.#group, messages, { onDone }),
@@ -55,7 +56,7 @@ export class GroupMessages {
     const screen = this.#screen;
     const group = this.#group;
     const { noun, name } = group;
-    const selected = this.#selected();
+    const selected = this.#parent.selected;
     const dead = selected?.counts.dead ?? 0;
     const ifNoneDead = dead === 0 && `${name} has no dead letters.`;
     const actions: Action[] = [
@@ -81,7 +82,13 @@ export class GroupMessages {
         refusal: selected?.paused && `${name} is paused, ${formatCount(selected.counts.ready)} waiting. Z resumes.`,
         run: (signal) => this.#receive(signal),
       },
-      { key: 'deadLetters', label: 'dead letters', inFooter: dead > 0, run: () => openDeadLetters(screen, noun, name) },
+      {
+        key: 'deadLetters',
+        label: 'dead letters',
+        name: 'dead letters (dlq)',
+        inFooter: dead > 0,
+        run: () => openDeadLetters(screen, noun, name),
+      },
       verbAction(screen, {
         ...redriveMany(group, counted(dead, 'dead letter')),
         key: 'redriveAll',
@@ -95,7 +102,7 @@ export class GroupMessages {
   }
 
   get #group(): Group {
-    return { noun: this.#noun, name: this.#selected()?.name ?? '' };
+    return { noun: this.#noun, name: this.#parent.selected?.name ?? '' };
   }
 
   get #tab(): BrowseState {
@@ -107,14 +114,14 @@ export class GroupMessages {
   }
 
   #tabs() {
-    const { ready, leased, scheduled, dead } = this.#selected()?.counts ?? {};
+    const { ready, leased, scheduled, dead } = this.#parent.selected?.counts ?? {};
     return messageTabs({ ready, leased, scheduled, dead }, this.#tab, (tab) => {
       this.#choice = { name: this.#group.name, tab };
     });
   }
 
   #read({ search, wanted }: { readonly search: string; readonly wanted: number }) {
-    const counts = this.#selected()?.counts;
+    const counts = this.#parent.selected?.counts;
     if (counts === undefined) return noMessages;
     const group = this.#group;
     const state = this.#tab;

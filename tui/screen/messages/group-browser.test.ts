@@ -44,6 +44,14 @@ test("marked leases are settled together, and a lost lease or another consumer's
     assert.equal([acked, leased], [2, 1]);
   }));
 
+test('keys that are typed right after a filter act on the messages of the queue that it finds', () =>
+  withQueue(orders(3), async (ui, client) => {
+    await client.queues.create({ name: 'mail' });
+    await client.queue('mail').send([{ payload: 1 }, { payload: 2 }]);
+    await ui.press('/mail<enter><tab>jy');
+    assert.equal(ui.copied, ['2']);
+  }));
+
 test('quitting releases the received messages without counting a try', () =>
   withQueue(orders(2), async (ui, client) => {
     await ui.press('rr');

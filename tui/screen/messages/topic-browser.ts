@@ -7,7 +7,7 @@ import type { Screen } from '../screen.ts';
 import { feedAction } from './feed.ts';
 import { Loader } from './loader.ts';
 import { searchText, toMessage } from './message.ts';
-import { MessageList, messageColumns, messageTabs } from './message-list.ts';
+import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { sendCopyAction } from './repair.ts';
 
 type Tab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
@@ -15,29 +15,30 @@ type Tab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
 const noMessages = { value: [] };
 
 /** The history of the selected topic, from either end or from an offset, and its retained messages. */
-export class TopicMessages {
+export class TopicBrowser {
   readonly pane: MessageList;
   readonly #screen: Screen;
-  readonly #selected: () => Topic | undefined;
+  readonly #parent: ParentList<Topic>;
   readonly #loader: Loader;
   #choice: { readonly name: string; readonly tab: Tab } | undefined;
 
-  constructor(screen: Screen, selected: () => Topic | undefined) {
+  constructor(screen: Screen, parent: ParentList<Topic>) {
     this.#screen = screen;
-    this.#selected = selected;
+    this.#parent = parent;
     this.#loader = new Loader(screen);
     const { age, address } = messageColumns(screen);
     this.pane = new MessageList(screen, {
       title: (width) => this.#tabs().title(width),
       noun: 'message',
       loader: this.#loader,
+      parent,
       scope: () => `${this.#name} ${this.#tab}`,
       rows: (query) => this.#read(query),
       total: () => (this.pane.search === '' && !this.#tab.startsWith('from') ? this.#total : undefined),
       follows: () => (this.pane.hasFocus ? undefined : 'first'),
       columns: () => [age, address],
       empty: () =>
-        selected() === undefined
+        parent.selected === undefined
           ? ['The messages of the selected row appear here.']
           : ['No messages here.', 'p  publish one', 'S  subscribe'],
       actions: (messages) => [sendCopyAction(screen, messages)],
@@ -57,7 +58,7 @@ export class TopicMessages {
   }
 
   get #name(): string {
-    return this.#selected()?.name ?? '';
+    return this.#parent.selected?.name ?? '';
   }
 
   get #tab(): Tab {
@@ -66,11 +67,11 @@ export class TopicMessages {
   }
 
   get #total(): number {
-    return this.#selected()?.[this.#tab === 'retained' ? 'retained' : 'kept'] ?? 0;
+    return this.#parent.selected?.[this.#tab === 'retained' ? 'retained' : 'kept'] ?? 0;
   }
 
   #tabs() {
-    const retained = this.#selected()?.retained;
+    const retained = this.#parent.selected?.retained;
     // The node searches only from the oldest message on.
     const open = this.#tab === 'newest' && this.pane.search !== '' ? 'oldest' : this.#tab;
     const counts = { newest: undefined, oldest: undefined, [open]: undefined, ...(retained ? { retained } : {}) };
@@ -81,7 +82,7 @@ export class TopicMessages {
   }
 
   #read({ search, wanted }: { readonly search: string; readonly wanted: number }) {
-    const topic = this.#selected();
+    const topic = this.#parent.selected;
     if (topic === undefined) return noMessages;
     const { topics } = this.#screen.client;
     const { name, accepted, kept } = topic;

@@ -147,12 +147,12 @@ export const groupOptions = {
   ...retryPauses,
   ordered: {
     ...byKey,
-    summary: 'key: one message of a key at a time, in order',
+    summary: 'With key: one message of a key at a time',
     details: 'Cannot be changed. Messages without a key never wait',
   },
   fairBy: {
     ...byKey,
-    summary: 'key: the keys take turns',
+    summary: 'With key: the keys take turns',
     details: 'Cannot be changed. Messages without a key count as one key. Needs a single partition',
   },
   rate: {

@@ -118,7 +118,12 @@ function completed(line: string): string[] {
 test('bash completes nouns, verbs, options and choices', () => {
   assert.equal(completed('chasqui que'), ['queue']);
   assert.equal(completed('chasqui queue re'), ['resume', 'receive', 'reject', 'release', 'redrive', 'resend']);
-  assert.equal(completed('chasqui queue create orders --max'), ['--max-attempts', '--max-length', '--max-bytes']);
+  assert.equal(completed('chasqui queue create orders --max'), [
+    '--max-attempts',
+    '--max-length',
+    '--max-bytes',
+    '--max-leased',
+  ]);
   assert.equal(completed('chasqui queue ls --sort '), [
     'name',
     'depth',

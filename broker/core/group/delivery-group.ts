@@ -16,8 +16,8 @@ import { ExpirySet } from './expiry-set.ts';
 import type { FoldSize } from './fold-size.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupSets } from './group-sets.ts';
+import type { OrderIndex } from './indexed-messages.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
-import type { OrderIndex } from './order-index.ts';
 
 /** The target and progress of a subscription's running seek. */
 export interface Seek {

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupOptions } from './group-options.ts';
-import { type Row, SortedTable } from './sorted-table.ts';
+import { type Row, SortedTable, sortPositions } from './sorted-table.ts';
 
 /**
  * The states of an indexed message. `ready` includes leased and blocked messages. A `delayed` message has not been due
@@ -99,8 +99,43 @@ export class DeliveryOrder {
   }
 
   /** Whether the message's delivery is decided here. Other messages are delivered from the ordinary backlog. */
-  covers(message: OrderedMessage | undefined): message is OrderedMessage {
+  covers<M extends Pick<OrderedMessage, 'state' | 'priority'>>(message: M | undefined): message is M {
     return message !== undefined && message.state !== 'dead' && (message.priority > 0 || usesKeys(this.#options));
+  }
+
+  /**
+   * Fills an empty order from the columns of a restored index. It has the same effect as `update` for each message, but
+   * sorts once: millions of single inserts would stall the node for many seconds.
+   */
+  load({ offset, key, priority, state, round }: Record<Exclude<keyof OrderedMessage, 'from'>, Float64Array>): void {
+    const factsAt = (at: number) => ({ key: key[at]!, priority: priority[at]!, state: indexedStates[state[at]!]! });
+    const all = new Uint32Array(offset.length).map((_, at) => at).filter((at) => this.covers(factsAt(at)));
+    this.live = all.length;
+    const placed = all.filter((at) => this.#hasPlace(factsAt(at)));
+    const byKey = sortPositions(sortPositions(placed, round), key);
+    this.#byKey.load(byKey, key, round, offset);
+    const isBlocked = new Uint8Array(offset.length);
+    const hasNext = new Uint8Array(offset.length);
+    for (let i = 1; i < byKey.length; i++) {
+      if (key[byKey[i]!] !== key[byKey[i - 1]!]) continue;
+      isBlocked[byKey[i]!] = 1;
+      hasNext[byKey[i - 1]!] = 1;
+    }
+    const blocking = placed.filter((at) => hasNext[at] && !isBlocked[at]);
+    this.blocking.load(blocking, offset);
+    const isScheduled = state.map((code) => Number(indexedStates[code] !== 'ready'));
+    const prioritized = all.filter((at) => priority[at]! > 0);
+    this.byPriority.load(
+      sortPositions(sortPositions(prioritized, priority), isScheduled),
+      isScheduled,
+      priority,
+      offset,
+    );
+    const turnKey = this.#options.fairBy === 'key' ? key : new Float64Array(key.length);
+    const deliverable = all.filter((at) => !isScheduled[at] && !isBlocked[at]);
+    for (const [level, positions] of Map.groupBy(deliverable, (at) => priority[at]!)) {
+      this.#deliverableOf(level).load(sortPositions(new Uint32Array(positions), turnKey), turnKey, offset);
+    }
   }
 
   /** Applies a message's change of state. `before` is undefined for a new message, and `after` for an ended one. */
@@ -213,7 +248,7 @@ export class DeliveryOrder {
   }
 
   /** Whether the message has a place in the order of its key. */
-  #hasPlace(message: OrderedMessage | undefined): boolean {
+  #hasPlace(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
     if (this.#options.ordered !== 'key' || !message?.key) return false;
     return message.state === 'ready' || message.state === 'retrying';
   }
@@ -251,9 +286,12 @@ export class DeliveryOrder {
 
   /** Makes a message deliverable, unless it is scheduled. */
   #offer(message: OrderedMessage): void {
-    if (message.state !== 'ready') return;
-    if (!this.#deliverable.has(message.priority)) this.#deliverable.set(message.priority, new SortedTable(2));
-    this.#deliverable.get(message.priority)!.set(this.#deliverableRow(message));
+    if (message.state === 'ready') this.#deliverableOf(message.priority).set(this.#deliverableRow(message));
+  }
+
+  #deliverableOf(priority: number): SortedTable {
+    if (!this.#deliverable.has(priority)) this.#deliverable.set(priority, new SortedTable(2));
+    return this.#deliverable.get(priority)!;
   }
 
   #withdraw(message: OrderedMessage): void {

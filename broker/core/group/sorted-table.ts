@@ -16,6 +16,17 @@ function cellsFor(max: number, length: number): Cells {
   return max <= 0xffffffff ? new Uint32Array(length) : new Float64Array(length);
 }
 
+/** The lowest of the values, and its distance to the highest. */
+function rangeOf(values: readonly number[]): { base: number; span: number } {
+  let base = values[0] ?? 0;
+  let max = base;
+  for (const value of values) {
+    if (value < base) base = value;
+    else if (value > max) max = value;
+  }
+  return { base, span: max - base };
+}
+
 /** One column of a block, stored as distances from its lowest value. A column of equal values needs no array. */
 class Column {
   #base = 0;
@@ -35,8 +46,8 @@ class Column {
 
   /** Replaces all values. */
   load(values: readonly number[]): void {
-    this.#base = values.length === 0 ? 0 : Math.min(...values);
-    const span = Math.max(this.#base, ...values) - this.#base;
+    const { base, span } = rangeOf(values);
+    this.#base = base;
     const cells = span === 0 ? undefined : cellsFor(span, values.length + spareRows);
     this.#cells = cells;
     this.#range = cells === undefined ? 0 : 256 ** cells.BYTES_PER_ELEMENT - 1;
@@ -110,8 +121,7 @@ export class TableBlock {
     writer.write(this.count);
     for (const column of this.count === 0 ? [] : this.columns) {
       const values = column.values(this.count);
-      const base = Math.min(...values);
-      const span = Math.max(...values) - base;
+      const { base, span } = rangeOf(values);
       writer.write(base);
       writer.write(span);
       if (span > 0) for (const value of values) writer.write(value - base);
@@ -125,7 +135,9 @@ export class TableBlock {
     block.count = reader.read();
     for (const column of block.count === 0 ? [] : block.columns) {
       const [base, span] = [reader.read(), reader.read()];
-      column.load(span === 0 ? [base] : Array.from({ length: block.count }, () => base + reader.read()));
+      const values = span === 0 ? [base] : [];
+      while (span > 0 && values.length < block.count) values.push(base + reader.read());
+      column.load(values);
     }
     return block;
   }
@@ -169,6 +181,29 @@ export class SortedTable {
   restore(blocks: readonly TableBlock[]): void {
     this.#blocks = blocks.toSorted((a, b) => a.compare(0, b.row(0), this.#keyWidth));
     this.count = blocks.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  /** Fills an empty table with the values that `columns` have at these positions. The rows must be in order. */
+  load(positions: Uint32Array, ...columns: readonly Float64Array[]): void {
+    const blocks: TableBlock[] = [];
+    for (let start = 0; start < positions.length; start += blockRowsMax) {
+      const slice = [...positions.subarray(start, start + blockRowsMax)];
+      const block = new TableBlock(this.#width);
+      block.count = slice.length;
+      for (const [at, values] of columns.entries()) block.columns[at]!.load(slice.map((position) => values[position]!));
+      blocks.push(block);
+    }
+    if (blocks.length > 0) this.restore(blocks);
+  }
+
+  /** Copies all values of one column. */
+  column(at: number): Float64Array {
+    const values = new Float64Array(this.count);
+    let position = 0;
+    for (const { columns, count } of this.#blocks) {
+      for (let index = 0; index < count; index++) values[position++] = columns[at]!.at(index);
+    }
+    return values;
   }
 
   get(key: Row): Row | undefined {
@@ -281,4 +316,21 @@ export class SortedTable {
     this.#index = index;
     return index < block.count && block.compare(index, key, width) === 0;
   }
+}
+
+/** Sorts positions by their values, which must be below 2^32. A radix sort: equal values keep their order. */
+export function sortPositions(positions: Uint32Array, values: Float64Array): Uint32Array {
+  let sorted = positions;
+  const usedBits = positions.reduce((bits, position) => bits | values[position]!, 0);
+  for (let shift = 0; shift < 32 && usedBits >>> shift > 0; shift += 8) {
+    const digits = new Uint8Array(sorted.length);
+    const starts = new Uint32Array(257);
+    for (let i = 0; i < sorted.length; i++) digits[i] = values[sorted[i]!]! >>> shift;
+    for (let i = 0; i < sorted.length; i++) starts[digits[i]! + 1]! += 1;
+    for (let digit = 1; digit < 256; digit++) starts[digit]! += starts[digit - 1]!;
+    const next = new Uint32Array(sorted.length);
+    for (let i = 0; i < sorted.length; i++) next[starts[digits[i]!]!++] = sorted[i]!;
+    sorted = next;
+  }
+  return sorted;
 }

@@ -142,6 +142,7 @@ class Run {
   /** Receives one message from a calm leader, and checks that it is the right one. */
   #probe(): void {
     this.#finishIo();
+    this.#checkBlocking();
     const before = this.#held.length;
     const mayDeliver = this.#leaseRoom > 0 && this.#rateAllows(1_020);
     const hasOthers = this.#leader.partition.dispatcher(1)?.waiters.size;
@@ -165,6 +166,17 @@ class Run {
     if (got.priority > 0 || !got.isException) assert.is(got.offset, peers[0]!.offset);
   }
 
+  #checkBlocking(): void {
+    const queue = this.#queue;
+    const joined = queue.messages.filter((one) => isLive(one) && Number.isFinite(one.joined));
+    const blocked = joined.filter((one) => isBlocked(queue, one));
+    const blocking = joined.filter((one) => !blocked.includes(one) && blocked.some(({ key }) => key === one.key));
+    assert.equal(
+      this.#leader.group.index?.order.blockingFrom(0, 99) ?? [],
+      blocking.map(({ offset }) => offset),
+    );
+  }
+
   #deliverable() {
     const queue = this.#queue;
     const dispatcher = this.#leader.partition.dispatcher(1);
@@ -184,6 +196,7 @@ class Run {
       this.#finishIo();
       this.#leader.ask({ type: 'handOver' });
     } else this.#forgotten = this.#deliveredAt.length;
+    if (this.#random.chance(0.5)) this.#leader.checkpoint();
     this.#leader.failOver(this.#random.between(0, 3));
   }
 }

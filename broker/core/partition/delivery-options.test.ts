@@ -116,7 +116,11 @@ test('a full queue drops the oldest message of the lowest priority, even if that
   const messages = [9, 2, 0, 2, 5, 0, 1].map((priority, index) => ({ priority, size: index + 1 }));
   for (const batches of [[messages], messages.map((message) => [message])]) {
     const leader = new OneQueueLeader({ maxLength: 3, dropOldest: true });
-    for (const batch of batches) leader.send(...batch);
+    for (const batch of batches) {
+      leader.checkpoint();
+      leader.failOver();
+      leader.send(...batch);
+    }
     assert.equal(sizesOf(drain(leader)), [1, 5, 4]);
   }
 });

@@ -1,7 +1,7 @@
 import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log-messages.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
-import { orderFieldsOf } from '../group/order-index.ts';
+import { orderFieldsOf } from '../group/indexed-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 

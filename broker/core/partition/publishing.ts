@@ -5,7 +5,7 @@ import { retryContradiction } from '../dispatch/retry-policy.ts';
 import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
-import { isIndexed } from '../group/order-index.ts';
+import { isIndexed } from '../group/indexed-messages.ts';
 import { ProducerTable, type SequenceVerdict } from '../group/producer-table.ts';
 import { topicRefusal } from '../routing/filter.ts';
 import type { InboxOperations } from './inbox-operations.ts';

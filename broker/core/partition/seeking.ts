@@ -2,7 +2,7 @@ import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../..
 import type { EndingMessage, GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup, Seek } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
-import { orderFieldsOf } from '../group/order-index.ts';
+import { orderFieldsOf } from '../group/indexed-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { settledOf } from './settle-entries.ts';

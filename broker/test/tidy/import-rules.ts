@@ -83,7 +83,15 @@ export const rooms: readonly Room[] = [
   { at: ['broker/metrics/'], ours: ['proto/', 'type:broker/runtime/'], packages: ['prom-client'], node: true },
   {
     at: ['broker/plugins/'],
-    ours: ['broker/plugin.ts', 'broker/auth/', 'storage-adapters/', 'type:broker/', 'type:proto/', ...coreErrors],
+    ours: [
+      'broker/plugin.ts',
+      'broker/auth/',
+      'storage-adapters/',
+      'proto/options.ts',
+      'type:broker/',
+      'type:proto/',
+      ...coreErrors,
+    ],
     packages: ['(computed)', 'type:pino'],
     node: true,
   },

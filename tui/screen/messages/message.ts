@@ -31,6 +31,12 @@ export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: 
 /** The cause of a dead letter, with the error of its last consumer: `no tries left: card declined`. */
 export const causeOf = ({ reason, error }: Message): string => [reasonText(reason), error].filter(Boolean).join(': ');
 
+/** A message's place among the messages of its key. Empty unless it waits for another, or others wait for it. */
+export function keyOrderText({ blocks, blockedBy }: Message): string {
+  if (blockedBy !== undefined) return `blocked by ${blockedBy}`;
+  return blocks === undefined ? '' : `blocks ${blocks}`;
+}
+
 /** The number of deliveries. The node counts a running one only when it ends. */
 export const triesOf = ({ attempts = 0, state }: { readonly attempts?: number; readonly state?: string }): number =>
   attempts + Number(state === 'leased');

@@ -68,8 +68,10 @@ export class OrderIndex {
     this.#options = options;
     this.#rows = new SortedTable(rowWidth, 1, observer);
     this.order = this.#emptyOrder();
-    if (blocks !== undefined) this.#rows.restore(blocks);
-    for (const row of this.#rows.from([0])) this.order.update(undefined, fromRow(row));
+    if (blocks === undefined) return;
+    this.#rows.restore(blocks);
+    const column = (at: number) => this.#rows.column(at);
+    this.order.load({ offset: column(0), key: column(3), priority: column(4), state: column(5), round: column(6) });
   }
 
   get count(): number {

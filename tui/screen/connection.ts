@@ -92,4 +92,7 @@ export function isLoggedOut(error: unknown): boolean {
 }
 
 /** An error in the words that the commands use. */
-export const errorText = (error: unknown): string => describeError(error).message;
+export function errorText(error: unknown): string {
+  const { code, message } = describeError(error);
+  return code === 'route_not_found' ? 'This node runs an older version without this feature. Upgrade it.' : message;
+}

@@ -16,6 +16,7 @@ const password = 'only for measuring';
 const inFlight = 500;
 const subscribers = 100;
 const devicesPerUser = 100;
+const hashingThreads = 4;
 
 const times = <T>(count: number, work: (index: number) => Promise<T>) =>
   Promise.all(Array.from({ length: count }, (_, index) => work(index)));
@@ -130,7 +131,6 @@ async function reconnectDevices(
   await node.end('SIGTERM');
   await node.start();
   const port = mqttPortOf(broker);
-  const before = JSON.parse(await node.ask('memory'));
   let [sockets, slowestMs] = [[] as Socket[], 0];
   const logIn = async () => {
     const since = performance.now();
@@ -138,6 +138,9 @@ async function reconnectDevices(
     slowestMs = Math.max(slowestMs, performance.now() - since);
     return sockets.length > 0;
   };
+  // Each thread that has hashed a password keeps 19 MiB. That memory does not belong to the connections.
+  for (let round = 0; round < 2 * hashingThreads; round++) await logIn();
+  const before = JSON.parse(await node.ask('memory'));
   let resets = 0;
   const openDevice = (index: number): Promise<Socket> =>
     openSocket(port, `devices/${index}/set`, { clientId: `device${index}`, username: `user${index % users}` }).catch(

@@ -206,6 +206,7 @@ function refusalOf(message: MqttMessage, address: string): Refusal | undefined {
   const { payload, contentType = defaultContentType, headers = [], dedupId } = message;
   if (!isAddress(address)) return refusal('invalid_address');
   if (payload.length > limits.payloadBytesMax) return refusal('payload_too_large');
+  if (contentType === defaultContentType && headers.length === 0 && dedupId === undefined) return undefined;
   const fault = contentFault({ payload, contentType, headers, dedupId });
   return fault === undefined ? undefined : refusal('invalid_request', fault);
 }

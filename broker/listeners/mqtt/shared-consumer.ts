@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { limits } from '../../../proto/limits.ts';
-import type { SettleRequest } from '../../router/router.ts';
+import type { Delivery, SettleRequest } from '../../router/router.ts';
 import type { SharedSubscription } from '../../router/shared-subscriptions.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
@@ -16,7 +16,8 @@ const retryMs = 500;
 const heldMax = 32;
 
 interface Held {
-  readonly lease: string;
+  readonly id: string;
+  lease: string;
   readonly publication: Publication;
 }
 
@@ -30,8 +31,8 @@ export class SharedConsumer implements Source {
   readonly #extending: NodeJS.Timeout;
   #subscription: SharedSubscription | undefined;
   readonly #unsent: Held[] = [];
-  /** The leases of sent messages, by packet id. */
-  readonly #inFlight = new Map<number, string>();
+  /** The sent messages, by packet id. */
+  readonly #inFlight = new Map<number, Omit<Held, 'publication'>>();
   readonly #acks: string[] = [];
   #isReceiving = false;
   /** The subscription must be looked up, and the right to it checked, before the next receive. */
@@ -64,7 +65,7 @@ export class SharedConsumer implements Source {
   }
 
   acknowledged(packetId: number): void {
-    const lease = this.#inFlight.get(packetId);
+    const lease = this.#inFlight.get(packetId)?.lease;
     this.#inFlight.delete(packetId);
     this.#client.outbox.free(packetId);
     if (lease !== undefined) this.#ack(lease);
@@ -77,7 +78,7 @@ export class SharedConsumer implements Source {
     clearInterval(this.#extending);
     outbox.removeSource(this);
     const release = this.#unsent.splice(0).map(({ lease }) => lease);
-    const nack = [...(connection.isClosed ? this.#inFlight.values() : [])].map((lease) => ({
+    const nack = [...(connection.isClosed ? this.#inFlight.values() : [])].map(({ lease }) => ({
       lease,
       delayMs: 0,
       error: 'The MQTT client disconnected.',
@@ -98,10 +99,7 @@ export class SharedConsumer implements Source {
       const deliveries = await context.router.subscriptions.receive(consumer, name, request, signal);
       this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, heldMax);
       if (signal.aborted) await this.#settle({ release: deliveries.map(({ lease }) => lease) });
-      else
-        this.#unsent.push(
-          ...deliveries.map((delivery) => ({ lease: delivery.lease, publication: new Publication(delivery) })),
-        );
+      else for (const delivery of deliveries) this.#take(delivery);
     } catch (error) {
       if (signal.aborted) return;
       this.#mustFind = true;
@@ -112,7 +110,15 @@ export class SharedConsumer implements Source {
     this.pump();
   }
 
-  #send({ lease, publication }: Held): void {
+  #take(delivery: Delivery): void {
+    const { id, lease } = delivery;
+    // A new leader hands out unacknowledged messages again. They must not be repeated on the same connection (§4.4).
+    const sent = [...this.#inFlight.values()].find((message) => message.id === id);
+    if (sent === undefined) this.#unsent.push({ id, lease, publication: new Publication(delivery) });
+    else sent.lease = lease;
+  }
+
+  #send({ id, lease, publication }: Held): void {
     const { outbox } = this.#client;
     const verdict = this.#subscription!.judge(publication.topic);
     if (verdict === 'forbidden') {
@@ -129,7 +135,7 @@ export class SharedConsumer implements Source {
         reject: [{ lease, reason: 'The message has expired, or is too large for the MQTT client.' }],
       });
     } else if (packetId === 0) this.#ack(lease);
-    else this.#inFlight.set(packetId, lease);
+    else this.#inFlight.set(packetId, { id, lease });
   }
 
   #ack(lease: string): void {
@@ -139,8 +145,8 @@ export class SharedConsumer implements Source {
   #extendLeases(): void {
     // An unsent message goes back instead, because another member may have room for it.
     const release = this.#unsent.splice(0).map(({ lease }) => lease);
-    void this.#settle({ release, extend: [...this.#inFlight.values()].map((lease) => ({ lease, leaseMs })) }).then(() =>
-      this.pump(),
+    void this.#settle({ release, extend: [...this.#inFlight.values()].map(({ lease }) => ({ lease, leaseMs })) }).then(
+      () => this.pump(),
     );
   }
 

@@ -280,6 +280,18 @@ scenario('$share joins the REST subscription that has its name and filter', asyn
   );
 });
 
+scenario('a member does not get a message twice when its lease is lost', async (node) => {
+  await node.router.topics.create(admin, 'leases', {});
+  await node.router.subscriptions.put(admin, 'lost', { filter: 'leases' }, {});
+  const client = await node.connect();
+  await client.subscribe('$share/lost/leases');
+  await client.publish('leases', 'a');
+  await client.take('publish');
+  await node.router.subscriptions.seek(admin, 'lost', 'earliest');
+  await client.publish('leases', 'b');
+  assert.equal(await client.payloads(1), ['b']);
+});
+
 scenario('a shared subscription does not block the deletion of its topic', async (node) => {
   await (await node.connect()).subscribe('$share/g/doomed/#');
   await node.router.topics.delete(admin, 'doomed');

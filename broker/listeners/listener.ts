@@ -23,7 +23,8 @@ export interface ListenerContext {
   readonly version: string;
   /** Whether the operator allows listening without TLS on an address other than loopback. */
   readonly insecure: boolean;
-  readonly metrics: Pick<NodeMetrics, 'answered' | 'refused' | 'refusedItems' | 'page'>;
+  readonly metrics: Pick<NodeMetrics, 'answered' | 'refused' | 'refusedItems' | 'page'> &
+    Partial<Pick<NodeMetrics, 'mqtt'>>;
   /** Addresses and ranges of the reverse proxies that may report a client's address. */
   readonly trustedProxies?: readonly string[] | undefined;
   /** The node's certificate, for listeners that use TLS. */

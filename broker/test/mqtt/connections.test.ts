@@ -197,6 +197,7 @@ test('settings let anonymous clients in and turn automatic topics off; a stoppin
   withMqttNode({ mqttAnonymousUser: 'ana', mqttAutoTopics: 'off', rateLimit: 20 }, async (node) => {
     const client = await node.open().connect({});
     assert.match(client.connack.properties!.assignedClientIdentifier!, /^auto-/);
+    assert.ok((await node.call('GET', '/stats')).node.programs > 0);
     assert.is(await client.publish('missing', ''), 0x90);
     await node.router.topics.create(admin, 'made', {});
     const since = performance.now();

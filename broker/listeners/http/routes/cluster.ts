@@ -33,13 +33,13 @@ export const clusterRoutes = [
     querystring: StatsQuery,
     answers: { 200: { description: 'The current statistics', schema: Stats } },
     errors: ['invalid_name', 'invalid_cursor'],
-    handle: async ({ router, waiting, programs }, request, reply) => {
+    handle: async ({ router, waiting, programs, metrics }, request, reply) => {
       const { names = [], seconds, cursor, limit = limits.pageLimitDefault, waitMs = 0 } = request.query;
       const scope = request.query.scope ?? (names.length === 0 ? 'top' : 'names');
       if (scope === 'top' && names.length > 0) throw invalidField('/query/names', 'does not go with scope=top');
       using call = waiting.begin(reply, request.identity, waitMs);
       const view = await router.stats(request.identity, { scope, names, limit, cursor, waitMs, seconds }, call.signal);
-      const node = { ...view.node, programs: programs.countOthers(request) };
+      const node = { ...view.node, programs: programs.countOthers(request) + (metrics.mqtt?.connections ?? 0) };
       return { ...withInstants(view), node, queues: view.queues.map(withInstants) };
     },
   }),

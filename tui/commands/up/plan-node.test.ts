@@ -1,0 +1,30 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { defaultUrl } from '../connection/context-of.ts';
+import { type NodeOptions, nodeOptions } from '../serve/node-options.ts';
+import { planNode } from './plan-node.ts';
+import { serveArguments } from './serve-command.ts';
+
+const none = Object.fromEntries(Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent])) as NodeOptions;
+const settingsOf = (typed: Partial<NodeOptions>) => planNode({ ...none, ...typed }, { HOME: '/nowhere' }).settings;
+
+test('up listens for MQTT unless --listen is given, and always for REST', () => {
+  assert.equal(settingsOf({}).listen, [defaultUrl, 'mqtt://127.0.0.1:1883?fallback']);
+  assert.equal(settingsOf({ listen: ['http://127.0.0.1:0'] }).listen, ['http://127.0.0.1:0']);
+  assert.equal(settingsOf({ listen: ['ws://127.0.0.1:0'] }).listen, [defaultUrl, 'ws://127.0.0.1:0']);
+});
+
+test("the MQTT settings reach the node's process", () => {
+  const settings = settingsOf({
+    mqttAnonymousUser: 'guest',
+    mqttAnonymousOrigin: ['https://A.test/page'],
+    mqttAutoTopics: 'off',
+  });
+  assert.match(
+    serveArguments(settings).join(' '),
+    '--mqtt-anonymous-user=guest --mqtt-anonymous-origin=https://a.test --mqtt-auto-topics=off',
+  );
+  assert.throws(() => settingsOf({ mqttAnonymousOrigin: ['a.test'] }), /is not a web site/);
+});
+
+test.run();

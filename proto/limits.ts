@@ -144,6 +144,8 @@ export const limits = {
   wildcardSessionsMax: 1_000,
   /** Messages that wait for one persistent MQTT session in one partition. Beyond this, the oldest are dropped. */
   inboxMessagesMax: 10_000,
+  /** The higher limit of waiting messages while the session's client is connected, so that it survives a burst. */
+  connectedInboxMessagesMax: 250_000,
   inboxBytesMax: 256 * 1024 * 1024,
   /** Messages that wait for all MQTT sessions of a partition. Beyond this, no session grows past an equal share. */
   partitionInboxMessagesMax: 2_000_000,

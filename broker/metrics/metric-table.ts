@@ -88,7 +88,7 @@ export const nodeMetricTable = {
   },
   chasqui_mqtt_messages_dropped_total: {
     type: 'counter',
-    help: 'MQTT messages that were not stored (refused), or not sent to a connected subscriber (forbidden, too_large, expired, too_slow).',
+    help: 'MQTT messages that were not stored (refused), dropped by a persistent session at its limit (session_full), or not sent to a connected subscriber (forbidden, too_large, expired, too_slow).',
     labels: ['cause'],
   },
   chasqui_mqtt_takeovers_total: {

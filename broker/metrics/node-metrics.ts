@@ -57,8 +57,9 @@ export class NodeMetrics {
   /** Renders all metrics in the Prometheus text format. */
   async page(query: QueueMetricsQuery = {}): Promise<{ readonly contentType: string; readonly text: string }> {
     const queues = await queueMetricsText(await this.#queues(query));
-    this.#updateNode(this.#figures());
-    this.#updateMqtt();
+    const figures = this.#figures();
+    this.#updateNode(figures);
+    this.#updateMqtt(figures);
     this.#updateProcess();
     return { contentType: this.#registry.contentType, text: `${await this.#registry.metrics()}${queues}` };
   }
@@ -90,14 +91,14 @@ export class NodeMetrics {
     if (storage.freeBytes !== undefined) metrics.chasqui_storage_free_bytes.set(storage.freeBytes);
   }
 
-  #updateMqtt(): void {
+  #updateMqtt({ sessionDrops }: NodeFigures): void {
     const [metrics, counts] = [this.#metrics, this.mqtt];
     metrics.chasqui_mqtt_connections.set(counts.connections);
     setByLabel(metrics.chasqui_mqtt_packets_total, 'direction', counts.packets);
     setByLabel(metrics.chasqui_mqtt_messages_total, 'direction', counts.messages);
     setByLabel(metrics.chasqui_mqtt_bytes_total, 'direction', counts.bytes);
     setByLabel(metrics.chasqui_mqtt_waiting_bytes, 'direction', counts.waitingBytes);
-    setByLabel(metrics.chasqui_mqtt_messages_dropped_total, 'cause', counts.dropped);
+    setByLabel(metrics.chasqui_mqtt_messages_dropped_total, 'cause', { ...counts.dropped, session_full: sessionDrops });
     setTotal(metrics.chasqui_mqtt_takeovers_total, counts.takeovers);
     setByLabel(metrics.chasqui_mqtt_connections_closed_total, 'reason', counts.closed);
   }

@@ -245,6 +245,7 @@ const isInboxChange = having({
   acked: listOf(isNatural),
   completed: listOf(isPacketId),
   released: listOf(isPacketId),
+  leaves: (value) => typeof value === 'boolean',
 });
 
 type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };

@@ -290,6 +290,7 @@ export class CatalogFold implements Fold {
     if (known === undefined || known.epoch !== entry.epoch || known.version !== (entry.ifVersion ?? 0)) return;
     const added = (entry.added ?? []).map(filterOf);
     const filters = changedFilters(known.filters, added, entry.removed ?? []);
+    if (this.clients.exceedsWildcards(known.filters, filters)) return;
     this.#replaceClient(offset, known, placed(this, { ...known, filters }, added, offset));
   }
 

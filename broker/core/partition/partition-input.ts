@@ -58,6 +58,7 @@ export interface InboxChange extends Record<'acked' | 'completed' | 'released', 
   readonly epoch: number;
   readonly sequence: number;
   readonly sent: SentMessage[];
+  readonly leaves: boolean;
 }
 
 /** The result of an MQTT connection's change. Its first change also returns the session's open packet ids. */

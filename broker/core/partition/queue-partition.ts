@@ -38,7 +38,12 @@ export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
  */
 export class QueuePartition {
   /** Message rates and failure counts, summed over the partition's queues and subscriptions. */
-  readonly totals = { in: new RateMeter(), out: new RateMeter(), failures: { dead: 0, expired: 0, dropped: 0 } };
+  readonly totals = {
+    in: new RateMeter(),
+    out: new RateMeter(),
+    failures: { dead: 0, expired: 0, dropped: 0 },
+    sessionDrops: 0,
+  };
   readonly activity = new Activity();
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
@@ -260,6 +265,7 @@ export class QueuePartition {
     if (address) {
       this.activity.of(stream ?? 0).in.add(1, this.#leader.now);
       this.#inboxes.committed(offset);
+      this.totals.sessionDrops += this.#leader.fold.inboxes.displaced;
     }
     for (const group of this.#leader.fold.reached) {
       const { id } = group;

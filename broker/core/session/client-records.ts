@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import { partitionsOfTopic } from '../../../proto/partition-hash.ts';
 import { NamedRecords } from '../catalog/named-records.ts';
 import { topicOfFilter } from '../routing/filter.ts';
@@ -6,9 +7,15 @@ import type { ClientRecord, SessionFilter } from './client-record.ts';
 /** The catalog's MQTT sessions by `user/client`, with the totals that their limits need. */
 export class ClientRecords extends NamedRecords<ClientRecord> {
   /** The number of sessions that collect messages of all topics. */
-  wildcards = 0;
+  #wildcards = 0;
   /** The approximate memory of all sessions' names, wills and filters. */
   bytes = 0;
+
+  /** Whether a change of a session's filters would make too many sessions collect messages of all topics. */
+  exceedsWildcards(before: readonly SessionFilter[], after: readonly SessionFilter[]): boolean {
+    if (this.#wildcards < limits.wildcardSessionsMax) return false;
+    return collectsFrom(after, undefined) && !collectsFrom(before, undefined);
+  }
 
   override set(record: ClientRecord): void {
     this.#count(this.get(record.name), -1);
@@ -23,13 +30,13 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
 
   override clear(): void {
     super.clear();
-    this.wildcards = 0;
+    this.#wildcards = 0;
     this.bytes = 0;
   }
 
   #count(record: ClientRecord | undefined, sign: 1 | -1): void {
     if (record === undefined) return;
-    if (collectsFrom(record.filters, undefined)) this.wildcards += sign;
+    if (collectsFrom(record.filters, undefined)) this.#wildcards += sign;
     this.bytes += sign * bytesOf(record);
   }
 }

@@ -66,6 +66,8 @@ export class Inbox {
   epoch = 0;
   /** The number of that connection's last change. */
   #sequence = 0;
+  /** A connection has used the inbox and has not left. It stays set if that connection's node dies. */
+  isConnected = false;
   #accepted = 0;
   #acked = 0;
   #dropped = 0;
@@ -115,10 +117,11 @@ export class Inbox {
   }
 
   /** Applies a connection's change, unless it is fenced or repeated. Returns the offsets that left the inbox. */
-  change({ epoch, sequence, sent, acked, completed, released }: IInboxChange): number[] {
+  change({ epoch, sequence, sent, acked, completed, released, leaves }: IInboxChange): number[] {
     this.fence(epoch ?? 0);
     if (epoch !== this.epoch || (sequence ?? 0) <= this.#sequence) return [];
     this.#sequence = sequence ?? 0;
+    this.isConnected = !leaves;
     for (const { offset, packetId, qos } of sent ?? []) this.#assign(offset ?? 0, packetId ?? 0, qos ?? 0);
     const ended = (acked ?? []).filter((offset) => this.#acknowledge(offset));
     for (const packetId of completed ?? []) this.releasing.delete(packetId);
@@ -147,6 +150,7 @@ export class Inbox {
       version: this.version,
       epoch: this.epoch,
       sequence: this.#sequence,
+      isConnected: this.isConnected,
       accepted: this.#accepted,
       acked: this.#acked,
       dropped: this.#dropped,
@@ -163,6 +167,7 @@ export class Inbox {
     inbox.version = state.version ?? 0;
     inbox.epoch = state.epoch ?? 0;
     inbox.#sequence = state.sequence ?? 0;
+    inbox.isConnected = state.isConnected === true;
     inbox.#accepted = state.accepted ?? 0;
     inbox.#acked = state.acked ?? 0;
     inbox.#dropped = state.dropped ?? 0;

@@ -15,6 +15,8 @@ export class Inboxes {
   readonly publishers = new Set<number>();
   /** The inboxes that received the most recently applied topic message. */
   reached = none;
+  /** The number of older messages that full inboxes dropped for the most recently applied one. */
+  displaced = 0;
   readonly #routes = new FilterTrie<Inbox>();
   /** For each offset, the number of inboxes that hold its message. */
   readonly #holders = new Map<number, number>();
@@ -42,20 +44,29 @@ export class Inboxes {
       publisher.incoming.set(message.packetId, incomingOf(offset, message));
     }
     this.reached = none;
+    this.displaced = 0;
     if (this.#routes.size === 0) return;
     const matches = this.#routes.matches(message.address!.split('/'));
     if (matches.length === 0) return;
     this.reached = matches.length === 1 ? matches : [...new Set(matches)];
     // Computed before any inbox changes, because the order of the matches differs between replicas.
-    const share = this.#total < limits.partitionInboxMessagesMax ? 1 : 1 / this.bySession.size;
-    const max = Math.min(limits.inboxMessagesMax, Math.ceil(limits.partitionInboxMessagesMax * share));
+    const { partitionInboxMessagesMax: totalMax } = limits;
+    const share = this.#total < totalMax ? totalMax : Math.ceil(totalMax / this.bySession.size);
     this.#hold(offset, this.reached.length);
     for (const inbox of this.reached) {
       this.#dirty.add(inbox.session);
       inbox.accept(offset, size);
-      if (inbox.waiting.count > max) this.#hold(inbox.dropOldest(), -1);
-      while (inbox.waiting.bytes > limits.inboxBytesMax) this.#hold(inbox.dropOldest(), -1);
+      this.#enforceLimits(inbox, share);
     }
+  }
+
+  #enforceLimits(inbox: Inbox, share: number): void {
+    const { waiting, isConnected } = inbox;
+    const { count } = waiting;
+    const max = isConnected ? limits.connectedInboxMessagesMax : limits.inboxMessagesMax;
+    if (count > Math.min(max, share)) this.#hold(inbox.dropOldest(), -1);
+    while (waiting.bytes > limits.inboxBytesMax) this.#hold(inbox.dropOldest(), -1);
+    this.displaced += count - waiting.count;
   }
 
   change({ changes }: NonNullable<IEntry['inboxesChanged']>): void {

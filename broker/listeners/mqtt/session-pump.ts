@@ -133,7 +133,6 @@ class InboxSource implements Source {
   #next = 0;
   #hasMore = true;
   #state: 'new' | 'idle' | 'running' | 'stopped' = 'new';
-  #lastRecord: Promise<void> | undefined;
   #stopWatching: (() => void) | undefined;
   #stopIdTimer: (() => void) | undefined;
   #stopDelayTimer: (() => void) | undefined;
@@ -168,8 +167,7 @@ class InboxSource implements Source {
     this.#state = 'stopped';
     for (const stop of [this.#stopWatching, this.#stopIdTimer, this.#stopDelayTimer]) stop?.();
     for (const { done } of this.#retained.splice(0)) done();
-    this.#recordIds();
-    await this.#lastRecord;
+    await this.#record({ sent: this.#takeUnrecorded(), leaves: true });
   }
 
   async sendRetained(publication: Publication, how: Sending): Promise<void> {
@@ -255,7 +253,7 @@ class InboxSource implements Source {
       else this.#delayed.push({ offset: message.offset, dueAt: message.dueAt });
     }
     // The inbox has dropped the older ones.
-    this.#delayed.splice(0, this.#delayed.length - limits.inboxMessagesMax);
+    this.#delayed.splice(0, this.#delayed.length - limits.connectedInboxMessagesMax);
     this.#awaitDelayed();
   }
 
@@ -319,8 +317,7 @@ class InboxSource implements Source {
       await this.#inbox.record({ sent: this.#takeUnrecorded(), acked });
     } else if (acked.length > 0) this.#record({ acked });
     for (const prepared of batch) if (this.#state !== 'stopped') this.#publish(prepared);
-    if (this.#state === 'stopped' || this.#inFlight.size === 0) return;
-    this.#stopIdTimer ??= this.#shared.session.clock.after(recordIdsMs, () => this.#recordIds());
+    this.#recordIdsLater();
   }
 
   #publish({ publication, how, packetId, isRepeat }: Prepared): void {
@@ -331,10 +328,16 @@ class InboxSource implements Source {
     this.acknowledged(packetId, needsRelease ? 'pubrec' : 'refused');
   }
 
-  #recordIds(): void {
-    this.#stopIdTimer = undefined;
-    const sent = this.#takeUnrecorded();
-    if (sent.length > 0) this.#record({ sent });
+  /** Records the packet ids in flight if the oldest is still unacknowledged after a while. */
+  #recordIdsLater(): void {
+    if (this.#state === 'stopped' || this.#stopIdTimer !== undefined) return;
+    const oldest = [...this.#inFlight.values()].find(({ isRecorded }) => !isRecorded);
+    if (oldest === undefined) return;
+    this.#stopIdTimer = this.#shared.session.clock.after(recordIdsMs, () => {
+      this.#stopIdTimer = undefined;
+      if (oldest.isRecorded || this.#inFlight.get(oldest.packetId) !== oldest) this.#recordIdsLater();
+      else this.#record({ sent: this.#takeUnrecorded() });
+    });
   }
 
   #takeUnrecorded(): SentMessage[] {
@@ -343,8 +346,8 @@ class InboxSource implements Source {
     return messages.map(({ offset, packetId, qos }) => ({ offset, packetId, qos }));
   }
 
-  #record(steps: InboxSteps, onCommitted?: () => void): void {
-    this.#lastRecord = this.#inbox.record(steps).then(
+  #record(steps: InboxSteps, onCommitted?: () => void): Promise<void> {
+    return this.#inbox.record(steps).then(
       () => (this.#state === 'stopped' ? undefined : onCommitted?.()),
       (error) => this.#fail(error),
     );

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type ClientRecord, changedFilters, filterOf, type SessionFilter } from '../../core/session/client-record.ts';
-import { collectsFrom } from '../../core/session/client-records.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import { ignoreRefusal, retrying } from '../topics/retry.ts';
 import { type ClientLog, tooMany } from './client-log.ts';
@@ -142,7 +141,7 @@ export class ClientSession {
   }
 
   async #changeFilters(added: ReturnType<typeof filterOf>[], removed: string[]): Promise<void> {
-    // The fold ignores the entry if a new topic has changed the version meanwhile. The next round then repeats it.
+    // The fold ignores the entry if the version has changed or a limit was reached meanwhile. The next round sees that.
     for (let round = 0; this.refresh(); round++) {
       const filters = changedFilters(this.filters, added, removed);
       if (isDeepStrictEqual(filters, this.filters)) return;
@@ -161,8 +160,7 @@ export class ClientSession {
       throw new BrokerError('limit_reached', { detail });
     }
     if (filters.length > this.filters.length) log.mustHaveMemory();
-    const isNewWildcard = collectsFrom(filters, undefined) && !collectsFrom(this.filters, undefined);
-    if (!isNewWildcard || log.catalog.clients.wildcards < limits.wildcardSessionsMax) return;
+    if (!log.catalog.clients.exceedsWildcards(this.filters, filters)) return;
     throw tooMany(
       `${limits.wildcardSessionsMax} sessions have a filter that begins with a wildcard (wildcardSessionsMax).`,
     );

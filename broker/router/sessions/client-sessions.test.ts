@@ -82,17 +82,26 @@ test('the waiting messages of a deleted private topic are withheld', () =>
     assert.is((await messagesOf(session))[0]?.isWithheld, true);
   }));
 
-for (const lowered of [{ inboxMessagesMax: 2 }, { inboxBytesMax: 2 }, { partitionInboxMessagesMax: 2 }]) {
+for (const lowered of [
+  { inboxMessagesMax: 2 },
+  { connectedInboxMessagesMax: 2 },
+  { inboxBytesMax: 2 },
+  { partitionInboxMessagesMax: 2 },
+]) {
   test(`a session at ${Object.keys(lowered)} drops and counts its oldest messages, but none in flight`, () =>
     withLimits(lowered, () =>
       withRuntime(async (rig) => {
         const session = await subscribed(rig, ['home']);
         await publish(rig, ['home=1']);
         const { offset } = (await messagesOf(session))[0]!;
-        await session.inboxes[0]!.record({ sent: [{ offset, packetId: 7, qos: 2 }] });
+        await session.inboxes[0]!.record({
+          sent: [{ offset, packetId: 7, qos: 2 }],
+          leaves: 'inboxMessagesMax' in lowered,
+        });
         await publish(rig, ['home=2', 'home=3', 'home=4', 'home=5']);
         assert.equal(await linesOf(session), ['home=1', 'home=4', 'home=5']);
         assert.equal(await countsOf(rig), { accepted: 5, waiting: 2, inFlight: 1, acked: 0, dropped: 2 });
+        assert.is(rig.runtime.figures.sessionDrops, 2);
       }),
     ));
 }
@@ -100,9 +109,12 @@ for (const lowered of [{ inboxMessagesMax: 2 }, { inboxBytesMax: 2 }, { partitio
 test('sessions, filters and wildcard sessions beyond their limits are refused', () =>
   withLimits({ clientSessionsMax: 2, sessionFiltersMax: 2, wildcardSessionsMax: 1 }, () =>
     withRuntime(async (rig) => {
-      const first = await subscribed(rig, ['#', '+/a']);
+      const [first, second] = await Promise.all([
+        subscribed(rig, ['#', '+/a']),
+        codeOf(subscribed(rig, ['#'], 'second')),
+      ]);
       assert.is(await codeOf(first.subscribe([filterOf('third')], [])), 'limit_reached');
-      assert.is(await codeOf(subscribed(rig, ['#'], 'second')), 'limit_reached');
+      assert.is(second, 'limit_reached');
       assert.is(await codeOf(attach(rig, { client: 'third' })), 'limit_reached');
       await rig.router.sessions.remove(recordOf(rig)!);
       await subscribed(rig, ['#'], 'third');

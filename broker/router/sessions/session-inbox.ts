@@ -4,7 +4,7 @@ import { Batched } from '../../runtime/batched.ts';
 import type { InboxPage, InboxPort } from './inbox-port.ts';
 
 /** Steps of the QoS 1 and 2 handshakes that a connection records. */
-export type InboxSteps = Partial<Pick<InboxChange, 'sent' | 'acked' | 'completed' | 'released'>>;
+export type InboxSteps = Partial<Pick<InboxChange, 'sent' | 'acked' | 'completed' | 'released' | 'leaves'>>;
 
 interface Connection {
   readonly id: number;
@@ -58,8 +58,9 @@ export class SessionInbox {
       released: steps.flatMap(({ released = [] }) => released),
     };
     const bytes = stepBytes * Object.values(lists).reduce((sum, { length }) => sum + length, 0);
+    const leaves = steps.some((step) => step.leaves);
     // A retry has the same number, so a late first try cannot touch a packet id that is in use again.
-    const change = { session, epoch, sequence: ++this.#sequence, ...lists };
+    const change = { session, epoch, sequence: ++this.#sequence, ...lists, leaves };
     const changed = await this.#call(() => this.#port.changes.add(change, bytes));
     return steps.map(() => changed);
   }

@@ -35,6 +35,8 @@ export function partitionFigures(hosted: HostedPartitions) {
     acked: sum(totals, (one) => one.out.total),
     delivered: sum(data, (one) => one.delivered),
     redelivered: sum(data, (one) => one.redelivered.total),
+    /** Messages that full MQTT sessions dropped. */
+    sessionDrops: sum(totals, (one) => one.sessionDrops),
     failures: {
       dead: sum(totals, ({ failures }) => failures.dead),
       expired: sum(totals, ({ failures }) => failures.expired),

@@ -1,5 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { withLimits } from '../../router/test/mqtt-calls.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { admin, type MqttNode, numbers, testsOnOneNode } from './mqtt-node.ts';
 import type { PacketClient } from './packet-client.ts';
 
@@ -78,6 +80,26 @@ testOnNode('the packet id of a retained QoS 2 message is released after a reconn
   const { messageId } = await nextPublish(first);
   assert.is((await (await resume(node, 'kept')).take('pubrel')).messageId, messageId);
 });
+
+testOnNode('a connected client gets a burst that an absent one would not keep', (node) =>
+  withLimits({ inboxMessagesMax: 2 }, async () => {
+    const burst = () =>
+      Promise.all(
+        numbers(5).map((text) =>
+          node.router.mqttTopics.publish(admin, [{ name: 'burst', payload: Buffer.from(text), qos: 1, retain: false }]),
+        ),
+      );
+    await (await resume(node, 'burst')).subscribe('burst');
+    const client = await resume(node, 'burst');
+    await burst();
+    assert.equal(await client.payloads(5), numbers(5));
+    await client.disconnect();
+    await waitUntil('the detach', () => !node.router.sessions.log.catalog.clients.get('ana/burst')!.isConnected);
+    await burst();
+    assert.equal(await (await resume(node, 'burst')).payloads(2), ['3', '4']);
+    assert.is(await node.metric('messages_dropped_total{cause="session_full"}'), 3);
+  }),
+);
 
 testOnNode('a delayed message reaches a session when it is due', async (node) => {
   const client = await resume(node, 'later');

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IEntry, IInboxChange, IInboxDefined } from '../../../proto/log-messages.ts';
+import type { IEntry, IInboxChange, IInboxDefined, IMessage } from '../../../proto/log-messages.ts';
 import { reachesNaively } from './naive-filter.ts';
 import type { NaivePublished } from './naive-topics.ts';
 import { must } from './naive-violation.ts';
@@ -8,6 +8,7 @@ interface NaiveInbox {
   routes: string[];
   epoch: number;
   sequence: number;
+  isConnected?: boolean;
   /** Every message that ever reached the session, by offset. */
   readonly states: Map<number, 'waiting' | 'inFlight' | 'acked' | 'dropped'>;
 }
@@ -21,12 +22,19 @@ export class NaiveInboxes extends Map<number, NaiveInbox> {
     return Boolean(inboxDefined ?? inboxesChanged);
   }
 
-  publish(published: NaivePublished): void {
-    for (const { routes, states } of this.values()) {
+  publish(published: NaivePublished, { session, sessionEpoch }: IMessage): void {
+    if (session) {
+      this.#define({ session, added: [], removed: [] });
+      const inbox = this.get(session)!;
+      must(sessionEpoch! >= inbox.epoch, `${published.offset} comes from a connection that was taken over`);
+      if (sessionEpoch! > inbox.epoch) Object.assign(inbox, { epoch: sessionEpoch, sequence: 0 });
+    }
+    for (const { routes, states, isConnected } of this.values()) {
       if (!routes.some((route) => reachesNaively(route, published))) continue;
       states.set(published.offset, 'waiting');
       const waiting = [...states].filter(([, state]) => state === 'waiting');
-      if (waiting.length > limits.inboxMessagesMax) states.set(waiting[0]![0], 'dropped');
+      const max = isConnected ? limits.connectedInboxMessagesMax : limits.inboxMessagesMax;
+      if (waiting.length > max) states.set(waiting[0]![0], 'dropped');
     }
   }
 
@@ -50,10 +58,10 @@ export class NaiveInboxes extends Map<number, NaiveInbox> {
     this.set(session!, inbox);
   }
 
-  #change({ session, epoch, sequence, sent, acked }: IInboxChange): void {
+  #change({ session, epoch, sequence, sent, acked, leaves }: IInboxChange): void {
     const inbox = this.get(session!);
     if (inbox === undefined || epoch! < inbox.epoch || (epoch === inbox.epoch && sequence! <= inbox.sequence)) return;
-    Object.assign(inbox, { epoch, sequence });
+    Object.assign(inbox, { epoch, sequence, isConnected: !leaves });
     for (const { offset } of sent!) if (this.holds(offset!, [inbox])) inbox.states.set(offset!, 'inFlight');
     for (const offset of acked!) if (this.holds(offset, [inbox])) inbox.states.set(offset, 'acked');
   }

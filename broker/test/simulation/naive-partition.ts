@@ -227,7 +227,7 @@ export class NaivePartition {
       },
       message.stream ?? 0,
     );
-    this.inboxes.publish(published);
+    this.inboxes.publish(published, message);
     for (const queue of this.queues.values()) {
       const isReader = queue.filter !== '' && !queue.isRemoved && queue.filling === undefined;
       if (isReader && reachesNaively(queue.filter, published)) accept(queue, published);

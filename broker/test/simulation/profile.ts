@@ -65,7 +65,18 @@ export interface Profile {
   readonly rowCacheBytes: number;
   /** Overrides of proto/limits.ts, small enough for simulated queues to reach. */
   readonly caps: Readonly<
-    Partial<Record<'returnedMax' | 'scheduledMax' | 'deadMax' | 'leasedMax' | 'sliceMax' | 'inboxMessagesMax', number>>
+    Partial<
+      Record<
+        | 'returnedMax'
+        | 'scheduledMax'
+        | 'deadMax'
+        | 'leasedMax'
+        | 'sliceMax'
+        | 'inboxMessagesMax'
+        | 'connectedInboxMessagesMax',
+        number
+      >
+    >
   >;
   readonly producers: readonly { readonly style: ProducerStyle; readonly habits: Habits }[];
   readonly consumers: readonly ConsumerHabits[];
@@ -132,7 +143,7 @@ export function drawProfile(source: Random): Profile {
 function drawCaps(random: Random): Profile['caps'] {
   const cap = () => random.between(2, 12);
   const caps = { returnedMax: cap(), scheduledMax: cap(), deadMax: cap(), leasedMax: cap(), sliceMax: cap() };
-  return { ...caps, inboxMessagesMax: caps.deadMax };
+  return { ...caps, inboxMessagesMax: caps.deadMax, connectedInboxMessagesMax: 2 * caps.deadMax };
 }
 
 function drawProducers(random: Random, pauseMs: number): Profile['producers'] {

@@ -141,4 +141,16 @@ test('control characters and wide characters in a message stay inside their pane
   });
 });
 
+test('a blocked key is shown with the message that blocks it, and a message with its priority', () =>
+  withQueue([], async (ui, client) => {
+    await client.queues.create({ name: 'accounts', ordered: 'key' });
+    const accounts = client.queue('accounts');
+    const { id } = await accounts.send({ payload: 1, key: 'ana', priority: 7 });
+    await accounts.send({ payload: 2, key: 'ana' });
+    await (await accounts.receiveBatch())[0]!.nack();
+    await ui.press(':queue accounts<enter>');
+    await ui.until(new RegExp(`Blocked key: ${id} .*blocks 1.*blocked by ${id}`, 's'));
+    assert.match(await ui.press('<tab><enter>'), /Order +blocks 1.*Options +priority 7/s);
+  }));
+
 test.run();

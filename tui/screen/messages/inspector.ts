@@ -1,4 +1,6 @@
 import { prettyJson } from '../../../proto/json-format.ts';
+import { deliveryOptions } from '../../../proto/options.ts';
+import { optionSummary } from '../../commands/option-flags.ts';
 import { bytesText } from '../../commands/print/units.ts';
 import { exportActions } from '../dialogs/export.ts';
 import type { List } from '../lists/list.ts';
@@ -9,7 +11,7 @@ import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
 import { span } from '../terminal/line.ts';
 import { lifeLines } from './life.ts';
-import type { Message } from './message.ts';
+import { keyOrderText, type Message } from './message.ts';
 import { formatsOf, payloadLines } from './payload.ts';
 
 /** Builds the actions on some messages of a list. An action that may have removed them calls `onDone`. */
@@ -133,6 +135,8 @@ class Inspector implements Pane {
     const facts = {
       Address: retain ? `${address} (retained)` : address,
       Key: key,
+      Order: keyOrderText(this.#message) || undefined,
+      Options: optionSummary(deliveryOptions, { ...this.#message }) || undefined,
       Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
       Payload: `${contentType}, ${bytesText(bytes.length)}, shown as ${format}`,
     };

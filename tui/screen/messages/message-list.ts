@@ -10,7 +10,7 @@ import { clickable, type Line, lineWidth, span } from '../terminal/line.ts';
 import { formatAge, formatCount, formatLeft, formatShort } from '../terminal/numbers.ts';
 import { type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import type { Loader } from './loader.ts';
-import { type Message, triesOf } from './message.ts';
+import { keyOrderText, type Message, triesOf } from './message.ts';
 import { previewLines, summaryOf } from './payload.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
@@ -40,7 +40,7 @@ export class MessageList extends List<Message> {
       columns: () => [
         { title: 'id', text: ({ id }) => id },
         ...spec.columns(),
-        ...(this.rows.some(({ key }) => key) ? [keyColumn] : []),
+        ...optionalColumns.filter(({ text }) => this.rows.some(text)),
         { title: 'size', align: 'right', drop: 4, text: ({ bytes }) => bytesText(bytes.length), token: () => 'muted' },
         { title: 'payload', cut: 'end', minWidth: 24, text: summaryOf },
       ],
@@ -128,7 +128,12 @@ export class MessageList extends List<Message> {
   }
 }
 
-const keyColumn: Column<Message> = { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key };
+/** The columns that appear only if a listed message has a value for them. */
+const optionalColumns: readonly Column<Message>[] = [
+  { title: 'priority', align: 'right', drop: 2, text: ({ priority }) => String(priority ?? '') },
+  { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key },
+  { title: 'order', drop: 1, text: keyOrderText },
+];
 
 /** The columns that only some lists have. */
 export function messageColumns({ connection }: Screen) {

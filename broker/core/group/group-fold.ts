@@ -116,7 +116,7 @@ export class GroupFold implements Fold {
 
   /** The subscriptions whose filter matches the address. */
   subscriptionsOf(address: string): DeliveryGroup[] {
-    return this.#subscriptions.matches(address.split('/'));
+    return this.#subscriptions.size === 0 ? [] : this.#subscriptions.matches(address.split('/'));
   }
 
   /** Whether the partition has topics or subscriptions. They share stored messages, selected by address. */
@@ -135,7 +135,7 @@ export class GroupFold implements Fold {
     const topic = this.topics.get(stream);
     if (topic !== undefined && offset >= topic.trimmed) return true;
     if (this.inboxes.holds(offset)) return true;
-    if (!this.sharesRows || address === '') return false;
+    if (address === '' || (this.#subscriptions.size === 0 && this.retained.count(stream) === 0)) return false;
     if (address !== undefined && this.retained.get(stream, address)?.offset === offset) return true;
     return address === undefined ? undefined : this.subscriptionsOf(address).some((group) => group.isRetained(offset));
   }

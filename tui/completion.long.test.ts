@@ -1,6 +1,8 @@
 import { chmodSync, writeFileSync } from 'node:fs';
+import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { withNode } from '../broker/test/rig/with-node.ts';
 import { withTmuxTerminal } from './pictures/tmux-terminal.ts';
 import { main, wide } from './test/with-up.ts';
@@ -31,8 +33,15 @@ for (const { shell, command, load } of shells)
           await terminal.type(`${load}; echo 'is' 'loaded'`);
           await terminal.press('Enter');
           await terminal.until(/^is loaded/m);
-          await terminal.type('chasqui queue inf\torde\t');
-          await terminal.until(/chasqui queue info orders-of-today/);
+          // Completion gives up on names after a second. On a busy machine the line is typed again.
+          let tries = 0;
+          await waitUntil('the name is completed', async () => {
+            const end = `try${++tries}`;
+            await terminal.press('C-u');
+            await terminal.type(`chasqui queue inf\torde\t${end}`);
+            assert.match(await terminal.until(new RegExp(end)), /chasqui queue info orders-of-today/);
+            return true;
+          });
         });
       }),
     ));

@@ -71,12 +71,12 @@ test('after a resize the screen is as if it were drawn anew', () =>
   withUp(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     for (const name of ['mail', 'orders', 'payments']) await chasqui.queues.create({ name });
-    await terminal.until(/queues 3[\s\S]*of 3[\s\S]*No message is ready/);
+    await terminal.until(/of 3[\s\S]*No message is ready/);
     // Each pattern ends in the last row of its size, so the frame is complete when it matches.
     for (const [size, sign] of [
       [wide, /No consumer is connected[\s\S]*y copy .* q quit$/m],
       [{ columns: 50, rows: 12 }, /too small: 50×12[\s\S]*q quits/],
-      [{ columns: 60, rows: 16 }, /^╰─{58}╯\n.*\n.*q quit$/m],
+      [{ columns: 60, rows: 16 }, /● live[\s\S]*No message is ready[\s\S]*^╰─{58}╯\n.*\n.*q quit$/m],
       [narrow, /^╰─{78}╯\n.*\n.*q quit$/m],
     ] as const) {
       await terminal.resize(size);
@@ -129,7 +129,7 @@ test('control characters in a message do not reach the terminal', () =>
       .send({ payload, contentType: 'text/plain', key: '\u001b[8m', headers: { 'x-a': '\u001bc' } });
     await terminal.until(/▸ ! +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);
     await terminal.press('Tab', 'Enter');
-    await terminal.until(/x-a +␛c/);
+    await terminal.until(/x-a: ␛c/);
     assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');
     assert.not.match(await terminal.format('#{pane_title}'), /owned/);
     await terminal.press('Escape');

@@ -14,7 +14,7 @@ import { readCells } from './read-cells.ts';
 import { type TmuxTerminal, withTmuxTerminal } from './tmux-terminal.ts';
 
 const [file = 'tui/pictures/screen.svg'] = process.argv.slice(2);
-const size = { columns: 120, rows: 36 };
+const size = { columns: 120, rows: 37 };
 /** Long enough for the charts to have something to show. */
 const trafficMs = 62_000;
 

@@ -13,9 +13,12 @@ import { suspend } from './terminal/programs.ts';
 /** All actions of a page, the most specific first. A key runs the first one that is not refused. */
 export function actionsHere(screen: Screen, page: Page = screen.page): Action[] {
   const job = page.isDialog ? undefined : screen.activity.running;
-  const common = [...paneActions(screen, page), ...(page.isDialog ? [] : globalActions(screen, page))];
+  const { activity } = screen;
+  const inFooter = activity.undoable !== undefined && screen.focused(page)?.edit === undefined;
+  const undo: Action = { key: 'undo', label: 'undo', inFooter, run: () => activity.undo() };
+  const common = [undo, ...paneActions(screen, page), ...(page.isDialog ? [] : globalActions(screen, page))];
   return [
-    ...(job
+    ...(job?.progress
       ? [{ key: 'back', label: 'stop', inFooter: true, isInstant: true, run: () => job.stop.abort() } as const]
       : []),
     ...(screen.focused(page)?.actions?.() ?? []),
@@ -52,10 +55,9 @@ function paneActions(screen: Screen, page: Page): Action[] {
 }
 
 function globalActions(screen: Screen, page: Page): Action[] {
-  const { activity, connection, views } = screen;
+  const { connection, views } = screen;
   const here = () => actionsHere(screen, page);
   return [
-    { key: 'undo', label: 'undo', inFooter: activity.undoable !== undefined, run: () => activity.undo() },
     ...views.map(({ name }, key) => ({ key, label: name, run: () => screen.show(name) })),
     { key: 'palette', label: 'go to', inFooter: true, run: () => openPalette(screen, here) },
     { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },

@@ -28,6 +28,7 @@ export interface Job {
   readonly stop: AbortController;
   /** The end of the time for undo. Undefined once the job has started. */
   dueAt: number | undefined;
+  /** Set for a job of many steps, which Esc can stop. */
   progress?: { readonly done: number; readonly total: number };
 }
 
@@ -88,6 +89,7 @@ export class Activity {
     if (this.jobs.some((job) => job.command === command)) throw new Error('This is already under way.');
     if (this.jobs.length >= jobsMax) throw new Error(`${jobsMax} jobs are under way. Wait until one has ended.`);
     const job: Job = { command, stop: new AbortController(), dueAt: undoMs > 0 ? Date.now() + undoMs : undefined };
+    if (undoMs === 0) job.progress = { done: 0, total: 0 };
     const timer = setTimeout(async () => {
       job.dueAt = undefined;
       if (undoMs > 0) this.#deletedAt = Date.now();
@@ -122,7 +124,7 @@ export class Activity {
   stopAll(): string[] {
     return this.jobs.map(({ command, dueAt, progress, stop }) => {
       stop.abort();
-      const started = progress ? `Stopped at ${progress.done} of ${progress.total}` : 'Perhaps not done';
+      const started = progress?.total ? `Stopped at ${progress.done} of ${progress.total}` : 'Perhaps not done';
       return `${dueAt === undefined ? started : 'Not done'}, because you quit: ${command}`;
     });
   }

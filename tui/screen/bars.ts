@@ -46,19 +46,23 @@ function healthLine(connection: Connection): Line {
   return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
 }
 
-/** The tabs. A narrow screen shortens the counts, then drops them, then shortens the names. */
+/** The tabs. A narrow screen shortens the counts, then drops them, then shows the last tabs as numbers only. */
 export function tabsLine(screen: Screen): Line {
   const totals = screen.connection.totals().value;
   const counts = screen.views.map((view) => totals && view.count?.(totals));
   const noCount = () => '';
-  const tabs = (format: (count: number) => string, isTight = false, letters = Infinity): Line =>
+  const tabs = (format: (count: number) => string, isTight = false, named = Infinity): Line =>
     screen.views.flatMap((view, index) => {
       const count = counts[index];
-      const name = (view.tab ?? view.name).slice(0, letters);
+      const name = view.tab ?? view.name;
       const suffix = count ? ` ${format(count)}`.trimEnd() : '';
       // In a tight row, the bracket of the open tab replaces the space.
       const [before, after] = isTight ? [screen.views[index - 1] === screen.view ? '' : ' ', ''] : [' ', ' '];
-      const closed = [span(before + index, 'key'), span(` ${name}`), span(suffix + after, 'muted')];
+      const closed = [
+        span(before + index, 'key'),
+        span(index < named ? ` ${name}` : ''),
+        span(suffix + after, 'muted'),
+      ];
       return clickable(view === screen.view ? [span(`[${index} ${name}${suffix}]`, 'tab')] : closed, () =>
         screen.show(view.name),
       );
@@ -67,7 +71,7 @@ export function tabsLine(screen: Screen): Line {
     tabs(formatCount),
     tabs(formatShort),
     tabs(noCount),
-    ...[9, 7, 5, 4].map((letters) => tabs(noCount, true, letters)),
+    ...[10, 8, 7, 6, 5].map((named) => tabs(noCount, true, named)),
   ];
   return choices.find((line) => lineWidth(line) <= screen.size.width) ?? tabs(noCount, true, 3);
 }

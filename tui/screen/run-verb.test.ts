@@ -13,7 +13,7 @@ test('no letter confirms a deletion, and u or quitting takes it back', () =>
     assert.match(await ui.press('dy'), /Delete queue ledger\.export with 5 messages\?.*Enter confirms, Esc cancels/s);
     assert.match(await ui.press('<enter>'), 'unless you press u: chasqui queue rm ledger.export');
     assert.match(await ui.press('d<enter>'), 'This is already under way.');
-    assert.match(await ui.press('u'), 'Undone.');
+    assert.match(await ui.press('du<escape>'), 'Undone.');
     assert.match(await ui.press('u'), 'Nothing to undo.');
     await ui.press('d<enter>');
     assert.equal(await ui.session.stop(), ['Not done, because you quit: chasqui queue rm ledger.export']);

@@ -27,6 +27,8 @@ test('a slow answer is shown as such, and Esc stops waiting for it', () =>
     ui.session.input(keyEvents('zjj'));
     await waitUntil('the wait is shown', () => ui.text.includes('Waiting for the node. 2 keys typed ahead.'));
     assert.match(await ui.press('<escape>'), /▸ ■ +ledger.*Stopped waiting/s);
+    ui.session.input(keyEvents(`z${'j'.repeat(10_005)}`));
+    assert.match(ui.screen.activity.answer!.text, 'Too much was typed ahead.');
   }));
 
 test('a lost node leaves the data on the screen with its age, and its return is noticed', () =>

@@ -49,6 +49,10 @@ export class Session {
       if (name === 'ctrl-c') this.#interrupt();
       else if (name === 'escape' && this.#isKeptWaiting) this.#stopWaiting();
       else if (this.#typedAhead.length < typedAheadMax) this.#typedAhead.push(input);
+      else {
+        this.#fail('Too much was typed ahead.');
+        break;
+      }
       this.#isWarnedOfLoss &&= name === 'ctrl-c';
       this.#handleInput();
     }

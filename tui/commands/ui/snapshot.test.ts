@@ -19,7 +19,7 @@ test('a snapshot is one frame of the screen, in the size that was asked for, wit
       assert.equal([exitCode, err], [0, '']);
       assert.is(rowsOf(out).length, rows);
       assert.ok(rowsOf(out).every((row) => textWidth(row) <= columns));
-      for (const part of [/● live/, /\[1 queues 1\]/, /▸ ! +orders +1 /, /\[ready 1\]/, /order-42.*"n": 1/s])
+      for (const part of [/● live/, /\[1 queues/, /▸ ! +orders +1 /, /\[ready 1\]/, /order-42.*"n": 1/s])
         assert.match(out, part);
       assert.not.match(out.replaceAll('\n', ''), /\p{Cc}/u);
     }

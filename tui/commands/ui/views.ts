@@ -2,5 +2,15 @@
  * The terminal UI's views, in the order of their shortcut keys from `0`. `home` lists queues and subscriptions,
  * `cluster` lists nodes, and `contexts` lists saved connections.
  */
-export const views = ['home', 'queues', 'topics', 'subscriptions', 'cluster', 'users', 'contexts', 'events'] as const;
+export const views = [
+  'home',
+  'queues',
+  'topics',
+  'subscriptions',
+  'cluster',
+  'users',
+  'contexts',
+  'events',
+  'clients',
+] as const;
 export type ViewName = (typeof views)[number];

@@ -1,4 +1,5 @@
 import type { View } from '../screen.ts';
+import { clientsView } from './clients/clients.ts';
 import { clusterView } from './cluster/cluster.ts';
 import { contextsView } from './contexts/contexts.ts';
 import { eventsView } from './events/events.ts';
@@ -17,4 +18,5 @@ export const views: readonly View[] = [
   usersView,
   contextsView,
   eventsView,
+  clientsView,
 ];

@@ -46,6 +46,9 @@ function healthLine(connection: Connection): Line {
   return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
 }
 
+const countSuffix = (count: number | undefined, format: (count: number) => string): string =>
+  count ? ` ${format(count)}`.trimEnd() : '';
+
 /** The tabs. A narrow screen shortens the counts, then drops them, then shows the last tabs as numbers only. */
 export function tabsLine(screen: Screen): Line {
   const totals = screen.connection.totals().value;
@@ -53,9 +56,8 @@ export function tabsLine(screen: Screen): Line {
   const noCount = () => '';
   const tabs = (format: (count: number) => string, isTight = false, named = Infinity): Line =>
     screen.views.flatMap((view, index) => {
-      const count = counts[index];
       const name = view.tab ?? view.name;
-      const suffix = count ? ` ${format(count)}`.trimEnd() : '';
+      const suffix = countSuffix(counts[index], format);
       // In a tight row, the bracket of the open tab replaces the space.
       const [before, after] = isTight ? [screen.views[index - 1] === screen.view ? '' : ' ', ''] : [' ', ' '];
       const closed = [

@@ -101,6 +101,7 @@ function overviewPane(screen: Screen): Pane {
       if (totals === undefined) return { title, lines: [] };
       const stored = connection.cluster().value?.storage.bytes;
       const facts = [
+        ...(totals.missingPartitions ? [`Without ${counted(totals.missingPartitions, 'leaderless partition')}`] : []),
         `${counted(totals.messages, 'message')} waiting`,
         counted(totals.dead, 'dead letter') + trend('dead'),
         `redelivered ${formatRate(totals.redeliveredPerSecond)}/s${trend('redeliveredPerSecond')}`,

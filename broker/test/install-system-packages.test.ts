@@ -32,8 +32,8 @@ async function withBareMachine(
           asked.push(`${args.join(' ')}, services ${existsSync(policyFile) ? 'off' : 'on'}`);
           return works;
         },
-        micromamba(args) {
-          asked.push(`micromamba ${args.join(' ')}`);
+        run(command) {
+          asked.push(command.join(' '));
           return works;
         },
         say: (line) => said.push(line),

@@ -11,8 +11,8 @@ import {
 
 interface SystemPackage {
   readonly package: string;
-  /** Where a package of conda-forge is installed; packages without it come from Debian. */
-  readonly folder?: string;
+  /** The command that installs the package into a folder of its own, without the package's name. Default: apt-get. */
+  readonly installer?: readonly string[];
   /** A program on the PATH, or a file, that exists once the package is installed. */
   readonly brings: { readonly command: string } | { readonly file: string };
   readonly neededBy: RegExp;
@@ -21,15 +21,17 @@ interface SystemPackage {
 
 /** These tests compile a library that simulates power cuts. */
 const powerTests = /power.*\.(?:long|serial)\.test\.ts$/;
-const zookeeperTests = /(?:zookeeper|cluster)[^/]*\.(?:long|serial)\.test\.ts$/;
+const zookeeperTests = /(?:zookeeper|cluster|failover)[^/]*\.(?:long|serial)\.test\.ts$/;
 const mariadbTests = /(?:mariadb|database|cluster-faults|bench\/stores)[^/]*\.test\.ts$/;
 const mysqlTests = /(?:dialects\/mysql|integration\/databases)[^/]*\.test\.ts$/;
-const browserTests = /in-browser[^/]*\.test\.ts$/;
+const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
 const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults|bench\/stores)[^/]*\.test\.ts$/;
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
+const nodeRedFolder = '/opt/chasqui-test/node-red';
+export const nodeRedProgram = join(nodeRedFolder, 'node_modules/node-red/red.js');
 
-/** Programs that some test files need and npm does not have. */
+/** Programs that some test files need, and that are not among the project's npm packages. */
 export const systemPackages: readonly SystemPackage[] = [
   {
     package: 'tmux',
@@ -75,7 +77,7 @@ export const systemPackages: readonly SystemPackage[] = [
   },
   {
     package: 'mysql-server=8.4',
-    folder: mysqlFolder,
+    installer: ['micromamba', 'create', '--yes', '--prefix', mysqlFolder, '--channel', 'conda-forge'],
     brings: { file: join(mysqlFolder, 'bin/mysqld') },
     neededBy: mysqlTests,
     why: 'the tests of stores run it',
@@ -89,7 +91,7 @@ export const systemPackages: readonly SystemPackage[] = [
   {
     package: 'mosquitto-clients',
     brings: { command: 'mosquitto_pub' },
-    neededBy: /mosquitto-clients[^/]*\.test\.ts$/,
+    neededBy: /(?:mosquitto-clients|mqtt\/snippets)[^/]*\.test\.ts$/,
     why: 'its commands are MQTT clients of a node',
   },
   {
@@ -97,6 +99,19 @@ export const systemPackages: readonly SystemPackage[] = [
     brings: { file: '/usr/sbin/mosquitto' },
     neededBy: /bench\/mosquitto\.long\.test\.ts$/,
     why: 'the MQTT benchmark compares a node with it',
+  },
+  {
+    package: 'python3-paho-mqtt',
+    brings: { file: '/usr/lib/python3/dist-packages/paho' },
+    neededBy: /mqtt\/snippets/,
+    why: 'it is an MQTT client of a node',
+  },
+  {
+    package: 'node-red@5.0.7',
+    installer: ['npm', 'install', '--prefix', nodeRedFolder, '--ignore-scripts', '--no-audit', '--omit=optional'],
+    brings: { file: nodeRedProgram },
+    neededBy: /mqtt\/snippets/,
+    why: 'it is an MQTT client of a node',
   },
   {
     package: 'chromium',
@@ -143,34 +158,30 @@ export function missingPackages(sources: readonly string[]): SystemPackage[] {
 
 /** Shell commands that install the packages. */
 export function installCommands(entries: readonly SystemPackage[]): string[] {
-  const debian = entries.filter(({ folder }) => folder === undefined).map((entry) => entry.package);
-  const apart = entries.filter(({ folder }) => folder !== undefined);
+  const debian = entries.filter(({ installer }) => installer === undefined).map((entry) => entry.package);
+  const apart = entries.filter(({ installer }) => installer !== undefined);
   return [
     ...(debian.length === 0 ? [] : [`apt-get install ${debian.join(' ')}`]),
-    ...apart.map((entry) => ['micromamba', ...micromambaArgs(entry)].join(' ')),
+    ...apart.map((entry) => [...entry.installer!, entry.package].join(' ')),
   ];
-}
-
-function micromambaArgs({ package: name, folder }: SystemPackage): string[] {
-  return ['create', '--yes', '--prefix', folder!, '--channel', 'conda-forge', name];
 }
 
 interface Machine extends DebianMachine {
   readonly canInstall: boolean;
-  /** Returns whether it succeeded. */
-  micromamba(args: readonly string[]): boolean;
+  /** Runs a command, and returns whether it succeeded. */
+  run(command: readonly string[]): boolean;
   say(line: string): void;
 }
 
 const thisMachine: Machine = {
   canInstall: mayInstall(process.env),
   ...thisDebian(console.log),
-  micromamba,
+  run,
   say: console.log,
 };
 
-function micromamba(args: readonly string[]): boolean {
-  const { status, stdout, stderr, error } = spawnSync('micromamba', args, { encoding: 'utf8', timeout: 300_000 });
+function run([program, ...args]: readonly string[]): boolean {
+  const { status, stdout, stderr, error } = spawnSync(program!, args, { encoding: 'utf8', timeout: 300_000 });
   if (status !== 0) console.log(error?.message ?? `${stdout}${stderr}`.trimEnd());
   return status === 0;
 }
@@ -187,16 +198,16 @@ export function installMissingPackages(sources: readonly string[], machine = thi
     machine.say(`Tests that need ${names} are skipped. As root on Debian, CHASQUI_INSTALL=yes npm test installs them.`);
     return;
   }
-  for (const { package: name, why, folder } of missing) {
-    const how = folder === undefined ? 'apt-get' : 'micromamba';
+  for (const { package: name, why, installer } of missing) {
+    const how = installer?.[0] ?? 'apt-get';
     machine.say(`installing ${name} with ${how} (${why})`);
   }
-  const names = missing.filter(({ folder }) => folder === undefined).map((entry) => entry.package);
+  const names = missing.filter(({ installer }) => installer === undefined).map((entry) => entry.package);
   if (names.length > 0 && !installDebianPackages(names, machine)) {
     machine.say('apt-get failed; the tests that need it are skipped');
   }
-  for (const entry of missing.filter(({ folder }) => folder !== undefined)) {
-    const isInstalled = machine.micromamba(micromambaArgs(entry));
-    if (!isInstalled) machine.say(`micromamba failed; the tests that need ${entry.package} are skipped`);
+  for (const { package: name, installer } of missing) {
+    if (installer === undefined || machine.run([...installer, name])) continue;
+    machine.say(`${installer[0]} failed; the tests that need ${name} are skipped`);
   }
 }

@@ -7,15 +7,15 @@ const quiet = ['gpu', 'quic', 'background-networking', 'component-update', 'sync
   (feature) => `--disable-${feature}`,
 );
 
-/** Returns the visible text of a page after its scripts have run. The browser can reach only this machine. */
-export function renderedPage(url: string): Promise<string> {
+/** Returns the visible text of a page once it is idle, or has loaded. The browser can reach only this machine. */
+export function renderedPage(url: string, until: 'idle' | 'loaded' = 'idle'): Promise<string> {
   return withTemporaryFolder(async (folder) => {
     const options = [
       ...['--headless', '--no-first-run', ...quiet],
       ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
       `--user-data-dir=${join(folder, 'profile')}`,
       '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
-      '--virtual-time-budget=20000',
+      ...(until === 'idle' ? ['--virtual-time-budget=20000'] : []),
       '--dump-dom',
     ];
     const { stdout } = await promisify(execFile)('chromium', [...options, url], { maxBuffer: 64 * 1024 * 1024 });

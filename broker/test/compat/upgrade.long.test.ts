@@ -4,11 +4,12 @@ import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { levelFence } from '../../cluster/zookeeper/znode-paths.ts';
-import type { Ask } from '../faults/cluster/cluster-client.ts';
+import { type Ask, mqttLogin } from '../faults/cluster/cluster-client.ts';
 import { runClusterFaults } from '../faults/cluster/cluster-faults.ts';
 import type { FaultCluster } from '../faults/cluster/fault-cluster.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';
 import type { Fault } from '../faults/cluster/storm.ts';
+import { PacketClient } from '../mqtt/packet-client.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
@@ -96,6 +97,24 @@ class Operator {
   }
 }
 
+/** Sends a message to itself through a persistent MQTT session. Resolves with the payload, or the reason of a refusal. */
+async function useMqtt({ name, mqttAddress }: ServedNode): Promise<string> {
+  const client = new PacketClient(mqttAddress!);
+  try {
+    const { connack } = await client.connect({
+      ...mqttLogin,
+      clientId: name,
+      properties: { sessionExpiryInterval: 60 },
+    });
+    if (connack.reasonCode !== 0) return connack.properties?.reasonString ?? '';
+    await client.subscribe(`upgraded/${name}`);
+    await client.publish(`upgraded/${name}`, 'served');
+    return (await client.payloads(1))[0]!;
+  } finally {
+    client.socket.destroy();
+  }
+}
+
 async function upgrade(cluster: FaultCluster): Promise<void> {
   const operator = new Operator(cluster);
   const [n1, n2, n3] = cluster.nodes as [ServedNode, ServedNode, ServedNode];
@@ -122,12 +141,14 @@ async function upgrade(cluster: FaultCluster): Promise<void> {
     assert.is(await operator.use(n1, attemptAfterTemporaryNack), 1);
   });
   await operator.letLead(n3);
+  for (const node of [n1, n2]) assert.match(await useMqtt(node), 'MQTT starts when every node');
 
   await n3.stop();
   assert.match(await operator.describeQueue(n2), /upgrade_needed.*n3 is down/);
   await operator.restart(n3, 'new');
   await operator.until('the level rises', n3, ({ featureLevel }) => featureLevel === supportedFeatureLevel);
   assert.is(await operator.describeQueue(n3), 'accepted');
+  for (const node of [n1, n2, n3]) await waitUntil('MQTT serves', async () => (await useMqtt(node)) === 'served');
 
   // From now on the old release is refused, and leaves the store usable.
   await n3.stop();

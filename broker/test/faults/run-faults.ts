@@ -20,6 +20,7 @@ const program = new Command('npm run faults --')
     'the first two nodes keep their stores in PostgreSQL and MariaDB, whose servers are killed, too',
     false,
   )
+  .option('--mqtt', 'add MQTT clients of all QoS levels, with sessions and wills', false)
   .option('--quiet', 'do not tell what happens', false)
   .allowExcessArguments(false)
   .showHelpAfterError()

@@ -1,10 +1,12 @@
 import { connectAsync, type MqttClient } from 'mqtt';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { MqttWorkload } from '../faults/cluster/mqtt-workload.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { waitUntil } from '../rig/wait-until.ts';
+import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { withEmptyCluster } from '../rig/with-cluster.ts';
+import { Random } from '../simulation/random.ts';
 import { ana, numbers } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
 
@@ -49,6 +51,32 @@ test('the clients of a killed leader go on elsewhere with each QoS 2 message onc
       assert.equal(received, { 'meter/value': texts, 'meter/status': ['offline', 'end'] });
     } finally {
       await Promise.all([sender.endAsync(true), receiver.endAsync(true)]);
+    }
+  }));
+
+test('10,000 QoS 2 messages pass once each way while nodes are killed and every step of the handshake is cut', () =>
+  withEmptyCluster(async (rig) => {
+    const urls = (await freePorts(3)).map((port) => `mqtt://127.0.0.1:${port}`);
+    const start = (name: string) => rig.start(name, {}, [urls[names.indexOf(name)]!]);
+    await Promise.all(names.map(start));
+    rig.token = await registerUser(rig.nodes.get('n1')!.address);
+    const load = { levels: [2], pace: 100, messages: 10_000, cutEvery: 2_500 } as const;
+    const workload = new MqttWorkload({ login: ana, urls: () => urls, random: new Random(1), ...load });
+    const { sent, topic } = workload.flows[0]!;
+    try {
+      await workload.start();
+      for (const count of [2_000, 6_000]) {
+        await waitUntil(`${count} messages are sent`, () => sent.length >= count);
+        const { body } = await rig.call('n1', 'GET', `/v1/topics/${topic}`);
+        const { leader } = (await rig.settled('n1')).partitions.find((one) => one.partition === body.partitions[0])!;
+        await rig.nodes.get(leader)!.kill('SIGKILL');
+        await start(leader);
+      }
+      await waitUntil('all messages are sent', () => sent.length === load.messages);
+      assert.equal(await workload.finish(patienceMs), []);
+      assert.is(new Set(workload.shared.cuts).size, 8, 'four packet types were cut in both directions');
+    } finally {
+      workload.stop();
     }
   }));
 

@@ -27,6 +27,7 @@ interface AdminSession {
 /** How long the client avoids a node that did not answer. */
 const avoidMs = 1_000;
 const credentials = { username: 'storm', password: 'correct horse battery' };
+export const mqttLogin = { ...credentials, password: Buffer.from(credentials.password) };
 /** An access token is renewed after this time, well before it expires. */
 const tokenMs = 5 * 60_000;
 const patienceMs = 5_000;

@@ -4,10 +4,12 @@ import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
 import { Random } from '../../simulation/random.ts';
 import type { Anomaly } from './anomaly.ts';
 import { checkHistory } from './check-history.ts';
+import { mqttLogin } from './cluster-client.ts';
 import { FaultCluster } from './fault-cluster.ts';
 import { type Lane, lanes } from './fault-table.ts';
 import type { History } from './history.ts';
 import { measureNeighbour } from './measure-neighbour.ts';
+import { MqttWorkload } from './mqtt-workload.ts';
 import { type FaultRecord, type Outage, outagesOf } from './outages.ts';
 import { type Fault, Storm } from './storm.ts';
 import { Workload } from './workload.ts';
@@ -20,6 +22,8 @@ export interface FaultSettings {
   readonly isRoot: boolean;
   /** Runs one node on PostgreSQL and one on MariaDB. The others use SQLite. */
   readonly databases?: boolean;
+  /** Adds MQTT clients of all QoS levels. */
+  readonly mqtt?: boolean;
   /** Path to the `main.js` that nodes start with, to test another release. */
   readonly program?: string;
   /** The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never overlap. */
@@ -39,6 +43,8 @@ export interface FaultReport {
   readonly healedMs: number;
   /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. */
   readonly neighbour: SendFigures;
+  /** A line with the counts of the MQTT clients, if there were any. */
+  readonly mqtt: string | undefined;
   readonly seconds: number;
   /** The folder with the nodes' logs and data. It is kept only if the test found an anomaly. */
   readonly folder: string | undefined;
@@ -98,6 +104,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
 interface Weathered {
   readonly storm: Storm;
   readonly history: History;
+  readonly mqtt: string | undefined;
   readonly healing: readonly Anomaly[];
   readonly healedMs: number;
   readonly neighbour: SendFigures;
@@ -105,13 +112,24 @@ interface Weathered {
 
 async function weather(
   cluster: FaultCluster,
-  { seed, plan }: FaultSettings,
+  { seed, plan, mqtt }: FaultSettings,
   tell: (text: string) => void,
 ): Promise<Weathered> {
   const random = new Random(seed);
   await cluster.start();
   const workload = new Workload(cluster.client, partitions, random.fork());
   await workload.create();
+  const urls = () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []);
+  const load = {
+    login: mqttLogin,
+    urls,
+    random: new Random(seed + 1),
+    levels: [0, 1, 2],
+    pace: 5,
+    cutEvery: 1_000,
+  } as const;
+  const devices = mqtt ? new MqttWorkload(load) : undefined;
+  await devices?.start();
   tell('the cluster serves, and its clients begin');
   const storm = new Storm(cluster, tell);
   await storm.map.refresh();
@@ -134,10 +152,11 @@ async function weather(
   for (const payload of await workload.endSending(decidedMs)) {
     healing.push({ kind: 'unanswered' as const, text: payload.split(' ', 1)[0]! });
   }
+  healing.push(...((await devices?.finish(healedMs)) ?? []));
   await workload.drain();
   await workload.count();
   tell('drained and counted');
-  return { storm, history: workload.history, healing, healedMs: tookMs, neighbour };
+  return { storm, history: workload.history, healing, healedMs: tookMs, neighbour, mqtt: devices?.summary };
 }
 
 async function follow(storm: Storm, random: Random, faults: readonly Fault[]): Promise<void> {

@@ -19,6 +19,7 @@ export function describeReport(report: FaultReport): string[] {
     `  duplicates by changes of leaders ${duplicates}, of ${inFlight} leases in flight`,
     `  receives that failed ${history.failedReceives.length}, messages whose order was judged ${judgedOrder}, healed after ${Math.round(healedMs)} ms`,
     `  ${describeSends(report.neighbour)}`,
+    ...(report.mqtt === undefined ? [] : [`  ${report.mqtt}`]),
     ...anomalyLines(anomalies.map(({ kind }) => kind)),
     ...outageTable(report),
   ];

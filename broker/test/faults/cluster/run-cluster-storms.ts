@@ -14,6 +14,7 @@ export interface StormOptions {
   readonly nodes?: number;
   readonly apart: boolean;
   readonly databases: boolean;
+  readonly mqtt: boolean;
   readonly quiet: boolean;
 }
 
@@ -39,6 +40,7 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
     const nodes = options.nodes ?? 3 + (seed % 2);
     const report = await runClusterFaults({
       ...{ seed, nodes, more: 5 - nodes, isRoot: lacksRoot === undefined, databases: options.databases },
+      mqtt: options.mqtt,
       plan: { stormMs: options.minutes * 60_000, apart: options.apart },
       ...(options.quiet ? {} : { tell: (text: string) => console.log(text) }),
     }).catch((error: unknown) => {
@@ -61,9 +63,9 @@ function show(report: FaultReport, options: StormOptions): void {
   console.log(`  logs, data and history are in ${folder}`);
 }
 
-function repeatLine({ minutes, apart, databases }: StormOptions, seed: number, nodes: number): string {
+function repeatLine({ minutes, apart, databases, mqtt }: StormOptions, seed: number, nodes: number): string {
   const all = `--minutes ${minutes} --seed ${seed} --nodes ${nodes}${apart ? ' --apart' : ''}${databases ? ' --databases' : ''}`;
-  return `  repeat with: npm run faults -- ${all}`;
+  return `  repeat with: npm run faults -- ${all}${mqtt ? ' --mqtt' : ''}`;
 }
 
 function showAll(reports: readonly FaultReport[]): void {

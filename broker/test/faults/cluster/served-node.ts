@@ -58,10 +58,18 @@ export class ServedNode {
 
   /** The node's URL for clients. Undefined while it is not listening. */
   get address(): string | undefined {
+    return this.#note?.address;
+  }
+
+  get mqttAddress(): string | undefined {
+    return this.#note?.addresses?.find((url) => url.startsWith('mqtt:'));
+  }
+
+  get #note(): { readonly address: string; readonly addresses?: readonly string[] } | undefined {
     if (!this.runs) return undefined;
     try {
       const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as { address: string; pid: number };
-      return note.pid === this.#child?.pid ? note.address : undefined; // A killed process leaves a stale file.
+      return note.pid === this.#child?.pid ? note : undefined; // A killed process leaves a stale file.
     } catch {
       return undefined;
     }
@@ -75,6 +83,8 @@ export class ServedNode {
     const { name, host, command, options, data, log, secret } = this.#place;
     const store = this.database === undefined ? [] : ['--store', this.database.url];
     const places = ['--data', data, ...store, '--listen', `http://${host}:0`, '--peer-listen', `${host}:0`];
+    // The first release has no MQTT.
+    if (this.program === undefined) places.push('--listen', `mqtt://${host}:0`);
     const program = this.program ?? ownProgram;
     const [first, ...args] = [...command, process.execPath, program, 'serve', '--node', name];
     const output = openSync(log, 'a');

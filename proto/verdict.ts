@@ -22,6 +22,7 @@ export interface Symptoms {
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
   /** The newest dead letter. `error` is empty if the caller may not read messages. */
   lastDead?: { readonly since: number; readonly error: string };
+  lastSend?: { readonly since: number };
   lastAck?: { readonly since: number };
 }
 
@@ -50,6 +51,7 @@ export interface Health {
 
 /** A consumer that polls is invisible between its calls, so an ack counts as a consumer for this long. */
 const consumerGraceMs = 5_000;
+const sendingMs = 5_000;
 const recentDeadMs = 3_600_000;
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
 const backlogMin = { messages: 10, seconds: 5 };
@@ -148,6 +150,8 @@ const rules = [
     cause: 'falling_behind',
     applies: (health) =>
       health.rates.inPerSecond >= health.rates.outPerSecond + 0.1 &&
+      // The rate of a burst that has ended takes half a minute to fade.
+      health.now - (health.symptoms.lastSend?.since ?? health.now) < sendingMs &&
       !health.paused &&
       hasBacklog(health) &&
       hasConsumers(health),

@@ -51,7 +51,7 @@ const steps: readonly (readonly [name: string, keys: string, expected: RegExp])[
   ['Enter on another order', 'j\r', /▸[^\n]*orders/],
   ['', 's', /Sort by/],
   ['Enter on another order', 'k\r', /▸[^\n]*q-000077/],
-  ['', '/', /must/],
+  ['', '/', /is:dead/],
   ['a letter of a filter', 'o', / 1 of 1 /],
   ['Esc from a filter', escapeKey, / of [\d,]{3,}/],
   ['', 'g', / 1 of /],

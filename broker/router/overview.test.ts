@@ -105,9 +105,12 @@ scenario(
     await queue('q', 500);
     await ack('q', 60);
     assert.equal(await why('q'), ['falling_behind: Falling behind: in 100/s, out 12/s.']);
+    clock.tick(5_000);
+    await ack('q', 1);
+    assert.match((await why('q'))[0]!, 'Catching up');
     clock.tick(60_000);
     await ack('q', 60);
-    assert.equal(await why('q'), ['keeping_up: Catching up: 380 waiting, out 12/s.']);
+    assert.equal(await why('q'), ['keeping_up: Catching up: 379 waiting, out 12/s.']);
   },
 );
 

@@ -66,13 +66,12 @@ export class Survey {
 
   /** Combines the answers of all partitions of a queue or subscription into the input of the verdict's rules. */
   health(record: GroupRecord, view: GroupView, parts: readonly GroupPart[]): Health {
-    const symptoms: Symptoms = {};
-    for (const part of parts) {
-      const { held, lastDead, lastAck, ...others } = part.symptoms ?? guessSymptoms(record, part);
-      Object.assign(symptoms, others);
-      if (held && held.since <= (symptoms.held ?? held).since) symptoms.held = held;
-      if (lastDead && lastDead.since >= (symptoms.lastDead ?? lastDead).since) symptoms.lastDead = lastDead;
-      if (lastAck && lastAck.since >= (symptoms.lastAck ?? lastAck).since) symptoms.lastAck = lastAck;
+    const all = parts.map((part) => part.symptoms ?? guessSymptoms(record, part));
+    const symptoms: Symptoms = Object.assign({}, ...all);
+    // The oldest lease counts, and the newest of the other times.
+    for (const name of ['held', 'lastDead', 'lastSend', 'lastAck'] as const) {
+      const found = all.flatMap((one) => one[name] ?? []).sort((a, b) => a.since - b.since);
+      if (found.length > 1) Object.assign(symptoms, { [name]: found.at(name === 'held' ? 0 : -1) });
     }
     const missing = this.missingOf(record);
     if (missing) symptoms.noLeader = { partition: missing.partition };

@@ -78,6 +78,11 @@ const easyRouter: EdgeScript['router'] = {
   listQueues: async () => ({ items: [queue], cursor: undefined }),
   updateQueue: async () => queue,
   deleteQueue: async () => {},
+  overview: {
+    why: async () => [],
+    list: async () => ({ items: [], cursor: undefined }),
+    rights: async () => ({ actions: [] }),
+  },
   ...easyGroups,
   subscriptions: {
     ...easyGroups,

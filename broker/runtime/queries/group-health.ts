@@ -57,6 +57,7 @@ export function symptomsOf({ leader, partition }: QuerySource, group: DeliveryGr
   if (diskFullSince !== undefined) symptoms.diskFull = { since: diskFullSince };
   if (full) symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
   if (lastDead) symptoms.lastDead = lastDead;
+  if (meters?.in.lastAt) symptoms.lastSend = { since: meters.in.lastAt };
   if (meters?.out.lastAt) symptoms.lastAck = { since: meters.out.lastAt };
   const blocked = blockedKey(partition, group);
   if (blocked) symptoms.blocked = blocked;

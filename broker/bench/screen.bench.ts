@@ -55,8 +55,8 @@ const steps: readonly (readonly [name: string, keys: string, expected: RegExp])[
   ['a letter of a filter', 'o', / 1 of 1 /],
   ['Esc from a filter', escapeKey, / of [\d,]{3,}/],
   ['', 'g', / 1 of /],
-  [':', ':', /Go to/],
-  ['a name in :', 'q-000042', /queue q-000042/],
+  ['the colon key', ':', /Go to/],
+  ['a name after the colon key', 'q-000042', /queue q-000042/],
   ['', escapeKey, /quit/],
 ];
 

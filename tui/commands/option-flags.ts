@@ -100,19 +100,6 @@ export function readFlags<T extends OptionTable>(table: T, flags: Values): Optio
   }) as OptionPatch<T>;
 }
 
-/** Converts option values to the command-line flags and arguments that would set them. */
-export function flagWords(table: OptionTable, values: Values): string[] {
-  return Object.entries(table).flatMap(([name, spec]) => {
-    const value = values[name];
-    if (value === undefined) return [];
-    const texts =
-      spec.type === 'headers'
-        ? Object.entries(value as Values).map((pair) => pair.join('='))
-        : [typedText(spec, value)];
-    return texts.flatMap((typed) => [flagName(name), typed]);
-  });
-}
-
 /** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
 export function typedText(spec: OptionSpec, value: unknown): string {
   const { type } = spec;

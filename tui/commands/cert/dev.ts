@@ -2,8 +2,8 @@ import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { hasCode } from '../connection/has-code.ts';
 import { repeated, text } from '../option.ts';
+import { shellWord } from '../print/shell-line.ts';
 import { details, text as textView } from '../print/view.ts';
-import { shellWord } from '../up/serve-command.ts';
 
 interface NodeFiles {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Quotes words and joins them into a shell command. */
-export const shellLine = (words: readonly string[]): string => words.map(quoted).join(' ');
+export const shellLine = (words: readonly string[]): string => words.map(shellWord).join(' ');
 
-function quoted(word: string): string {
+export function shellWord(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,6 +1,6 @@
 import type { CommandContext } from '../command.ts';
+import { shellWord } from '../print/shell-line.ts';
 import { details } from '../print/view.ts';
-import { shellWord } from '../up/serve-command.ts';
 import type { Serving } from './run-node.ts';
 
 /** Formats the startup text that says where a node listens and how to reach it. */

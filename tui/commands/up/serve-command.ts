@@ -72,8 +72,3 @@ export function serveEnvironment(settings: ServeSettings, env: NodeJS.ProcessEnv
 function hasPassword({ store }: ServeSettings): boolean {
   return store.includes('://');
 }
-
-/** Quotes one word for a shell. */
-export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}

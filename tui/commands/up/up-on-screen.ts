@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
+import { shellWord } from '../print/shell-line.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { openScreen, type Shown } from '../ui/open-screen.ts';
 import { keepRunning } from './keep-running.ts';
 import { localContext, saveLocalContext } from './local-context.ts';
 import { findLocalNode, type LocalNode } from './local-node.ts';
 import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
-import { shellWord } from './serve-command.ts';
 import { type ChildNode, startChild } from './start-child.ts';
 
 /**

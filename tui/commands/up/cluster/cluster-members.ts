@@ -1,7 +1,8 @@
 import { CommandError } from '../../command-error.ts';
+import { shellWord } from '../../print/shell-line.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
-import { serveArguments, shellWord } from '../serve-command.ts';
+import { serveArguments } from '../serve-command.ts';
 import { type ChildNode, startChild } from '../start-child.ts';
 import type { Secret } from './plan-cluster.ts';
 

@@ -12,7 +12,8 @@ export interface Reason {
 
 /** Signs of trouble that the counts do not show. Each comes from one partition. Times are ms since 1970. */
 export interface Symptoms {
-  noLeader?: { readonly partition: number };
+  /** `elected` is a node that is up, but cannot begin to lead before enough copies answer. */
+  noLeader?: { readonly partition: number; readonly elected?: string };
   lacksCopies?: { readonly partition: number; readonly since: number };
   diskFull?: { readonly since: number };
   full?: Fullness & { readonly since?: number | undefined };
@@ -86,7 +87,9 @@ const rules = [
     applies: ({ symptoms }) => symptoms.noLeader !== undefined,
     explain: ({ symptoms: { noLeader } }) => ({
       facts: noLeader!,
-      sentence: `No leader: partition ${noLeader!.partition} cannot accept or deliver messages.`,
+      sentence: noLeader!.elected
+        ? `No leader yet: ${noLeader!.elected} is elected, but partition ${noLeader!.partition} has too few copies.`
+        : `No leader: partition ${noLeader!.partition} cannot accept or deliver messages.`,
     }),
   },
   {

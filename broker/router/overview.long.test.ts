@@ -45,6 +45,7 @@ test('with one of two nodes dead, verdicts and lists name the missing leader and
     assert.is((await get(`/v1/queues/${queues[0]!.name}/why`))[0].cause, 'no_leader');
     assert.is((await get(`/v1/queues/${queues[9]!.name}/why`))[0].cause, 'not_enough_copies');
     assert.ok((await get('/v1/stats?scope=names&seconds=2')).node.missingPartitions > 0);
+    await waitUntil('n1 is elected', async () => (await list())[0]!.why![0]!.facts.elected === 'n1', { everyMs: 200 });
   }));
 
 test.run();

@@ -74,8 +74,15 @@ export class Survey {
       if (found.length > 1) Object.assign(symptoms, { [name]: found.at(name === 'held' ? 0 : -1) });
     }
     const missing = this.missingOf(record);
-    if (missing) symptoms.noLeader = { partition: missing.partition };
+    if (missing) symptoms.noLeader = this.#leaderless(missing);
     return { ...view, now: this.directory.runtime.now, symptoms };
+  }
+
+  #leaderless({ partition }: PartitionPort): NonNullable<Symptoms['noLeader']> {
+    const { name, membership } = this.directory.runtime;
+    const { leader = '', replicas = [], minInSync = 0 } = membership.leaders.record(partition)?.record ?? {};
+    const up = replicas.filter((node) => node === name || membership.clusterState?.connected.has(node));
+    return up.includes(leader) && up.length < minInSync ? { partition, elected: leader } : { partition };
   }
 
   /** Adds up the traffic of partitions. A second is null unless all `partitionCount` leaders have observed it. */

@@ -81,7 +81,6 @@ test('the web page shows a message in a browser', () =>
       '/mqtt.min.js': readFileSync('node_modules/mqtt/dist/mqtt.min.js'),
     };
     const shown = Promise.withResolvers<void>();
-    setTimeout(shown.resolve, patienceMs).unref();
     await using server = createServer(async ({ url = '' }, response) => {
       if (url === '/shown') shown.resolve();
       if (url === '/held') await shown.promise;

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { withTemporaryFolder } from './temporary-folder.ts';
+import { patienceMs } from './wait-until.ts';
 
 const quiet = ['gpu', 'quic', 'background-networking', 'component-update', 'sync', 'extensions'].map(
   (feature) => `--disable-${feature}`,
@@ -18,7 +19,10 @@ export function renderedPage(url: string, until: 'idle' | 'loaded' = 'idle'): Pr
       ...(until === 'idle' ? ['--virtual-time-budget=20000'] : []),
       '--dump-dom',
     ];
-    const { stdout } = await promisify(execFile)('chromium', [...options, url], { maxBuffer: 64 * 1024 * 1024 });
+    const { stdout } = await promisify(execFile)('chromium', [...options, url], {
+      maxBuffer: 64 * 1024 * 1024,
+      timeout: patienceMs,
+    });
     return stdout
       .replace(/<(script|style)[^>]*>[\s\S]*?<\/\1>/g, '')
       .replace(/<[^>]+>/g, ' ')

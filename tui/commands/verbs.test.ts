@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../client/client.ts';
 import { payloadBytes } from '../client/payload-bytes.ts';
+import { messageValues } from './group/resend.ts';
 import { listWindow, totals } from './overview.ts';
 import { password, startCommandLine, withCommands } from './test/with-commands.ts';
 import type { FieldError, Values } from './verb.ts';
@@ -63,6 +64,8 @@ test('a form and its shell command send the same bytes, and only changed options
       (await submit(client, 'queue purge', { name: 'q', scope: 'dead' })).sentence,
       '0 messages of queue q deleted.',
     );
+    await run('queue send q 1 --max-attempts 2');
+    assert.is(messageValues((await client.messages.receive('q'))[0]!).maxAttempts, '2', 'a copy keeps its options');
     const login = verbs.login.prepare({ username: 'bob', password });
     await login.run(undefined, { context: 'bob' });
     assert.is(login.shellText, 'chasqui login bob');
@@ -112,6 +115,8 @@ test('a dead letter is resent once, and a stopped redrive says how far it came',
       const redrive = verbs[`${noun} redrive`].prepare({ name: 'q', id: others.join('\n'), rate: '1/h' });
       const { sentence, complete } = await redrive.run(client, { signal: stop.signal, onProgress: () => stop.abort() });
       assert.equal([sentence, complete], ['1 dead letter ready again; the others are as they were. Stopped.', false]);
+      const deleted = await submit(client, `${noun} delete`, { name: 'q', id: others.join('\n'), ifDead: 'yes' });
+      assert.match(deleted.sentence, '2 messages deleted. 1 of 3 failed', 'the redriven letter stays');
     }
   }));
 

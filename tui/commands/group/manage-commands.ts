@@ -1,8 +1,9 @@
-import type { Consumer, ErrorCode, PurgeResult } from '../../client/client.ts';
-import { defineCommand } from '../command.ts';
+import type { Consumer, ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
+import { type CommandContext, defineCommand } from '../command.ts';
+import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { hasCode } from '../connection/has-code.ts';
-import { choice, many } from '../option.ts';
+import { choice, flag, many } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { countText } from '../print/units.ts';
 import { table, text } from '../print/view.ts';
@@ -92,7 +93,7 @@ export const deleteMessages = (kind: GroupKind) =>
     name: `${kind.noun} delete`,
     summary: `Delete single messages of a ${kind.word}`,
     arguments: { name: kind.argument, id: many('Ids of messages') },
-    options: { yes: confirmFlag },
+    options: { yes: confirmFlag, ifDead: flag('Check each message first, and leave it if it is not a dead letter') },
     examples: [`chasqui ${kind.noun} delete ${kind.example} 7-1234 --yes`],
     client: true,
     needs: right(kind, 'deleteMessage'),
@@ -101,11 +102,12 @@ export const deleteMessages = (kind: GroupKind) =>
     sentence: (rows: readonly { readonly id: string }[]) =>
       `${rows.length === 1 ? `Message ${rows[0]!.id}` : `${rows.length} messages`} deleted.`,
     view: () => text(({ id }: { readonly id: string }) => `Message ${id} deleted.`),
-    async *run({ args: { name, id: ids }, context }) {
+    async *run({ args: { name, id: ids }, options, context }) {
       const { messages } = kind.calls(await context.client());
       await context.confirm();
       for (const [index, id] of ids.entries()) {
         try {
+          if (options.ifDead) await deadLetter(kind, { name, id }, context);
           await messages.remove(name, id, context.call);
           yield { id, deleted: true };
         } catch (error) {
@@ -127,4 +129,19 @@ function refusalOfItem(error: unknown): Refused['error'] {
   const code = ofOneItem.find((one) => hasCode(error, one));
   if (code === undefined) throw error;
   return { code, detail: (error as { detail?: string }).detail };
+}
+
+/** Fetches a dead letter. @throws CommandError `not_dead` if the message is in another state */
+export async function deadLetter(
+  { word }: GroupKind,
+  { name, id }: { readonly name: string; readonly id: string },
+  { client, call }: CommandContext,
+): Promise<MessageStatus> {
+  const message = await (await client()).messages.status(id, call);
+  const state = message.groups.find((group) => group.kind === word && group.name === name)?.state;
+  if (state === 'dead') return message;
+  throw new CommandError(
+    'not_dead',
+    `Message ${id} is not a dead letter of ${name}${state ? `: it is ${state}` : ''}.`,
+  );
 }

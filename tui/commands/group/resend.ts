@@ -3,14 +3,14 @@ import { compactJson, prettyJson } from '../../../proto/json-format.ts';
 import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
 import type { MessageStatus, Receipt } from '../../client/client.ts';
 import { payloadBytes } from '../../client/payload-bytes.ts';
-import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
+import { defineCommand, type TypedValues } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { mustBeAllowed } from '../confirm.ts';
 import { hasCode } from '../connection/has-code.ts';
 import { sendBatch } from '../message/send-lines.ts';
 import { parseAddress, payloadArgument } from '../message/send-options.ts';
 import { one } from '../option.ts';
-import { flagsOf, readFlags } from '../option-flags.ts';
+import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { headerLines } from '../parse/headers.ts';
 import { isJson, outgoingPayload, utf8Of } from '../parse/payload.ts';
@@ -19,6 +19,7 @@ import { describeError } from '../print/describe-error.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
+import { deadLetter } from './manage-commands.ts';
 
 type Message = Omit<MessageStatus, 'groups'>;
 type Resent = Receipt & { readonly deadLetter: string; readonly deleted: boolean };
@@ -33,6 +34,7 @@ export function messageValues(message: Message): TypedValues {
   const payload = utf8Of(payloadBytes(message)) ?? '';
   const isDetected = detectedTypes[isJson(payload) ? 0 : 1] === message.contentType;
   return {
+    ...typedValues(messageOptions, { ...deliveryOptionsOf(message) }),
     payload,
     key: message.key ?? '',
     header: headerLines(message.headers ?? {}),
@@ -105,18 +107,4 @@ function resentText({ id, duplicate, deadLetter, deleted }: Resent): string {
   const sent = duplicate ? `Already resent as ${id}, nothing new was sent` : `Resent as ${id}`;
   if (deleted) return `${sent}, dead letter ${deadLetter} deleted.`;
   return `${sent}. Somebody else removed ${deadLetter} meanwhile, and may have redriven it.`;
-}
-
-async function deadLetter(
-  { word }: GroupKind,
-  { name, id }: { readonly name: string; readonly id: string },
-  { client, call }: CommandContext,
-): Promise<Message> {
-  const message = await (await client()).messages.status(id, call);
-  const state = message.groups.find((group) => group.kind === word && group.name === name)?.state;
-  if (state === 'dead') return message;
-  throw new CommandError(
-    'not_dead',
-    `Message ${id} is not a dead letter of ${name}${state ? `: it is ${state}` : ''}.`,
-  );
 }

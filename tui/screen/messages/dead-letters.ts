@@ -119,7 +119,11 @@ class DeadLetters implements Page {
     const label = `delete all ${formatCount(this.#listedCount)}`;
     return this.#isWhole
       ? { verb: `${noun} purge`, label, values: { name, scope: 'dead' } }
-      : { verb: `${noun} delete`, label: `${label} listed`, values: { name, id: idsOf(this.#list.rows) } };
+      : {
+          verb: `${noun} delete`,
+          label: `${label} listed`,
+          values: { name, id: idsOf(this.#list.rows), ifDead: 'yes' },
+        };
   }
 
   #drawCauses({ height }: Size): Box {

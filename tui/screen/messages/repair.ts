@@ -64,6 +64,7 @@ export function repairActions(
     verbAction(screen, {
       ...common,
       verb: `${noun} delete`,
+      values: { ...common.values, ifDead: isDead ? 'yes' : 'no' },
       key: 'delete',
       label: 'delete',
       refusal: isDead && isRedriving && 'A redrive is running. Wait for it, or stop it with Esc.',

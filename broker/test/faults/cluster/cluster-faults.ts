@@ -112,12 +112,12 @@ interface Weathered {
 
 async function weather(
   cluster: FaultCluster,
-  { seed, plan, mqtt }: FaultSettings,
+  { seed, plan, mqtt, program }: FaultSettings,
   tell: (text: string) => void,
 ): Promise<Weathered> {
   const random = new Random(seed);
   await cluster.start();
-  const workload = new Workload(cluster.client, partitions, random.fork());
+  const workload = new Workload(cluster.client, partitions, random.fork(), program === undefined);
   await workload.create();
   const urls = () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []);
   const load = {

@@ -35,17 +35,20 @@ export class Workload {
   readonly #producers: readonly Producer[];
   readonly #consumers: readonly Consumer[];
   readonly #queues: readonly string[];
+  readonly #hasKeyed: boolean;
   #running: Promise<unknown> = Promise.resolve();
 
-  constructor(client: ClusterClient, partitions: number, random: Random) {
+  /** `hasKeyed` adds the queue with all delivery options, which the first release lacks. */
+  constructor(client: ClusterClient, partitions: number, random: Random, hasKeyed: boolean) {
+    this.#hasKeyed = hasKeyed;
     this.#client = client;
     this.#queues = queueInEach(partitions);
     this.history = new History([
       ...this.#queues.map((name) => ({ name, kind: 'queue', isOrdered: true }) as const),
-      { name: keyed.name, kind: 'queue', isOrdered: false, isOrderedByKey: true },
+      ...(hasKeyed ? [{ name: keyed.name, kind: 'queue', isOrdered: false, isOrderedByKey: true } as const] : []),
       ...subscriptions.map(({ name }) => ({ name, kind: 'subscription', isOrdered: false }) as const),
     ]);
-    const streams = [...this.#queues.map(queueStream), keyedStream, topicStream(partitions)];
+    const streams = [...this.#queues.map(queueStream), ...(hasKeyed ? [keyedStream] : []), topicStream(partitions)];
     const place = { client, history: this.history };
     this.#producers = streams.flatMap((stream) =>
       Array.from({ length: producersPerQueue }, () => new Producer({ ...place, stream, random: random.fork() })),
@@ -59,7 +62,7 @@ export class Workload {
     const create = (path: string, body: unknown, method: 'POST' | 'PUT' = 'POST') =>
       this.#client.insist({ method, path, body, timeoutMs: deadlineMs });
     for (const name of this.#queues) await create(queuePaths.all, { name, ...options });
-    await create(queuePaths.all, { ...keyed, ...options });
+    if (this.#hasKeyed) await create(queuePaths.all, { ...keyed, ...options });
     await create(topicPaths.all, topic);
     for (const { name, filter } of subscriptions) {
       await create(subscriptionPaths.one(name), { filter, ...options }, 'PUT');

@@ -14,6 +14,7 @@ export interface PumpedClient {
     'inFlight' | 'inFlightMax' | 'hasRoomFor' | 'addSource' | 'reserve' | 'free' | 'publish' | 'release'
   >;
   readonly subscriptions: { match(publication: Publication): Sending | undefined };
+  mayRead(topic: string): boolean;
   close(reason: 'unspecifiedError', text: string): void;
 }
 
@@ -288,7 +289,7 @@ class InboxSource implements Source {
       const repeat = this.#repeats.get(offset);
       const qos = ((repeat ?? match)?.qos ?? 0) as Sending['qos'];
       if (this.#isPaused || !this.#hasRoomFor(qos)) break;
-      const how = match && repeat ? { ...match, qos, dup: true } : match;
+      const how = repeat && !message.isWithheld ? this.#repeating(publication, match, qos) : match;
       batch.push({
         offset,
         publication,
@@ -299,6 +300,13 @@ class InboxSource implements Source {
     }
     this.#buffer.splice(0, batch.length);
     return batch;
+  }
+
+  /** How to send a message again. Its delivery is completed after an UNSUBSCRIBE (§3.10.4), but not without the right. */
+  #repeating({ topic }: Publication, match: Sending | undefined, qos: Sending['qos']): Sending | undefined {
+    return this.#shared.client.mayRead(topic)
+      ? { retain: false, subscriptionIds: [], ...match, qos, dup: true }
+      : undefined;
   }
 
   #packetIdFor(offset: number, qos: number): number {

@@ -55,8 +55,9 @@ export class Subscriptions {
     this.subscriber = new Subscriber(client, live.reader);
     const { session, outbox, connection } = client;
     const close = (reason: Reason, text: string) => connection.close(new MqttError(reason, text));
+    const mayRead = (topic: string) => client.context.router.mqttTopics.mayRead(client.actor, topic, false);
     this.#pump = session.isPersistent
-      ? new SessionPump(session, { outbox, subscriptions: this.subscriber, close })
+      ? new SessionPump(session, { outbox, subscriptions: this.subscriber, mayRead, close })
       : undefined;
   }
 

@@ -27,6 +27,8 @@ export interface SessionHost {
 
 /** How long `detach` makes its caller wait. */
 const detachMs = 2_000;
+/** How long a resumed session's first PUBREL waits for the partitions that its message did not go to. */
+const leftOpenMs = 1_000;
 
 /** An MQTT session, as one connection to this node uses it. */
 export class ClientSession {
@@ -47,6 +49,7 @@ export class ClientSession {
   #onEnded: OnEnded | undefined;
   #inboxes: Map<number, SessionInbox> | undefined;
   #subscribing: Promise<unknown> | undefined;
+  #leftOpen: Promise<ReadonlyMap<number, Set<number>>> | undefined;
   #isDetached = false;
 
   constructor(host: SessionHost, name: string, record: ClientRecord | undefined, onEnded: OnEnded) {
@@ -94,7 +97,11 @@ export class ClientSession {
   /** Forgets an incoming QoS 2 packet id, at PUBREL. Without the partition of its message, all partitions are told. */
   async release(packetId: number, partition?: number): Promise<void> {
     if (!this.isPersistent) return;
-    const partitions = partition === undefined ? [...this.#host.ports.keys()] : [partition];
+    this.#leftOpen ??= this.#findLeftOpen();
+    const leftOpen = await this.#leftOpen;
+    const isThere = (one: number) =>
+      leftOpen.get(one)?.delete(packetId) || partition === undefined || one === partition;
+    const partitions = [...this.#host.ports.keys()].filter(isThere);
     await Promise.all(partitions.map((one) => this.#inboxIn(one).record({ released: [packetId] })));
   }
 
@@ -138,6 +145,22 @@ export class ClientSession {
   /** Repeats `work` after temporary errors until the connection has ended. */
   retrying<T>(work: () => Promise<T>): Promise<T> {
     return retrying(this.#host.log.runtime, () => !this.#isDetached, work);
+  }
+
+  /**
+   * Finds the incoming packet ids that earlier connections left open, by partition. A restarted device may use one for a
+   * message to another partition, and its PUBREL must end both. Slow partitions are added to the result later.
+   */
+  async #findLeftOpen(): Promise<ReadonlyMap<number, Set<number>>> {
+    const found = new Map<number, Set<number>>();
+    if (!this.isPresent) return found;
+    const read = { session: this.id, epoch: this.epoch, from: 0, max: 0 };
+    const asked = Array.from(this.#host.ports.values(), async ({ partition, reads }) => {
+      const { incoming } = await this.retrying(() => reads.add(read));
+      if (incoming.length > 0) found.set(partition, new Set(incoming));
+    });
+    await withinTime(this.clock.after, leftOpenMs, (answer) => Promise.allSettled(asked).then(answer));
+    return found;
   }
 
   async #changeFilters(added: ReturnType<typeof filterOf>[], removed: string[]): Promise<void> {

@@ -152,6 +152,18 @@ test('a QoS 2 message is stored once until it is released, also across connectio
     assert.equal(await linesOf(reader), ['home=1', 'home=1', 'home=after a restart of the device']);
   }));
 
+test('a PUBREL also ends the same packet id that a restarted device left open in another partition', () =>
+  withRuntime(async (rig) => {
+    const old = await attach(rig);
+    await publish(rig, ['door=open'], {
+      qos: 2,
+      exactlyOnce: { session: old.id, sessionEpoch: old.epoch, packetId: 1 },
+    });
+    const partition = (await rig.router.topics.get(ann, 'door')).partitions[0]!;
+    await (await attach(rig)).release(1, (partition % 3) + 1);
+    assert.is(rig.runtime.runner(partition)!.log.fold.inboxes.bySession.get(old.id)!.incoming.size, 0);
+  }));
+
 test('a delayed will is cancelled by a reconnect, and published before a clean start succeeds', () =>
   withRuntime(async (rig) => {
     const reader = await subscribed(rig, ['status/#'], 'reader');

@@ -46,6 +46,8 @@ export class ClientSessions implements SessionHost {
   readonly #attaching = new Set<number>();
   /** Connections that were taken over, each with a promise of its recorded end. */
   readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
+  /** The epochs of the sessions that a clean start could not end at once. */
+  readonly #discarding = new Set<number>();
   readonly #announcements = new Batched<NewConnection, undefined>((connections) => this.#announce(connections));
   #serial = 0;
   /** The catalog offset up to which the connections have been compared with their records. */
@@ -167,7 +169,8 @@ export class ClientSessions implements SessionHost {
     const { runtime, catalog } = this.log;
     const { client, from, cleanStart, expiryMs, will } = attachment;
     const isStateless = expiryMs === 0 && will === undefined;
-    if (isStateless && catalog.clients.get(clientName(user, client)) === undefined) return undefined;
+    const earlier = catalog.clients.get(clientName(user, client));
+    if (isStateless && earlier === undefined) return undefined;
     const origin = { node: runtime.name, process: runtime.membership.process, serial, from };
     const stored = will && toWill(will, token?.id);
     const attach = () => this.log.attach({ user, client, ...origin, cleanStart, expiryMs, will: stored ?? null });
@@ -175,7 +178,16 @@ export class ClientSessions implements SessionHost {
     const isOptional = isStateless && cleanStart;
     const deadline = runtime.steadyNow + (isOptional ? takeOverMs : attachMs);
     const recorded = retrying(runtime, () => runtime.steadyNow < deadline, attach);
-    return isOptional ? recorded.catch(ignoreRefusal) : recorded;
+    return isOptional ? recorded.catch(() => this.#discardLater(earlier!)) : recorded;
+  }
+
+  /** Ends a session once the catalog is available again, unless a connection has resumed it by then. */
+  #discardLater(record: ClientRecord): undefined {
+    if (this.#discarding.has(record.epoch)) return;
+    this.#discarding.add(record.epoch);
+    const discard = () => this.log.detach(record, { setsExpiry: true, expiryMs: 0 });
+    const discarded = retrying(this.log.runtime, () => true, discard).catch(ignoreRefusal);
+    discarded.finally(() => this.#discarding.delete(record.epoch));
   }
 }
 

@@ -23,6 +23,8 @@ export interface InboxPage {
   /** The offset of the next page. */
   readonly next: number;
   readonly hasMore: boolean;
+  /** The packet ids of incoming QoS 2 messages that wait for PUBREL. Only a read of no messages lists them. */
+  readonly incoming: readonly number[];
   /** A newer connection has taken over the session. */
   readonly isFenced: boolean;
 }
@@ -89,8 +91,11 @@ export class InboxPort {
     const stored = storedMessage(this.partition, offset, entry);
     const { fold, highWatermark } = this.#runtime.catalog.log;
     const isPrivate = address !== stored.address;
-    if (isPrivate && stream! >= highWatermark) throw new BrokerError('catalog_unavailable');
-    return { ...stored, offset, dueAt: dueAt ?? 0, isWithheld: isPrivate && fold.topicById(stream!) === undefined };
+    const topic = fold.topicById(stream!);
+    // Rights cannot be checked before this node knows that the topic was created or adopted as private.
+    if (isPrivate && (stream! >= highWatermark || topic?.options.private === false))
+      throw new BrokerError('catalog_unavailable');
+    return { ...stored, offset, dueAt: dueAt ?? 0, isWithheld: isPrivate && topic === undefined };
   }
 
   async #read(reads: InboxRead[]): Promise<InboxPage[]> {
@@ -99,12 +104,11 @@ export class InboxPort {
     // A deposed leader may lack messages whose arrival is already reported.
     if (end < polled) throw new BrokerError('partition_unavailable');
     const byOffset = new Map(rows.map((row) => [row.offset, this.#decode(row)]));
-    return pages.map(({ offsets, hasMore, isFenced }, index) => ({
+    return pages.map(({ offsets, ...page }, index) => ({
       // A row is missing if its message was dropped and deleted during the read.
       messages: offsets.flatMap((offset) => byOffset.get(offset) ?? []),
       next: offsets.length === 0 ? reads[index]!.from : offsets.at(-1)! + 1,
-      hasMore,
-      isFenced,
+      ...page,
     }));
   }
 }

@@ -288,7 +288,12 @@ export interface Answers {
   readonly topics: readonly TopicPart[];
   /** One page for each read, the log entries of all pages, and the partition's high watermark. */
   readonly inboxes: {
-    readonly pages: readonly { readonly offsets: number[]; readonly hasMore: boolean; readonly isFenced: boolean }[];
+    readonly pages: readonly {
+      readonly offsets: number[];
+      readonly incoming: number[];
+      readonly hasMore: boolean;
+      readonly isFenced: boolean;
+    }[];
     readonly rows: readonly ReadRow[];
     readonly end: number;
   };

@@ -31,7 +31,8 @@ export async function readInboxes(source: QuerySource, { reads }: QueryOf<'inbox
     const isFenced = (inbox?.epoch ?? 0) > epoch;
     const messages = inbox === undefined || isFenced ? [] : inbox.list(from, max + 1);
     const offsets = fitting(messages.slice(0, max));
-    return { offsets, hasMore: offsets.length < messages.length, isFenced };
+    const incoming = max === 0 && inbox !== undefined ? [...inbox.incoming.keys()] : [];
+    return { offsets, incoming, hasMore: offsets.length < messages.length, isFenced };
   });
   return { pages, rows: await readRows(source, wanted), end };
 }

@@ -101,6 +101,16 @@ testOnNode('a connected client gets a burst that an absent one would not keep', 
   }),
 );
 
+testOnNode('a message in flight is completed after an UNSUBSCRIBE and a reconnect', async (node) => {
+  const first = await resume(node, 'left');
+  await first.subscribe('left');
+  await first.publish('left', 'begun');
+  const message = await nextPublish(first);
+  first.send({ cmd: 'unsubscribe', messageId: 99, unsubscriptions: ['left'] });
+  await first.take('unsuback');
+  assert.equal(await nextPublish(await resume(node, 'left')), { ...message, dup: true });
+});
+
 testOnNode('a delayed message reaches a session when it is due', async (node) => {
   const client = await resume(node, 'later');
   await client.subscribe('later');

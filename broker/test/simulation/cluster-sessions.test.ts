@@ -96,6 +96,11 @@ testCluster('a clean client is taken over across nodes, and is let in without a 
   const { now } = cluster.time;
   await cluster.attach('n3', ['clean', 'earlier'], clean);
   assert.ok(cluster.time.now - now < 5_000);
+  for (const node of ['n1', 'n2']) cluster.nodes.get(node)!.start();
+  await cluster.pass(
+    'the earlier session ends',
+    () => cluster.nodes.get('n3')!.runtime!.catalog.log.fold.clients.size === 0,
+  );
 });
 
 test.run();

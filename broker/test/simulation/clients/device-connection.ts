@@ -72,7 +72,12 @@ export class DeviceConnection {
     const isAccepted = await this.call(async ({ sessions, mqttTopics }) => {
       if (!mqttTopics.isEnabled) return false;
       this.session = await sessions.attach(this.#world.actor, { ...settings, onEnded: close });
-      this.#pump = new SessionPump(this.session, { outbox: this, subscriptions: { match }, close });
+      this.#pump = new SessionPump(this.session, {
+        outbox: this,
+        subscriptions: { match },
+        mayRead: () => true,
+        close,
+      });
       await this.#pump.restore();
       if (!this.#isClosed) this.#pump.start();
       return !this.#isClosed;

@@ -32,12 +32,15 @@ const tokenLengthMax = 2048;
 /** Size of the cache of verified tokens. A signature check takes 90 µs, a cache hit 9 µs. */
 const cachedTokens = 4096;
 
-/** A short token is `cq_`, the id of a service token, and a secret whose hash the catalog stores. It fits small devices. */
+/**
+ * Matches a short service token, for devices that cannot hold a JWT: `cq_`, the token's id, then its secret. The broker
+ * stores only the secret's hash.
+ */
 const shortTokenPattern = /^cq_([\w-]{22})([\w-]{22})$/;
 
 export const formatShortToken = (id: string, secret: string): string => `cq_${id}${secret}`;
 
-/** Whether a text has the form of a token. MQTT has one field for passwords and tokens. */
+/** Whether a text looks like an access token. MQTT clients send passwords and tokens in the same field. */
 export const isToken = (text: string): boolean =>
   shortTokenPattern.test(text) || /^eyJ[\w-]+\.[\w-]+\.[\w-]{86}$/.test(text);
 
@@ -89,7 +92,10 @@ export class AccessTokens {
     }
   }
 
-  /** Returns the claims that a short token stands for. Undefined if the token has another form. */
+  /**
+   * Checks the secret of a short service token (`cq_…`) and returns its user, id and expiry as JWT claims. Returns
+   * undefined for other tokens, and throws `invalid_token` for a wrong or revoked one.
+   */
   #lookUpShort(token: string): Payload | undefined {
     const [, sid, secret] = shortTokenPattern.exec(token) ?? [];
     if (sid === undefined) return undefined;

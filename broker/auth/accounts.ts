@@ -43,7 +43,7 @@ export interface Credentials {
   readonly password: string;
   /** The client's address. */
   readonly from: string;
-  /** The caller has just caught up with the catalog. */
+  /** Whether this node's user data was just brought up to date, so that the password check need not do it again. */
   readonly isCaughtUp?: boolean;
 }
 

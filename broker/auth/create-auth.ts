@@ -115,7 +115,7 @@ export class NodeAuth implements Auth {
     return this.#connectUser(await this.#devices.logIn(credentials, hasLeft));
   }
 
-  /** Logs in an anonymous client as the user whom the operator has chosen. */
+  /** Logs in a client that sent no credentials, as the user that the operator configured for anonymous access. */
   connectAs(username: string): Connection {
     const user = this.#env.catalog.fold.users.find(username);
     if (user?.disabled === false) return this.#connectUser(user);

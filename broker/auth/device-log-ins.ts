@@ -6,7 +6,7 @@ import type { AuthEnvironment } from './auth-environment.ts';
 import { InOrder } from './in-order.ts';
 import { networkOf } from './throttle.ts';
 
-/** The number of password checks that devices may have in the hasher's queue. A REST log-in waits for no more than these. */
+/** The most MQTT passwords queued for hashing at a time. It is low so that devices cannot hold up REST log-ins. */
 const lanes = 2;
 const verdictsMax = 200_000;
 
@@ -19,8 +19,8 @@ export class DeviceLogIns {
   readonly #accounts: Accounts;
   #key: Uint8Array | undefined;
   /**
-   * Whether a password was right, by a keyed hash of the password and its account. Wrong ones are kept too: a device that
-   * repeats an old password must not use up the attempts of the other devices at its address.
+   * Caches whether a password was right, by an HMAC of password and account. Wrong ones are cached too, so that a
+   * device that repeats an old password does not use up the log-in attempts of others at its address.
    */
   readonly #verdicts = new Map<string, boolean>();
   readonly #turns = new InOrder();
@@ -31,7 +31,7 @@ export class DeviceLogIns {
     this.#accounts = accounts;
   }
 
-  /** Returns the user if the password is right. `hasLeft` saves the hashing for a client that has stopped waiting. */
+  /** Checks a device's password and returns its user. Skips the hashing if `hasLeft` says that the device has gone. */
   logIn(credentials: Credentials, hasLeft: () => boolean): Promise<UserRecord> {
     const turns = this.#turns;
     const network = networkOf(credentials.from);
@@ -46,7 +46,7 @@ export class DeviceLogIns {
     });
   }
 
-  /** Returns the user of a remembered right password, and throws for a remembered wrong one. */
+  /** Answers a log-in from cached password checks: returns the user, throws if wrong, or undefined if not cached. */
   #recall(credentials: Credentials): UserRecord | undefined {
     this.#accounts.mustNotBeThrottled(credentials);
     const isRight = this.#verdicts.get(this.#digestOf(credentials));
@@ -68,7 +68,7 @@ export class DeviceLogIns {
     }
   }
 
-  /** The key of a verdict. It changes when the user is created, disabled or gets a new password. */
+  /** The cache key of a password check. It changes when the user is created, is disabled or gets a new password. */
   #digestOf({ name, password }: Credentials): string {
     const user = this.#env.catalog.fold.users.find(name);
     this.#key ??= this.#env.random(32);

@@ -109,7 +109,7 @@ export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + ra
  */
 export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecordedPrefix);
 
-/** Caches password marks, because each change of rights checks all open connections. */
+/** Caches each user's password fingerprint, because every change of rights rechecks all open connections. */
 const passwordMarks = new WeakMap<UserRecord, string>();
 
 /** A short hash that changes with the password and reveals nothing about it. */

@@ -10,9 +10,9 @@ export interface ConnectionFacts {
   readonly transport: string;
   readonly connectedAt: number;
   readonly keepAliveSeconds: number;
-  /** The session outlives the connection. */
+  /** Whether the client's MQTT session outlives the connection. */
   readonly persistent: boolean;
-  /** The topic name of the will. */
+  /** The topic of the client's MQTT last will, if it has one. */
   readonly will: string | undefined;
   readonly filters: readonly { readonly filter: string; readonly qos: number }[];
   /** The number of messages from the client. */
@@ -22,7 +22,7 @@ export interface ConnectionFacts {
   readonly inFlight: number;
   readonly waiting: number;
   readonly dropped: number;
-  /** The latest refusals, drops and takeovers. */
+  /** The MQTT client's recent problems, for diagnosis: refused packets, dropped messages and session takeovers. */
   readonly problems: readonly { readonly at: number; readonly count: number; readonly text: string }[];
 }
 
@@ -41,7 +41,7 @@ export interface ClientView extends Omit<ConnectionFacts, OfConnection>, Partial
   /** The client's key: `user/client`. */
   readonly name: string;
   readonly connected: boolean;
-  /** The node of the current or last connection. */
+  /** The broker node that the MQTT client is connected to, or was last connected to. */
   readonly node: string;
   readonly disconnectedAt?: number;
   /** When the session of a disconnected client ends. Undefined if it never does. */
@@ -67,14 +67,16 @@ export interface ClientPage {
   readonly items: readonly ClientView[];
   readonly cursor: string | undefined;
   readonly place?: { readonly start: number; readonly total: number } | undefined;
-  /** The nodes that did not answer. Their clients without a session are missing. */
+  /**
+   * The nodes that did not answer. The MQTT clients connected to them are listed only if they have a stored session.
+   */
   readonly downNodes: readonly string[];
 }
 
 /** The calls on the MQTT clients of all nodes. A user manages their own clients, and an admin all. */
 export interface ClientCalls {
   list(actor: Actor, query: ListClients): Promise<ClientPage>;
-  /** Returns one client. Its `why` also compares its filters with the latest messages of their topics. */
+  /** Describes one MQTT client, and why it may get no messages, such as a filter that matches no recent message. */
   get(actor: Actor, user: string, client: string): Promise<ClientView>;
   /** Closes the connection and keeps the session. Returns false if the client was not connected. */
   disconnect(actor: Actor, user: string, client: string): Promise<boolean>;

@@ -58,7 +58,10 @@ function fixedFault(kind: GroupKind, before: GroupOptions, after: GroupOptions):
   return changed && `${changed} cannot be changed. Create a new ${kind} instead.`;
 }
 
-/** Each partition's leader would enforce these options alone, so they would not hold for the whole subscription. */
+/**
+ * Returns an error text if a subscription with several partitions sets `rate`, `maxLeased` or `fairBy`. Each partition
+ * would enforce them separately, so they would not hold for the whole subscription.
+ */
 function partitionsFault(partitions: number, options: GroupOptions): string | undefined {
   const name = (['rate', 'maxLeased', 'fairBy'] as const).find((one) => options[one] !== undefined);
   if (partitions <= 1 || name === undefined) return undefined;

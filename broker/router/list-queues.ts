@@ -83,11 +83,11 @@ export function rankedQueues(
   return rankedPage(rankers, (name) => catalog.queues.get(name), { ...page, order: ranking.order });
 }
 
-/** Ranks one share of a list, such as the queues of one partition. */
+/** Fetches the items around a position in a sorted list from one source, such as the queues of one partition. */
 export type Ranker = (window: RankWindow) => Promise<RankedPart>;
 type PageWish = { readonly from: RankPlace; readonly limit: number; readonly isCentred?: boolean };
 
-/** Merges the shares of a sorted list into one page. `find` looks up a name in the catalog. */
+/** Merges sorted queues, topics or subscriptions from several sources into one page. `find` looks them up by name. */
 export async function rankedPage<R extends { readonly id: number }>(
   rankers: readonly Ranker[],
   find: (name: string) => R | undefined,
@@ -173,7 +173,10 @@ async function chosenQueues(
   return (await rankedQueues(directory, ranking, { from: 'first', limit })).records;
 }
 
-/** Adds up what the actor may see. With `seconds`, partitions without a leader are left out and counted. */
+/**
+ * Sums the statistics of all queues, topics and subscriptions that the caller may see. If `seconds` of traffic history
+ * are requested, unavailable partitions are skipped and counted instead of failing the call.
+ */
 async function nodeTotals(directory: Directory, actor: Actor, seconds: number | undefined): Promise<StatsView['node']> {
   const { catalog, ports } = directory;
   const survey = new Survey(directory, seconds);
@@ -203,7 +206,7 @@ async function nodeTotals(directory: Directory, actor: Actor, seconds: number | 
 
 const privateCache = new WeakMap<object, { readonly version: number; readonly found: (GroupRecord | TopicRecord)[] }>();
 
-/** The private queues, topics or subscriptions. They are cached, because each open screen asks once a second. */
+/** Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks once a second. */
 function privateRecords(directory: Directory, kind: 'queue' | 'topic' | 'subscription') {
   const records = directory.records(kind);
   const { highWatermark: version, fold } = directory.runtime.catalog.log;

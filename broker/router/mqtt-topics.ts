@@ -49,7 +49,7 @@ export class MqttTopics {
   readonly #directory: Directory;
   readonly #automatic: AutomaticTopics;
   readonly #queues: readonly PublishQueue[];
-  /** Caches the queues of each topic's partitions, so that its name is not hashed for every message. */
+  /** Caches the publish buffers of each topic's partitions, so that the topic name is not hashed for every message. */
   readonly #queuesOf = new WeakMap<TopicRecord, readonly PublishQueue[]>();
   /** The messages that wait for their topic to be created, in order, by topic name. */
   readonly #held = new Map<string, Unanswered[]>();
@@ -60,7 +60,7 @@ export class MqttTopics {
     this.#queues = directory.ports.all.map((port) => new PublishQueue(directory, port));
   }
 
-  /** Whether all nodes of the cluster understand MQTT. Make no other call before that. */
+  /** Whether the cluster's feature level allows MQTT. The other MQTT calls must not be used until it does. */
   get isEnabled(): boolean {
     return this.#directory.runtime.featureLevel.current >= mqttFeatureLevel;
   }
@@ -71,8 +71,8 @@ export class MqttTopics {
   }
 
   /**
-   * Publishes messages, and keeps the order of each topic name across calls. Temporary failures are retried without
-   * duplicates, so each refusal is final. The exceptions are `shutting_down`, and `outcome_unknown` after `signal` aborts.
+   * Publishes MQTT messages, in order per topic name, and retries temporary failures without duplicates. A refusal is
+   * therefore permanent, except `shutting_down`, and `outcome_unknown` after `signal` aborts.
    */
   publish(actor: Actor, messages: readonly MqttMessage[], signal?: AbortSignal): Promise<SendResult[]> {
     return new Promise((resolve) => {
@@ -93,7 +93,10 @@ export class MqttTopics {
     return this.#automatic.may(actor, 'send', topicOfName(name));
   }
 
-  /** Whether the actor may get a message. A filter that begins with a wildcard never matches a private topic. */
+  /**
+   * Whether the caller may receive messages of this MQTT topic. `byWildcard` means that the subscriber's filter begins
+   * with a wildcard, which never matches a private topic.
+   */
   mayRead(actor: Actor, name: string, byWildcard: boolean): boolean {
     const topic = topicOfName(name);
     if (byWildcard && this.#directory.catalog.topics.get(topic)?.options.private) return false;
@@ -167,7 +170,7 @@ export class MqttTopics {
     this.#queueFor(topic, address).add({ message, ttlMs: given.ttlMs, signal, finish });
   }
 
-  /** Chooses the partition by the path, as `partitionOfTopicMessage` does. */
+  /** Returns the publish buffer of a message's partition, chosen by a hash of the address after the topic name. */
   #queueFor(topic: TopicRecord, address: string): PublishQueue {
     let queues = this.#queuesOf.get(topic);
     if (queues === undefined) {
@@ -191,7 +194,9 @@ export class MqttTopics {
     }
   }
 
-  /** Gives up the held messages whose publishers have gone. Returns whether others still wait for the topic. */
+  /**
+   * Fails the messages that wait for topic `name` to be created if their publishers left. Returns whether any remain.
+   */
   #dropAbandoned(name: string): boolean {
     const byState = ({ signal }: Unanswered) => (signal?.aborted ? 'abandoned' : 'wanted');
     const { abandoned = [], wanted = [] } = Object.groupBy(this.#held.get(name)!, byState);

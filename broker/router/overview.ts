@@ -121,8 +121,8 @@ async function topicViews(survey: Survey, records: readonly TopicRecord[], isCha
 }
 
 /**
- * Chooses the records of one page. Queues are ranked by their leaders. Subscriptions and topics span partitions, so
- * they are ranked here, like the queues of a missing or older leader.
+ * Searches and sorts queues, subscriptions or topics for one page of a list. Partition leaders sort their own queues,
+ * unless they are down or too old. Subscriptions and topics span partitions, so this node sorts them.
  */
 class Listing {
   readonly #survey: Survey;
@@ -181,7 +181,7 @@ class Listing {
       .filter((record) => fits(record) && this.#isWanted(record));
   }
 
-  /** The position of a name in the list. A name that is not listed is placed like an empty queue. */
+  /** The sort position of a queue, topic or subscription, to centre a page on it. An unlisted name has the value 0. */
   async #placeOf(name: string): Promise<RankPlace> {
     const record = this.#survey.directory.records(this.#kind).get(name);
     const [measured] = record && this.#isWanted(record) ? await this.#measure([record]) : [];
@@ -206,7 +206,7 @@ class Listing {
     };
   }
 
-  /** Returns the sort values of the records that are in the searched states. */
+  /** Fetches the statistic to sort by for each queue, topic or subscription. Skips any not in the searched state. */
   async #measure(records: readonly AnyRecord[]): Promise<RankedQueue[]> {
     const survey = this.#survey;
     const { sort = 'name' } = this.#query;

@@ -78,7 +78,7 @@ export class RoutedTopics implements api.TopicCalls {
     return readRetained(this.#directory, actor, query);
   }
 
-  /** Creates a topic, or adopts the automatic topic of this name. MQTT clients may create that at any moment. */
+  /** Creates a topic. If an MQTT client has already auto-created it, `owner` takes that topic over. */
   async #createOrAdopt(
     owner: string,
     name: string,
@@ -99,7 +99,7 @@ export class RoutedTopics implements api.TopicCalls {
     throw new BrokerError('topic_exists');
   }
 
-  /** Removes an automatic topic to make way for one with more partitions. Throws if it has messages or subscriptions. */
+  /** Deletes an auto-created topic, to recreate it with more partitions. Throws if it has messages or subscriptions. */
   async #removeUnused(topic: TopicRecord): Promise<void> {
     const { runtime, ports } = this.#directory;
     await this.#directory.propagate(topic);

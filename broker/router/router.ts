@@ -220,7 +220,7 @@ export interface StoredMessage {
   readonly options?: DeliveryOptions | undefined;
   /** The message was published as the retained message of its address. */
   readonly retain?: true | undefined;
-  /** The quality of service and the client id of an MQTT publisher. */
+  /** The QoS level with which an MQTT client published the message. */
   readonly qos?: 0 | 1 | 2 | undefined;
   readonly client?: string | undefined;
   readonly expiresAt?: number | undefined;
@@ -320,7 +320,7 @@ export interface FeedView {
 }
 
 export interface StatsQuery {
-  /** Adds the traffic of this many seconds, and the optional totals. */
+  /** Adds per-second message counts for this many past seconds, and further totals, to the statistics. */
   readonly seconds?: number | undefined;
   readonly scope: 'top' | 'names';
   readonly names: readonly string[];
@@ -410,7 +410,7 @@ export interface ListOverview extends ListNames {
   readonly search?: string;
   readonly sort?: ListSort;
   readonly order?: 'asc' | 'desc';
-  /** Adds the traffic of this many seconds to each item. */
+  /** Adds per-second message counts for this many past seconds to each listed queue, topic or subscription. */
   readonly seconds?: number;
 }
 
@@ -421,7 +421,10 @@ export type ViewsByKind = {
   topic: TopicView & Charted;
 };
 
-/** The calls behind user interfaces. `why` and `list` also answer while partitions have no leader. */
+/**
+ * Calls for user interfaces: diagnose a stuck queue, search lists and look up rights. Diagnoses and lists also work
+ * while partitions have no leader.
+ */
 export interface OverviewCalls {
   why(actor: Actor, kind: 'queue' | 'subscription', name: string): Promise<readonly Reason[]>;
   list<K extends keyof ViewsByKind>(actor: Actor, kind: K, query: ListOverview): Promise<ListPage<ViewsByKind[K]>>;

@@ -11,18 +11,27 @@ import type { Actor, SubscriptionCalls } from './router.ts';
 /** The subscription behind a `$share/group/filter`, as one member uses it. */
 export interface SharedSubscription {
   readonly name: string;
-  /** The actor for the member's receive and settle calls. */
+  /** The identity under which a member of an MQTT shared subscription receives and acks messages. */
   readonly consumer: Actor;
-  /** Decides about a received message by its MQTT topic name. `unwanted`: only the wider stored filter matches it. */
+  /**
+   * Decides whether a shared subscription's member gets a message of this MQTT topic. `unwanted`: the broker's stored
+   * filter is wider than the client's, and only the stored one matches.
+   */
   judge(topic: string): 'wanted' | 'unwanted' | 'forbidden';
 }
 
-/** The owner of the subscriptions that MQTT clients cause. Their members need rights only to the topic. No user can have this name. */
+/**
+ * The internal user that owns the subscriptions created for MQTT `$share` filters, so that clients need rights only to
+ * the topic. No real user can have this name.
+ */
 const broker: Actor = { user: '$share', admin: true };
 /** MQTT clients create no subscription beyond this number, so they cannot use up the limit of the cluster. */
 const subscriptionsMax = limits.subscriptionsMax / 2;
 const waitingMessagesMax = 100_000;
-/** A subscription is removed after this many checks in a row found no member. A member may be between two calls. */
+/**
+ * An MQTT shared subscription is deleted after this many checks in a row find no consumer. One check could fall between
+ * a consumer's two polls.
+ */
 const unusedChecksMax = 3;
 
 /** The name of the subscription for `$share/group/filter`. The hash keeps different filters of one group apart. */
@@ -33,7 +42,10 @@ function nameOf(share: string): string {
   return `${group}.share-${createHash('sha256').update(share).digest('hex').slice(0, 12)}`;
 }
 
-/** Prepares a topic's deletion: removes the subscriptions that MQTT clients caused, unless another one blocks it anyway. */
+/**
+ * Deletes a topic's MQTT shared subscriptions on behalf of user `by`, so that the topic can be deleted. Does nothing if
+ * the topic also has an ordinary subscription, which prevents its deletion anyway.
+ */
 export async function removeSharesOf(directory: Directory, topic: string, by: string): Promise<void> {
   const readers = [...directory.catalog.subscriptions.values()].filter(({ filter }) => firstLevel(filter) === topic);
   if (readers.some(({ owner }) => owner !== broker.user)) return;
@@ -45,7 +57,7 @@ export class SharedSubscriptions {
   readonly #directory: Directory;
   readonly #subscriptions: SubscriptionCalls;
   readonly #topics: MqttTopics;
-  /** The number of members on this node, by subscription name. */
+  /** The number of this node's MQTT clients in each shared subscription, by subscription name. */
   readonly #members = new Map<string, number>();
   readonly #removals = new Map<string, Promise<unknown>>();
   #unusedChecks = new Map<string, number>();
@@ -57,7 +69,10 @@ export class SharedSubscriptions {
     this.#topics = topics;
   }
 
-  /** Returns the subscription named like the group if it has the same filter. Otherwise returns one of its own, created if needed. */
+  /**
+   * Resolves an MQTT `$share/group/filter` to the existing subscription named `group`, if it has the same filter.
+   * Otherwise uses a broker-owned subscription, and creates it if needed.
+   */
   async find(actor: Actor, share: string): Promise<SharedSubscription> {
     const directory = this.#directory;
     const { group, filter } = parseShare(share)!;
@@ -81,7 +96,7 @@ export class SharedSubscriptions {
     return { name, consumer: broker, judge };
   }
 
-  /** Counts a member on this node. The returned function ends the membership. */
+  /** Registers a client of this node as a member of an MQTT shared subscription. Returns the function to leave it. */
   join(share: string): () => Promise<void> {
     const name = nameOf(share);
     this.#members.set(name, (this.#members.get(name) ?? 0) + 1);
@@ -99,7 +114,7 @@ export class SharedSubscriptions {
     };
   }
 
-  /** Removes the subscriptions that have no consumer and are in no persistent session. Call it every few seconds. */
+  /** Deletes MQTT shared subscriptions that no consumer or persistent session uses. Call it every few seconds. */
   async removeUnused(): Promise<void> {
     const own = [...this.#directory.catalog.subscriptions.values()].filter(
       ({ owner, name }) => owner === broker.user && !this.#members.has(name),
@@ -166,7 +181,7 @@ export class SharedSubscriptions {
     return consumers?.length === 0 && !this.#members.has(name);
   }
 
-  /** Deletes a subscription. If that fails, a later check tries again. */
+  /** Deletes an unused MQTT shared subscription. If that fails, the periodic cleanup tries again. */
   async #remove(name: string): Promise<void> {
     this.#removals.set(
       name,

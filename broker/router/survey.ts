@@ -15,16 +15,16 @@ import type { GroupView } from './router.ts';
 
 /** A leader that does not answer within this time counts as missing. */
 const answerMs = 3_000;
-/** A partition that has just failed gets less time, so that lists stay quick during an outage. */
+/** For `forMs` after a partition failed to answer, its timeout is only `answerMs`, so lists stay quick in an outage. */
 const afterFailure = { forMs: 3_000, answerMs: 25 };
 const failedAt = new WeakMap<PartitionPort, number>();
 const unavailableCodes = ['partition_unavailable', 'outcome_unknown', 'shutting_down', 'storage_failed'];
 
-/** The queries of one request that must be answered even if some partitions have no leader. */
+/** Collects statistics from partition leaders for one request, and tolerates partitions that do not answer. */
 export class Survey {
   /** The partitions that did not answer. They are not asked again. */
   readonly missing = new Set<PartitionPort>();
-  /** The seconds of traffic that the request asks for. */
+  /** The time range for which the request wants per-second message counts, if any. */
   readonly span: TrafficSpan | undefined;
   readonly directory: Directory;
 
@@ -64,7 +64,7 @@ export class Survey {
     return this.directory.ports.ofRecord(record).find((port) => this.missing.has(port));
   }
 
-  /** Combines the answers of all partitions of a queue or subscription into the input of the verdict's rules. */
+  /** Merges the partitions' reports on a queue or subscription into the facts needed to diagnose why it is stuck. */
   health(record: GroupRecord, view: GroupView, parts: readonly GroupPart[]): Health {
     const all = parts.map((part) => part.symptoms ?? guessSymptoms(record, part));
     const symptoms: Symptoms = Object.assign({}, ...all);
@@ -106,7 +106,7 @@ export class Survey {
   }
 }
 
-/** A leader of an older release reports only counts. */
+/** Infers from message counts whether a queue or subscription is full, for leaders too old to report problems. */
 function guessSymptoms({ options }: GroupRecord, { counts, bytes }: GroupPart): Symptoms {
   const full = fullness(options, counts.ready + counts.leased + counts.scheduled, bytes);
   return full ? { full } : {};

@@ -33,7 +33,7 @@ export function wrongField(path: string, message: string, cause?: unknown): Chas
   return new ChasquiError('invalid_request', { detail, issues: [{ path, message }], cause });
 }
 
-/** Encodes a value in which something became `{}`. An error gets its name and message, and a collection is refused. */
+/** Encodes JSON with objects that would silently become `{}`: an Error keeps name and message, a Map or Set throws. */
 function encodeHiddenContent(value: unknown, path: string): string {
   return visitAll(value, path, (each, at) => {
     if (hidesContent.test(Object.prototype.toString.call(each))) throw arrivesEmpty(at, each);

@@ -137,7 +137,7 @@ export class GroupClient<View extends GroupFacts> {
     }
   }
 
-  /** Says why it is stuck: at least one finding, worst first. */
+  /** Diagnoses why the queue or subscription is stuck. Returns at least one finding, worst first. */
   why(options?: CallOptions): Promise<Reason[]> {
     return this.#groups.why(this.name, options);
   }

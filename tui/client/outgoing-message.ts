@@ -33,7 +33,7 @@ export interface OutgoingMessage extends MessageOptions {
   readonly delayMs?: MessageOptions['delayMs'];
   /** The message expires at this age, in milliseconds. */
   readonly ttlMs?: MessageOptions['ttlMs'];
-  /** Names and text values that travel with the message. */
+  /** The message's headers: names with text values. */
   readonly headers?: MessageOptions['headers'];
   /** The payload's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
   readonly contentType?: MessageOptions['contentType'];
@@ -45,9 +45,9 @@ export interface OutgoingMessage extends MessageOptions {
   readonly maxAttempts?: MessageOptions['maxAttempts'];
   /** The pause after a failed delivery, in milliseconds. It replaces all pause options of the queue. */
   readonly retryDelayMs?: MessageOptions['retryDelayMs'];
-  /** The pause doubles after each failure, up to this many milliseconds. Default: the pause stays the same. */
+  /** The retry delay doubles after each failed delivery, up to this many milliseconds. Default: it does not grow. */
   readonly retryMaxDelayMs?: MessageOptions['retryMaxDelayMs'];
-  /** Shortens each pause at random, by up to this percentage. */
+  /** Shortens each retry delay at random, by up to this percentage. */
   readonly retryJitter?: MessageOptions['retryJitter'];
 }
 

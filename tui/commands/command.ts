@@ -26,9 +26,9 @@ export interface CommandContext {
   client(): Promise<Chasqui>;
   /** Prints a sentence on stderr, unless --quiet is set. */
   note(sentence: string): void;
-  /** Asks the command's question, unless --yes is set or the screen has asked. Rejects if the answer is no. */
+  /** Asks the user to confirm the command, unless --yes is set or the terminal UI has asked. Rejects on no. */
   confirm(): Promise<void>;
-  /** Set if the screen runs the command. */
+  /** The form's values and a progress callback, if the terminal UI runs the command instead of a shell. */
   readonly screen?: { readonly values: TypedValues; readonly onProgress: ((progress: Progress) => void) | undefined };
 }
 
@@ -39,7 +39,7 @@ export interface Progress {
   readonly done: number;
   readonly total: number;
   readonly text: string;
-  /** The messages that were handled since the last report, if known. */
+  /** The ids of the messages that a command has handled since its last progress report, if known. */
   readonly ids?: readonly string[] | undefined;
 }
 
@@ -66,15 +66,17 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   readonly client: boolean;
   /** Whether SIGTERM gives exit code 0 with these options. Return false if stopping leaves requested work undone. */
   readonly stopsCleanly?: (options: ValuesOf<O>) => boolean;
-  /** The passwords that the command reads, as fields of its form. */
+  /** The passwords that the command prompts for. The terminal UI shows them as form fields. */
   readonly passwords?: ArgumentSet;
-  /** The right to check before any question or form. A form's arguments may still be missing. */
+  /** Returns the permission that the command needs, to check it before prompting. `args` may still be incomplete. */
   needs?(args: Partial<ArgumentsOf<A>>): Need;
-  /** The question before the command. The screen always asks it, a shell only if `run` calls `context.confirm`. */
+  /**
+   * Returns the command's confirmation prompt. The terminal UI always shows it, a shell only on `context.confirm()`.
+   */
   question?(invocation: Invocation<A, O>): string | undefined | Promise<string>;
-  /** Fetches the present values of what the command changes, to fill its form. */
+  /** Fetches the current values of the settings that the command changes, to prefill its form in the terminal UI. */
   current?(args: ArgumentsOf<A>, context: CommandContext): Promise<TypedValues>;
-  /** Sums up the results in one line for the screen. Default: the text of the only result. */
+  /** Sums up the command's results in one line for the terminal UI. Default: the text of its only result. */
   sentence?(rows: readonly NoInfer<Row>[], invocation: Omit<Invocation<A, O>, 'context'>): string;
   view(options: ValuesOf<O>, common: CommonValues): View<Row>;
   /**

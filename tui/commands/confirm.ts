@@ -8,7 +8,7 @@ import { canAsk } from './shell/shell.ts';
 export const confirmFlag = flag('Do not ask; needed without a terminal', { short: 'y', shellOnly: true });
 
 /**
- * Asks a command's question at a terminal, and requires --yes elsewhere. A user without the right is not asked.
+ * Asks the user to confirm a command, after checking the user's rights. Without a terminal, requires --yes.
  * @throws CommandError `not_confirmed`, `forbidden`
  */
 export async function confirm(command: AnyCommand, invocation: Invocation<ArgumentSet, OptionSet>): Promise<void> {
@@ -28,7 +28,10 @@ export async function mustBeAllowed(need: Need, context: CommandContext): Promis
 
 const rightsTimeoutMs = 1_000;
 
-/** Says why the user lacks a right. Undefined also if the node cannot tell: the call itself is always checked. */
+/**
+ * Checks a permission before a command runs, and returns a sentence if the user lacks it. Returns undefined if it is
+ * granted or unknown, because the broker checks the real call anyway.
+ */
 export async function refusalOf({ action, kind, name }: Need, context: CommandContext): Promise<string | undefined> {
   const { who, right }: AccessRule = accessTable[action];
   // A form may not have its name yet.

@@ -35,7 +35,10 @@ export function flagsOf<T extends OptionTable>(table: T): Flags<T> {
   ) as Flags<T>;
 }
 
-/** The flags of an `update` command. Its form leaves out fixed options, and an emptied field removes a number. */
+/**
+ * Adapts a resource's option flags for its `update` command. The terminal UI's form hides options that cannot change,
+ * and an empty value unsets an optional limit.
+ */
 export function forUpdate(table: OptionTable, flags: Readonly<Record<string, Option<unknown>>> = flagsOf(table)) {
   const changed = Object.entries(table).map(([name, spec]): [string, Option<unknown>] => {
     const flag = flags[flagKey(name)]!;
@@ -46,7 +49,7 @@ export function forUpdate(table: OptionTable, flags: Readonly<Record<string, Opt
   return { ...flags, ...Object.fromEntries(changed) };
 }
 
-/** The options that a form shows at once. The others are behind "more". */
+/** The common options, which a form of the terminal UI always shows. The others appear under "more". */
 const everyday = ['leaseMs', 'maxAttempts', 'maxLength', 'private', 'partitions', 'retentionMs', 'key', 'headers'];
 
 const formHints = (name: string, spec: OptionSpec): FormHints => ({
@@ -57,7 +60,7 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
   ...(spec.type === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
 });
 
-/** Converts a resource's options to the values of its form. */
+/** Formats a resource's options as text, to prefill a form in the terminal UI. */
 export function typedValues(table: OptionTable, values: Values): Record<string, string> {
   return Object.fromEntries(
     Object.entries(table).map(([name, spec]) => [flagKey(name), typedText(spec, values[name])]),

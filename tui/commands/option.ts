@@ -9,17 +9,17 @@ export type NamedThing = (typeof namedThings)[number];
 
 /** How an argument or option appears in a form on the screen. */
 export interface FormHints {
-  /** Default: the key, in words. */
+  /** The label of the form field. Default: the option's or argument's key, split into words. */
   readonly label?: string;
-  /** Default: the help text. */
+  /** The explanation shown with the form field. Default: the command line's help text. */
   readonly hint?: string;
-  /** The default, as a user would type it. */
+  /** The form field's default value, as a user would type it. */
   readonly initial?: string;
-  /** Rare fields are hidden behind "more". */
+  /** Whether the form field is rarely needed, and hidden until the user opens "more". */
   readonly rare?: boolean;
   readonly required?: boolean;
   readonly multiline?: boolean;
-  /** The form has no field for it. */
+  /** Whether the option or argument exists only on the command line, with no form field in the terminal UI. */
   readonly shellOnly?: boolean;
   /** Converts the text of the field to values for the command line. @throws CommandError `usage` */
   readonly fromForm?: (typed: string) => string[];

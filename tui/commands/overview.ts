@@ -20,20 +20,20 @@ export interface WindowQuery {
   readonly order?: 'asc' | 'desc' | undefined;
   readonly limit: number;
   readonly at?: 'first' | 'last' | { readonly around: string } | undefined;
-  /** The seconds of `traffic` to add to each item. */
+  /** Adds per-second message counts for this many past seconds to each listed queue, topic or subscription. */
   readonly seconds?: number | undefined;
 }
 
 export interface ListWindow<Item> {
   readonly items: Item[];
-  /** The index of the first item among all `total` matches. */
+  /** The index of this page's first item in the whole list of search results. */
   readonly start: number;
   readonly total: number;
 }
 
 const plurals = { queue: 'queues', sub: 'subscriptions', topic: 'topics' } as const;
 
-/** Fetches a part of a list. Rejects with `invalid_search`. */
+/** Fetches a searched and sorted page of queues, topics or subscriptions. Rejects with `invalid_search`. */
 export async function listWindow<Noun extends keyof Listed>(
   client: Chasqui,
   noun: Noun,
@@ -88,7 +88,7 @@ export async function totals(
 
 const rateSeconds = 5;
 
-/** Takes the rates from the chart's last seconds. The node's own averages still fade long after a burst has ended. */
+/** Recomputes an item's message rates from its last seconds of traffic. The node's averages lag long after a burst. */
 function withChartedRates<Item extends { readonly traffic?: Traffic }>(item: Item): Item {
   const recent = (side: 'in' | 'out') =>
     item.traffic?.[side].slice(-rateSeconds).filter((count) => count !== null) ?? [];
@@ -99,7 +99,9 @@ function withChartedRates<Item extends { readonly traffic?: Traffic }>(item: Ite
   return { ...item, ...('rates' in item ? { rates } : rates) };
 }
 
-/** The input of the verdict's rules, as far as an older node's counts give it. */
+/**
+ * Estimates the facts for diagnosing a stuck queue or subscription from its counts, for nodes too old to report them.
+ */
 export function healthFromCounts(view: GroupView): Health {
   // Limits apply to each partition.
   const shares = 'partitions' in view ? view.partitions.length : 1;

@@ -4,7 +4,7 @@ import type { GroupKind } from './group/group-kind.ts';
 type Load = () => Promise<AnyCommand>;
 type Loaders = Record<string, Load>;
 
-/** Registers commands that a module exports under the names of their verbs. */
+/** Builds lazy loaders for the commands `chasqui NOUN VERB`, from a module that exports one command per verb. */
 function from<Verb extends string>(
   noun: string,
   module: () => Promise<Record<NoInfer<Verb>, AnyCommand>>,

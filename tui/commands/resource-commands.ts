@@ -32,7 +32,7 @@ interface Variant {
 export interface ResourceKind<View extends Resource = Resource> {
   /** The command word, as in `chasqui sub ls`. */
   readonly noun: 'queue' | 'sub' | 'topic';
-  /** The word inside a sentence, and at its start. */
+  /** The resource type's name, for use inside a sentence. */
   readonly word: 'queue' | 'subscription' | 'topic';
   readonly Word: string;
   readonly argument: Argument<string>;
@@ -47,15 +47,15 @@ export interface ResourceKind<View extends Resource = Resource> {
     update(name: string, patch: object, call: CallOptions): Promise<View>;
     remove(name: string, call: CallOptions): Promise<void>;
   };
-  /** The output of `ls` with these options. */
+  /** Returns the table layout with which the `ls` command lists these resources, given its options. */
   table(options: Readonly<Record<string, unknown>>): TableView<never>;
-  /** The output of `info`. */
+  /** Formats one queue, subscription or topic for the `info` command. */
   details(view: View): string;
   /** Describes the messages that `rm` would delete. */
   content(view: View): string;
 }
 
-/** A kind that is created from a name and options alone. */
+/** Describes the `create` command of queues or topics, which need only a name and options. */
 export interface Creatable {
   readonly word: 'queue' | 'topic';
   readonly create: { readonly table: OptionTable; readonly examples: readonly string[] };

@@ -19,7 +19,7 @@ export interface Field {
   readonly hint: string;
   readonly kind: 'text' | 'secret' | 'multiline' | 'choice';
   readonly choices?: readonly string[] | undefined;
-  /** The default, as a user would type it. */
+  /** The form field's default value, as a user would type it. */
   readonly initial: string;
   readonly required: boolean;
   readonly rare: boolean;
@@ -41,10 +41,10 @@ export interface RunOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** The id under which the node logs the requests. */
   readonly requestId?: string | undefined;
-  /** The saved connection to log in or register at. With `url`, a login saves it under this name. */
+  /** The name of the saved connection that a login or registration uses. A login by URL is saved under this name. */
   readonly context?: string | undefined;
   readonly url?: string | undefined;
-  /** The CA file for `url`. */
+  /** Path of the CA certificate to trust when connecting to a broker by URL. */
   readonly ca?: string | undefined;
 }
 
@@ -52,30 +52,30 @@ export interface Outcome {
   readonly sentence: string;
   /** The results that `--json` would print. */
   readonly rows: readonly unknown[];
-  /** False if the call was stopped, or failed for some of its items. */
+  /** Whether the command did all its work. False if it was stopped, or failed for some items. */
   readonly complete: boolean;
 }
 
-/** Verbs about saved connections and logins need no client. */
+/** The broker connection for a command. Undefined for commands that need none, such as logging in. */
 type Client = Chasqui | undefined;
 type Parsed = Record<'args' | 'options', Record<string, unknown>>;
 
-/** A verb with checked values, ready to run. */
+/** A command whose form values from the terminal UI are validated, ready to run. */
 export interface Call {
-  /** The shell command that does the same. It never contains a password. */
+  /** The command line that is equivalent to the submitted form. It never contains a password. */
   readonly shellText: string;
-  /** The question to ask first, if any. */
+  /** Returns the confirmation prompt to show before the command runs, if it has one. */
   question(client: Client): Promise<string | undefined>;
-  /** Runs the verb without asking. Rejects if nothing was done. */
+  /** Runs the command without asking for confirmation. Rejects if nothing was done. */
   run(client: Client, options?: RunOptions): Promise<Outcome>;
 }
 
-/** A command as the screen uses it. Its texts may contain what users wrote, and are not escaped. */
+/** Wraps a CLI command so that the terminal UI can run it from a form. Its texts may hold unescaped user input. */
 export class Verb {
   readonly name: string;
   readonly summary: string;
   readonly fields: readonly Field[];
-  /** Whether the verb deletes data. These are the commands that need `--yes` in a script. */
+  /** Whether the command deletes data, and so needs `--yes` in a script. */
   readonly destroys: boolean;
   readonly #command: AnyCommand;
 
@@ -91,13 +91,13 @@ export class Verb {
     ];
   }
 
-  /** Says why the user may not run the verb. `values` must name its queue, topic or subscription. */
+  /** Returns why the user may not run this command on the resource named in the form's `values`, or undefined. */
   async refusal(client: Client, values: Values): Promise<string | undefined> {
     const need = this.#command.needs?.(values);
     return need && refusalOf(need, screenContext(client, values));
   }
 
-  /** The values that a form starts with: the defaults, then `values`, then the present state of what it changes. */
+  /** Returns a form's initial values: the defaults, overridden by `values`, then by the resource's current settings. */
   async current(client: Client, values: Values): Promise<Values> {
     const defaults = Object.fromEntries(this.fields.map(({ name, initial }) => [name, initial]));
     const isNamed = this.fields.every(({ name, required }) => !required || values[name]);
@@ -105,7 +105,11 @@ export class Verb {
     return { ...defaults, ...values, ...present };
   }
 
-  /** Checks a form. Values that still equal `current` are not sent, so another user's change stays. @throws FieldError */
+  /**
+   * Validates a submitted form and returns the command, ready to run. Fields that still have their initial (`current`)
+   * value are not sent, so they cannot overwrite another user's change.
+   * @throws FieldError
+   */
   prepare(values: Values, current: Values = {}): Call {
     const command = this.#command;
     const given = new Map<string, string>();
@@ -146,7 +150,7 @@ function fieldOf(name: string, input: Input): Field {
   };
 }
 
-/** Parses the fields as the command line would, and writes that command line. */
+/** Parses a form's fields into a command's arguments and options, and builds the equivalent command line. */
 function parseForm(command: AnyCommand, given: ReadonlyMap<string, string>): Parsed & { shellText: string } {
   const parsed: Parsed = { args: {}, options: {} };
   const positional: string[] = [];
@@ -225,7 +229,7 @@ function screenContext(client: Client, values: Values, options: RunOptions = {})
   };
 }
 
-/** A shell that leaves the terminal to the screen. */
+/** Stub input and output for commands that the terminal UI runs, so that they neither print nor prompt. */
 const silentShell = (): Shell => ({
   env: {},
   // A command reads stdin for the payload `-`. In a form, that payload is meant literally.

@@ -17,7 +17,7 @@ import * as topic from './topic/topic-commands.ts';
 import * as user from './user/user-commands.ts';
 import { Verb } from './verb.ts';
 
-/** Turns commands into verbs. `prefix` is their noun and a space. */
+/** Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as `'queue '`. */
 function verbsOf<Prefix extends string, Name extends string>(prefix: Prefix, commands: Record<Name, AnyCommand>) {
   const entries = Object.entries<AnyCommand>(commands).map(([name, command]) => [prefix + name, new Verb(command)]);
   return Object.fromEntries(entries) as Record<`${Prefix}${Name}`, Verb>;

@@ -22,7 +22,7 @@ export function toListQuery(
   };
 }
 
-/** Whether a list request needs more than names and counts: a search, verdicts or traffic. */
+/** Whether a list request asks for more than names and counts: a search, a diagnosis (`why`) or traffic history. */
 export function needsOverview({ search, why, seconds }: Omit<ListSubscriptionsQuery, 'sort'>): boolean {
   return why === true || (search ?? seconds) !== undefined;
 }

@@ -6,10 +6,10 @@ import type { ClientView } from '../client-types.ts';
 import { type Directory, Target } from '../directory.ts';
 import { readTopic } from '../read-messages.ts';
 
-/** The number of a client's filters that are compared with their topics, and the messages read from each topic. */
+/** Limits for diagnosing why an MQTT client gets nothing: topic filters checked, and recent messages read for each. */
 const examined = { filters: 10, messages: 16 };
 
-/** Lists the reasons that follow from the client's own state, the most important first. */
+/** Explains from an MQTT client's state why it may get no messages, most important reason first. */
 export function explainClient(
   view: Omit<ClientView, 'why'>,
   { isNodeDown, isUncounted }: Record<'isNodeDown' | 'isUncounted', boolean>,
@@ -29,7 +29,7 @@ export function explainClient(
   return reasons.flatMap(([holds, sentence]) => (holds ? [sentence] : []));
 }
 
-/** Lists the reasons that follow from the client's filters. It shows only topics that the client's user may read. */
+/** Explains why an MQTT client's topic filters may deliver nothing. Reveals only topics that its user may read. */
 export async function explainFilters(
   directory: Directory,
   { user, filters, sent, waiting }: ClientView,

@@ -27,7 +27,7 @@ const neverMs = 0xffff_ffff * 1000;
 export class RoutedClients implements ClientCalls {
   readonly #directory: Directory;
   readonly #sessions: ClientSessions;
-  /** Set if this node has an MQTT listener. */
+  /** This node's own MQTT connections. Undefined if it has no MQTT listener. */
   local: LocalConnections | undefined;
 
   constructor(directory: Directory, sessions: ClientSessions) {
@@ -87,7 +87,7 @@ export class RoutedClients implements ClientCalls {
     await (record === undefined ? this.disconnect(actor, user, client) : this.#sessions.remove(record));
   }
 
-  /** Answers a question about this node's connections. The node that asks has checked the rights. */
+  /** Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller checks the rights. */
   answer(question: ClientsQuestion): readonly (string | ConnectionFacts)[] {
     const { local } = this;
     if (local === undefined) return [];
@@ -125,7 +125,7 @@ export class RoutedClients implements ClientCalls {
     return { answers, downNodes: all.filter((node) => !answers.has(node)) };
   }
 
-  /** Builds the views of the named clients. Clients that have gone meanwhile are left out. */
+  /** Fetches the state of the named MQTT clients from the nodes and their stored sessions. Skips unknown clients. */
   async #viewsOf(names: readonly string[], nodes?: readonly string[]) {
     const { catalog } = this.#directory;
     const { answers, downNodes } = await this.#askNodes<ConnectionFacts>({ what: 'facts', names }, nodes);
@@ -162,7 +162,7 @@ function factsOf(record: ClientRecord): Omit<ClientView, 'name' | 'why'> {
   };
 }
 
-/** Compiles a search for plain words. Unlike other names, a client id may contain any character. */
+/** Builds a predicate that searches MQTT client names for plain words, because client ids may contain any character. */
 function searchFor(search = ''): (client: { readonly name: string }) => boolean {
   const words =
     search

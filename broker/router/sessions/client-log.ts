@@ -8,13 +8,13 @@ import { Batched } from '../../runtime/batched.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { MqttTopics } from '../mqtt-topics.ts';
 
-/** How a connection ended: whether its will is discarded, and a new lifetime for its session. */
+/** Options for an MQTT disconnect: whether to discard the last will, and a new expiry for the session. */
 export type Ending = Pick<NonNullable<IEntry['clientDetached']>, 'dropsWill' | 'setsExpiry' | 'expiryMs'>;
 
-/** How long one attempt to publish a will may take. Far below the deduplication window, which makes attempts harmless. */
+/** Timeout of one attempt to publish an MQTT will. It is far below the deduplication window, so retries are safe. */
 const willAttemptMs = 5_000;
 
-/** Writes the connections of MQTT clients to the catalog, and publishes their wills. Each method may be repeated. */
+/** Records MQTT connects and disconnects in the metadata log, and publishes last wills. Each call is safe to retry. */
 export class ClientLog {
   readonly runtime: NodeRuntime;
   readonly #topics: Pick<MqttTopics, 'publish'>;
@@ -32,13 +32,13 @@ export class ClientLog {
     return this.runtime.catalog.log.fold;
   }
 
-  /** Resolves when the entry is committed and this node has applied it. */
+  /** Appends an MQTT session change to the metadata log. Resolves when it is committed and applied on this node. */
   append(entry: IEntry): Promise<void> {
     const bytes = Entry.encode(entry).finish();
     return this.#entries.add(bytes, bytes.length);
   }
 
-  /** Records a new connection. If the previous one owes a will, publishes that first. */
+  /** Records an MQTT connect in the metadata log. First publishes the will of the previous connection, if it is due. */
   async attach(connection: NonNullable<IEntry['clientAttached']>): Promise<ClientRecord> {
     const name = clientName(connection.user!, connection.client!);
     if (this.catalog.clients.get(name) === undefined) this.#mustHaveRoom();
@@ -58,7 +58,7 @@ export class ClientLog {
     throw new BrokerError(hasLost ? 'stale_lease' : 'too_many_requests', { detail });
   }
 
-  /** Records the end of a connection, and publishes its will if that is due. Does nothing after a newer connection. */
+  /** Records an MQTT disconnect, and publishes the will if it is due. Has no effect if the client has reconnected. */
   async detach({ id: session, epoch }: Pick<ClientRecord, 'id' | 'epoch'>, ending: Ending = {}): Promise<void> {
     await this.append({ clientDetached: { session, epoch, ...ending } });
     const record = this.catalog.clientById(session);
@@ -67,7 +67,7 @@ export class ClientLog {
     await this.append({ clientDetached: { session, epoch, dropsWill: true } });
   }
 
-  /** Throws `limit_reached` if the sessions' filters and wills use all the memory that is meant for them. */
+  /** Throws `limit_reached` if the filters and wills of all MQTT sessions have reached their memory limit. */
   mustHaveMemory(): void {
     if (this.catalog.clients.bytes < limits.clientSessionBytesMax) return;
     throw tooMany(

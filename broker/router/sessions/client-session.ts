@@ -19,13 +19,13 @@ export type OnEnded = (why: EndReason, by: string) => void;
 /** The parts of a node that all its sessions share. */
 export interface SessionHost {
   readonly log: ClientLog;
-  /** The links to the data partitions, by partition. */
+  /** The handles for reading and acking the stored messages of MQTT sessions, by partition. */
   readonly ports: ReadonlyMap<number, InboxPort>;
-  /** Called when a connection's end is recorded. */
+  /** Stops tracking an MQTT connection on this node, after its disconnect has been recorded. */
   forget(session: ClientSession): void;
 }
 
-/** How long `detach` makes its caller wait. */
+/** The longest that a closing MQTT connection waits for its disconnect to be recorded. */
 const detachMs = 2_000;
 /** How long a resumed session's first PUBREL waits for the partitions that its message did not go to. */
 const leftOpenMs = 1_000;
@@ -34,15 +34,15 @@ const leftOpenMs = 1_000;
 export class ClientSession {
   /** The session's key: `user/client`. */
   readonly name: string;
-  /** The session's id in the catalog. 0 for a clean session without a will, which has no record. */
+  /** The MQTT session's id in the metadata log. 0 for a clean session without a will, which is not stored. */
   readonly id: number;
   readonly epoch: number;
   readonly attachedAt: number;
-  /** The connection continues an earlier session. */
+  /** MQTT's Session Present flag: the connection resumes an earlier session. */
   readonly isPresent: boolean;
   /** The session keeps its subscriptions, messages and packet ids in the replicated log. */
   readonly isPersistent: boolean;
-  /** Called when `inboxes` has grown. */
+  /** Called when one more partition starts to store messages for this MQTT session. */
   onNewInbox: (() => void) | undefined;
   readonly #host: SessionHost;
   #record: ClientRecord | undefined;
@@ -68,7 +68,7 @@ export class ClientSession {
     return this.#record?.filters ?? [];
   }
 
-  /** The session's inboxes, one in each partition that may hold messages for it. */
+  /** The MQTT session's queues of unacknowledged messages, one in each partition that may hold some. */
   get inboxes(): SessionInbox[] {
     return (this.#record?.partitions ?? []).map((partition) => this.#inboxIn(partition));
   }
@@ -105,7 +105,7 @@ export class ClientSession {
     await Promise.all(partitions.map((one) => this.#inboxIn(one).record({ released: [packetId] })));
   }
 
-  /** Records the end of the connection. If that takes long, it resolves early and the work goes on. */
+  /** Records an MQTT disconnect, with or without sending the will. If that is slow, it continues in the background. */
   async detach({ sendWill, expiryMs }: { sendWill: boolean; expiryMs?: number | undefined }): Promise<void> {
     if (this.#isDetached) return;
     this.#isDetached = true;
@@ -118,14 +118,14 @@ export class ClientSession {
     await withinTime(log.runtime.after, detachMs, (answer) => recorded.catch(ignoreRefusal).then(answer));
   }
 
-  /** Asks the listener to close the connection, once. */
+  /** Tells the MQTT listener, once, to close this connection. `by` is the address of a client that took over. */
   end(why: EndReason, by = ''): void {
     const onEnded = this.#onEnded;
     this.#onEnded = undefined;
     onEnded?.(why, by);
   }
 
-  /** Reads the session's record again. Ends the connection and returns false if it no longer has the session. */
+  /** Reloads the MQTT session from the metadata. If this connection no longer owns it, closes it and returns false. */
   refresh(): boolean {
     const { fold, highWatermark } = this.#host.log.runtime.catalog.log;
     // The catalog is empty while a snapshot replaces it.

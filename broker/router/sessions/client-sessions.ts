@@ -27,9 +27,9 @@ export interface Attachment {
   readonly onEnded: OnEnded;
 }
 
-/** How long a new connection waits for the previous one with its id to finish. */
+/** How long a new MQTT connection waits for the previous connection with the same client id to close. */
 const takeOverMs = 1_000;
-/** How long a CONNECT waits for the catalog. It outlasts an election, because many clients give up when refused. */
+/** How long an MQTT CONNECT waits to be recorded. It outlasts a leader election: many clients give up when refused. */
 const attachMs = 15_000;
 
 /** The MQTT sessions of this node's connections. docs/sessions.md explains how they work in a cluster. */
@@ -38,19 +38,19 @@ export class ClientSessions implements SessionHost {
   readonly ports: ReadonlyMap<number, InboxPort>;
   readonly #directory: Directory;
   readonly #sweeper: SessionSweeper;
-  /** The newest connection for each `user/client`, until its end is recorded. */
+  /** This node's newest MQTT connection for each `user/client`, until its disconnect is recorded. */
   readonly #byName = new Map<string, ClientSession>();
-  /** The connections that have a record in the catalog, by epoch. */
+  /** This node's MQTT connections with a stored session, by epoch: the unique number of each recorded connect. */
   readonly #byEpoch = new Map<number, ClientSession>();
-  /** The serial numbers of the connections that are being recorded. */
+  /** The serial numbers of this node's MQTT connections whose CONNECT is being written to the metadata log. */
   readonly #attaching = new Set<number>();
-  /** Connections that were taken over, each with a promise of its recorded end. */
+  /** MQTT connections that a newer one has replaced. Each promise resolves when the disconnect is recorded. */
   readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
   /** The epochs of the sessions that a clean start could not end at once. */
   readonly #discarding = new Set<number>();
   readonly #announcements = new Batched<NewConnection, undefined>((connections) => this.#announce(connections));
   #serial = 0;
-  /** The catalog offset up to which the connections have been compared with their records. */
+  /** The metadata log offset at which this node last checked whether its MQTT connections still own their sessions. */
   #compared = -1;
 
   constructor(directory: Directory, topics: Pick<MqttTopics, 'publish'>) {
@@ -129,7 +129,7 @@ export class ClientSessions implements SessionHost {
     this.#sweeper.tick();
   }
 
-  /** Compares the connections with their records, if a session has changed in the catalog. */
+  /** After a change of the stored MQTT sessions, closes this node's connections that no longer own theirs. */
   #refresh(): void {
     const { fold, highWatermark } = this.log.runtime.catalog.log;
     if (this.#compared === highWatermark - 1) return;
@@ -145,7 +145,9 @@ export class ClientSessions implements SessionHost {
     return session;
   }
 
-  /** Closes a connection that is taken over, and waits briefly until its last acks and its end are recorded. */
+  /**
+   * Closes an MQTT connection that the client at address `by` replaces. Waits briefly for its last acks to be stored.
+   */
   async #close(session: ClientSession, by: string): Promise<void> {
     const left = this.#leaving.get(session) ?? Promise.withResolvers<void>();
     this.#leaving.set(session, left);
@@ -153,7 +155,10 @@ export class ClientSessions implements SessionHost {
     await withinTime(this.log.runtime.after, takeOverMs, (answer) => left.promise.then(answer));
   }
 
-  /** Tells the other nodes of new connections, and catches up with the catalog. A node that is down only delays it. */
+  /**
+   * Asks the other nodes to close older MQTT connections with these client ids, and updates this node's metadata. A
+   * node that is down causes a short delay, not an error.
+   */
   async #announce(connections: NewConnection[]): Promise<[]> {
     const { name, membership, sharedCatalog, after } = this.log.runtime;
     const others = [...membership.nodes.keys()].filter((node) => node !== name);
@@ -164,7 +169,7 @@ export class ClientSessions implements SessionHost {
     return [];
   }
 
-  /** Writes a connection to the catalog, unless it has no state to keep and no earlier session to end. */
+  /** Records an MQTT connect in the metadata log, unless there is no session or will to store and none to replace. */
   async #record({ user, token }: Actor, attachment: Attachment, serial: number): Promise<ClientRecord | undefined> {
     const { runtime, catalog } = this.log;
     const { client, from, cleanStart, expiryMs, will } = attachment;

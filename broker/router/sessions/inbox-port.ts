@@ -18,9 +18,9 @@ export interface SessionMessage extends TopicMessage {
 }
 
 export interface InboxPage {
-  /** The messages, oldest first. Sessions that read at the same time share the objects. */
+  /** A page of an MQTT session's messages, oldest first. Sessions that read at the same time share these objects. */
   readonly messages: readonly SessionMessage[];
-  /** The offset of the next page. */
+  /** The log offset from which to read the MQTT session's next page of messages. */
   readonly next: number;
   readonly hasMore: boolean;
   /** The packet ids of incoming QoS 2 messages that wait for PUBREL. Only a read of no messages lists them. */
@@ -31,7 +31,10 @@ export interface InboxPage {
 
 const pollAgainMs = 100;
 
-/** A node's link to the inboxes of one partition. All its sessions share one long poll, and batch their calls. */
+/**
+ * Reads and acks the messages that one partition stores for persistent MQTT sessions. All sessions of this node share
+ * one long-poll, and their calls are batched.
+ */
 export class InboxPort {
   readonly partition: number;
   readonly changes = new Batched<InboxChange, ChangedInbox>(async (changes) => {
@@ -47,9 +50,9 @@ export class InboxPort {
   readonly #port: PartitionPort;
   readonly #runtime: NodeRuntime;
   readonly #watchers = new Map<number, () => void>();
-  /** The catalog offset that the partition is known to have applied. */
+  /** The metadata log offset up to which the partition is known to have the MQTT sessions' subscriptions. */
   #applied = 0;
-  /** Arrivals below this offset have been reported to the watchers. */
+  /** The log offset up to which MQTT sessions have been notified of their new messages. */
   #polled = 0;
   #isPolling = false;
 
@@ -59,12 +62,12 @@ export class InboxPort {
     this.#runtime = runtime;
   }
 
-  /** Waits until the partition uses the filters that the catalog had at this offset. */
+  /** Waits until the partition has applied the MQTT subscription changes up to metadata log offset `version`. */
   async applyCatalog(version: number): Promise<void> {
     if (version > this.#applied) await this.#versions.add(version);
   }
 
-  /** Calls back whenever messages reach the session's inbox. Returns a function that unsubscribes. */
+  /** Calls back whenever the partition stores messages for this MQTT session. Returns a function that unsubscribes. */
   watch(session: number, onArrival: () => void): () => void {
     this.#watchers.set(session, onArrival);
     if (!this.#isPolling) this.#poll().catch(ignoreRefusal);

@@ -13,12 +13,12 @@ interface Connection {
   end(why: 'takenOver'): void;
 }
 
-/** An upper bound for the encoded size of one handshake step. */
+/** An upper bound for the bytes that one step of an MQTT QoS handshake, such as an ack, takes in the log. */
 const stepBytes = 48;
 
 /**
- * One connection's handle on its session's inbox in one partition. Calls wait through leader changes. They reject once
- * the connection has ended, with `stale_lease` if a newer one has taken over.
+ * An MQTT connection's access to its session's stored messages in one partition. Calls survive leader changes. They
+ * reject once the connection has ended, with `stale_lease` if a newer one has taken over.
  */
 export class SessionInbox {
   readonly partition: number;
@@ -33,7 +33,10 @@ export class SessionInbox {
     this.#connection = connection;
   }
 
-  /** Commits handshake steps, in order. The first call fences older connections, and returns their open packet ids. */
+  /**
+   * Durably stores the progress of MQTT QoS 1 and 2 handshakes, in order. The first call locks out the session's older
+   * connections, and returns the packet ids that they left in flight.
+   */
   record(steps: InboxSteps): Promise<ChangedInbox> {
     return this.#steps.add(steps);
   }

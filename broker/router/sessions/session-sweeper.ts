@@ -13,11 +13,14 @@ export class SessionSweeper {
   readonly #log: ClientLog;
   readonly #isInUse: (record: ClientRecord) => boolean;
   readonly #busy = new Set<number>();
-  /** Since when each node with clients has not been registered, in monotonic ms. */
+  /** Node name → when that node was first seen missing from the cluster while it had MQTT clients, in monotonic ms. */
   readonly #missingSince = new Map<string, number>();
   #sweepAt = 0;
 
-  /** `isInUse` tells whether a connection of this process has the session, or is attaching or detaching. */
+  /**
+   * Creates the periodic cleanup of MQTT sessions. `isInUse` tells whether a connection of this process holds a
+   * session, or is just connecting or disconnecting.
+   */
   constructor(log: ClientLog, isInUse: (record: ClientRecord) => boolean) {
     this.#log = log;
     this.#isInUse = isInUse;

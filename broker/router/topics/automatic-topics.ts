@@ -35,7 +35,10 @@ export class AutomaticTopics {
     await this.#creating.get(name);
   }
 
-  /** Creates the reserved topic for a call of another protocol. No user could create it. */
+  /**
+   * Creates the built-in topic that holds MQTT names such as `/a/b`, if the caller may do `action` on it. Other
+   * protocols need this because users cannot create that topic.
+   */
   async ensureReserved(actor: Actor, action: Action): Promise<void> {
     if (this.may(actor, action, reservedTopic)) await this.ensure(reservedTopic);
   }
@@ -57,7 +60,7 @@ export class AutomaticTopics {
   }
 }
 
-/** Builds the catalog entry that changes a topic's options. If the topic is automatic, `user` becomes its owner. */
+/** Builds the metadata log entry that changes a topic's options. An auto-created topic also gets `user` as owner. */
 export function topicUpdate(topic: TopicRecord, user: string, options: TopicOptions): IEntry {
   const { id, name, owner, createdAt, partitions } = topic;
   const adoption = topic.automatic && { owner: user, ifDefinedAt: topic.catalogOffset };

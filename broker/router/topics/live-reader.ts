@@ -43,13 +43,13 @@ interface Rights {
 }
 
 const pollMs = 5_000;
-/** With more watched topics than this, all topics are read. Otherwise each poll would carry a long list. */
+/** If MQTT clients subscribe to more topics than this, the node polls for all topics instead of naming each. */
 const namedTopicsMax = 100;
 const retainedPageMax = 500;
 /** The memory for delayed messages until they are due. Each counts with its size plus `delayedOverheadBytes`. */
 const delayedBytesMax = 64 * 1024 * 1024;
 const delayedOverheadBytes = 1024;
-/** Delayed messages look at the date at least this often, because it can jump. */
+/** The longest interval between checks of whether a delayed message is due, because the wall clock can jump. */
 const delayCheckMs = 60_000;
 
 /** Reads the new messages of the watched topics from all partitions, once for all MQTT clients of this node. */
@@ -60,12 +60,12 @@ export class LiveReader {
   readonly #tails: readonly PartitionTail[];
   /** The number of filters for each topic. The key `undefined` counts filters that begin with a wildcard. */
   readonly #watched = new Map<string | undefined, number>();
-  /** For each running read of a retained page, the addresses that got a newer retained message meanwhile. */
+  /** For each running read of retained messages, the addresses whose value changed meanwhile and must be skipped. */
   readonly #replaced = new Set<Set<string>>();
   /** The functions that cancel the timers of delayed messages. */
   readonly #delayed = new Map<LiveMessage, () => void>();
   #delayedBytes = 0;
-  /** The topics to read. Undefined means all. */
+  /** The topics whose new messages this node reads for its MQTT subscribers. Undefined means all. */
   #topics: ReadonlySet<string> | undefined = new Set();
   #isClosed = false;
 
@@ -85,8 +85,8 @@ export class LiveReader {
   }
 
   /**
-   * Starts reading the topic of an MQTT filter. Resolves when all earlier messages have passed, so that a subscriber who
-   * is added then gets exactly the later ones. Rejects only if `signal` aborts, and then needs no `unwatch`.
+   * Starts reading new messages for an MQTT filter. Resolves once all earlier messages are delivered, so a subscriber
+   * added then gets exactly the later ones. If `signal` aborts, it undoes the watch and rejects.
    */
   async watch(filter: string, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
@@ -108,8 +108,8 @@ export class LiveReader {
   }
 
   /**
-   * Passes the retained messages of an MQTT filter to `onPage`, for a subscriber who already gets its new messages. It
-   * leaves out the messages that the subscriber gets that way, and those that they replace. So the newest comes last.
+   * Passes the retained messages that match an MQTT filter to `onPage`. Skips any that the subscriber also gets live,
+   * or that a live message has replaced, so that an old value never follows a newer one.
    */
   async retained(
     actor: Actor,
@@ -201,7 +201,10 @@ export class LiveReader {
     if (due.length > 0) this.#listener.deliver(due);
   }
 
-  /** False for a message of a deleted private topic. Rights are checked by name, and a missing name counts as public. */
+  /**
+   * Whether read rights can still be checked for a message. False if its private topic was deleted, because an unknown
+   * topic name would count as public.
+   */
   #hasKnownRights({ privateTopic }: LiveMessage): boolean {
     return privateTopic === 0 || this.#directory.catalog.topicById(privateTopic)?.options.private === true;
   }
@@ -269,9 +272,9 @@ class PartitionTail {
   readonly #onPage: (page: LivePage) => void;
   /** The next offset to read. Undefined before the first answer, and while no topic is watched. */
   position: number | undefined;
-  /** The callers of `catchUp` since the running poll began. */
+  /** The shared promise of callers who began to wait for the end of the log during the current poll. */
   #newWaiters: PromiseWithResolvers<void> | undefined;
-  /** Earlier callers of `catchUp`, with the offset that they wait for once the leader has told it. */
+  /** Callers who wait until the log is read up to `end`. That offset is unset until the leader reports its log end. */
   #waiters: { readonly resolve: () => void; end?: number }[] = [];
   #poll = new AbortController();
   #isRunning = false;
@@ -321,7 +324,7 @@ class PartitionTail {
     this.#isRunning = false;
   }
 
-  /** Reads the next page. Catches up with the catalog if another node has just created or adopted a private topic in it. */
+  /** Reads a partition's next new messages. Updates this node's metadata if one is of a private topic new to it. */
   async #read(): Promise<LivePage> {
     const page = await this.#ask();
     const messages = page.rows.map((row) => liveMessage(this.#port.partition, row));

@@ -15,14 +15,14 @@ export interface QueuedMessage {
   readonly ttlMs: number | undefined;
   /** Aborts when the publisher has gone. The message then does not wait for an unavailable partition. */
   readonly signal: AbortSignal | undefined;
-  /** Takes the final result. Undefined once it has been called. */
+  /** Reports the final result of publishing this message. Undefined once it has been called. */
   finish: ((result: SendResult) => void) | undefined;
 }
 
 const batchMax = { messages: 2_000, bytes: 1024 * 1024 };
-/** Replaces a message that must not be stored any more. It only uses up its sequence number. */
+/** Stands in for a cancelled message in a retried batch. It is not stored, but keeps sequence numbers gapless. */
 const placeholder: IMessage = { stream: 0, address: '-' };
-/** The refusals of messages that were not stored, and need a new sequence number. */
+/** The error codes after which a message was not stored and must be sent again with a new sequence number. */
 const numberingCodes: readonly ErrorCode[] = ['sequence_stale', 'unknown_producer'];
 
 const newProducer = (): Producer => ({ id: randomBytes(12).toString('base64url'), oneShot: false, fingerprint: 0 });
@@ -100,7 +100,7 @@ export class PublishQueue {
     return isDecided;
   }
 
-  /** Prepares the retry of a batch that has failed `failures` times. */
+  /** Prepares the retry of a failed publish: backs off, and drops messages whose topic or publisher has gone. */
   async #recover(batch: readonly QueuedMessage[], failures: number): Promise<void> {
     const { runtime } = this.#directory;
     await pauseAfter(runtime, failures);

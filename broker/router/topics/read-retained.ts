@@ -55,7 +55,7 @@ export class RetainedScan {
   }
 }
 
-/** The topics that a filter with a leading wildcard reads. */
+/** Lists the topics that are not private. A filter that begins with a wildcard reads only these. */
 export function publicTopics({ catalog }: Directory): TopicRecord[] {
   return [...catalog.topics.values()].filter(({ options }) => !options.private);
 }

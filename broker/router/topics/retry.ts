@@ -10,7 +10,7 @@ export function isTemporary(code: ErrorCode): boolean {
 export const asBrokerError = (error: unknown): BrokerError =>
   error instanceof BrokerError ? error : new BrokerError('internal', { detail: String(error) });
 
-/** Swallows an operating error of background work that is tried again later. A bug still surfaces. */
+/** Swallows an expected broker error in background work that is retried later. Rethrows errors caused by bugs. */
 export function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof BrokerError)) throw error;
 }

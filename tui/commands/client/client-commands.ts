@@ -17,7 +17,7 @@ const needs = () => ({ action: 'manageOwnClients' }) as const;
 
 type Named = Pick<MqttClient, 'user' | 'client'>;
 
-/** Finds the client that a command names. */
+/** Looks up the MQTT client whose id a command was given. Throws if there is none, or several users have that id. */
 async function findClient({
   args: { client },
   options,
@@ -75,7 +75,7 @@ export const ls = defineCommand({
   },
 });
 
-/** A client's first filter, and the number of the others. */
+/** Formats an MQTT client's subscriptions in short: the first topic filter, and how many more there are. */
 export function filtersText({ filters: [first, ...others] }: MqttClient): string {
   return (first?.filter ?? '') + (others.length > 0 ? ` and ${others.length} more` : '');
 }
@@ -87,7 +87,7 @@ function sessionText({ persistent, connected, expiresAt }: MqttClient, timeText:
   return connected ? 'persistent' : `persistent, ${expiresAt ? `expires ${timeText(expiresAt)}` : 'never expires'}`;
 }
 
-/** The facts about a client, as lines by label. The command and the screen show the same. */
+/** Formats an MQTT client's details as label → lines, for both `client info` and the terminal UI. */
 export function clientFacts(view: MqttClient, timeText: TimeText): Record<string, string[]> {
   const { connected, connectedAt, disconnectedAt, protocol, inFlight, waiting, dropped } = view;
   const facts = {

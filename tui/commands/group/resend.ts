@@ -26,10 +26,10 @@ type Resent = Receipt & { readonly deadLetter: string; readonly deleted: boolean
 
 const { key, delayMs, ttlMs, headers, contentType } = messageOptions;
 const changeable = { key, delayMs, ttlMs, headers, contentType };
-/** The content types that a send detects by itself. */
+/** The content types that sending infers from the payload, so that a resend need not state them. */
 const detectedTypes = ['application/json', 'text/plain; charset=utf-8'];
 
-/** The form values that send a message again. A binary payload is left empty. */
+/** Converts a message to the values that prefill the terminal UI's resend form. A binary payload is left empty. */
 export function messageValues(message: Message): TypedValues {
   const payload = utf8Of(payloadBytes(message)) ?? '';
   const isDetected = detectedTypes[isJson(payload) ? 0 : 1] === message.contentType;

@@ -14,12 +14,12 @@ import type { GroupKind } from './group-kind.ts';
 interface SettleVerb<O extends OptionSet> {
   readonly summary: string;
   readonly details?: string;
-  /** The start of the result sentence, before the number of messages. */
+  /** The words that report a successful ack, nack or similar command, printed before the number of messages. */
   readonly done: string;
   readonly options: O;
   /** Options for the example in the help. */
   readonly example?: string;
-  /** The fields to send with each lease. Without them, the request lists plain leases. */
+  /** Builds extra request fields for each lease, such as a nack's delay. If absent, only lease tokens are sent. */
   readonly fields?: (options: ValuesOf<O>) => object;
 }
 

@@ -42,7 +42,7 @@ export const why = (kind: GroupKind) =>
     },
   });
 
-/** The command that helps with a cause. `own` builds a command on the queue or subscription. */
+/** Suggests a command that helps with a stuck queue or subscription. `own` builds a command line that names it. */
 function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]) => string[]): string[] | undefined {
   const status = ['cluster', 'status'];
   const doubled = Math.min(

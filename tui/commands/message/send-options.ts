@@ -24,7 +24,7 @@ export const payloadArgument: Argument<string | undefined> = {
 
 export const topicName = new RegExp(limits.topicPattern);
 
-/** Converts a typed address or filter to its stored form. An MQTT name such as `/devices/1` is below the reserved topic. */
+/** Converts a user's address or filter to its stored form: a leading `/`, as MQTT allows, maps to a built-in topic. */
 export const storedForm = (typed: string): string => (typed.startsWith('/') ? addressOfName(typed) : typed);
 
 /**

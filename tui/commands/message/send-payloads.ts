@@ -18,7 +18,7 @@ type Target = { readonly queue: string } | { readonly topic: string; readonly pa
 
 type SendVerb = 'Sent' | 'Published';
 
-/** Describes a receipt. The screen adds the destination and the delay, which a shell shows in the command itself. */
+/** Formats the confirmation of a sent message. Only the terminal UI passes the destination (`to`) and the delay. */
 export function receiptText(verb: SendVerb, { id, copies, duplicate }: Receipt, to?: string, delayMs?: number): string {
   const sent = `${verb} ${id}${to ? ` to ${to}` : ''}`;
   if (duplicate === true) return `${sent} before; nothing was added.`;

@@ -23,7 +23,9 @@ import { right } from '../resource-commands.ts';
 import { startOption } from './start.ts';
 
 const groupFlags = flagsOf(groupOptions);
-/** A subscription cannot refuse a publish, so its forms offer no choice of overflow. */
+/**
+ * The option flags of subscriptions. Forms hide the overflow policy, because a subscription cannot refuse a publish.
+ */
 const flags = { ...groupFlags, overflow: { ...groupFlags.overflow, shellOnly: true } };
 
 function startText(start: SubscriptionStart): string {

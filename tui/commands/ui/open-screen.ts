@@ -14,5 +14,5 @@ export async function openScreen(options: ScreenOptions): Promise<{ readonly isK
 
 export const noMouse = flag('Leave the mouse to the terminal: no clicks and no wheel on the screen');
 
-/** The options of the screen that the command line chooses. */
+/** The terminal UI's settings that come from command-line flags. */
 export type Shown = Pick<ScreenOptions, 'view' | 'isReadOnly' | 'noMouse'>;

@@ -24,7 +24,7 @@ export interface NodePlace {
 
 /** The content of cluster.json, which describes the local cluster in a data folder. */
 export interface ClusterNote {
-  /** Process id of the `chasqui up` command that runs the cluster, or of its background keeper. */
+  /** Process id of the `chasqui up` command that runs the cluster, or of the script that runs it in the background. */
   readonly pid: number;
   /** When `chasqui up` started the local cluster, in ms since 1970. */
   readonly startedAt: number;
@@ -41,8 +41,8 @@ export interface ServingCluster {
 }
 
 /**
- * The script that owns a cluster in the background. SIGTERM stops the nodes. After the last node it stops ZooKeeper and
- * frees the folder. It forgets each process that ends, because its id may be used again.
+ * The shell script that supervises a local cluster in the background. SIGTERM stops the nodes; after the last one it
+ * stops ZooKeeper and frees the data folder. It forgets exited processes, because their ids may be reused.
  */
 const keeper = `
 file=$1 nodes=$2 zookeeper=$3
@@ -150,7 +150,7 @@ export class ClusterClaim {
     });
   }
 
-  /** Passes the folder and these processes to a keeper in the background. */
+  /** Starts a background script that takes over the local cluster's data folder and processes, so this one can exit. */
   async handOver(nodes: readonly number[], zookeeper: number | undefined): Promise<void> {
     const words = ['-c', keeper, 'chasqui-cluster', this.#file, nodes.join(' '), String(zookeeper ?? '')];
     const child = spawn('sh', words, { stdio: 'ignore', detached: true });

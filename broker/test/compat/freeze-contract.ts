@@ -12,7 +12,15 @@ for (const [name, current] of Object.entries(kept)) {
   const path = `${folder}/${name}`;
   const broken = missingEntries(readFrozen(path), current);
   if (broken.length > 0) throw new Error(`${path} promises what the code no longer does:\n${broken.join('\n')}`);
-  writeFileSync(path, `${JSON.stringify(current, undefined, 1)}\n`);
+  writeFileSync(path, `${JSON.stringify(inFrozenOrder(readFrozen(path), current), undefined, 1)}\n`);
+}
+
+/** Keeps the frozen keys in their places, so that a diff of the contract shows only additions. */
+function inFrozenOrder(frozen: unknown, current: unknown): unknown {
+  const isRecord = (value: unknown): value is Record<string, unknown> => value?.constructor === Object;
+  if (!isRecord(frozen) || !isRecord(current)) return current === undefined ? frozen : current;
+  const keys = Object.keys({ ...frozen, ...current });
+  return Object.fromEntries(keys.map((key) => [key, inFrozenOrder(frozen[key], current[key])]));
 }
 
 async function answers(): Promise<unknown> {

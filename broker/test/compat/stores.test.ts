@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import mqtt from 'mqtt';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
@@ -10,6 +11,7 @@ import {
 import { startNode } from '../../main.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 
 /** Receives and acks messages. */
@@ -72,6 +74,36 @@ test('a data folder of format 2 opens with its descriptions and changed owners, 
         for (const group of [admin.queue(name), admin.subscription(name)]) {
           assert.equal((await take(group, 1))[0]!.json(), { name });
         }
+      }
+    } finally {
+      await node.close();
+    }
+  }));
+
+test('a data folder of feature level 3 opens with its key order, priorities, retained messages and MQTT sessions', () =>
+  withTemporaryFolder(async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-3.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }));
+    try {
+      const [nodes, broker] = node.addresses as [string, string];
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      for (const name of ['checkpointed', 'logged']) {
+        const deliveries = await admin.messages.receive(name, { max: 3 });
+        assert.is(deliveries.map(({ payload }) => payload).join(), 'urgent,first');
+
+        const got: string[] = [];
+        const device = mqtt.connect(broker, {
+          clientId: name,
+          clean: false,
+          username: 'ana',
+          password: 'long password',
+        });
+        device.on('message', (topic, payload) => got.push(`${topic} ${payload}`));
+        await waitUntil('the session delivers', () => got.length === 1);
+        await device.subscribeAsync(`${name}/state`);
+        await waitUntil('the retained message arrives', () => got.length === 2);
+        await device.endAsync();
+        assert.equal(got, [`${name}/set on`, `${name}/state off`]);
       }
     } finally {
       await node.close();

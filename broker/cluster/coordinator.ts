@@ -67,7 +67,7 @@ export type CoordinatorEvent =
   | { readonly type: 'superseded'; readonly reason: string }
   /** A watched partition's leader and replicas. Sent when the watch starts, after each change and after a reconnect. */
   | { readonly type: 'record'; readonly partition: number; readonly versioned: VersionedRecord }
-  /** Partitions were created or replicas moved. Call `readAll` to learn which ones this node hosts. */
+  /** The event that partitions were created or replicas moved. The node must re-read which partitions it hosts. */
   | { readonly type: 'placement' }
   | { readonly type: 'nodes'; readonly nodes: RegisteredNodes }
   /** The controller has changed. While there is none, every registered node tries to become it. */

@@ -49,7 +49,7 @@ export type PeerCall =
   /** Asks the catalog's leader to append encoded entries about MQTT sessions. The answer is the last offset. */
   | { readonly type: 'appendClientEntries'; readonly entries: readonly Uint8Array[] }
   | { readonly type: 'clients'; readonly question: ClientsQuestion }
-  /** Asks a node to close its MQTT connections with the same client ids. */
+  /** Tells a node that these MQTT clients have connected elsewhere, so that it closes their old connections. */
   | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
   /** Asks the leader of the metadata log for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }

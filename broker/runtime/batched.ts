@@ -12,12 +12,14 @@ export class Batched<Item, Result> {
   readonly #waiting: Waiting<Item, Result>[] = [];
   #isRunning = false;
 
-  /** `work` returns one result for each item. If it rejects, the whole batch fails. */
+  /** `work` processes one batch and returns a result for each item. If it rejects, the whole batch fails. */
   constructor(work: (items: Item[]) => Promise<readonly Result[]>) {
     this.#work = work;
   }
 
-  /** Resolves with the item's result. `bytes` is its size, which keeps a batch small enough for a call to a peer. */
+  /**
+   * Adds an item to the next batch, and resolves with its result. Its size `bytes` keeps batches fit for peer calls.
+   */
   add(item: Item, bytes = 0): Promise<Result> {
     const result = Promise.withResolvers<Result>();
     this.#waiting.push({ item, bytes, ...result });

@@ -39,7 +39,7 @@ const openShares = { first: 1 / 2, again: 1 / 6 };
 export class ZooKeeperSession {
   readonly #options: SessionOptions;
   readonly #turns: ServerTurns;
-  /** The newest connection. It rejects requests while it is not open. */
+  /** The newest TCP connection to ZooKeeper. It rejects requests while it is not open. */
   #connection!: ZooKeeperConnection;
   /** The credentials with which the next connection resumes the ZooKeeper session. */
   #key: SessionKey | undefined;

@@ -69,7 +69,7 @@ export class CatalogFold implements Fold {
   readonly sessions = new SessionRecords();
   readonly grants = new GrantRecords();
   readonly clients = new ClientRecords();
-  /** The newest changes of MQTT sessions. */
+  /** A cache of which MQTT sessions changed recently, so that partitions can catch up without comparing all. */
   readonly clientChanges: RecentChanges;
   readonly #byKind = {
     client: this.clients,
@@ -294,7 +294,10 @@ export class CatalogFold implements Fold {
     this.#replaceClient(offset, known, placed(this, { ...known, filters }, added, offset));
   }
 
-  /** Extends the MQTT sessions that subscribe to a topic to all its partitions. They are in its first one already. */
+  /**
+   * Assigns the MQTT sessions that already subscribe to a new topic to all of the topic's partitions. Until now, only
+   * its first partition collected messages for them.
+   */
   #placeClients({ name, partitions, catalogOffset }: TopicRecord): void {
     if (partitions === 1) return;
     for (const known of this.clients.values()) {

@@ -70,7 +70,7 @@ export class CatalogPartition {
     this.#answerAfterCommit(id, offsets[0]!, offsets.at(-1)!);
   }
 
-  /** Answers with `offset` once the entries from `first` to the end of the log are committed. */
+  /** Answers request `id` with `offset` once the entries from `first` to the end of the log are committed. */
   #answerAfterCommit(id: number, first: number, offset: number): void {
     this.#pending.answer({
       ...{ id, first, last: this.log.logEnd - 1 },

@@ -79,9 +79,9 @@ export interface SigningKeyRecord {
   readonly offset: number;
   readonly id: string;
   readonly algorithm: string;
-  /** PKCS#8 DER. */
+  /** The private key that signs access tokens, as PKCS#8 DER. */
   readonly privateKey: Uint8Array;
-  /** SPKI DER. */
+  /** The public key that verifies access tokens, as SPKI DER. */
   readonly publicKey: Uint8Array;
   readonly createdAt: number;
 }

@@ -19,7 +19,7 @@ export type DefinitionChange =
 /** A batch of changes that brings a partition up to date with the catalog offset `upTo`. */
 export interface DefinitionChanges {
   readonly changes: readonly DefinitionChange[];
-  /** Changes of MQTT sessions. They are applied first, so that a new topic finds its subscribers. */
+  /** New, changed and ended MQTT sessions. Applied before topic changes, so a new topic finds its subscribers. */
   readonly inboxes?: readonly IInboxDefined[];
   readonly upTo: number;
 }

@@ -5,7 +5,10 @@ import type { Inbox } from '../session/inbox.ts';
 import type { Inboxes } from '../session/inboxes.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 
-/** Yields the entries that bring a partition's inboxes up to date with the sessions changed after offset `since`. */
+/**
+ * Yields the log entries that create, update or remove a partition's inboxes (the message queues of MQTT sessions), to
+ * match the sessions in the cluster's metadata.
+ */
 export function* inboxDefinitions(
   { fold: catalog, highWatermark }: { readonly fold: CatalogFold; readonly highWatermark: number },
   inboxes: Inboxes,

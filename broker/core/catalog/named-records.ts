@@ -133,7 +133,7 @@ export class GrantRecords extends IndexedRecords<GrantRecord> {
   }
 }
 
-/** Sessions by id and by user, oldest first. */
+/** The users' login sessions, by id and by user, oldest first. */
 export class SessionRecords {
   readonly #byId = new Map<string, SessionRecord>();
   readonly #byUser = new RecordIndex<SessionRecord>();

@@ -18,7 +18,7 @@ export class BacklogReader {
   /** Where the stored index of message offsets ended when its scan began. The scan may miss blocks stored since. */
   #scanEnd = 0;
 
-  /** Starts at the oldest message. `skips` names the messages to leave out, such as leased ones. */
+  /** Creates a reader of a queue's or subscription's backlog. `skips` leaves out messages, such as leased ones. */
   constructor(group: DeliveryGroup, matches: KnownMatches, skips: (offset: number) => boolean) {
     this.#group = group;
     this.#matches = matches;
@@ -30,7 +30,7 @@ export class BacklogReader {
     return this.#released.length > 0;
   }
 
-  /** Adds requeued messages to `picked`, until it has `wanted`. Stops at the position of a running seek. */
+  /** Adds requeued messages to the batch `picked`, up to a length of `wanted`. Never overtakes a running seek. */
   pickReturned(picked: Candidate[], wanted: number): void {
     const { returned, seek } = this.#group;
     for (let i = returned.indexFrom(this.#returnedFrom); i < returned.count && picked.length < wanted; i++) {
@@ -42,8 +42,8 @@ export class BacklogReader {
   }
 
   /**
-   * Adds messages that wait in log order to `picked`, until it has `wanted`, and sorts it. Returns 'stored' if the next
-   * ones must be looked up with a scan.
+   * Fills the batch `picked` from the ordinary backlog, up to a length of `wanted`, and sorts it by offset. Returns
+   * 'stored' if the next message offsets must first be read from the store.
    */
   pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
     this.#pickReleased(picked, wanted);
@@ -53,7 +53,7 @@ export class BacklogReader {
     return rest;
   }
 
-  /** Returns the offset from which to scan the stored index. Pass the scan's result to `scanned`. */
+  /** Notes that a read of the stored index of message offsets begins, and returns the offset to read from. */
   beginScan(): number {
     this.#scanEnd = this.#matches.storedUntil(this.#group.id);
     return this.#window.left > 0 ? this.#window.end : this.#position;
@@ -70,7 +70,7 @@ export class BacklogReader {
     this.#returnedFrom = Math.min(this.#returnedFrom, offset);
   }
 
-  /** Lets a message be picked again. */
+  /** Returns a message that was picked for delivery to the backlog, so that it can be picked again. */
   putBack({ offset, from }: Candidate): void {
     if (this.#group.returned.has(offset)) this.returned(offset);
     else if (offset < this.#position && this.#group.isWaitingInOrder(offset)) {

@@ -86,7 +86,9 @@ interface Taken {
 /** A running check for expired messages at the head of a queue or subscription. Requeued messages come first. */
 interface HeadCheck {
   at: 'returned' | 'order';
-  /** The check walks through the backlog on its own, because delivery need not begin with the oldest message. */
+  /**
+   * The expiry check's own reader of the backlog. Delivery has another, as it need not begin with the oldest message.
+   */
   backlog: BacklogReader;
   deadline: number;
 }
@@ -116,7 +118,7 @@ export class GroupDispatcher {
   /** The offset of the message whose deletion is appended but not committed. */
   deleting: number | undefined;
   readonly #fold: GroupFold;
-  /** The messages that are delivered oldest first. The order index chooses among the others. */
+  /** Reads the messages that are delivered oldest first: all that are not delivered by key or priority. */
   #backlog: BacklogReader;
   #reading: Reading | undefined;
   #headCheck: HeadCheck | undefined;
@@ -183,12 +185,12 @@ export class GroupDispatcher {
     );
   }
 
-  /** Whether the order index decides when this message is delivered. */
+  /** Whether the message at this offset is delivered by key or priority, instead of oldest first. */
   #isOrdered(offset: number): boolean {
     return this.group.index?.orders(offset) === true;
   }
 
-  /** Starts reading the oldest messages. Requeued ones come first. */
+  /** Picks up to `wanted` of the oldest messages for delivery, requeued ones first, and starts reading them. */
   #pick(wanted: number, host: DispatchHost): void {
     const picked: Candidate[] = [];
     this.#backlog.pickReturned(picked, wanted);
@@ -205,7 +207,7 @@ export class GroupDispatcher {
     return this.#backlog.pickInOrder(picked, Math.min(wanted, picked.length + capacity));
   }
 
-  /** Starts reading the messages that come next by key order, priority and fair turns. */
+  /** Starts reading up to `wanted` messages to deliver next, by priority, per-key order and round robin among keys. */
   #pickByOrder(order: DeliveryOrder, wanted: number, host: DispatchHost): void {
     const { seek, isSeekStalled, live } = this.group;
     // A seek may still find messages that must come first.
@@ -341,7 +343,7 @@ export class GroupDispatcher {
     return Math.min(wanted, limits.receiveMax, this.#allowance(host));
   }
 
-  /** The number of leases that may be granted now. */
+  /** The number of messages that the limits of the queue or subscription allow to be delivered now. */
   #allowance(host: DispatchHost): number {
     const { paused, maxLeased = limits.leasedMax } = this.group.definition;
     if (this.held || host.isHandingOver || paused) return 0;
@@ -470,5 +472,5 @@ export class GroupDispatcher {
   }
 }
 
-/** Whether the order index chose these messages, so that their offsets need not ascend. */
+/** Whether these messages were picked by key or priority, so that their offsets need not ascend. */
 const isReordered = (picked: readonly Choice[]): boolean => picked[0]?.turn !== undefined;

@@ -2,10 +2,10 @@ import { parseRate } from '../../../proto/typed-rate.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { Deadlines } from './deadlines.ts';
 
-/** Deliveries are counted in this many slots per period. That bounds the memory, and costs at most 1 % of the rate. */
+/** A rate limit's sliding window has this many time slots. That bounds memory, and costs at most 1 % of the rate. */
 const slotsPerPeriod = 100;
 
-/** A number of deliveries, and the time of the last of them in ms since 1970. */
+/** One time slot of a rate limit's window: its number of deliveries, and the time of the last one in ms since 1970. */
 interface Slot {
   at: number;
   count: number;
@@ -13,12 +13,12 @@ interface Slot {
 
 /** Enforces the `rate` option with a sliding window: no period has more deliveries than the rate allows. */
 export class RateLimits {
-  /** Ids of the queues and subscriptions whose consumers wait for the rate, by the time when delivery may go on. */
+  /** Ids of the queues and subscriptions that have hit their rate limit, by the time when delivery may resume. */
   readonly waiting = new Deadlines<number>(4);
-  /** The deliveries of the last period, oldest first, by queue or subscription. */
+  /** The delivery counts within the rate limit's sliding window, oldest first, by queue or subscription id. */
   readonly #slots = new Map<number, Slot[]>();
 
-  /** The number of messages that may be delivered now. If it is 0, the queue or subscription is added to `waiting`. */
+  /** How many messages a queue's or subscription's rate limit allows now. At 0, it schedules the next try. */
   allowance(group: DeliveryGroup, now: number): number {
     if (group.definition.rate === undefined) return Number.POSITIVE_INFINITY;
     const { count, periodMs } = parseRate(group.definition.rate)!;
@@ -37,7 +37,7 @@ export class RateLimits {
     slots.push({ at: now, count: count + (isSameSlot ? slots.pop()!.count : 0) });
   }
 
-  /** The recent deliveries of each queue and subscription as flat pairs of time and count, for the next leader. */
+  /** Exports the rate limit windows for the next leader: queue or subscription id → flat pairs of time and count. */
   recent(): Map<number, number[]> {
     const pairs = (slots: readonly Slot[]) => slots.flatMap(({ at, count }) => [Math.ceil(at), count]);
     return new Map(Array.from(this.#slots, ([id, slots]) => [id, pairs(slots)]));

@@ -1,7 +1,7 @@
 import { trafficSecondsMax } from '../../../proto/list-search.ts';
 
 const windowMs = 5_000;
-/** The margin is for a node that asks late, or whose clock is behind. */
+/** How long per-second counts are kept for charts. The extra 10 are for a node that asks late or has a slow clock. */
 const keptSeconds = trafficSecondsMax + 10;
 const secondOf = (ms: number): number => Math.floor(ms / 1000);
 
@@ -12,12 +12,12 @@ const secondOf = (ms: number): number => Math.floor(ms / 1000);
 export class RateMeter {
   /** The number of events that this rate meter has counted since its creation. */
   total = 0;
-  /** The time of the last event, or 0. */
+  /** When this rate meter last counted an event, in ms since 1970, or 0 if never. */
   lastAt = 0;
   #perSecond = 0;
-  /** The value of `total` before the second of the last event. */
+  /** The total event count at the start of the latest second with events. It gives that second's own count. */
   #totalBefore = 0;
-  /** Pairs of an earlier second and its count, oldest first. Seconds without events are left out. */
+  /** Event counts of past seconds, as flat pairs of Unix second and count, oldest first. Idle seconds are omitted. */
   #earlier: number[] | undefined;
 
   add(count: number, now: number): void {
@@ -27,7 +27,7 @@ export class RateMeter {
     this.lastAt = now;
   }
 
-  /** The counts of the seconds from `from` to before `until`, in seconds since 1970. Empty if the meter was idle. */
+  /** The number of events in each second of [from, until), in Unix seconds. Empty if none came since `from`. */
   history(from: number, until: number): number[] {
     if (secondOf(this.lastAt) < from) return [];
     const counts = new Array<number>(until - from).fill(0);
@@ -37,14 +37,14 @@ export class RateMeter {
     return counts;
   }
 
-  /** Forgets the counts that no chart can ask for any more. */
+  /** Drops the per-second event counts that are too old for any traffic chart. */
   trim(now: number): void {
     if (this.#earlier === undefined) return;
     while (this.#earlier[0]! < secondOf(now) - keptSeconds) this.#earlier.splice(0, 2);
     if (this.#earlier.length === 0) this.#earlier = undefined;
   }
 
-  /** Forgets the counts of all seconds, because the clock was set. */
+  /** Drops all per-second event counts. Needed after a clock jump, which makes their times wrong. */
   clearHistory(): void {
     this.#earlier = undefined;
     this.#totalBefore = this.total;

@@ -106,9 +106,9 @@ export class DeliveryGroup {
   handedOver: readonly ILeaseState[] = [];
   /** Leases that the previous leader logged, so that consumers keep their messages under the current one. */
   adopted: readonly ILeaseState[] = [];
-  /** The deliveries before the last planned leader change, as pairs of time and count. They count towards the rate. */
+  /** The rate limit's window as logged at the last planned leader change: flat pairs of time and delivery count. */
   recentDeliveries: readonly number[] = [];
-  /** Absent until a message needs key order, fair turns, a priority or its own retry options. */
+  /** The keys, priorities and own retry options of the messages. Undefined until a message needs one of them. */
   index: OrderIndex | undefined;
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;

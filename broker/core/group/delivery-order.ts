@@ -3,12 +3,13 @@ import type { GroupOptions } from './group-options.ts';
 import { type Row, SortedTable, sortPositions } from './sorted-table.ts';
 
 /**
- * The states of an indexed message. `ready` includes leased and blocked messages. A `delayed` message has not been due
- * yet. A `retrying` one pauses after a failed delivery, and keeps its place among the messages of its key.
+ * The states of a message in the index of keys and priorities. `ready` includes leased messages and ones that wait
+ * behind their key. `delayed` is not due yet. `retrying` pauses after a failed delivery, and keeps its place in its
+ * key.
  */
 export const indexedStates = ['ready', 'delayed', 'retrying', 'dead'] as const;
 
-/** The facts that decide when a message is delivered. */
+/** A message's key, priority and state, which decide its place in the order of delivery. */
 export interface OrderedMessage {
   readonly offset: number;
   /** The offset after the previous message of the same queue or subscription. */
@@ -17,28 +18,34 @@ export interface OrderedMessage {
   readonly key: number;
   readonly priority: number;
   readonly state: (typeof indexedStates)[number];
-  /** Messages of one key are sorted by round, then by offset. A message that joins behind a newer one starts a round. */
+  /**
+   * A sort value that lets an old message, such as a redriven one, queue behind newer messages with the same key.
+   * Messages of one key are delivered by ascending round, then offset.
+   */
   readonly round: number;
 }
 
-/** The progress of the rotation among priorities and keys, after one delivery. */
+/** The position of the round robin among message priorities and keys, as it will be after one delivery. */
 export interface Turn {
   readonly priority: number;
   readonly key: number;
   readonly share: Share;
 }
 
-/** The state of the share of deliveries that is reserved for lower priorities. */
+/** Tracks the share of deliveries that is reserved for low-priority messages, so that they do not starve. */
 interface Share {
-  /** The number of successive deliveries that overtook a lower priority. */
+  /** The number of deliveries in a row that went to the highest priority while a lower one was waiting. */
   readonly overtakes: number;
-  /** The priority that got the share last. */
+  /** The low priority that last got a delivery to keep it from starving. The low priorities take turns. */
   readonly last: number;
 }
 
 const noShare: Share = { overtakes: 0, last: 0 };
 
-/** Chooses among the priorities with deliverable messages, which are sorted from high to low. */
+/**
+ * Picks the priority to deliver next: the highest, but periodically a lower one, so that none starves. `waiting` lists
+ * the priorities that have messages, highest first. Also returns the updated starvation counters.
+ */
 function nextPriority(waiting: readonly number[], { overtakes, last }: Share): [priority: number, after: Share] {
   if (waiting.length === 1) return [waiting[0]!, noShare];
   if (overtakes < limits.lowPriorityEvery - 1) return [waiting[0]!, { overtakes: overtakes + 1, last }];
@@ -51,9 +58,9 @@ export interface Choice extends Pick<OrderedMessage, 'offset' | 'from'> {
   readonly turn?: Turn;
 }
 
-/** The leader's part in choosing messages. */
+/** The leader's state that is needed to choose messages by key and priority, such as which ones are leased. */
 export interface Chooser {
-  /** Only messages below this offset may be chosen. */
+  /** Only messages below this offset may be chosen for delivery. */
   readonly below: number;
   /** Whether a message is leased, or is about to expire or be dropped. */
   isTaken(offset: number): boolean;
@@ -62,29 +69,32 @@ export interface Chooser {
   takePlain(): Choice;
 }
 
-/** Whether the queue or subscription delivers by key. All its messages are then indexed. */
+/** Whether a queue or subscription delivers by message key: in order per key, or round robin among keys. */
 export const usesKeys = ({ ordered, fairBy }: GroupOptions): boolean => ordered === 'key' || fairBy === 'key';
 
 /**
- * Decides which message comes next under key order, priorities and fair turns. It is derived from the order index and
- * is not stored. Every replica keeps it current, so a new leader has nothing to build.
+ * Decides which message a queue or subscription delivers next, by priority, per-key order and round robin among keys.
+ * It is derived state and is not stored. Every replica keeps it current, so a new leader has nothing to build.
  */
 export class DeliveryOrder {
-  /** The number of ready, leased and scheduled messages whose delivery is decided here. */
+  /** The number of ready, leased and scheduled messages that are delivered by key or priority. */
   live = 0;
-  /** Rows [offset] of the messages that hold back later messages of their key. */
+  /** The offsets of the messages that hold back later messages with the same key. */
   readonly blocking = new SortedTable(1);
-  /** Rows [1 if scheduled, priority, offset] of the messages with a priority, in the order of dropping on overflow. */
+  /** Messages with a priority, in the order that a full queue drops them. Columns: 1 if scheduled, priority, offset. */
   readonly byPriority = new SortedTable(3);
-  /** Rows [key, round, offset]. Only the first message of each key may be delivered. */
+  /**
+   * The messages of each key in delivery order; only the first may be delivered. Columns: key hash, round (raised to
+   * put an old message behind newer ones), offset.
+   */
   readonly #byKey = new SortedTable(3);
-  /** For each priority in use, rows [key, offset] of the deliverable messages. The key is 0 without fair turns. */
+  /** Priority → its deliverable messages. Columns: key hash (0 unless keys are served round robin), offset. */
   readonly #deliverable = new Map<number, SortedTable>();
-  /** Offsets that the leader took out of `#deliverable`. */
+  /** Offsets of the messages that the leader has picked for delivery, and must not pick again. */
   readonly #chosen = new Set<number>();
   readonly #options: GroupOptions;
   readonly #messageAt: (offset: number) => OrderedMessage;
-  /** For each priority, the key that was served last. */
+  /** For each priority, the hash of the message key that was served last. The round robin continues after it. */
   readonly #lastKeys = new Array<number>(limits.priorityMax + 1).fill(-1);
   #share = noShare;
 
@@ -98,14 +108,14 @@ export class DeliveryOrder {
     return tables.reduce((sum, table) => sum + table.memoryBytes, 0);
   }
 
-  /** Whether the message's delivery is decided here. Other messages are delivered from the ordinary backlog. */
+  /** Whether the message is delivered by key or priority, instead of oldest first from the ordinary backlog. */
   covers<M extends Pick<OrderedMessage, 'state' | 'priority'>>(message: M | undefined): message is M {
     return message !== undefined && message.state !== 'dead' && (message.priority > 0 || usesKeys(this.#options));
   }
 
   /**
-   * Fills an empty order from the columns of a restored index. It has the same effect as `update` for each message, but
-   * sorts once: millions of single inserts would stall the node for many seconds.
+   * Rebuilds the delivery order after a restore, from one array per message field. It sorts once, because millions of
+   * single inserts would stall the node for many seconds.
    */
   load({ offset, key, priority, state, round }: Record<Exclude<keyof OrderedMessage, 'from'>, Float64Array>): void {
     const factsAt = (at: number) => ({ key: key[at]!, priority: priority[at]!, state: indexedStates[state[at]!]! });
@@ -138,7 +148,7 @@ export class DeliveryOrder {
     }
   }
 
-  /** Applies a message's change of state. `before` is undefined for a new message, and `after` for an ended one. */
+  /** Updates the delivery order for a changed message. A new one has no `before`, and a removed one no `after`. */
   update(before: OrderedMessage | undefined, after: OrderedMessage | undefined): void {
     const hadPlace = this.#hasPlace(before);
     const hasPlace = this.#hasPlace(after);
@@ -155,38 +165,38 @@ export class DeliveryOrder {
     if (isFirst) this.#offer(after);
   }
 
-  /** The round that puts a message behind all others of its key. */
+  /** The sort value ("round") that puts the message at `offset` behind all others with this key, even newer ones. */
   lastRound(key: number, offset: number): number {
     const last = this.#byKey.lastBefore([key + 1]);
     return last?.[0] === key ? last[1]! + Number(last[2]! > offset) : 0;
   }
 
-  /** The round of the key's first message. */
+  /** The round of the first message with this key, or 0. A key's messages are delivered by round, then by offset. */
   firstRound(key: number): number {
     return this.#firstOf(key)?.[1] ?? 0;
   }
 
-  /** The offset of the first message of this message's key, unless that is the message itself. */
+  /** The offset of the message that holds this one back: the first with the same key. Undefined if none does. */
   blockerOf(message: OrderedMessage): number | undefined {
     const first = this.#hasPlace(message) ? this.#firstOf(message.key)![2] : undefined;
     return first === message.offset ? undefined : first;
   }
 
-  /** Up to `limit` offsets of messages that block their key, from this offset on. */
+  /** Lists up to `limit` offsets, from `from` on, of messages that hold back later messages with the same key. */
   blockingFrom(from: number, limit: number): number[] {
     const offsets: number[] = [];
     for (const [offset] of this.blocking.from([from])) if (offsets.push(offset!) >= limit) break;
     return offsets;
   }
 
-  /** The number of messages that wait for the message at this offset to end. */
+  /** The number of messages that the one at this offset holds back, because they have the same key. */
   countBlockedBy(offset: number): number {
     if (this.blocking.get([offset]) === undefined) return 0;
     const { key } = this.#messageAt(offset);
     return this.#byKey.countBefore([key + 1]) - this.#byKey.countBefore([key]) - 1;
   }
 
-  /** Takes up to `wanted` messages in the order of delivery. Report each one to `delivered` or `putBack`. */
+  /** Picks up to `wanted` messages by priority and key. The caller must report each as delivered, or put it back. */
   choose(wanted: number, chooser: Chooser): Choice[] {
     const isPlain = (priority: number) => priority === 0 && !usesKeys(this.#options);
     const hasMore = (priority: number) =>
@@ -211,13 +221,13 @@ export class DeliveryOrder {
     return choices;
   }
 
-  /** Advances the rotation past a delivered message. */
+  /** Advances the round robin among priorities and keys, once a picked message has been delivered. */
   delivered({ turn }: Choice): void {
     this.#share = turn?.share ?? noShare;
     if (turn !== undefined) this.#lastKeys[turn.priority] = turn.key;
   }
 
-  /** Whether the message was chosen, and has neither changed its state nor been put back since. */
+  /** Whether the message is still picked for delivery: it has neither changed its state nor been put back. */
   isChosen(offset: number): boolean {
     return this.#chosen.has(offset);
   }
@@ -230,7 +240,7 @@ export class DeliveryOrder {
     for (const offset of this.#chosen) this.putBack(offset);
   }
 
-  /** Takes the oldest free message of the next key after `lastKey`. The keys form a circle. */
+  /** Picks the oldest available message of this priority. With round robin among keys, of the key after `lastKey`. */
   #take(priority: number, lastKey: number, { below, isTaken }: Chooser): OrderedMessage | undefined {
     const table = this.#deliverable.get(priority)!;
     for (const start of this.#options.fairBy === 'key' ? [lastKey + 1, 0] : [0]) {
@@ -247,7 +257,7 @@ export class DeliveryOrder {
     return undefined;
   }
 
-  /** Whether the message has a place in the order of its key. */
+  /** Whether per-key ordering applies to the message now. Delayed, dead and keyless messages hold no place in line. */
   #hasPlace(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
     if (this.#options.ordered !== 'key' || !message?.key) return false;
     return message.state === 'ready' || message.state === 'retrying';
@@ -258,7 +268,7 @@ export class DeliveryOrder {
     return first?.[0] === key ? first : undefined;
   }
 
-  /** Adds a message to the order of its key. Returns whether it is the first. */
+  /** Puts a message in line with the others that have its key. Returns whether it is the first in that line. */
   #joinKey({ key, round, offset }: OrderedMessage): boolean {
     const first = this.#firstOf(key);
     this.#byKey.set([key, round, offset]);

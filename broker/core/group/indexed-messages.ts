@@ -14,12 +14,14 @@ export interface IndexedMessage extends OrderedMessage {
 /** A message's priority (`lane`), key hash and retry options, as far as its queue or subscription needs them. */
 export type OrderFields = Pick<IFilledMessage, 'lane' | 'keyHash' | 'retry'>;
 
-/** Whether a queue or subscription with these options keeps the message in its order index. */
+/** Whether a queue or subscription with these options must track the message's key, priority or retry options. */
 export function isIndexed(options: GroupOptions, { lane, retry }: OrderFields): boolean {
   return Boolean(lane || retry) || usesKeys(options);
 }
 
-/** Picks the fields of a message for the order index. Unused fields are left out. */
+/**
+ * Extracts a message's priority (`lane`), retry options and key hash, as far as its queue or subscription uses them.
+ */
 export function orderFieldsOf(options: GroupOptions, { lane, retry, key, keyHash, stream }: IMessage): OrderFields {
   const fields: OrderFields = {};
   if (lane) fields.lane = lane;
@@ -54,16 +56,19 @@ function fromRow(row: Row): IndexedMessage {
 }
 
 /**
- * The key, priority and retry options of the unfinished messages and dead letters of one queue or subscription, by
- * offset. Part of the replicated state. It holds only the messages for which `isIndexed` is true.
+ * The key, priority and retry options of the unacked messages and dead letters of one queue or subscription, by offset.
+ * Part of the replicated state. Messages that need none of the three are left out.
  */
 export class OrderIndex {
   order: DeliveryOrder;
   readonly #rows: SortedTable;
-  /** The options at the time of creation. Only `ordered` and `fairBy` are used, and they never change. */
+  /** The queue's or subscription's options. Only the ones for delivery by key are read, and they never change. */
   readonly #options: GroupOptions;
 
-  /** Creates an empty index. Pass `blocks` to restore a checkpoint. */
+  /**
+   * Creates an index of message keys and priorities: empty, or from a checkpoint's `blocks`. `observer` learns which
+   * blocks the next checkpoint must write.
+   */
   constructor(options: GroupOptions, observer: BlockObserver, blocks?: readonly TableBlock[]) {
     this.#options = options;
     this.#rows = new SortedTable(rowWidth, 1, observer);
@@ -87,12 +92,15 @@ export class OrderIndex {
     return row && fromRow(row);
   }
 
-  /** Whether `order` decides when the message at this offset is delivered. */
+  /** Whether the message at this offset is delivered by key or priority, instead of oldest first. */
   orders(offset: number): boolean {
     return this.order.live > 0 && this.order.covers(this.get(offset));
   }
 
-  /** Adds a message at the end of its key. A message that a seek delivers again takes its place in log order. */
+  /**
+   * Indexes a message behind the others with its key, or in log order if a seek redelivers it (`isSought`). `from` is
+   * the offset after the previous message of the queue or subscription.
+   */
   add(message: IFilledMessage, from: number, isSought: boolean): void {
     const [offset, size, key, priority] = [
       message.offset ?? 0,
@@ -105,7 +113,7 @@ export class OrderIndex {
     this.#write(undefined, { offset, from, size, key, priority, state, round, retry: message.retry ?? undefined });
   }
 
-  /** Changes the state of indexed messages. A delayed message or a dead letter joins at the end of its key. */
+  /** Marks messages as ready or waiting for a retry. A delayed or dead one goes behind all others with its key. */
   setState(offsets: readonly number[], state: 'ready' | 'retrying'): void {
     for (const offset of offsets) {
       const before = this.get(offset);
@@ -115,7 +123,10 @@ export class OrderIndex {
     }
   }
 
-  /** Removes the messages at offsets [from, to). Dead letters stay, because a redrive needs their key and priority. */
+  /**
+   * Removes the messages at offsets [from, to) from the index of keys and priorities. With `isDead` they are only
+   * marked as dead letters, because a redrive needs their key and priority.
+   */
   end(from: number, to: number, isDead: boolean): void {
     for (let next = from; next < to; ) {
       const row = this.#rows.first([next]);
@@ -126,7 +137,7 @@ export class OrderIndex {
     }
   }
 
-  /** Removes all messages except the dead letters at these offsets. */
+  /** Empties the index of message keys and priorities, except for the dead letters at these offsets. */
   clear(deadOffsets: Iterable<number> = []): void {
     const kept = new SortedTable(rowWidth, 1);
     for (const offset of deadOffsets) {
@@ -149,7 +160,10 @@ export class OrderIndex {
   }
 }
 
-/** The checkpoint keys of order index blocks start here: above all ids, and below the blocks of retained messages. */
+/**
+ * The first key under which a checkpoint stores blocks of the index of message keys and priorities. It avoids
+ * collisions: ids of queues and topics are lower, and the keys for retained messages are higher.
+ */
 const firstPart = 2 ** 51;
 
 interface IndexOwner {
@@ -157,24 +171,30 @@ interface IndexOwner {
   index: OrderIndex | undefined;
 }
 
-/** Creates the order indexes of a partition. Each block is a checkpoint part, so only changed blocks are written. */
+/**
+ * Manages the indexes of message keys and priorities for a partition's queues and subscriptions. A checkpoint stores
+ * them in blocks, and writes only the changed ones.
+ */
 export class OrderIndexes {
-  /** The number of blocks ever created. It gives each block its checkpoint key. */
+  /** The number of index blocks ever created. It gives each block a unique key in checkpoints. */
   created = 0;
   readonly parts = new Map<number, { readonly group: number; readonly block: TableBlock }>();
   readonly #dirty: Set<number>;
 
-  /** `dirty` collects the keys of the parts that the next checkpoint must write or delete. */
+  /** `dirty` is the set to which this object adds the keys of changed index blocks, for the next checkpoint. */
   constructor(dirty: Set<number>) {
     this.#dirty = dirty;
   }
 
-  /** False if no index can have reached its limit, so that a publish need not check each subscription. */
+  /** Whether any index of message keys and priorities may be full. If not, a publish need not check each one. */
   get mayBeFull(): boolean {
     return this.parts.size * blockRowsMax >= limits.indexedMax;
   }
 
-  /** Indexes a new message of a queue or subscription, if it needs that. `from` is the offset after the previous one. */
+  /**
+   * Records a new message's key, priority and retry options, if its queue or subscription (`owner`) needs them. `from`
+   * is the offset after the previous message. `isSought` means that a seek redelivers this one.
+   */
   add(owner: IndexOwner, message: IFilledMessage, from: number, isSought = false): void {
     if (!isIndexed(owner.definition, message)) return;
     owner.index ??= this.#create(owner);
@@ -186,14 +206,14 @@ export class OrderIndexes {
     return found && { group: found.group, rows: found.block.encode() };
   }
 
-  /** Loads one block of a checkpoint. Call `attach` after the last one. */
+  /** Loads one block of a queue's or subscription's key and priority index. `part` is its key in the checkpoint. */
   restore(part: number, { group, rows }: IOrderBlock): void {
     const block = TableBlock.decode(rows!, rowWidth);
     block.part = part;
     this.parts.set(part, { group: group ?? 0, block });
   }
 
-  /** Builds the indexes of the restored queues and subscriptions from their blocks. */
+  /** Gives restored queues and subscriptions their key and priority indexes. Call it once all blocks are loaded. */
   attach(owners: ReadonlyMap<number, IndexOwner>): void {
     for (const [id, parts] of Map.groupBy(this.parts.values(), ({ group }) => group)) {
       const owner = owners.get(id)!;

@@ -11,30 +11,33 @@ export interface Retained {
 }
 
 interface IndexObserver {
-  /** The next checkpoint must write or delete this part. */
+  /** Reports that the next checkpoint must write or delete the block of retained addresses with the key `part`. */
   changed(part: number): void;
-  /** The message at this offset is no longer retained. */
+  /** Reports that the message at this offset is no longer the retained message of its address. */
   released(offset: number): void;
 }
 
 const never = Number.POSITIVE_INFINITY;
-/** A block with more addresses is split in two. This is part of the stored format: all replicas must split alike. */
+/** A block of the retained-message index splits above this size. Part of the stored format: replicas must agree. */
 const blockAddressesMax = 256;
-/** A block's checkpoint key is this plus the offset of the message that created it. Ids of groups and topics are lower. */
+/**
+ * The first key under which a checkpoint stores blocks of the retained-message index, above all queue and topic ids.
+ * Each block adds the offset of the message that created it.
+ */
 const firstPart = 2 ** 52;
 
-/** A sorted range of addresses, packed into one string. A million addresses take about 20 MB. */
+/** One block of the retained-message index: sorted addresses, packed into one string. A million take about 20 MB. */
 class Block {
   readonly part: number;
   readonly topic: number;
-  /** The beginning that all addresses share. */
+  /** The common prefix of all topic addresses in this index block, stored once to save memory. */
   prefix: string;
-  /** The addresses without the prefix, each followed by a line feed. */
+  /** The sorted topic addresses of this index block, without their common prefix. A line feed ends each. */
   addresses: string;
   offsets: number[];
-  /** One expiry time per address. Empty if no message expires. */
+  /** The expiry time of each retained message in this index block, 0 for never. May be empty if none expires. */
   expiries: number[];
-  /** No message of the block expires before this time. */
+  /** No retained message in this index block expires before this time. */
   nextExpiry: number;
   #first: string | undefined;
 
@@ -53,7 +56,7 @@ class Block {
     return this.#first;
   }
 
-  /** The length of all addresses together. */
+  /** The total characters of the topic addresses in this index block. They count towards the index's size limit. */
   get length(): number {
     return this.addresses.length + (this.prefix.length - 1) * this.offsets.length;
   }
@@ -64,7 +67,7 @@ class Block {
     return start === end ? undefined : this.#at(index, address);
   }
 
-  /** Sets the message of an address, or with `undefined` removes it. Returns the offset of the previous message. */
+  /** Sets the retained message of an address, or with `undefined` removes it. Returns the previous one's offset. */
   set(address: string, retained: Retained | undefined): number | undefined {
     if (!address.startsWith(this.prefix)) this.pack(this.unpack(), commonPrefix(this.prefix, address));
     const { index, start, end } = this.#locate(address);
@@ -87,7 +90,7 @@ class Block {
     return this.addresses.split('\n', this.offsets.length).map((rest, index) => this.#at(index, this.prefix + rest));
   }
 
-  /** Replaces the block's contents with a sorted list. */
+  /** Fills this index block with the retained messages `all`, sorted by address. Their `prefix` is stored once. */
   pack(all: readonly Retained[], prefix = commonPrefix(all[0]?.address ?? '', all.at(-1)?.address ?? '')): void {
     this.prefix = prefix;
     this.#first = undefined;
@@ -101,7 +104,10 @@ class Block {
     return { address, offset: this.offsets[index]!, expiresAt: this.expiries[index] ?? 0 };
   }
 
-  /** Finds the line of an address by binary search. For a missing address, the range is empty and marks its place. */
+  /**
+   * Finds an address in this block's newline-separated string by binary search. Returns its line number and character
+   * range. For a missing address, the range is empty and marks where to insert it.
+   */
   #locate(address: string): { index: number; start: number; end: number } {
     const { addresses } = this;
     const rest = address.slice(this.prefix.length);
@@ -121,7 +127,10 @@ class Block {
 
 const earliest = (expiries: readonly number[]): number => Math.min(...expiries.filter((at) => at > 0));
 
-/** Replaces, inserts or removes one value. A change of length makes a copy, which has no spare capacity. */
+/**
+ * Sets the array element at `index`: replaces it if `isPresent`, otherwise inserts it. An undefined `value` removes it.
+ * A change of length returns a copy, which wastes no spare capacity.
+ */
 function withValue(values: number[], index: number, isPresent: boolean, value: number | undefined): number[] {
   if (value === undefined) return values.toSpliced(index, Number(isPresent));
   if (!isPresent) return values.toSpliced(index, 0, value);
@@ -139,17 +148,17 @@ function commonPrefix(a: string, b: string): string {
 
 /** The retained messages of one topic. */
 interface TopicIndex {
-  /** The blocks in the order of their addresses. None is empty. */
+  /** The blocks of a topic's retained-message index, sorted by address. None is empty. */
   readonly blocks: Block[];
   count: number;
-  /** The length of all addresses together. */
+  /** The total characters of a topic's addresses that have a retained message, for the index's size limit. */
   length: number;
   nextExpiry: number;
 }
 
 /**
- * Maps each address of a partition's topics to its retained message. Part of the replicated state. Each block is a
- * checkpoint part of its own, so a publish rewrites only one block.
+ * Maps each address of a partition's topics to its retained message. Part of the replicated state. It is split into
+ * blocks, so that a checkpoint rewrites only the changed ones.
  */
 export class RetainedIndex {
   readonly #observer: IndexObserver;
@@ -160,7 +169,7 @@ export class RetainedIndex {
     this.#observer = observer;
   }
 
-  /** The blocks by their checkpoint key. */
+  /** The blocks of the retained-message index, by the key under which a checkpoint stores each. */
   get parts(): ReadonlyMap<number, IRetainedBlock> {
     return this.#blocks;
   }
@@ -193,7 +202,7 @@ export class RetainedIndex {
     }
   }
 
-  /** Whether the message can be retained. A full topic still lets its addresses be replaced and cleared. */
+  /** Whether the topic's limit of retained messages allows this one. Replacing or clearing one is always allowed. */
   hasRoomFor({ stream, address, payload }: IMessage): boolean {
     const { count = 0, length = 0 } = this.#topics.get(stream!) ?? {};
     if (count < limits.retainedMax && length < limits.retainedIndexBytesMax) return true;
@@ -238,7 +247,7 @@ export class RetainedIndex {
     this.#topics.delete(topic);
   }
 
-  /** Adds a block from a checkpoint. The blocks may come in any order. */
+  /** Loads one block of the retained-message index. `part` is its key in the checkpoint. Any order works. */
   restore(part: number, stored: IRetainedBlock): void {
     this.#insert(new Block(part, stored));
   }
@@ -262,7 +271,7 @@ export class RetainedIndex {
     this.#observer.changed(part);
   }
 
-  /** Runs a change of one block, updates its topic's totals, and removes the block if it has become empty. */
+  /** Runs `change` on a block of the retained-message index, updates the topic's totals, and drops an empty block. */
   #change<T>(block: Block, change: () => T): T {
     const index = this.#topics.get(block.topic)!;
     index.count -= block.offsets.length;

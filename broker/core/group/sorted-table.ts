@@ -27,10 +27,10 @@ function rangeOf(values: readonly number[]): { base: number; span: number } {
   return { base, span: max - base };
 }
 
-/** One column of a block, stored as distances from its lowest value. A column of equal values needs no array. */
+/** A compact column of integers, stored as differences from the lowest one. Equal values need no array. */
 class Column {
   #base = 0;
-  /** The largest distance that a cell can hold. */
+  /** The largest number that fits an element of this column's typed array. 0 if it has no array. */
   #range = 0;
   #cells: Cells | undefined;
 
@@ -44,7 +44,7 @@ class Column {
     return values;
   }
 
-  /** Replaces all values. */
+  /** Replaces the contents of this table column, using the narrowest typed array that fits. */
   load(values: readonly number[]): void {
     const { base, span } = rangeOf(values);
     this.#base = base;
@@ -84,7 +84,7 @@ class Column {
 export class TableBlock {
   readonly columns: readonly Column[];
   count = 0;
-  /** The block's key in a checkpoint, or 0 if it has none. */
+  /** The key under which a checkpoint stores this block of table rows, or 0 if it has none. */
   part = 0;
 
   constructor(width: number) {
@@ -115,7 +115,10 @@ export class TableBlock {
     this.count = index;
   }
 
-  /** Writes the row count, then for each column its lowest value, its span and, unless that is 0, the distances. */
+  /**
+   * Serialises this block of rows as varints: the row count, then for each column its minimum, its range and, unless
+   * the range is 0, each value minus the minimum.
+   */
   encode(): Uint8Array {
     const writer = new VarintWriter(this.count * 10);
     writer.write(this.count);
@@ -150,12 +153,12 @@ export interface BlockObserver {
 }
 
 /**
- * A sorted table of integers that takes a few bytes per row. Unlike `PackedRows` it is split into blocks, so a change
- * in the middle of millions of rows is cheap. Searches accept the beginning of a key.
+ * A sorted in-memory table of integers that takes a few bytes per row. It is split into blocks, so a change in the
+ * middle of millions of rows is cheap. Searches accept a key prefix.
  */
 export class SortedTable {
   count = 0;
-  /** The blocks in order. There is at least one, and only a sole block may be empty. */
+  /** The table's rows in sorted blocks. There is at least one block, and only a sole block may be empty. */
   #blocks: TableBlock[];
   readonly #width: number;
   readonly #keyWidth: number;
@@ -183,7 +186,7 @@ export class SortedTable {
     this.count = blocks.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** Fills an empty table with the values that `columns` have at these positions. The rows must be in order. */
+  /** Bulk-loads an empty table. Row i takes each column's value at `positions[i]`. These rows must be sorted. */
   load(positions: Uint32Array, ...columns: readonly Float64Array[]): void {
     const blocks: TableBlock[] = [];
     for (let start = 0; start < positions.length; start += blockRowsMax) {
@@ -294,7 +297,7 @@ export class SortedTable {
     this.#observer?.removed(block!);
   }
 
-  /** Finds the position at which `key` is or would be inserted. Returns whether a row has this key. */
+  /** Moves the table's cursor to where `key` is or would be inserted. Returns whether a row has this key. */
   #search(key: Row): boolean {
     const width = Math.min(key.length, this.#keyWidth);
     let low = 0;
@@ -318,7 +321,7 @@ export class SortedTable {
   }
 }
 
-/** Sorts positions by their values, which must be below 2^32. A radix sort: equal values keep their order. */
+/** Sorts the array indices `positions` by `values[position]`, which must be below 2^32. A stable radix sort. */
 export function sortPositions(positions: Uint32Array, values: Float64Array): Uint32Array {
   let sorted = positions;
   const usedBits = positions.reduce((bits, position) => bits | values[position]!, 0);

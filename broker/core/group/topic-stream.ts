@@ -34,7 +34,7 @@ export class TopicStream {
   nextMatchFrom = 0;
   /** Messages below this offset can no longer be read from the topic. */
   trimmed = 0;
-  /** The topic accepts no messages, because its removal is under way. A newer definition ends this. */
+  /** Whether the topic refuses messages because it is about to be deleted. An update of its settings reopens it. */
   isSealed = false;
   readonly #span = new HistorySpan();
   #newestAt = 0;

@@ -1,7 +1,7 @@
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 
-/** After this time without traffic, a rate has decayed to 0 and a chart is empty. */
+/** A queue or topic without traffic for this long is idle: its message rate has decayed to 0 and its chart is empty. */
 const idleMs = 150_000;
 
 export interface Meters {
@@ -9,25 +9,25 @@ export interface Meters {
   readonly out: RateMeter;
   /** The number of messages that became dead letters. */
   died: number;
-  /** Whether the id is among the active ones. This saves a lookup for each message. */
+  /** Whether the queue, subscription or topic is already listed as active. This saves a set lookup per message. */
   isActive?: boolean;
 }
 
-/** What a partition's leader has observed, for rates, charts, verdicts and events. No decision depends on it. */
+/** A partition leader's traffic statistics, for rates, charts, health reports and events. Delivery never uses them. */
 export class Activity {
-  /** When the observation began. Earlier traffic is unknown. */
+  /** When this leader began to measure traffic, in ms since 1970. Earlier traffic is unknown. */
   since = 0;
   lacksCopiesSince: number | undefined;
   diskFullSince: number | undefined;
   /** The meters of the queues, subscriptions and topics that had traffic, by id. */
   readonly meters = new Map<number, Meters>();
-  /** The dead letters that the event log has not collected yet, by the id of their queue or subscription. */
+  /** Queue or subscription id → its number of new dead letters, until the check for bursts collects them. */
   readonly newDeadLetters = new Map<number, number>();
 
   readonly #active = new Set<number>();
   #knowsBacklogs = false;
 
-  /** The ids that may have messages or recent traffic. Lists and totals need not look at the others. */
+  /** Ids of queues, subscriptions and topics that may have a backlog or recent traffic. Statistics skip the rest. */
   activeIds(groups: ReadonlyMap<number, DeliveryGroup>): ReadonlySet<number> {
     // Messages from the time of an earlier leader have passed no meter.
     if (!this.#knowsBacklogs)
@@ -54,7 +54,7 @@ export class Activity {
     this.newDeadLetters.set(id, (this.newDeadLetters.get(id) ?? 0) + count);
   }
 
-  /** Begins the observation, or begins it again after the clock was set. `totals` are the partition's own meters. */
+  /** Restarts the per-second traffic history, for a new leader or after a clock jump. `totals` are partition-wide. */
   begin(now: number, totals: Pick<Meters, 'in' | 'out'>): void {
     this.since = now;
     for (const meters of [totals, ...this.meters.values()]) {
@@ -63,7 +63,7 @@ export class Activity {
     }
   }
 
-  /** Frees old history, and stops counting idle ids as active. */
+  /** Frees old traffic history, and unlists queues, subscriptions and topics without recent traffic or backlog. */
   trim(now: number, groups: ReadonlyMap<number, DeliveryGroup>): void {
     for (const id of this.#active) {
       const meters = this.meters.get(id);

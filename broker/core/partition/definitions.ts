@@ -77,7 +77,7 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
   else answerAt(appendSeal(leader, group, definedAt));
 }
 
-/** Closes an empty automatic topic to new messages before its removal, as `sealQueue` does for a queue. */
+/** Closes an empty, auto-created topic to new messages, so that its deletion cannot lose a concurrent publish. */
 export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
   const { fold, log, removing } = leader;
   const hasMessages = fold.topics.get(group)!.hasMessages || fold.retained.count(group) > 0;

@@ -4,25 +4,28 @@ import { incomingOf } from '../session/inboxes.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { ChangedInbox, InputOf, PublishOutcome } from './partition-input.ts';
 
-/** How long a node's long poll for new session messages waits. */
+/** The timeout of the long poll with which a node learns that MQTT sessions have new messages. */
 const pollMs = 5_000;
-/** How many recent arrivals in inboxes a leader remembers. A poll from further back looks at every inbox. */
+/** How many message arrivals in MQTT sessions a leader remembers for long polls. An older poll scans all sessions. */
 const arrivalsMax = 20_000;
 
-/** The effect of a session's uncommitted entries. */
+/** An MQTT session's state that is logged but not committed: its newest connection and incoming QoS 2 messages. */
 interface Uncommitted {
   epoch: number;
   entries: number;
   readonly incoming: Map<number, IncomingMessage>;
 }
 
-/** The leader's part of persistent MQTT sessions: logs their changes, detects repeated publishes and reports arrivals. */
+/**
+ * Serves persistent MQTT sessions on a partition's leader: logs their acks and packet ids, detects repeated QoS 2
+ * publishes, and tells nodes which sessions have new messages.
+ */
 export class InboxOperations {
   readonly #leader: LeaderState;
   readonly #uncommitted = new Map<number, Uncommitted>();
-  /** The waiting long polls, oldest first. Each node has one. */
+  /** The open long polls for new messages of MQTT sessions, oldest first. Each node has one. */
   readonly #polls: { readonly id: number; readonly from: number; deadline: number }[] = [];
-  /** The messages that reached inboxes from offset `#arrivalsFrom` on. */
+  /** The offsets of recent messages, each with the MQTT sessions (inboxes) that got it. Used to answer long polls. */
   #arrivals: { readonly offset: number; readonly inboxes: readonly Inbox[] }[] = [];
   #arrivalsFrom: number;
   #arrivalCount = 0;
@@ -33,12 +36,15 @@ export class InboxOperations {
     this.#arrivalsFrom = leader.log.highWatermark;
   }
 
-  /** When the oldest long poll ends, in ms since 1970. */
+  /** When the oldest long poll for new messages of MQTT sessions times out, in ms since 1970. */
   get next(): number {
     return this.#polls[0]?.deadline ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Appends the changes of many sessions as one entry. The fold ignores a fenced change, and the reply says so. */
+  /**
+   * Logs the acks and packet ids of many MQTT sessions as one entry. Changes from a connection that was taken over have
+   * no effect, and the reply says so.
+   */
   change({ id, changes }: InputOf<'changeInboxes'>): void {
     const offset = this.#leader.append({ inboxesChanged: { changes } });
     for (const { session, epoch } of changes) this.#note(session ?? 0, epoch ?? 0, offset);
@@ -66,7 +72,7 @@ export class InboxOperations {
     return { offset: known.offset, duplicate: true };
   }
 
-  /** Remembers an appended QoS 2 message until the fold has it. */
+  /** Remembers an incoming QoS 2 message until it is committed, so that a repeat is detected meanwhile. */
   appended(offset: number, message: IMessage): void {
     const { incoming } = this.#note(message.session ?? 0, message.sessionEpoch ?? 0, offset);
     const one = incomingOf(offset, message);
@@ -88,7 +94,7 @@ export class InboxOperations {
     return state;
   }
 
-  /** Notes the inboxes that a committed topic message has reached. */
+  /** Records which MQTT sessions got the newly committed message at `offset`, for the nodes that poll for them. */
   committed(offset: number): void {
     const inboxes = this.#leader.fold.inboxes.reached;
     if (inboxes.length === 0) return;
@@ -107,7 +113,7 @@ export class InboxOperations {
     else this.#polls.push({ id, from, deadline: this.#leader.now + pollMs });
   }
 
-  /** Answers the long polls that have news or have waited long enough. */
+  /** Answers the nodes' long polls if MQTT sessions have new messages, or if the polls have timed out. */
   answerPolls(): void {
     while (this.#polls.length > 0 && (this.#hasNews || this.next <= this.#leader.now)) {
       const { id, from } = this.#polls.shift()!;

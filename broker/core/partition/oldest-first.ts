@@ -32,7 +32,7 @@ export class OldestFirst {
   /** Uncommitted messages that become candidates to drop on overflow once the older backlog is loaded. */
   #suffix: EndingMessage[] = [];
   #scheduledSuffix: EndingMessage[] = [];
-  /** Uncommitted messages with a priority. The order index has the committed ones, and the lists above have neither. */
+  /** Uncommitted messages with a priority above 0, as candidates to drop on overflow. Committed ones are indexed. */
   #prioritySuffix: Prioritized[] = [];
   readonly #log: { readonly highWatermark: number };
   #nextMatchFrom: number;
@@ -158,7 +158,7 @@ export class OldestFirst {
     for (const message of this.#prioritized(true, isFree)) if (!this.#isNewest(message.offset)) yield message;
   }
 
-  /** The newest message, if it is ready and has priority 0. */
+  /** The newest message as a candidate to drop on overflow, if it is ready, has priority 0 and passes `isFree`. */
   #newestWithoutPriority(isFree: (offset: number) => boolean): EndingMessage | undefined {
     const offset = this.#nextMatchFrom - 1;
     if (offset < this.#purgedBelow || !isFree(offset) || this.hasPriority(offset)) return undefined;
@@ -167,7 +167,10 @@ export class OldestFirst {
     return this.#isPresent(offset) ? this.#known.find((one) => one.offset === offset) : undefined;
   }
 
-  /** The free ready or scheduled messages with a priority: lowest priority first, then oldest first. */
+  /**
+   * Yields the scheduled, or else the ready, messages with a priority in the order of dropping on overflow: lowest
+   * priority first, then oldest. `isFree` filters out ones that must stay, such as leased messages.
+   */
   *#prioritized(isScheduled: boolean, isFree: (offset: number) => boolean): Generator<EndingMessage> {
     for (let priority = 1; priority <= limits.priorityMax; priority++) {
       for (const message of this.#withPriority(priority, isScheduled)) if (isFree(message.offset)) yield message;

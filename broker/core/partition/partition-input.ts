@@ -52,7 +52,7 @@ export type SettleOutcome =
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   | Refused;
 
-/** Handshake steps of one MQTT connection in one partition. `InboxChange` in log.proto describes the fields. */
+/** One MQTT connection's progress in QoS 1 and 2 handshakes, for a partition to log. log.proto explains the fields. */
 export interface InboxChange extends Record<'acked' | 'completed' | 'released', number[]> {
   readonly session: number;
   readonly epoch: number;
@@ -61,9 +61,9 @@ export interface InboxChange extends Record<'acked' | 'completed' | 'released', 
   readonly leaves: boolean;
 }
 
-/** The result of an MQTT connection's change. Its first change also returns the session's open packet ids. */
+/** The reply after an MQTT connection's acks and packet ids were logged. The first also lists in-flight packet ids. */
 export interface ChangedInbox {
-  /** A newer connection has taken over the session. */
+  /** Whether a newer connection has taken over the MQTT session. */
   readonly isFenced: boolean;
   readonly sent?: readonly SentMessage[];
   readonly releasing?: readonly number[];

@@ -263,7 +263,7 @@ export class Publishing {
   }
 }
 
-/** Describes the limit of individually tracked messages that this message would exceed, if there is one. */
+/** Names the limit that this message would exceed, if any: on delayed, expiring, or keyed and prioritised messages. */
 function reachedLimit(group: DeliveryGroup, message: IMessage, ttlMs: number): string | undefined {
   if (message.dueAt && group.scheduled.count >= limits.scheduledMax) {
     return `${limits.scheduledMax} scheduled messages (scheduledMax)`;
@@ -275,7 +275,7 @@ function reachedLimit(group: DeliveryGroup, message: IMessage, ttlMs: number): s
   return `${limits.indexedMax} messages with key order, fair turns, a priority or their own retries (indexedMax)`;
 }
 
-/** Refuses a message if its queue or subscription has the maximum of such messages. */
+/** Refuses a message if its queue or subscription has too many delayed, expiring, or keyed and prioritised ones. */
 function groupRefusal(group: DeliveryGroup, message: IMessage, ttlMs: number): Refused | undefined {
   const held = reachedLimit(group, message, ttlMs);
   if (held === undefined) return undefined;

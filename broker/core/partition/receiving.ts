@@ -84,7 +84,7 @@ export class Receiving {
     this.#leader.dropIfIdle(dispatcher);
   }
 
-  /** Serves the consumers that a rate held back, and sends an empty answer to consumers whose wait is over. */
+  /** Serves the consumers that a rate limit held back, and sends an empty answer to long polls that timed out. */
   endWaits(): void {
     const { rateLimits, dispatchers, now } = this.#leader;
     for (const group of rateLimits.waiting.takeDue(now)) dispatchers.get(group)?.pump(this.#leader);

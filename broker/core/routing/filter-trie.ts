@@ -3,7 +3,7 @@ import { anyLevels, type Levels, oneLevel, withoutMark } from './filter.ts';
 /** One level of a filter. Most nodes have one child or one value, so the map and the set are created on demand. */
 class TrieNode<Value> {
   readonly level: string;
-  /** The last lookup step that reached this node. */
+  /** The number of the last lookup step that visited this trie node, so that no step visits it twice. */
   reachedAt = 0;
   #children: TrieNode<Value> | Map<string, TrieNode<Value>> | undefined;
   #value: Value | undefined;
@@ -35,7 +35,7 @@ class TrieNode<Value> {
     else this.#children = undefined;
   }
 
-  /** Adds a value whose filter ends here. Returns false if the node has it already. */
+  /** Adds a value, such as a subscription, whose topic filter ends at this trie node. False if it is there already. */
   addValue(value: Value): boolean {
     if (this.#value === value || this.#moreValues?.has(value)) return false;
     if (this.#value === undefined) this.#value = value;
@@ -62,7 +62,7 @@ class TrieNode<Value> {
  */
 export class FilterTrie<Value> {
   readonly #root = new TrieNode<Value>('');
-  /** Counts the levels of all lookups, so that each level visits a node only once. */
+  /** A counter that rises with each topic level looked up. Trie nodes are stamped with it, to avoid double visits. */
   #step = 0;
   size = 0;
 

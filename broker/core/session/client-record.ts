@@ -1,7 +1,7 @@
 // The catalog's record of an MQTT session, and the rules by which entries change it. docs/sessions.md explains them.
 import type { IEntry, ISessionFilter, IWill } from '../../../proto/log-messages.ts';
 
-/** One subscription of a persistent session. */
+/** One subscription of a persistent MQTT session. */
 export interface SessionFilter {
   /** The MQTT filter as the client wrote it. */
   readonly filter: string;
@@ -10,7 +10,7 @@ export interface SessionFilter {
   readonly flags: number;
   /** The MQTT 5 subscription identifier, or 0 for none. */
   readonly subscriptionId: number;
-  /** The Chasqui filters whose messages the session collects. Empty if messages are not kept, as with QoS 0. */
+  /** The MQTT filter translated to the broker's own filter syntax. Empty if no messages are queued, as with QoS 0. */
   readonly routes: readonly string[];
 }
 
@@ -20,39 +20,39 @@ export type Will = ReturnType<typeof willOf>;
 /** An MQTT session that is persistent or has a will. */
 export interface ClientRecord {
   readonly kind: 'client';
-  /** The session id: the catalog offset at which the session began. */
+  /** The MQTT session's id: the offset of its creation in the metadata log. */
   readonly id: number;
-  /** The session's key: `user/client`. */
+  /** The MQTT session's unique name: `<user>/<client id>`. */
   readonly name: string;
   readonly user: string;
   readonly client: string;
-  /** The catalog offset at which the latest connection began. A higher epoch fences all lower ones. */
+  /** The fencing token of the MQTT session's latest connection: the metadata log offset at which it began. */
   readonly epoch: number;
   readonly node: string;
-  /** The id of the node's process that accepted the latest connection. */
+  /** The id of the broker process that accepted the MQTT session's latest connection. */
   readonly process: string;
-  /** The number of that connection within its process. It makes a repeated entry harmless. */
+  /** The number that the broker process gave the MQTT connection. It detects a connect that is logged twice. */
   readonly serial: number;
   /** The client's network address. */
   readonly from: string;
   readonly isConnected: boolean;
   /** When the client last connected or disconnected, in ms since 1970. */
   readonly changedAt: number;
-  /** How long the session outlives its connection. */
+  /** How long the MQTT session is kept after its client disconnects. */
   readonly expiryMs: number;
   readonly will: Will | undefined;
   /** The will can no longer be cancelled. The session accepts no connection until the will is published. */
   readonly isWillDue: boolean;
   readonly filters: readonly SessionFilter[];
-  /** The catalog offset of the last change of `filters` or `partitions`. */
+  /** The metadata log offset at which the MQTT session's subscriptions or partitions last changed. */
   readonly version: number;
-  /** The partitions that collect messages for the session, or once did. */
+  /** The partitions that queue messages for the MQTT session, or once did. */
   readonly partitions: readonly number[];
 }
 
 type Fields<K extends keyof IEntry> = NonNullable<IEntry[K]>;
 
-/** The key of a session. It is unambiguous because user names contain no `/`. */
+/** Builds an MQTT session's unique name, `user/client`. It is unambiguous because user names contain no `/`. */
 export function clientName(user: string, client: string): string {
   return `${user}/${client}`;
 }
@@ -106,7 +106,7 @@ function willOf(will: IWill) {
   };
 }
 
-/** Copies a subscription with all its fields set, in a form that suits both records and entries. */
+/** Copies an MQTT subscription with defaults for missing fields, for use in memory or in a log entry. */
 export function filterOf({ filter, qos, flags, subscriptionId, routes }: ISessionFilter | SessionFilter) {
   const options = { qos: qos ?? 0, flags: flags ?? 0, subscriptionId: subscriptionId ?? 0 };
   return { filter: filter ?? '', ...options, routes: [...(routes ?? [])] };
@@ -124,8 +124,8 @@ export function owesWill(record: ClientRecord, now: number): boolean {
 }
 
 /**
- * The session after a client connects. If the previous connection's will must be published first, that connection only
- * ends. The node then publishes the will, and attaches again with `willSent`.
+ * Computes an MQTT session's state after its client connects. If the previous connection's will must be published
+ * first, it only ends that connection. The node then publishes the will and logs the connect again.
  */
 export function attached(
   known: ClientRecord | undefined,
@@ -145,8 +145,8 @@ export function attached(
 }
 
 /**
- * The session after its connection ends, or undefined if the session ends too. The entry may be repeated: a later one
- * makes a delayed will due, or ends an expired session.
+ * Computes an MQTT session's state after a disconnect, or undefined if the session ends too. The disconnect may be
+ * logged again later, to make a delayed will due or to end an expired session.
  */
 export function detached(known: ClientRecord, entry: Fields<'clientDetached'>, now: number): ClientRecord | undefined {
   const wanted = entry.setsExpiry ? (entry.expiryMs ?? 0) : known.expiryMs;

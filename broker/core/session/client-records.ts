@@ -4,14 +4,14 @@ import { NamedRecords } from '../catalog/named-records.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { ClientRecord, SessionFilter } from './client-record.ts';
 
-/** The catalog's MQTT sessions by `user/client`, with the totals that their limits need. */
+/** All stored MQTT sessions by `user/client`. It also totals their memory and wildcard use, to enforce limits. */
 export class ClientRecords extends NamedRecords<ClientRecord> {
-  /** The number of sessions that collect messages of all topics. */
+  /** The number of MQTT sessions that queue messages for a filter with a leading wildcard, which covers all topics. */
   #wildcards = 0;
   /** The approximate memory of all sessions' names, wills and filters. */
   bytes = 0;
 
-  /** Whether a change of a session's filters would make too many sessions collect messages of all topics. */
+  /** Whether this change of an MQTT session's filters would exceed the limit of sessions with a leading wildcard. */
   exceedsWildcards(before: readonly SessionFilter[], after: readonly SessionFilter[]): boolean {
     if (this.#wildcards < limits.wildcardSessionsMax) return false;
     return collectsFrom(after, undefined) && !collectsFrom(before, undefined);
@@ -53,7 +53,7 @@ function bytesOf({ name, will, filters }: ClientRecord): number {
 
 const topicOfRoute = (route: string) => topicOfFilter(route.split('/', 1));
 
-/** Whether a subscription that keeps messages names this topic. `undefined` asks for a leading wildcard. */
+/** Whether an MQTT session queues messages for a filter that begins with `topic`, or with a wildcard if undefined. */
 export function collectsFrom(filters: readonly SessionFilter[], topic: string | undefined): boolean {
   return filters.some(({ routes }) => routes.some((route) => topicOfRoute(route) === topic));
 }
@@ -63,14 +63,17 @@ interface Topology {
   readonly cluster: { readonly partitions: number } | undefined;
 }
 
-/** The partitions in which a filter can match. A missing topic counts with its first one, which its name decides. */
+/**
+ * The partitions that can hold messages for the topic filter `route`. For a topic that does not exist yet, this is its
+ * future first partition, which follows from its name.
+ */
 export function placesOfRoute({ topics, cluster }: Topology, route: string): number[] {
   const all = cluster?.partitions ?? 0;
   const topic = topicOfRoute(route);
   return partitionsOfTopic(topic ?? '', topic === undefined ? all : (topics.get(topic)?.partitions ?? 1), all);
 }
 
-/** The session at a new version, extended to the partitions in which `filters` can match. */
+/** Copies an MQTT session's record with a new version, and adds the partitions that new subscriptions need. */
 export function placed(
   topology: Topology,
   record: ClientRecord,

@@ -21,13 +21,13 @@ export interface IncomingMessage {
   readonly fingerprint: number;
 }
 
-/** The message counts of a session. Always: accepted = waiting + inFlight + acked + dropped. */
+/** The message counts of an MQTT session. Always: accepted = waiting + inFlight + acked + dropped. */
 export type InboxCounts = Record<'accepted' | 'waiting' | 'inFlight' | 'acked' | 'dropped', number>;
 
 type Columns = readonly [offset: Float64Array, size: Uint32Array];
 const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0)];
 
-/** A list of messages, sorted by offset. Each takes 12 bytes. */
+/** The offsets and sizes of the messages queued for an MQTT session, sorted by offset. Each takes 12 bytes. */
 class MessageList extends PackedRows<Columns> {
   bytes = 0;
 
@@ -58,22 +58,22 @@ class MessageList extends PackedRows<Columns> {
 /** The committed state of one persistent MQTT session in one partition: its unacknowledged messages and packet ids. */
 export class Inbox {
   readonly session: number;
-  /** The filters whose messages the inbox collects. */
+  /** The topic filters whose messages this partition queues for the MQTT session. */
   routes: readonly string[] = [];
-  /** The catalog offset of `routes`. 0 if the session has only published here. */
+  /** The version (metadata log offset) of the MQTT session's filters. 0 if it has only published to this partition. */
   version = 0;
-  /** The epoch of the newest connection that has used the inbox. */
+  /** The fencing token of the MQTT session's newest known connection. Changes with a lower one are ignored. */
   epoch = 0;
-  /** The number of that connection's last change. */
+  /** The sequence number of the last update from the MQTT session's connection. It detects repeated updates. */
   #sequence = 0;
-  /** A connection has used the inbox and has not left. It stays set if that connection's node dies. */
+  /** Whether the MQTT client is connected, as far as this partition knows. It stays true if the client's node dies. */
   isConnected = false;
   #accepted = 0;
   #acked = 0;
   #dropped = 0;
-  /** The messages without a recorded packet id. */
+  /** The MQTT session's queued messages for which no packet id is logged yet. */
   readonly waiting = new MessageList(EMPTY);
-  /** The messages with a recorded packet id, by offset. They are never dropped. */
+  /** The MQTT session's in-flight messages with their packet ids, by offset. A full session never drops them. */
   readonly sent = new Map<number, SentMessage & InboxMessage>();
   /** The packet ids of outgoing QoS 2 messages that wait for PUBCOMP. */
   readonly releasing = new Set<number>();
@@ -109,14 +109,17 @@ export class Inbox {
     return this.waiting.removeAt(0).offset;
   }
 
-  /** Makes the inbox ignore all connections before this epoch. */
+  /** Makes the MQTT session ignore its older connections. `epoch` is a number that rises with each connection. */
   fence(epoch: number): void {
     if (epoch <= this.epoch) return;
     this.epoch = epoch;
     this.#sequence = 0;
   }
 
-  /** Applies a connection's change, unless it is fenced or repeated. Returns the offsets that left the inbox. */
+  /**
+   * Applies an MQTT connection's acks and packet ids, unless they are a repeat or the connection was taken over.
+   * Returns the offsets of the newly acknowledged messages.
+   */
   change({ epoch, sequence, sent, acked, completed, released, leaves }: IInboxChange): number[] {
     this.fence(epoch ?? 0);
     if (epoch !== this.epoch || (sequence ?? 0) <= this.#sequence) return [];

@@ -8,35 +8,41 @@ import { Inbox, type IncomingMessage } from './inbox.ts';
 
 const none: readonly Inbox[] = [];
 
-/** The persistent MQTT sessions of one partition. Part of the fold, so all replicas collect and drop the same messages. */
+/** The message queues of the persistent MQTT sessions in one partition. Replicated, so all replicas drop the same. */
 export class Inboxes {
   readonly bySession = new Map<number, Inbox>();
-  /** The sessions whose inbox a QoS 2 publish created. Such a publish may arrive after the end of its session. */
+  /**
+   * Ids of the MQTT sessions that this partition knows only from a QoS 2 publish. They are checked for cleanup, because
+   * such a publish may arrive after its session has ended.
+   */
   readonly publishers = new Set<number>();
-  /** The inboxes that received the most recently applied topic message. */
+  /** The MQTT sessions that queued the most recently applied topic message. */
   reached = none;
-  /** The number of older messages that full inboxes dropped for the most recently applied one. */
+  /** The number of old messages that full MQTT sessions dropped to make room for the latest topic message. */
   displaced = 0;
   readonly #routes = new FilterTrie<Inbox>();
-  /** For each offset, the number of inboxes that hold its message. */
+  /** Message offset → the number of MQTT sessions that still need that message. */
   readonly #holders = new Map<number, number>();
-  /** The number of messages, summed over all inboxes. */
+  /** The number of unacknowledged messages, summed over the partition's MQTT sessions. */
   #total = 0;
   readonly #garbage: Garbage;
   readonly #dirty: Set<number>;
 
-  /** `dirty` collects the ids of the sessions that the next checkpoint must write. */
+  /**
+   * `garbage` learns of messages that no MQTT session needs any more. `dirty` collects the ids of changed sessions, for
+   * the next checkpoint.
+   */
   constructor(garbage: Garbage, dirty: Set<number>) {
     this.#garbage = garbage;
     this.#dirty = dirty;
   }
 
-  /** Whether a session still needs the message at this offset. */
+  /** Whether an MQTT session still needs the message at this offset, so that it must not be deleted. */
   holds(offset: number): boolean {
     return this.#holders.has(offset);
   }
 
-  /** Adds a topic's message once to each inbox with a matching filter, and records its QoS 2 packet id. */
+  /** Queues a topic message once for each subscribed MQTT session, and records its publisher's QoS 2 packet id. */
   accept(offset: number, message: IMessage, size: number): void {
     if (message.packetId) {
       const publisher = this.#open(message.session ?? 0);
@@ -78,7 +84,7 @@ export class Inboxes {
     }
   }
 
-  /** Creates an inbox, changes its filters, or removes it with its messages. */
+  /** Creates an MQTT session's message queue, changes its topic filters, or deletes it when the session has ended. */
   define({ session, version, added, removed, hasEnded }: IInboxDefined): void {
     const inbox = this.#open(session ?? 0);
     const gone = new Set(hasEnded ? inbox.routes : removed);

@@ -14,7 +14,7 @@ interface TopicsNode {
   readonly now: number;
 }
 
-/** Removes automatic topics that have no messages and no subscriptions. */
+/** Deletes topics that were created by their first use, once they have no messages and no subscriptions. */
 export class UnusedTopics {
   readonly #node: TopicsNode;
   #checkAt = 0;
@@ -23,7 +23,7 @@ export class UnusedTopics {
     this.#node = node;
   }
 
-  /** Removes the idle topics of the partitions that this node leads. A later tick finishes an interrupted removal. */
+  /** Periodically deletes idle auto-created topics in the partitions led here, and finishes interrupted deletions. */
   tick(steadyNow: number): void {
     if (steadyNow < this.#checkAt) return;
     this.#checkAt = Number.POSITIVE_INFINITY;
@@ -33,7 +33,7 @@ export class UnusedTopics {
     });
   }
 
-  /** Removes an automatic topic unless it is in use, and tells whether it did. Its partition must have the definition. */
+  /** Deletes an auto-created topic unless it is in use, and tells whether it did. `leader` must know the topic. */
   async remove(topic: TopicRecord, leader: Pick<QueueRunner, 'request'>): Promise<boolean> {
     const { id, catalogOffset: ifDefinedAt } = topic;
     const { sharedCatalog, definitions } = this.#node;

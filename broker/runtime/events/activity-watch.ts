@@ -5,7 +5,7 @@ const lookMs = 2_000;
 /** A burst is at least this many dead letters of one queue or subscription within a minute. */
 const burstMin = 10;
 const minuteMs = 60_000;
-/** The most bursts that a node reports in a minute, so that they cannot flood its log. */
+/** The most bursts of dead letters that a node reports in a minute, so that they cannot flood its event log. */
 const reportsMax = 20;
 
 interface Burst {

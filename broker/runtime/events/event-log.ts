@@ -25,7 +25,7 @@ export interface EventPage extends EventPosition {
 }
 
 const eventsMax = 1_000;
-/** Bursts of dead letters may fill only a part of the log, so that they do not push out an election. */
+/** The most reports of dead letter bursts in the event log, so that they do not push out events such as elections. */
 const burstsMax = 500;
 
 /** Keeps this node's newest events for operators, such as a lost peer or a full disk, in memory. */
@@ -34,7 +34,7 @@ export class EventLog {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #write: (event: NodeEvent) => void;
   readonly #run: string;
-  /** The events with their sequence numbers. Events from before the start have -1. */
+  /** The node's operator events with their sequence numbers. Events restored from an earlier process have -1. */
   #events: { readonly sequence: number; readonly event: NodeEvent }[] = [];
   /** The sequence number of the next event in this node's event log. */
   #next = 0;
@@ -47,7 +47,7 @@ export class EventLog {
     this.#run = clock.now().toString(36);
   }
 
-  /** Adds the events from before this process started. */
+  /** Loads the operator events that were saved before this node restarted. */
   restore(earlier: readonly NodeEvent[]): void {
     this.#events.unshift(...earlier.slice(-eventsMax).map((event) => ({ sequence: -1, event })));
   }

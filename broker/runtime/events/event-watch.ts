@@ -79,7 +79,7 @@ interface KnownPeer {
   readonly silent: Condition;
   /** The peer was connected at some time. A peer that is still connecting is not reported as down. */
   wasReached: boolean;
-  /** Number of outages so far. It gives each outage its own event id. */
+  /** The number of times that this peer went down. It gives each outage its own event id. */
   losses: number;
 }
 
@@ -338,7 +338,7 @@ class Condition {
     return isSo ? 'began' : 'ended';
   }
 
-  /** Whole seconds since the condition last began. */
+  /** Whole seconds since the watched problem last began, to report how long it lasted. */
   seconds(now: number): number {
     return Math.round((now - this.#beganAt) / 1_000);
   }

@@ -12,7 +12,7 @@ import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
 import { packReply, type TravellingReply } from './travelling-reply.ts';
 
-/** The MQTT sessions of a node's connections. The router implements them. */
+/** The hooks into this node's MQTT sessions: closing connections that were taken over, and running timers. */
 export interface NodeSessions {
   takenOver(connections: readonly NewConnection[]): Promise<undefined>;
   tick(): void;

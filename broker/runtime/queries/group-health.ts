@@ -6,14 +6,14 @@ import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { TrafficPart, TrafficSpan } from './partition-query.ts';
 import { type QuerySource, readEntries } from './query-source.ts';
 
-/** The newest dead letter of each queue or subscription. It is read again when `count` or `died` has changed. */
+/** Caches the time and error of each queue's or subscription's newest dead letter, until its dead letters change. */
 const lastDeadCache = new WeakMap<
   DeliveryGroup,
   { count: number; died: number; last: NonNullable<Symptoms['lastDead']> }
 >();
 const errorLengthMax = 100;
 
-/** Reads the time and the error of the newest dead letters from the log. Call it before `symptomsOf`. */
+/** Reads and caches the time and error of each queue's or subscription's newest dead letter, before a health check. */
 export async function loadLastDead(source: QuerySource, groups: Iterable<DeliveryGroup>): Promise<void> {
   const wanted = new Map<number, { group: DeliveryGroup; offset: number; count: number; died: number }>();
   for (const group of groups) {
@@ -39,7 +39,7 @@ function firstLine(text: string): string {
   return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
 }
 
-/** Whether a queue or subscription has no messages and its partition works. It then has no trouble. */
+/** Whether a queue or subscription is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
 export function isCalm({ leader }: QuerySource, { live, dead }: DeliveryGroup): boolean {
   return live + dead.count === 0 && (leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince) === undefined;
 }
@@ -68,10 +68,10 @@ export function symptomsOf({ leader, partition }: QuerySource, group: DeliveryGr
   return symptoms;
 }
 
-/** The number of blocking messages, oldest first, that a verdict examines. */
+/** A health check examines at most this many of the oldest messages that hold back others with the same key. */
 const blockingExamined = 100;
 
-/** The oldest message that has failed and holds back its key. Waiting behind a first attempt is no trouble. */
+/** Finds the oldest failed message that holds back others with its key, for a health report. First tries are normal. */
 function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'] {
   const order = group.index?.order;
   const hasFailed = (offset: number) => group.attemptsOfLive(offset)! > 0 || group.scheduled.has(offset);
@@ -81,7 +81,7 @@ function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'
   return { message, attempts: group.attemptsOfLive(offset)!, blocks: order.countBlockedBy(offset) };
 }
 
-/** The input of the verdict's rules for a queue. It is exact enough to sort and search, and reads nothing. */
+/** Collects the figures by which a queue's health is judged, without I/O. Exact enough to sort and filter lists. */
 export function queueHealth(source: QuerySource, group: DeliveryGroup, now: number): Health {
   const dispatcher = source.leader?.dispatcher(group.id);
   const leased = dispatcher?.leases.size ?? 0;
@@ -96,7 +96,7 @@ export function queueHealth(source: QuerySource, group: DeliveryGroup, now: numb
   };
 }
 
-/** The messages in and out in each second of a span, and the seconds that this leader has observed in full. */
+/** Builds traffic chart data: messages in and out per second, and the time range that this leader has measured. */
 export function trafficOf(
   { leader, now }: QuerySource,
   meters: Omit<Meters, 'died'> | undefined,

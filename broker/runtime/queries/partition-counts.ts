@@ -13,7 +13,7 @@ import type {
 } from './partition-query.ts';
 import { groupIn, type QuerySource, readEntries } from './query-source.ts';
 
-/** The message counts of these queues and subscriptions in this partition. Only `symptoms` may read the store. */
+/** The message counts of the requested queues and subscriptions in this partition. Only health details need I/O. */
 export async function groupParts(
   source: QuerySource,
   { ids, symptoms, skipIdle, span }: QueryOf<'groups'>,
@@ -161,7 +161,7 @@ interface CachedOldest {
 /** Caches the oldest message of each queue or subscription, so that a backlog without consumers costs only one read. */
 const oldestCache = new WeakMap<DeliveryGroup, CachedOldest>();
 
-/** The publish time that `oldestMessages` last found. */
+/** The cached publish time of a queue's or subscription's oldest message. It may be stale or missing. */
 export const cachedOldest = (group: DeliveryGroup): number | undefined =>
   group.live > 0 ? oldestCache.get(group)?.publishedAt : undefined;
 

@@ -31,7 +31,9 @@ export type RankPlace = 'first' | 'last' | { readonly value: number; readonly na
 export interface Ranking {
   readonly by: QueueMeasure;
   readonly order: 'asc' | 'desc' | 'reverseNames';
-  /** Replaces `by`, and adds a search. Older releases ignore it. */
+  /**
+   * The sort order and search text for a list of queues. It overrides the plain sort field. Older releases ignore it.
+   */
   readonly overview?: { readonly sort: GroupSort; readonly search: string };
   /** The caller. Queues that they may not see are left out. */
   readonly shownTo: Actor;
@@ -54,13 +56,13 @@ export interface TopicSelection {
 /** Asks for up to `max` unacknowledged messages of an MQTT session, from offset `from` on. */
 export type InboxRead = Readonly<Record<'session' | 'epoch' | 'from' | 'max', number>>;
 
-/** The seconds from `from` to before `until`, counted since 1970. */
+/** The time range [from, until) of a traffic chart, in seconds since 1970. */
 export interface TrafficSpan {
   readonly from: number;
   readonly until: number;
 }
 
-/** The messages accepted and acked in each second of a span. An empty list stands for zeros. */
+/** One partition's traffic chart data: messages accepted and acked per second. An empty list stands for zeros. */
 export interface TrafficPart {
   readonly known: TrafficSpan;
   readonly in: number[];
@@ -76,7 +78,7 @@ export type PartitionQuery =
       readonly type: 'groups';
       readonly ids: readonly number[];
       readonly symptoms?: true;
-      /** Leaves out the groups without messages, consumers, traffic and trouble. */
+      /** Leaves out queues and subscriptions that have no messages, consumers, traffic or health problems. */
       readonly skipIdle?: true;
       readonly span?: TrafficSpan | undefined;
     }
@@ -207,7 +209,7 @@ export interface RankedPart {
   /** The number of all queues that sort before the page cursor. */
   readonly preceding: number;
   readonly total: number;
-  /** Whether the query's `overview` was applied. */
+  /** Whether the node applied the requested sort order and search text to its queues. Older releases ignore them. */
   readonly isOverview?: true;
 }
 
@@ -223,7 +225,7 @@ export interface ConsumerPart {
 
 /** A stored message and its delivery state in one queue or subscription, as listed by browsing. */
 export interface BrowsedRow extends ReadRow {
-  /** Present if blocking messages were asked for. */
+  /** The message's delivery state. Set only in a list of the messages that hold back others with their key. */
   readonly state?: BrowseState;
   readonly keyOrder?: KeyOrder;
   /** The number of failed deliveries. */
@@ -237,9 +239,9 @@ export interface BrowsedRow extends ReadRow {
 
 /** A message's place among the messages of its key, in a queue or subscription that is ordered by key. */
 export interface KeyOrder {
-  /** The number of messages that wait for this one. */
+  /** The number of messages with the same key that wait behind this one. */
   readonly blocks?: number | undefined;
-  /** The id of the key's first message, if this one waits for it. */
+  /** The id of the message that holds this one back: the first with the same key. */
   readonly blockedBy?: string | undefined;
 }
 
@@ -286,7 +288,7 @@ export interface Answers {
   /** The statistics of the requested queues and subscriptions that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];
-  /** One page for each read, the log entries of all pages, and the partition's high watermark. */
+  /** The answer to a read for MQTT sessions: each one's next message offsets, the messages, and the high watermark. */
   readonly inboxes: {
     readonly pages: readonly {
       readonly offsets: number[];

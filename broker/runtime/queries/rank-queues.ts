@@ -31,7 +31,10 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   return { ...ranked, ...(overview && { isOverview: true }) };
 }
 
-/** Ranks the `measured` queues together with the rest of `byName`, of which it looks only at those near the page. */
+/**
+ * Builds a page of the sorted queue list from the active queues and the idle ones, whose sort value is 0. To save time,
+ * it examines only the idle queues near the page.
+ */
 function rankWithIdle(
   measured: readonly RankedQueue[],
   byName: readonly RankedQueue[],
@@ -53,11 +56,11 @@ function rankWithIdle(
   return { ...ranked, preceding: ranked.preceding + skipped, total: byName.length };
 }
 
-/** The results of `wantedByName` for each leader, by their filter, until a definition changes. */
+/** Caches each partition leader's filtered, name-sorted queue lists, until a queue or other definition changes. */
 const nameLists = new WeakMap<object, { readonly version: string; readonly lists: Map<string, RankedQueue[]> }>();
 const nameListsMax = 8;
 
-/** The queues that pass a ranking's filters, sorted by name and with the value 0. */
+/** Lists the queues that pass a list request's filters, by name. Each gets the sort value 0, as if it were idle. */
 function wantedByName(source: QuerySource, ranking: Ranking, search = ranking.overview?.search): RankedQueue[] {
   const holder = source.leader ?? source;
   const version = `${source.log.fold.catalogApplied} ${source.log.fold.groups.size}`;
@@ -82,7 +85,7 @@ function wantedByName(source: QuerySource, ranking: Ranking, search = ranking.ov
   return list;
 }
 
-/** Ranks a partition's queues, after reading what the order by trouble or age needs. */
+/** Returns a page of a partition's sorted queues. Sorting by health or message age first reads from the store. */
 export async function answerRanking(source: QuerySource, query: QueryOf<'ranking'>): Promise<RankedPart> {
   if (query.overview?.sort === 'trouble') await loadLastDead(source, activeGroups(source));
   if (query.overview?.sort === 'oldest') {

@@ -3,9 +3,9 @@ import type { InboxMessage } from '../../core/session/inbox.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
 import { type QuerySource, readAtOnce } from './query-source.ts';
 
-/** A session's page ends with the message that exceeds this size. */
+/** The byte limit of one read of an MQTT session's messages. The message that crosses it is still included. */
 const pageBytesMax = 256 * 1024;
-/** The allowance for an entry's address and other fields, which a message's size does not count. */
+/** The estimated bytes that a log entry needs on top of its message's size, for the address and other fields. */
 const entryBytes = 1024;
 
 /** Reads the next messages of many MQTT sessions. A message that several of them need is read once. */

@@ -6,7 +6,7 @@ import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts'
 import type { Answers, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-/** The most addresses that are compared with the filter for one page. */
+/** The most addresses that are compared with the topic filter for one page of retained messages. */
 const examinedMax = 10_000;
 const pageBytesMax = 2 * 1024 * 1024;
 
@@ -56,7 +56,7 @@ function findPage({ log, now }: QuerySource, query: QueryOf<'retained'>): { foun
   return { found, next: undefined };
 }
 
-/** Iterates over the addresses from `from` on that begin like the filter, up to its first wildcard below the topic. */
+/** Yields a topic's retained messages that may match `filter`, judged by its literal prefix, from address `from` on. */
 function* candidates(index: RetainedIndex, { id, definition }: TopicStream, filter: string, from: string) {
   const levels = filter.split('/');
   const path = levels[0] === anyLevels ? levels : levels.slice(1);

@@ -1,3 +1,4 @@
+import { mqttFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
@@ -37,6 +38,10 @@ export class ServiceTokens {
     mustBeAllowed(by, 'manageTokens');
     const { env, perUser, tokens, live } = this.#deps;
     const { name, pattern, rights, lifetimeMs } = request;
+    if (request.short && env.catalog.fold.featureLevel < mqttFeatureLevel) {
+      const detail = `Short tokens need feature level ${mqttFeatureLevel}. Upgrade every node, or create an ordinary token.`;
+      throw new BrokerError('upgrade_needed', { detail });
+    }
     return perUser.run(by.user, async () => {
       if (this.list(by).length >= limits.serviceTokensPerUserMax) {
         const detail = `A user has at most ${limits.serviceTokensPerUserMax} tokens (serviceTokensPerUserMax).`;

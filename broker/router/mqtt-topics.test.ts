@@ -116,6 +116,19 @@ test('the first explicit creation adopts an automatic topic with its messages', 
     assert.equal(await publish(rig, ['home=2'], {}, ben), ['forbidden']);
   }));
 
+test("nobody gains control of another owner's grants by adopting an automatic topic of that name", () =>
+  withRuntime(async (rig) => {
+    const { router, runtime } = rig;
+    await publish(rig, ['bills=1']);
+    await router.createQueue(ann, 'bills', { private: true });
+    await runtime.sharedCatalog.append({ userDefined: { name: 'eve' } });
+    await runtime.sharedCatalog.append({
+      grantDefined: { user: 'eve', grant: { pattern: 'bills', rights: ['consume'] } },
+    });
+    assert.is(await refusalOf(router.topics.create(ben, 'bills', {})), 'forbidden');
+    assert.is(await refusalOf(router.topics.create(ann, 'bills', {})), 'none');
+  }));
+
 test('a topic with more partitions replaces an automatic one only while that is unused', () =>
   withRuntime(async (rig) => {
     const { topics, subscriptions, mqttTopics } = rig.router;

@@ -36,12 +36,12 @@ function registerCompletion(suite: Suite): void {
     async (adapter, partition) => {
       await adapter.append([sampleBatch({ partition, from: 0, count: 99 })]);
       await adapter.saveCheckpointSlice(partition, 5, [part(2, 'two'), part(1, 'one')], []);
-      await adapter.saveCheckpointSlice(partition, 5, [part(2 ** 40, 'far')], []);
+      await adapter.saveCheckpointSlice(partition, 5, [part(2 ** 52 + 1, 'far')], []);
       await adapter.completeCheckpoint(partition, 5, bytes('h5'));
       await adapter.saveCheckpointSlice(partition, 9, [part(2, 'two again'), part(3, 'three')], []);
       await adapter.completeCheckpoint(partition, 9, bytes('h9'));
-      const first = { offset: 5, header: 'h5', parts: ['1=one', '2=two', `${2 ** 40}=far`] };
-      const second = { offset: 9, header: 'h9', parts: ['1=one', '2=two again', '3=three', `${2 ** 40}=far`] };
+      const first = { offset: 5, header: 'h5', parts: ['1=one', '2=two', `${2 ** 52 + 1}=far`] };
+      const second = { offset: 9, header: 'h9', parts: ['1=one', '2=two again', '3=three', `${2 ** 52 + 1}=far`] };
       assert.deepEqual(await loaded(adapter, partition, 'newest'), second);
       assert.deepEqual(await loaded(adapter, partition, 'previous'), first);
     },

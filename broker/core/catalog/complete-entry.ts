@@ -18,12 +18,14 @@ export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): re
 
 /**
  * Refuses to make a queue, topic or subscription private if its name has grants and another owner uses that name too.
- * Grants apply by name, so the other owner's grants would open it.
+ * Grants apply by name, so the other owner's grants would open it. The same holds for adopting an automatic topic: its
+ * new owner would also gain control of those grants.
  */
 function refuseSharedName(log: PartitionLog<CatalogFold>, definition: IEntry['groupDefined'] | IEntry['topicDefined']) {
   const { id, name = '', options } = definition ?? {};
-  if (!options?.private || !name) return undefined;
   const { fold } = log;
+  const isAdoption = Boolean(definition?.owner) && fold.topicById(id ?? 0)?.automatic;
+  if (!(options?.private || isAdoption) || !name) return undefined;
   const appended = log.suffix().map(({ entry }) => entry);
   const isGranted = ({ grantDefined }: IEntry) =>
     grantDefined?.grant?.pattern === name && grantDefined.grant.rights?.length;

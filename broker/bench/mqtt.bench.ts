@@ -197,11 +197,13 @@ export const mqtt: Question = {
     };
     for (const [name, work] of Object.entries(works)) {
       scale.note(name);
-      for (const [side, measured, port] of [
+      const sides = [
         ['Chasqui', broker, mqttPortOf(broker)],
         ['Mosquitto', mosquitto, mosquitto.port],
-      ] as const) {
-        await work(port, scale.seconds / 2);
+      ] as const;
+      // Both warm-ups come first. Otherwise the second broker would be measured with a better optimized client.
+      for (const [, , port] of sides) await work(port, scale.seconds / 2);
+      for (const [side, measured, port] of sides) {
         rows.push(await measure(measured, `${name}, ${side}`, () => work(port, scale.seconds)));
       }
       findings.push({

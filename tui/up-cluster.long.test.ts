@@ -15,7 +15,7 @@ function withScreenOnCluster(body: (rig: Rig) => Promise<void>): Promise<void> {
   return withTemporaryFolder(async (folder) => {
     const command = [
       `echo before the screen; stty -a > "${folder}/stty-before"`,
-      `"${process.execPath}" "${main}" up --nodes 3 --data "${folder}/data"; echo "exit code $?"`,
+      `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${folder}/data"; echo "exit code $?"`,
       `stty -a > "${folder}/stty-after"; cat`,
     ].join('; ');
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
@@ -67,7 +67,7 @@ test('the screen survives a killed node and starts it again, and quitting stops 
 
 test('Ctrl-C during the start stops the processes that already run', () =>
   withTemporaryFolder(async (folder) => {
-    const command = `"${process.execPath}" "${main}" up --nodes 3 --data "${folder}/data"; echo "exit code $?"; cat`;
+    const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${folder}/data"; echo "exit code $?"; cat`;
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
     await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {
       await terminal.until(/waiting for n1, n2, n3/);

@@ -56,16 +56,16 @@ test('up takes a free port when nobody named one and the default is taken, and k
     // If another program already has the port, that serves the test equally well.
     await Promise.race([once(server, 'listening'), once(server, 'error')]).catch(() => undefined);
     try {
-      const command = ['up', '--data', join(folder, 'other'), '--store', 'memory:', ...quiet];
+      const command = ['up', '--mqtt-port', '0', '--data', join(folder, 'other'), '--store', 'memory:', ...quiet];
       let first: unknown;
       await whileRunning(command, async ({ shell }) => {
         assert.match(shell.err(), `${defaultUrl} is taken: the node gets a free port`);
         const { addresses } = JSON.parse(shell.out());
-        assert.not.equal(addresses, [defaultUrl]);
+        assert.is.not(addresses[0], defaultUrl);
         assert.is((await fetch(`${addresses[0]}/readyz`)).status, 200);
-        first = addresses;
+        first = addresses[0];
       });
-      await whileRunning(command, async ({ shell }) => assert.equal(JSON.parse(shell.out()).addresses, first));
+      await whileRunning(command, async ({ shell }) => assert.equal(JSON.parse(shell.out()).addresses[0], first));
     } finally {
       server.close();
     }

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { defaultUrl } from '../connection/context-of.ts';
 import { type NodeOptions, nodeOptions } from '../serve/node-options.ts';
-import { planNode } from './plan-node.ts';
+import { localMqttAddress, planNode } from './plan-node.ts';
 import { serveArguments } from './serve-command.ts';
 
 const none = Object.fromEntries(Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent])) as NodeOptions;
@@ -25,6 +25,14 @@ test("the MQTT settings reach the node's process", () => {
     '--mqtt-anonymous-user=guest --mqtt-anonymous-origin=https://a.test --mqtt-auto-topics=off',
   );
   assert.throws(() => settingsOf({ mqttAnonymousOrigin: ['a.test'] }), /is not a web site/);
+});
+
+test('--mqtt-port moves the MQTT ports, and 0 gives each node any free one', () => {
+  assert.is(planNode(none, { HOME: '/nowhere' }, 2883).settings.listen[1], 'mqtt://127.0.0.1:2883?fallback');
+  assert.equal(
+    [2883, 0].map((first) => new URL(localMqttAddress(2, first)).port),
+    ['2885', '0'],
+  );
 });
 
 test.run();

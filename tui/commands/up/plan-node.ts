@@ -18,18 +18,21 @@ export interface NodePlan {
  * Builds the settings of a local node whose owner can log in as admin without a password.
  * @throws CommandError `usage`
  */
-export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']['env']): NodePlan {
+export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']['env'], mqttPort?: number): NodePlan {
   const env = nodeVariables(options, shellEnv);
   const settings = nodeSettings(options, env, true);
   const isDefault = options.listen.length === 0 && (env[variableName('listen')] ?? '') === '';
-  const listen = isDefault ? [localMqttAddress(0)] : settings.listen;
+  const mqtt = isDefault || mqttPort !== undefined ? [localMqttAddress(0, mqttPort)] : [];
+  const listen = isDefault ? mqtt : [...settings.listen, ...mqtt];
   // The screen and the commands need REST.
   const anyPort = listen.every((address) => /^(mqtt|ws)s?:/.test(address));
   return { settings: { ...settings, listen: anyPort ? [defaultUrl, ...listen] : listen }, anyPort };
 }
 
 /** The MQTT address of the local node with this index. The node takes another port if that one is in use. */
-export const localMqttAddress = (index: number): string => `mqtt://127.0.0.1:${1883 + index}?fallback`;
+export function localMqttAddress(index: number, firstPort = 1883): string {
+  return `mqtt://127.0.0.1:${firstPort === 0 ? 0 : firstPort + index}?fallback`;
+}
 
 /** Replaces the REST address of a local node, which is its first. */
 export function withRestAddress(settings: ServeSettings, address: string): ServeSettings {

@@ -28,17 +28,24 @@ export const up = defineCommand({
   options: {
     ...nodeOptions,
     noMouse,
+    mqttPort: integer(
+      'The MQTT port instead of 1883; further nodes take the next ones; 0 takes any free port',
+      0,
+      65_536 - nodesMax,
+    ),
     nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
   },
   examples: ['chasqui up', 'chasqui up --data ./try-it', 'chasqui up --nodes 3'],
   client: false,
   view: () => text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
-  async *run({ options: { nodes, noMouse, ...options }, context }) {
+  async *run({ options: { nodes, noMouse, mqttPort, ...options }, context }) {
     if (nodes !== undefined) {
-      yield* upCluster(planCluster(nodes, options, nodeVariables(options, context.shell.env)), context, { noMouse });
+      yield* upCluster(planCluster(nodes, options, nodeVariables(options, context.shell.env), mqttPort), context, {
+        noMouse,
+      });
       return;
     }
-    const plan = planNode(options, context.shell.env);
+    const plan = planNode(options, context.shell.env, mqttPort);
     const { data } = plan.settings;
     const cluster = await findRunningCluster(data, context);
     if (cluster !== undefined) yield* upAttached(cluster, { data }, context, { noMouse });

@@ -16,7 +16,7 @@ test('a cluster that is kept running outlives its terminal, up joins it, and dow
   withTemporaryFolder(async (folder) => {
     process.env.CHASQUI_CONFIG_DIR = folder;
     const data = `${folder}/data`;
-    const command = `"${process.execPath}" "${main}" up --nodes 2 --partitions 2 --no-mouse --data "${data}"; echo "exit code $?"; cat`;
+    const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 2 --partitions 2 --no-mouse --data "${data}"; echo "exit code $?"; cat`;
     await using stack = new AsyncDisposableStack();
     stack.defer(async () => void (await runCommandLine(['down', '--data', data])));
     await withTmuxTerminal(

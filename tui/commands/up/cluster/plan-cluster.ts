@@ -41,7 +41,7 @@ const ofOneNode: readonly Key[] = [
  * Validates the options of `chasqui up --nodes` and derives the settings for a local cluster of `count` nodes.
  * @throws CommandError `usage`
  */
-export function planCluster(count: number, typed: NodeOptions, env: Env): ClusterPlan {
+export function planCluster(count: number, typed: NodeOptions, env: Env, mqttPort?: number): ClusterPlan {
   if (count > nodesMax) throw usageError(`--nodes: 1 to ${nodesMax}.`);
   const wrong = ofOneNode.find((key) => JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent));
   if (wrong !== undefined) throw usageError(`--${optionName(wrong)} is for one node; with --nodes each has its own.`);
@@ -61,7 +61,10 @@ export function planCluster(count: number, typed: NodeOptions, env: Env): Cluste
         {
           ...typed,
           ...{ node, coordinator, data: join(plan.data, node), expectNodes: count },
-          ...{ listen: ['http://127.0.0.1:0', localMqttAddress(plan.names.indexOf(node))], peerListen: '127.0.0.1:0' },
+          ...{
+            listen: ['http://127.0.0.1:0', localMqttAddress(plan.names.indexOf(node), mqttPort)],
+            peerListen: '127.0.0.1:0',
+          },
           clusterSecretFile: 'file' in secret ? secret.file : undefined,
         },
         'value' in secret ? { ...known, [secretVariable]: secret.value } : known,

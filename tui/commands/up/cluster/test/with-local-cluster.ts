@@ -26,7 +26,7 @@ export class UpRig {
 
   /** Runs `up` until it is ready or exits, and returns its output. */
   async up(...options: readonly string[]): Promise<{ readonly up: Spawned; readonly row: ClusterRow }> {
-    const up = spawnChasqui(['up', '--data', this.data, ...options], { env: this.env });
+    const up = spawnChasqui(['up', '--data', this.data, '--mqtt-port', '0', ...options], { env: this.env });
     this.#started.push(up);
     await Promise.race([
       waitUntil('it prints where it serves', () => up.out().endsWith('\n')),

@@ -9,7 +9,7 @@ export class ClientCounts {
   received = 0;
   sent = 0;
   dropped = 0;
-  /** Oldest first. */
+  /** The latest distinct problems, oldest first. */
   problems: readonly { readonly at: number; readonly count: number; readonly text: string }[] = [];
   readonly #context: MqttContext;
   readonly #log: (problem: string) => void;

@@ -42,6 +42,8 @@ const protocolNames = { 3: '3.1', 4: '3.1.1', 5: '5.0' } as const;
 const never = 0xffff_ffff;
 /** The time that a closed connection waits for its last publishes and acks to be stored. */
 const lastWritesMs = 2_000;
+/** The reason codes that a client may send in DISCONNECT (§3.14.2.1). */
+const disconnectCodes = [0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99];
 
 /** Waits for `work`, but no longer than `ms`. */
 export async function atMost(ms: number, work: Promise<unknown> | undefined): Promise<void> {
@@ -61,11 +63,11 @@ export class Client implements ClientState, ConnectionHandler {
   readonly counts: ClientCounts;
   readonly wantsReasons: boolean;
   readonly connectedAt: number;
-  /** Set by `open`, before any packet is handled. */
+  /** The client's session. `open` sets it before any packet is handled. */
   session!: ClientState['session'];
-  /** Created at the first publish, because many clients only subscribe. */
+  /** The handler of the client's publishes. It is created at the first publish, because many clients only subscribe. */
   incoming: Incoming | undefined;
-  /** Set when the connection closes. Resolves when the session is detached. */
+  /** Resolves when the session is detached. Undefined while the connection is open. */
   ended: Promise<void> | undefined;
   readonly #host: ClientHost;
   readonly #keepAliveSeconds: number;
@@ -74,8 +76,6 @@ export class Client implements ClientState, ConnectionHandler {
   #expirySeconds: number;
   #attaching: Promise<ClientState['session']> | undefined;
   #subscriptions: Subscriptions | undefined;
-  /** The SUBSCRIBE or UNSUBSCRIBE in progress. */
-  #changing: Promise<void> | undefined;
 
   constructor(host: ClientHost, connection: Connection, login: ClientState['login'], connect: Connect) {
     const { version, cleanStart, properties } = connect;
@@ -113,7 +113,7 @@ export class Client implements ClientState, ConnectionHandler {
     });
     this.session = await this.#attaching;
     if (connection.isClosed) return;
-    if (this.session.isPersistent) await this.#filters.restore();
+    if (this.session.isPersistent) await this.#restore();
     connection.accept(this.#keepAliveSeconds, this.session.isPresent, {
       topicAliasMaximum: mqttLimits.topicAliasMax,
       receiveMaximum: mqttLimits.receiveMaximum,
@@ -155,6 +155,7 @@ export class Client implements ClientState, ConnectionHandler {
   }
 
   onClose(error: MqttError | undefined): void {
+    this.#limitRetries(error);
     this.ended = this.#end().catch((err) => this.context.log.error({ err }, 'an MQTT session was not detached'));
     this.#host.onClientClosed(this, error);
   }
@@ -162,6 +163,13 @@ export class Client implements ClientState, ConnectionHandler {
   get #filters(): Subscriptions {
     this.#subscriptions ??= new Subscriptions(this, this.#host.live);
     return this.#subscriptions;
+  }
+
+  /** Resumes the filters of a persistent session. Refuses the client if their partitions do not answer in time. */
+  async #restore(): Promise<void> {
+    const refuse = () => this.connection.close(new BrokerError('partition_unavailable'));
+    const timer = setTimeout(refuse, mqttLimits.restoreMs);
+    await this.#filters.restore().finally(() => clearTimeout(timer));
   }
 
   #checkWill(will: Message): void {
@@ -173,11 +181,6 @@ export class Client implements ClientState, ConnectionHandler {
 
   #handle(packet: Packet): void {
     const { connection } = this;
-    // Pings and acks may overtake a change of filters. Other packets wait, so a client gets what it publishes after SUBSCRIBE.
-    if (this.#changing !== undefined && orderedTypes.has(packet.type)) {
-      connection.holdUntil(this.#changing.then(() => connection.isClosed || this.#handle(packet)));
-      return;
-    }
     switch (packet.type) {
       case 'publish':
       case 'pubrel':
@@ -207,12 +210,18 @@ export class Client implements ClientState, ConnectionHandler {
     const run = async () => {
       await this.incoming?.answered;
       if (!this.connection.isClosed) await change();
-      this.#changing = undefined;
     };
-    this.#changing = run().catch((error) => this.connection.close(error));
+    // Later publishes wait, so that the new filters apply to them.
+    this.connection.deferUntil(run());
   }
 
   #onDisconnect({ reasonCode, properties: { sessionExpiry } }: Disconnect): void {
+    if (!disconnectCodes.includes(reasonCode)) {
+      // The packet counts as a broken connection. It gets no answer, because its sender has stopped reading (§3.14.4).
+      this.counts.noteProblem(`DISCONNECT has the invalid reason code ${reasonCode}.`);
+      this.connection.close();
+      return;
+    }
     if (sessionExpiry && this.#expirySeconds === 0)
       throw protocolError('DISCONNECT cannot keep a session that CONNECT did not ask to keep.');
     this.#expirySeconds = sessionExpiry ?? this.#expirySeconds;
@@ -230,11 +239,20 @@ export class Client implements ClientState, ConnectionHandler {
       );
   }
 
+  /** Ends the retries of a closed connection's publishes. A late retry could overtake the client's next connection. */
+  #limitRetries(error: MqttError | undefined): void {
+    const { incoming } = this;
+    if (incoming === undefined) return;
+    // A client with a persistent session sends its unacknowledged messages again.
+    const retryMs = this.session.isPersistent ? lastWritesMs : mqttLimits.afterCloseMs;
+    if (error?.reason === 'sessionTakenOver') incoming.giveUp();
+    else void atMost(retryMs, incoming.answered).then(() => incoming.giveUp());
+  }
+
   async #end(): Promise<void> {
     const { incoming } = this;
     const sendWill = this.#willTopic !== undefined && this.connection.isAccepted;
     this.login.close();
-    if (incoming) void atMost(mqttLimits.afterCloseMs, incoming.answered).then(() => incoming.giveUp());
     const session = await this.#attaching?.catch(() => undefined);
     // The will must not overtake the client's last messages.
     await atMost(lastWritesMs, Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]));
@@ -242,8 +260,6 @@ export class Client implements ClientState, ConnectionHandler {
     await session?.detach({ sendWill, expiryMs: this.#expirySeconds * 1000 });
   }
 }
-
-const orderedTypes: ReadonlySet<Packet['type']> = new Set(['publish', 'subscribe', 'unsubscribe', 'disconnect']);
 
 /** Gives the filters of an MQTT 3 bridge the options that an MQTT 5 bridge would ask for. They prevent loops. */
 function withBridgeOptions(packet: Subscribe): Subscribe {

@@ -54,4 +54,16 @@ test('a client that pings without reading the replies is closed', () => {
   assert.ok(connection.isClosed);
 });
 
+test('packets behind a SUBSCRIBE wait in order, and pings overtake them until a mebibyte waits', async () => {
+  const { connection, send } = open(0);
+  const seen: string[] = [];
+  connection.handler.onPacket = ({ header }) => seen.push(header.toString(16));
+  connection.deferUntil(Promise.resolve());
+  send('34006200c000');
+  send(`30808040${'00'.repeat(2 ** 20)}c000`);
+  assert.equal(seen, ['c0']);
+  await new Promise(setImmediate);
+  assert.equal(seen, ['c0', '34', '62', '30', 'c0']);
+});
+
 test.run();

@@ -1,8 +1,16 @@
 import type { Duplex } from 'node:stream';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
-import { mqttLimits } from './mqtt-limits.ts';
+import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeConnack, encodeDisconnect } from './packets/encode.ts';
-import { MqttError, type Properties, type Reason, toMqttText, type Version } from './packets/packet.ts';
+import {
+  MqttError,
+  type PacketType,
+  type Properties,
+  packetTypes,
+  type Reason,
+  toMqttText,
+  type Version,
+} from './packets/packet.ts';
 import { type PacketReader, PacketSplitter } from './packets/packet-reader.ts';
 
 export type Transport = 'mqtt' | 'mqtts' | 'ws' | 'wss';
@@ -19,9 +27,9 @@ export interface Peer {
 export interface ConnectionHandler {
   /** Handles one packet. An error closes the connection. */
   onPacket(packet: PacketReader): void;
-  /** The socket takes bytes again. */
+  /** Called when a congested socket has room for messages again. */
   onDrain?(): void;
-  /** `error` is undefined if the client ended the connection. */
+  /** Called once, when the connection closes. `error` is undefined if the client ended the connection. */
   onClose(error: MqttError | undefined): void;
 }
 
@@ -37,11 +45,14 @@ const packetFaults: ReadonlySet<Reason> = new Set([
   'badAuthenticationMethod',
 ]);
 
+/** The packets that are handled at once while others are deferred. */
+const urgentTypes: ReadonlySet<PacketType> = new Set(['pingreq', 'puback', 'pubrec', 'pubcomp']);
+
 /** The byte stream of one client: splits it into packets, batches writes, applies back-pressure and detects silence. */
 export class Connection {
   readonly peer: Peer;
   handler: ConnectionHandler;
-  /** Undefined until a valid CONNECT has arrived. */
+  /** The client's protocol level. Undefined until a valid CONNECT has arrived. */
   version: Version | undefined;
   /** The size of the largest packet that the client takes. */
   packetBytesMax = Number.POSITIVE_INFINITY;
@@ -52,6 +63,10 @@ export class Connection {
   isAccepted = false;
   #hasPeerLeft = false;
   #holds = 0;
+  /** The work that deferred packets wait for. */
+  #deferring: Promise<unknown> | undefined;
+  /** The deferred packets, and the bytes of input that they keep in memory. Undefined if there are none. */
+  #deferred: { readonly packets: PacketReader[]; bytes: number } | undefined;
   #silenceMs: number = mqttLimits.connectMs;
   #heardAt: number;
   #packetBeganAt: number;
@@ -108,6 +123,15 @@ export class Connection {
       this.#readPackets();
     };
     work.then(resume, (error) => this.close(error));
+  }
+
+  /** Handles only pings and acks until `work` is done. Other packets wait in order. A rejection closes the connection. */
+  deferUntil(work: Promise<unknown>): void {
+    const resume = () => {
+      this.#deferring = undefined;
+      this.#readPackets();
+    };
+    this.#deferring = work.then(resume, (error) => this.close(error));
   }
 
   /** Sends a packet. The packets of one turn of the event loop share one system call. */
@@ -192,11 +216,10 @@ export class Connection {
   #readPackets(): void {
     try {
       while (this.#holds === 0 && !this.isClosed) {
-        const packet = this.#splitter.next(this.isAccepted ? mqttLimits.packetBytesMax : mqttLimits.connectBytesMax);
+        const packet = this.#nextPacket();
         if (packet === undefined) break;
-        this.#context.counts.packets.in += 1;
-        this.#packetBeganAt = this.#heardAt;
-        this.handler.onPacket(packet);
+        if (this.#deferring === undefined) this.handler.onPacket(packet);
+        else this.#handleOrDefer(packet, this.#deferring);
       }
     } catch (error) {
       this.close(error);
@@ -205,6 +228,40 @@ export class Connection {
     else if (this.#holds === 0) this.#socket.resume();
     // A held connection still reads a little, to notice when the client leaves.
     else if (this.#splitter.bufferedBytes > mqttLimits.connectBytesMax) this.#socket.pause();
+  }
+
+  #nextPacket(): PacketReader | undefined {
+    const [deferred, work] = [this.#deferred, this.#deferring];
+    if (deferred !== undefined) {
+      if (work === undefined) {
+        if (deferred.packets.length === 1) this.#deferred = undefined;
+        return deferred.packets.shift();
+      }
+      // The hold also keeps the connection open until the last packets of a client that has left are handled.
+      if (this.#hasPeerLeft || deferred.bytes > mqttLimits.deferredBytesMax) {
+        this.holdUntil(work);
+        return undefined;
+      }
+    }
+    const packet = this.#splitter.next(this.isAccepted ? mqttLimits.packetBytesMax : mqttLimits.connectBytesMax);
+    if (packet === undefined) return undefined;
+    this.#context.counts.packets.in += 1;
+    this.#packetBeganAt = this.#heardAt;
+    return packet;
+  }
+
+  #handleOrDefer(packet: PacketReader, work: Promise<unknown>): void {
+    const type = packetTypes[packet.header >> 4]!;
+    // A PUBREL must not overtake its PUBLISH.
+    const isUrgent = urgentTypes.has(type) || (type === 'pubrel' && this.#deferred === undefined);
+    if (!isUrgent) {
+      this.#deferred ??= { packets: [], bytes: 0 };
+      this.#deferred.packets.push(packet);
+    }
+    // Urgent packets count too, because they share their buffers with the deferred ones.
+    if (this.#deferred !== undefined) this.#deferred.bytes += packet.remaining + messageOverheadBytes;
+    if (isUrgent) this.handler.onPacket(packet);
+    else if (type === 'disconnect') this.holdUntil(work);
   }
 
   #flush(): void {

@@ -11,7 +11,7 @@ import { toStored } from './publication.ts';
 
 interface Received {
   readonly packet: Publish;
-  /** Undefined for a repeated QoS 2 packet, and for one that is refused at once. */
+  /** The message to store. Undefined for a repeated QoS 2 packet, and for one that is refused at once. */
   readonly message?: MqttMessage;
   readonly refusal?: MqttError;
 }

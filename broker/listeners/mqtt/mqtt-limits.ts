@@ -14,16 +14,20 @@ export const mqttLimits = {
   packetMs: 120_000,
   /** The time for which the last publishes of a client that has left are still retried. It covers a change of leader. */
   afterCloseMs: 30_000,
+  /** The time that CONNACK waits for the partitions of a resumed session. */
+  restoreMs: 15_000,
   clientIdBytesMax: 256,
   filtersMax: 10_000,
   topicAliasMax: 10,
-  /** QoS 2 messages that wait for their PUBREL. It is high because some clients, such as mqtt.js, ignore it. */
+  /** The most QoS 2 messages that may wait for their PUBREL. The limit is high because some clients, such as mqtt.js, ignore it. */
   receiveMaximum: 10_000,
-  /** Unacknowledged messages to a client. An MQTT 5 client may ask for fewer. */
+  /** The most unacknowledged messages to a client. An MQTT 5 client may ask for fewer. */
   inFlightMax: 256,
   /** Published bytes that wait for their commit. Beyond this, the node stops reading from the client. */
   uncommittedBytesMax: mebibyte,
   nodeUncommittedBytesMax: 64 * mebibyte,
+  /** Bytes of packets that wait behind a SUBSCRIBE or UNSUBSCRIBE. Beyond this, the node stops reading from the client. */
+  deferredBytesMax: mebibyte,
   /** Bytes that the socket has not taken yet. Beyond this, messages wait in the client's queue. */
   unsentBytesMax: 256 * 1024,
   /** Bytes of acks and other replies for a client that does not read. Beyond this, it is disconnected. */

@@ -12,9 +12,9 @@ import { mqttLimits } from './mqtt-limits.ts';
 import type { MqttService } from './mqtt-service.ts';
 import { MqttError, protocolError } from './packets/packet.ts';
 
-/** TCP keep-alive finds dead clients that have turned MQTT's keep alive off. */
+/** The options of client sockets. TCP keep-alive finds dead clients that have turned MQTT's keep alive off. */
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 120_000 };
-/** Connections that may wait to be accepted. After a restart, all devices come at once. */
+/** The number of connections that may wait to be accepted. After a restart, all devices come at once. */
 const backlog = 16_384;
 /** The time that clients get to close their sockets when the node stops. */
 const goodbyeMs = 500;

@@ -27,7 +27,7 @@ interface Takeovers {
   readonly addresses: string;
 }
 
-/** User names contain no slash, so the key is unambiguous. */
+/** The map key of a client. User names contain no slash, so the key is unambiguous. */
 const keyOf = (user: string, client: string): string => `${user}/${client}`;
 
 /** Admits and tracks the MQTT clients of a node. All its MQTT listeners share one instance. */

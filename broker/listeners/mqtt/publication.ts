@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { limits } from '../../../proto/limits.ts';
 import { nameOfAddress } from '../../../proto/mqtt-names.ts';
 import { contentFault } from '../../router/input-checks.ts';
-import type { MqttMessage } from '../../router/mqtt-topics.ts';
+import type { LiveMessage, MqttMessage } from '../../router/mqtt-topics.ts';
 import type { StoredMessage } from '../../router/router.ts';
 import { isTopicName } from './packets/decode.ts';
 import { encodePublish } from './packets/encode.ts';
@@ -99,7 +99,7 @@ function parsePairs(json = '[]'): UserProperty[] {
   }
 }
 
-/** How one client gets a message. */
+/** The fields of a PUBLISH that differ between the receivers of one message. */
 export interface Sending {
   readonly qos: Qos;
   readonly retain: boolean;
@@ -107,13 +107,16 @@ export interface Sending {
   readonly dup?: boolean;
 }
 
+/** The place of a message in the log, and its delivery time if it is delayed. */
+export type Position = Pick<LiveMessage, 'partition' | 'offset' | 'dueAt'>;
+
 type Content = Omit<StoredMessage, 'id' | 'key' | 'publishedAt'>;
 
 /** A stored message on its way to MQTT clients. Clients that get the same bytes share one encoded packet. */
 export class Publication {
   readonly message: Content;
   readonly topic: string;
-  /** A message from REST has QoS 2 here, so each subscriber gets it with the QoS of its filter. */
+  /** The publisher's QoS. A message from REST has 2, so each subscriber gets it with the QoS of its filter. */
   readonly qos: Qos;
   readonly retain: boolean;
   #properties: Properties | undefined;
@@ -128,7 +131,7 @@ export class Publication {
     this.retain = message.retain ?? false;
   }
 
-  /** A message of the node itself, which is not stored. */
+  /** Creates a `$SYS` message, which is not stored. */
   static ofText(topic: string, text: string): Publication {
     return new Publication({
       address: topic,

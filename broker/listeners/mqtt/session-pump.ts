@@ -5,7 +5,7 @@ import type { ClientSession } from '../../router/sessions/client-session.ts';
 import type { SessionMessage } from '../../router/sessions/inbox-port.ts';
 import type { InboxSteps, SessionInbox } from '../../router/sessions/session-inbox.ts';
 import type { AckStep, Outbox, Source } from './outbox.ts';
-import { Publication, type Sending } from './publication.ts';
+import { type Position, Publication, type Sending } from './publication.ts';
 
 /** The parts of a connected client that the delivery of its persistent session uses. */
 export interface PumpedClient {
@@ -13,27 +13,27 @@ export interface PumpedClient {
     Outbox,
     'inFlight' | 'inFlightMax' | 'hasRoomFor' | 'addSource' | 'reserve' | 'free' | 'publish' | 'release'
   >;
-  readonly subscriptions: { match(publication: Publication): Sending | undefined };
+  readonly subscriptions: { match(publication: Publication, position: Position): Sending | undefined };
   mayRead(topic: string): boolean;
   close(reason: 'unspecifiedError', text: string): void;
 }
 
 const pageMax = 500;
-/** A QoS 1 packet id is recorded if its message is unacknowledged after this time. Most acks come sooner. */
+/** The time after which the packet id of an unacknowledged QoS 1 message is recorded. Most acks come sooner. */
 const recordIdsMs = 100;
 /** How often delayed messages are checked. */
 const delayedMs = 250;
 const restoreMs = 15_000;
 const stopMs = 1_000;
 
-/** Lets the sessions that read a message together share its encoded packets. */
+/** The publication of each read message. Sessions that read a message together share its encoded packets. */
 const publications = new WeakMap<SessionMessage, Publication>();
 
 /** The state that all partitions of one connection's session share. */
 interface Shared {
   readonly session: ClientSession;
   readonly client: PumpedClient;
-  /** The number of reasons not to send now. */
+  /** The number of `pause` calls that have not been resumed. */
   pauses: number;
   /** The number of packet ids that are reserved for messages which have not been sent again yet. */
   unsent: number;
@@ -203,7 +203,7 @@ class InboxSource implements Source {
     return this.#retained.length > 0 ? this.#hasRoomFor(2) : hasMessages && !this.#isPaused && this.#hasRoomFor(0);
   }
 
-  /** Repeats ignore a pause. It may wait for retained messages, which need the packet ids that the repeats hold. */
+  /** Whether sending must wait. Repeats never wait: a pause may be for retained messages that need their packet ids. */
   get #isPaused(): boolean {
     return this.#shared.pauses > 0 && this.#repeats.size === 0;
   }
@@ -285,7 +285,8 @@ class InboxSource implements Source {
       const { offset } = message;
       const publication = publications.get(message) ?? new Publication(message);
       publications.set(message, publication);
-      const match = message.isWithheld ? undefined : this.#shared.client.subscriptions.match(publication);
+      const position = { partition: this.#inbox.partition, offset, dueAt: message.dueAt };
+      const match = message.isWithheld ? undefined : this.#shared.client.subscriptions.match(publication, position);
       const repeat = this.#repeats.get(offset);
       const qos = ((repeat ?? match)?.qos ?? 0) as Sending['qos'];
       if (this.#isPaused || !this.#hasRoomFor(qos)) break;

@@ -35,7 +35,7 @@ export class SharedConsumer implements Source {
   readonly #inFlight = new Map<number, Omit<Held, 'publication'>>();
   readonly #acks: string[] = [];
   #isReceiving = false;
-  /** The subscription must be looked up, and the right to it checked, before the next receive. */
+  /** Whether the subscription must be looked up, and the right to it checked, before the next receive. */
   #mustFind = true;
   /** The size of the next receive. It grows only while there is a backlog, so that a few messages spread over all members. */
   #batchSize = 1;

@@ -5,14 +5,14 @@ import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import type { AckStep, Source } from './outbox.ts';
 import { isTopicName } from './packets/decode.ts';
 import { MqttError, type Qos } from './packets/packet.ts';
-import { Publication, type Sending } from './publication.ts';
+import { type Position, Publication, type Sending } from './publication.ts';
 
 /** The options of one filter, or the combined options of all of a client's filters that match a message. */
 export interface Match {
   readonly qos: Qos;
   readonly retainAsPublished: boolean;
   readonly subscriptionIds: readonly number[];
-  /** The message reaches the client through its persistent session, and not live. */
+  /** Whether the message reaches the client through its persistent session, and not live. */
   readonly isDurable: boolean;
 }
 
@@ -23,11 +23,13 @@ export interface Subscription extends Match {
   readonly noLocal: boolean;
   /** Partition → the offset at which the filter began. Only for partitions in which the client was behind at that time. */
   readonly startsAt: ReadonlyMap<number, number> | undefined;
-  /** The run of live messages for which the user's rights were last confirmed. */
+  /** Partition → the offset at which the persistent session took over from live delivery. Only after a rise from QoS 0. */
+  readonly liveUntil: ReadonlyMap<number, number> | undefined;
+  /** The number of the last run of live messages that the user was allowed to read. It saves a check for each message. */
   allowedInRun: number;
 }
 
-/** Overlapping filters give one copy of a message, with the highest QoS and all subscription ids (§3.3.4). */
+/** Merges the options of overlapping filters. The client gets one copy, with the highest QoS and all subscription ids (§3.3.4). */
 export function combine(a: Match | undefined, b: Match): Match {
   if (a === undefined) return b;
   return {
@@ -44,6 +46,11 @@ export function sendingOf(publication: Publication, { qos, retainAsPublished, su
     retain: retainAsPublished && publication.retain,
     subscriptionIds,
   };
+}
+
+/** Whether a filter's message at this position is sent by the persistent session, and not by live delivery. */
+function isDurableAt({ isDurable, liveUntil }: Subscription, { partition, offset, dueAt }: Position): boolean {
+  return isDurable && (dueAt > 0 || offset >= (liveUntil?.get(partition) ?? 0));
 }
 
 export const isSystemTopic = (nameOrFilter: string): boolean => nameOrFilter.startsWith('$SYS/');
@@ -87,12 +94,15 @@ export class Subscriber implements Source {
     client.outbox.addSource(this);
   }
 
-  add(options: Omit<Subscription, 'subscriber' | 'startsAt' | 'allowedInRun'>): Subscription {
+  add(options: Omit<Subscription, 'subscriber' | 'startsAt' | 'liveUntil' | 'allowedInRun'>): Subscription {
     const { filter, qos, noLocal, retainAsPublished, subscriptionIds, isDurable } = options;
-    const positions =
-      this.#behind &&
-      new Map([...this.#behind.keys()].map((partition) => [partition, this.#reader.position(partition)]));
-    const { startsAt } = this.#byFilter.get(filter) ?? { startsAt: positions };
+    const positionsOf = (partitions: number[]) => new Map(partitions.map((one) => [one, this.#reader.position(one)]));
+    const earlier = this.#byFilter.get(filter);
+    const startsAt = earlier ? earlier.startsAt : this.#behind && positionsOf([...this.#behind.keys()]);
+    const liveUntil =
+      isDurable && earlier?.isDurable === false
+        ? positionsOf(this.#client.session.inboxes.map(({ partition }) => partition))
+        : earlier?.liveUntil;
     const subscription = {
       qos,
       retainAsPublished,
@@ -102,6 +112,7 @@ export class Subscriber implements Source {
       filter,
       noLocal,
       startsAt,
+      liveUntil,
       allowedInRun: 0,
     };
     this.#byFilter.set(filter, subscription);
@@ -114,9 +125,11 @@ export class Subscriber implements Source {
     this.#withWildcards = undefined;
   }
 
-  /** Decides by the client's present filters and rights how it gets a message. Undefined: it does not get it. */
-  match(publication: Publication): Sending | undefined {
-    const match = this.#subscriptionsOf(publication).reduce<Match | undefined>(combine, undefined);
+  /** Applies the client's filters and rights to a message of its persistent session. Undefined means: do not send it. */
+  match(publication: Publication, position: Position): Sending | undefined {
+    const subscriptions = this.#subscriptionsOf(publication);
+    const match = subscriptions.reduce<Match | undefined>(combine, undefined);
+    if (match?.isDurable && !subscriptions.some((one) => isDurableAt(one, position))) return undefined;
     return match && sendingOf(publication, match);
   }
 
@@ -189,7 +202,7 @@ export class Subscriber implements Source {
       this.#first = next;
       this.#count(-1, -sizeOf(publication));
       // The filter or the right may have ended while the message waited.
-      if (!connection.isClosed && this.match(publication)) this.#write(publication, how);
+      if (!connection.isClosed && this.#subscriptionsOf(publication).length > 0) this.#write(publication, how);
     }
     if (this.#first !== undefined) return;
     this.#last = undefined;
@@ -247,9 +260,12 @@ export class Subscriber implements Source {
 
   #sendFromLog(message: LiveMessage): void {
     const publication = new Publication(message);
-    const match = this.#subscriptionsOf(publication)
-      .filter(({ startsAt }) => message.offset >= (startsAt?.get(message.partition) ?? 0))
-      .reduce<Match | undefined>(combine, undefined);
-    if (match !== undefined && !match.isDurable) this.send(publication, sendingOf(publication, match));
+    const subscriptions = this.#subscriptionsOf(publication).filter(
+      ({ startsAt }) => message.offset >= (startsAt?.get(message.partition) ?? 0),
+    );
+    const match = subscriptions.reduce<Match | undefined>(combine, undefined);
+    if (match === undefined || subscriptions.some((one) => isDurableAt(one, message))) return;
+    // A filter that is durable now still had QoS 0 at this position.
+    this.send(publication, sendingOf(publication, match.isDurable ? { ...match, qos: 0 } : match));
   }
 }

@@ -106,7 +106,10 @@ export class Subscriptions {
   async unsubscribe({ packetId, filters }: Unsubscribe): Promise<void> {
     const { connection, session } = this.#client;
     const codes = filters.map((filter) => (this.active.has(filter) ? reasons.success : reasons.noSubscriptionExisted));
-    await session.subscribe([], [...filters]);
+    await session.subscribe(
+      [],
+      [...new Set(filters)].filter((filter) => this.active.has(filter)),
+    );
     await Promise.all(filters.map((filter) => this.#deactivate(filter)));
     connection.reply(encodeUnsuback(connection.version!, packetId, codes));
   }
@@ -169,17 +172,25 @@ export class Subscriptions {
     return new MqttError(reason, error.message);
   }
 
-  /** The way on which the messages of a filter reach the client. */
+  /** Chooses the source that delivers a filter's messages. */
   #pathOf({ filter, qos }: FilterRequest): 'shared' | 'system' | 'session' | 'live' {
     if (parseShare(filter)) return 'shared';
     if (isSystemTopic(filter)) return 'system';
-    return qos > 0 && this.#client.session.isPersistent ? 'session' : 'live';
+    const { isPersistent, filters } = this.#client.session;
+    if (qos > 0 && isPersistent) return 'session';
+    // A filter that is lowered to QoS 0 stays in the session. Live messages would overtake the ones that wait there.
+    return filters.some((stored) => stored.filter === filter && stored.routes.length > 0) ? 'session' : 'live';
   }
 
+  /**
+   * Starts live reading for a filter that needs it. For a filter that moves into the session, it waits until live
+   * delivery has sent the messages from before the move.
+   */
   async #watch(request: FilterRequest): Promise<void> {
     const { filter } = request;
     const { connection, login } = this.#client;
-    if (this.#pathOf(request) !== 'live' || this.#watched.has(filter) || connection.isClosed) return;
+    const mustWait = this.#pathOf(request) === (this.#watched.has(filter) ? 'session' : 'live');
+    if (!mustWait || connection.isClosed) return;
     await this.#live.reader.watch(filter, login.signal);
     if (connection.isClosed || this.#watched.has(filter)) this.#live.reader.unwatch(filter);
     else this.#watched.add(filter);

@@ -37,6 +37,13 @@ scenario('a broken packet closes only its own connection, with a reason code in 
     ['PUBREL with a code of PUBACK', '62 03 0009 10', 0x82],
     ['UNSUBSCRIBE without a filter', 'a2 03 0009 00', 0x81],
     ['UNSUBSCRIBE with id 0', 'a2 06 0000 00 0001 61', 0x82],
+    ['UNSUBSCRIBE from #/b', 'a2 08 0009 00 0003 232f62', 0x81],
+    ['UNSUBSCRIBE from a+', 'a2 07 0009 00 0002 612b', 0x81],
+    ['UNSUBSCRIBE without its flag', 'a0 06 0009 00 0001 61', 0x81],
+    ['PUBREL with id 0', '62 02 0000', 0x82],
+    ['CONNACK from a client', '20 03 00 00 00', 0x82],
+    ['UNSUBACK from a client', 'b0 04 0009 00 00', 0x82],
+    ['PINGRESP from a client', 'd0 00', 0x82],
     ['session expiry only at the end', 'e0 07 00 05 1100000009', 0x82],
   ] as const;
   for (const [name, bytes, code] of cases) {

@@ -167,12 +167,16 @@ function readFilterRequest(reader: PacketReader, version: Version, subscriptionI
   };
 }
 
+const misplacedWildcard = /[^/][+#]|\+[^/]|#./s;
+
 function readUnsubscribe(reader: PacketReader, version: Version): Unsubscribe {
   const packetId = readPacketId(reader);
   readProperties(reader, version, 'unsubscribe');
   const filters: string[] = [];
   do filters.push(readFilter(reader));
   while (reader.remaining > 0);
+  if (filters.some((filter) => misplacedWildcard.test(filter)))
+    throw malformed('In a filter, + and # must fill a whole level, and # must come last.');
   return { type: 'unsubscribe', packetId, filters };
 }
 

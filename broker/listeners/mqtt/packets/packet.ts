@@ -155,7 +155,7 @@ export interface Message {
 export interface Connect {
   readonly type: 'connect';
   readonly version: Version;
-  /** The client is a bridge of another broker, and must not get its own messages back. */
+  /** Whether the client is a bridge of another broker, and must not get its own messages back. */
   readonly isBridge: boolean;
   readonly cleanStart: boolean;
   readonly keepAliveSeconds: number;
@@ -169,9 +169,9 @@ export interface Connect {
 export interface Publish extends Message {
   readonly type: 'publish';
   readonly dup: boolean;
-  /** 0 with QoS 0. */
+  /** The packet identifier, or 0 with QoS 0. */
   readonly packetId: number;
-  /** The bytes of the packet after its fixed header. */
+  /** The number of bytes after the packet's fixed header. */
   readonly size: number;
 }
 
@@ -189,7 +189,7 @@ export interface FilterRequest {
   readonly noLocal: boolean;
   readonly retainAsPublished: boolean;
   readonly sendRetained: 'always' | 'ifNew' | 'never';
-  /** 0 if the client gave none. */
+  /** The subscription identifier, or 0 if the client gave none. */
   readonly subscriptionId: number;
 }
 

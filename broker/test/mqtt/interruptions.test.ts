@@ -1,0 +1,87 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { mqttLimits } from '../../listeners/mqtt/mqtt-limits.ts';
+import { ClientSession } from '../../router/sessions/client-session.ts';
+import { LiveReader } from '../../router/topics/live-reader.ts';
+import { CapriciousStorage } from '../../runtime/test/capricious-storage.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { testsOnOneNode } from './mqtt-node.ts';
+
+const storage = new CapriciousStorage();
+const scenario = testsOnOneNode({}, storage);
+const persistent = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 3_600 } });
+
+/** Replaces a member of an object until the result is disposed. */
+function replace<T extends object>(target: T, key: keyof T, value: unknown): Disposable {
+  const before = target[key];
+  Reflect.set(target, key, value);
+  return { [Symbol.dispose]: () => void Reflect.set(target, key, before) };
+}
+
+scenario('a session that changes the QoS of a filter gets each message once and in order', async (node) => {
+  const [client, sender] = [await node.connect(persistent('switch')), await node.connect()];
+  await client.subscribe('switch', { qos: 0 });
+  const { subscribe } = ClientSession.prototype;
+  using _ = replace(
+    ClientSession.prototype,
+    'subscribe',
+    async function (this: ClientSession, ...change: Parameters<typeof subscribe>) {
+      await sender.publish('switch', 'before');
+      await subscribe.apply(this, change);
+      await sender.publish('switch', 'during');
+    },
+  );
+  for (const qos of [1, 0, 1] as const) {
+    await client.subscribe('switch', { qos });
+    await sender.publish('switch', 'after');
+    assert.equal(await client.payloads(2), ['before', 'during']);
+    const last = await client.take('publish');
+    assert.equal([String(last.payload), last.qos], ['after', qos]);
+  }
+});
+
+scenario('a message that waits when its connection is taken over is given up', async (node) => {
+  const first = await node.connect({ clientId: 'mover' });
+  await first.publish('moves', 'first');
+  {
+    using _ = replace(storage, 'isFull', true);
+    first.send(first.message('moves', 'stale'));
+    await first.ping();
+    using _retries = replace(mqttLimits, 'afterCloseMs', 3_600_000);
+    await node.connect({ clientId: 'mover' });
+    await waitUntil('it is given up', async () => (await node.metric('waiting_bytes{direction="in"}')) === 0);
+  }
+  assert.is(await (await node.connect()).publish('moves', 'new'), 0);
+});
+
+scenario('a session whose QoS 0 filter cannot be read is refused in time', async (node) => {
+  await (await node.connect(persistent('stuck'))).subscribe('stuck', { qos: 0 });
+  using _watch = replace(LiveReader.prototype, 'watch', () => new Promise(() => {}));
+  using _limit = replace(mqttLimits, 'restoreMs', 10);
+  assert.is((await node.connect(persistent('stuck'))).connack.reasonCode, 0x88);
+});
+
+scenario('pings are answered while a SUBSCRIBE waits, and a publish behind it outlives its client', async (node) => {
+  const [client, watcher] = [await node.connect(), await node.connect()];
+  await watcher.subscribe('behind');
+  const election = Promise.withResolvers<void>();
+  using _ = replace(node.router.mqttTopics, 'prepare', () => election.promise);
+  client.send(
+    { cmd: 'subscribe', messageId: 9, subscriptions: [{ topic: 'behind', qos: 0 }] },
+    client.message('behind', 'last'),
+  );
+  await client.ping();
+  client.socket.end();
+  await client.closed();
+  election.resolve();
+  assert.equal(await watcher.payloads(1), ['last']);
+});
+
+scenario('a DISCONNECT with an invalid reason code cannot end the session', async (node) => {
+  const client = await node.connect(persistent('odd'));
+  client.send('e0 07 01 05 1100000000');
+  await client.closed();
+  assert.ok((await node.connect(persistent('odd'))).connack.sessionPresent);
+});
+
+test.run();

@@ -65,7 +65,7 @@ test('a node that dies is started again, and the screen reconnects', () =>
     await terminal.type('corders\r');
     await terminal.until(/● live[\s\S]*✔ Queue orders created/);
     await terminal.type('@/SIGKILL\r');
-    await terminal.until(/The node has ended, and is started again: SIGKILL ended it/);
+    await terminal.until(/The node is down and will restart: SIGKILL ended it/);
     await quit(terminal);
     await terminal.until(/node stopped, data kept[\s\S]*exit code/);
   }));

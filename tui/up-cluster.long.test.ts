@@ -48,7 +48,7 @@ test('the screen survives a killed node and starts it again, and quitting stops 
     await terminal.until(/✔ Sent \d+-\d+/);
     await terminal.until(/ ✖ n2 down/);
     await terminal.type('@');
-    await terminal.until(/n2 has ended, the others go on: SIGKILL ended it/);
+    await terminal.until(/n2 is down, the others continue: SIGKILL ended it/);
     await terminal.press('Escape');
     await terminal.type('4');
     await terminal.until(/n2 +✖ down/);
@@ -59,7 +59,7 @@ test('the screen survives a killed node and starts it again, and quitting stops 
     await quit(terminal);
     await terminal.until(/exit code 0/);
     await assertGivenBack(rig);
-    await terminal.until(/n2 has ended, the others go on: SIGKILL ended it [\s\S]*to start it again: chasqui serve /);
+    await terminal.until(/n2 is down, the others continue: SIGKILL ended it [\s\S]*to start it again: chasqui serve /);
     await terminal.until(/3 nodes and ZooKeeper stopped, data kept in/);
     for (const { name, pid } of [...processes, ...again])
       if (processIsAlive(pid)) throw new Error(`${name} still runs`);

@@ -80,7 +80,7 @@ async function keepNode(settings: ServeSettings, { note, signal }: CommandContex
   const again = /^https?:.*:0\/?$/.test(settings.listen[0]!) ? withRestAddress(settings, address) : settings;
   const kept = keepRunning(first, {
     startAgain: (stopped) => startChild(again, { signal: stopped }),
-    hasEnded: (why) => note(`The node has ended, and is started again: ${why}`),
+    hasEnded: (why) => note(`The node is down and will restart: ${why}`),
     isGivenUp: (why) => note(`The node is not started again: ${why}`),
   });
   const release = () => {

@@ -55,9 +55,9 @@ test('the exit of a node is reported with its restart command, and the last exit
   await nodes[1]!.fail('no disk');
   assert.match((await members.over).message, 'No node is left; the last was n2: no disk');
   assert.equal(told, [
-    'n1 has ended, the others go on: no power',
+    'n1 is down, the others continue: no power',
     `to start it again: ${members.commands.get('n1')}`,
-    'n2 has ended, and no node is left: no disk',
+    'n2 is down, and no node is left: no disk',
   ]);
 });
 

@@ -92,9 +92,9 @@ export class ClusterMembers implements NodesHere {
       const reason = node.endReason();
       if ([...this.#members.values()].some((member) => member.node.endReason() === undefined)) {
         const again = `to start it again: ${this.commands.get(name)}`;
-        this.#options.lost(`${name} has ended, the others go on: ${reason}`, again);
+        this.#options.lost(`${name} is down, the others continue: ${reason}`, again);
       } else {
-        this.#options.lost(`${name} has ended, and no node is left: ${reason}`);
+        this.#options.lost(`${name} is down, and no node is left: ${reason}`);
         this.#end(new CommandError('node_failed', `No node is left; the last was ${name}: ${reason}`));
       }
     });

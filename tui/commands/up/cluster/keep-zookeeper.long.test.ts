@@ -13,7 +13,7 @@ test('ZooKeeper is started again where the nodes look for it, and others take ov
     await n2.queues.create({ name: 'orders' });
     process.kill(row.zookeeper!.pid, 'SIGKILL');
     await waitUntil('it is told', () =>
-      up.err().includes('ZooKeeper has ended, the nodes go on, and it is started again: SIGKILL ended it (see '),
+      up.err().includes('ZooKeeper is down and will restart; the nodes continue: SIGKILL ended it (see '),
     );
     await waitUntil('it serves', () => up.err().includes(`ZooKeeper serves again at ${row.zookeeper!.address}`));
     await waitUntil('the nodes have found it', async () => (await n2.cluster()).coordinatorReachable);

@@ -40,7 +40,7 @@ test('ZooKeeper is restarted after a crash, but not after a stop', async () => {
   servers[0]!.end();
   await waitUntil('it serves again', () => told.length === 2);
   assert.equal(told, [
-    'ZooKeeper has ended, the nodes go on, and it is started again: why',
+    'ZooKeeper is down and will restart; the nodes continue: why',
     'ZooKeeper serves again at 127.0.0.1:2181',
   ]);
   await kept.stop();

@@ -144,7 +144,7 @@ const toRunning = ({ address, endReason, process }: LocalZooKeeper) => {
 export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: Keeping) {
   return keepRunning(toRunning(first), {
     startAgain: async (signal) => toRunning(await startAgain(signal)),
-    hasEnded: (why) => tell(`ZooKeeper has ended, the nodes go on, and it is started again: ${why}`),
+    hasEnded: (why) => tell(`ZooKeeper is down and will restart; the nodes continue: ${why}`),
     servesAgain: ({ address }) => tell(`ZooKeeper serves again at ${address}`),
     isGivenUp: (why) => tell(`ZooKeeper stays down, so failover does not work until you restart the cluster: ${why}`),
   });

@@ -56,7 +56,7 @@ async function createSendReceive(rig: UpRig, { nodes }: ClusterRow): Promise<voi
 
 async function killFirstNode(rig: UpRig, { nodes }: ClusterRow, said: () => string): Promise<void> {
   process.kill(nodes[0]!.pid, 'SIGKILL');
-  await waitUntil('it is told', () => said().includes('n1 has ended, the others go on'));
+  await waitUntil('it is told', () => said().includes('n1 is down, the others continue'));
   const again = /to start it again: chasqui serve --data=\S+ .*--node=n1 .*--cluster-secret-file=/;
   await waitUntil('it is told how to start it again', () => again.test(said()));
   await using n2 = await rig.client(nodes[1]!.address);

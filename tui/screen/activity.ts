@@ -1,3 +1,5 @@
+import type { Values } from '../commands/verb.ts';
+
 /** The sign and the look of each kind of message. */
 export const toneSigns = {
   ok: ['✔', 'ok'],
@@ -26,6 +28,8 @@ export interface LogEntry extends Report {
 export interface Job {
   readonly command: string;
   readonly stop: AbortController;
+  /** The verb that the job runs, and its values. */
+  runs?: { readonly verb: string; readonly values: Values };
   /** The end of the time for undo. Undefined once the job has started. */
   dueAt: number | undefined;
   /** Set for a job of many steps, which Esc can stop. */
@@ -85,7 +89,7 @@ export class Activity {
    * Starts a job after `undoMs`. Nothing is sent before then, so undo needs no support in the broker, and a screen that
    * crashes has deleted nothing. `work` resolves with whether it succeeded.
    */
-  start(command: string, undoMs: number, work: (job: Job) => Promise<boolean>): void {
+  start(command: string, undoMs: number, work: (job: Job) => Promise<boolean>): Job {
     if (this.jobs.some((job) => job.command === command)) throw new Error('This is already under way.');
     if (this.jobs.length >= jobsMax) throw new Error(`${jobsMax} jobs are under way. Wait until one has ended.`);
     const job: Job = { command, stop: new AbortController(), dueAt: undoMs > 0 ? Date.now() + undoMs : undefined };
@@ -102,6 +106,7 @@ export class Activity {
     });
     this.jobs = [...this.jobs, job];
     this.#answer = undefined;
+    return job;
   }
 
   get undoable(): Job | undefined {

@@ -46,6 +46,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
   const verb = verbs[use.verb];
   const { form, values: given = {} } = use;
   const known = { ...form?.values, ...given };
+  refuseConflict(screen, use.verb, known);
   const refusal = await verb.refusal(screen.client, known);
   if (refusal !== undefined) throw new Error(refusal);
   if (form === undefined) return await confirm(screen, { use, values: given, call: verb.prepare(given) }, signal);
@@ -69,6 +70,23 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
       return confirm(screen, prepare(typed), submitted);
     },
   });
+}
+
+/** Throws if the verb would delete dead letters that a job is redriving, or send ones that a job is about to delete. */
+function refuseConflict({ activity }: Screen, verb: string, { name, id }: Values): void {
+  const [noun] = verb.split(' ');
+  const deletes = (each: string) => [`${noun} delete`, `${noun} purge`].includes(each);
+  const sends = (each: string) => [`${noun} redrive`, `${noun} resend`].includes(each);
+  const idsIn = (text = '') => new Set(text.match(/\S+/g));
+  for (const { runs } of activity.jobs) {
+    if (runs === undefined || runs.values.name?.trim() !== name?.trim()) continue;
+    const [ours, theirs] = [idsIn(id), idsIn(runs.values.id)];
+    // A verb without ids concerns all messages.
+    if (ours.size > 0 && theirs.size > 0 && ![...ours].some((each) => theirs.has(each))) continue;
+    if (deletes(verb) && sends(runs.verb)) throw new Error('A redrive is running. Wait for it, or stop it with Esc.');
+    if (sends(verb) && deletes(runs.verb))
+      throw new Error(`A deletion in ${name} is under way. Wait for it, or undo it with u.`);
+  }
 }
 
 const repeatedPassword: Field = formField('repeated', 'Repeat', 'The same password again', { kind: 'secret' });
@@ -121,9 +139,11 @@ async function guard(screen: Screen, prepared: Prepared, question: string, signa
 
 async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): Promise<void> {
   const { activity, options } = screen;
-  const { destroys } = verbs[prepared.use.verb];
-  if (!destroys && !prepared.use.isJob) return await execute(screen, prepared, signal);
-  activity.start(prepared.call.shellText, destroys ? (options.undoMs ?? 5_000) : 0, async (job) => {
+  const { use, values, call } = prepared;
+  const { destroys } = verbs[use.verb];
+  refuseConflict(screen, use.verb, values);
+  if (!destroys && !use.isJob) return await execute(screen, prepared, signal);
+  const started = activity.start(call.shellText, destroys ? (options.undoMs ?? 5_000) : 0, async (job) => {
     try {
       await execute(screen, prepared, job.stop.signal, job);
       return true;
@@ -135,6 +155,7 @@ async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): P
       return false;
     }
   });
+  started.runs = { verb: use.verb, values };
 }
 
 async function execute(screen: Screen, { use, values, call }: Prepared, signal: AbortSignal, job?: Job): Promise<void> {

@@ -211,6 +211,8 @@ export const rooms: readonly Room[] = [
     node: true,
   },
   { at: ['tui/screen/terminal/'], ours: ['tui/', 'proto/'], packages: ['ink', 'react', 'string-width'], node: true },
+  // A feed is searched on the screen, by the node's rules.
+  { at: ['tui/screen/messages/'], ours: ['tui/', 'proto/', 'broker/core/search/'], packages: [], node: true },
   { at: ['tui/'], ours: ['tui/', 'proto/'], packages: [], node: true },
   { at: ['examples/'], ours: [], packages: ['chasqui'], node: true },
 ];

@@ -83,10 +83,33 @@ test('a redrive at a rate shows its progress, protects its letters from deletion
 test('redriving all matches includes the letters that are not loaded', () =>
   withLetters(orders(2_800), async (ui, client) => {
     assert.match(await ui.press('D'), /2,000\+ all causes.*first 2,000 of 2,800/s);
-    assert.match(await ui.press('/declined<enter>M'), 'Redrive all matching dead letters');
+    assert.match(await ui.press('lM'), /Redrive 1,500 listed.*800 more are not loaded/s);
+    assert.match(await ui.press('<escape>h/declined<enter>'), /as of \S+, Ctrl-R searches again/);
+    assert.match(await ui.press('M'), 'Redrive all matching dead letters');
     await ui.press('<enter>');
     await ui.until(/✔ 2,?100 dead letters/);
     assert.equal(await readyAndDead(client), [2_100, 700]);
+  }));
+
+test('a letter that is about to be deleted cannot be redriven or resent, but its neighbour can', () =>
+  withScreen(
+    { view: 'queues', undoMs: 600_000, given: (client) => givenDeadLetters(client, orders(3)) },
+    async (ui, client) => {
+      await ui.press('Dd<enter>');
+      for (const keys of ['m', 'M', 'E', '<escape>M', '0:queue redrive<enter>orders<enter><enter>'])
+        assert.match(await ui.press(keys), 'A deletion in orders is under way.');
+      await ui.press('1Djm');
+      assert.equal(await readyAndDead(client), [1, 2]);
+    },
+  ));
+
+test('a letter that somebody else redrives before its deletion stays alive', () =>
+  withLetters(orders(1), async (ui, client) => {
+    await ui.press('Dd');
+    await client.queue('orders').redrive();
+    await ui.press('<enter>');
+    await ui.until(/not a dead letter|deleted/);
+    assert.equal(await readyAndDead(client), [1, 0]);
   }));
 
 test.run();

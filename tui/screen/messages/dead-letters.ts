@@ -107,10 +107,12 @@ class DeadLetters implements Page {
   #redriveAll(): Action {
     const { rows, search } = this.#list;
     const count = counted(this.#listedCount, this.#isWhole ? 'dead letter' : 'listed dead letter');
+    const rest = search === '' ? `${formatCount(this.#count - this.#byCause.get(undefined)!.length)} more` : 'More';
+    const note = `${rest} are not loaded and stay. To reach them, choose "all causes" and search for the cause with /.`;
     const use =
       this.#cause === undefined
         ? redriveMany(this.#group, search && this.#loader.hasMore ? 'all matching dead letters' : count, { search })
-        : redriveMany(this.#group, count, { id: idsOf(rows) });
+        : redriveMany(this.#group, count, { id: idsOf(rows) }, this.#loader.hasMore ? note : '');
     return verbAction(this.#screen, { ...use, key: 'redriveAll', name: 'redrive all', inFooter: true });
   }
 

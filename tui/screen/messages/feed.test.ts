@@ -16,6 +16,9 @@ test('a feed follows, pauses on a move, searches, opens a message and says why i
     await client.queue('orders').send({ payload: 'latest' });
     assert.not.match(await ui.until(/paused, 1 new/), 'latest');
     assert.match(await ui.press('Z'), /▸ .*latest/);
+    assert.match(await ui.press('/key:customer-* after:2h<enter>'), ' 3 of 3 ');
+    assert.match(await ui.press('/key:customer<enter>'), 'No message matches');
+    assert.match(await ui.press('/after:soon<enter>'), 'soon is not a time');
     assert.match(await ui.press('/key:customer-1 grace<enter>'), ' 1 of 1 ');
     assert.match(await ui.press('<enter>'), /queue orders: ready.*"order": 1001/s);
     await ui.press('<escape>');

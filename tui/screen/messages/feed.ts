@@ -7,7 +7,7 @@ import { rateLine } from '../terminal/charts.ts';
 import { type Line, span, spread } from '../terminal/line.ts';
 import { formatCount } from '../terminal/numbers.ts';
 import { preciseTime } from './life.ts';
-import { type Message, searchText, toMessage } from './message.ts';
+import { type Message, messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { sendCopyAction } from './repair.ts';
 
@@ -50,6 +50,8 @@ class Feed implements Page {
   readonly #perSecond = new Map<number, number>();
   #openedAt: number | undefined;
   #error: unknown;
+  /** The last search: the rows that it examined, and those that matched. */
+  #found = { search: '', among: this.#rows, rows: this.#rows };
 
   constructor(screen: Screen, source: Source) {
     this.#screen = screen;
@@ -58,9 +60,7 @@ class Feed implements Page {
     this.#list = new MessageList(screen, {
       title: `Live feed of ${name}`,
       noun: 'message',
-      rows: () => ({ value: this.#rows, error: this.#error }),
-      searchText,
-      searchHint: 'words  !word  key:order-42  header.NAME:value',
+      rows: ({ search }) => this.#read(search),
       follows: () => (this.#seenAtPause === undefined ? 'last' : undefined),
       onMove: (by) => this.#pause(by !== Infinity),
       columns: () => [...(this.#skipped === 0 ? [] : [gapColumn]), timeColumn, ...address],
@@ -92,6 +92,22 @@ class Feed implements Page {
   onClose(): void {
     this.#closing.abort();
     clearInterval(this.#timer);
+  }
+
+  #read(search: string) {
+    const last = this.#found;
+    if (search === '') return { value: this.#rows, error: this.#error };
+    try {
+      if (last.search !== search || last.among !== this.#rows) {
+        const matches = messageMatcher(search, this.#screen.connection.now());
+        const [examined, matched] = [new Set(last.search === search ? last.among : []), new Set(last.rows)];
+        const rows = this.#rows.filter((row) => (examined.has(row) ? matched.has(row) : matches(row)));
+        this.#found = { search, among: this.#rows, rows };
+      }
+      return { value: this.#found.rows, error: this.#error };
+    } catch (error) {
+      return { value: undefined, error };
+    }
   }
 
   async #follow(source: Source): Promise<void> {

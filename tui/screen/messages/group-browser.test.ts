@@ -153,4 +153,18 @@ test('a blocked key is shown with the message that blocks it, and a message with
     assert.match(await ui.press('<tab><enter>'), /Order +blocks 1.*Options +priority 7/s);
   }));
 
+test('a queue at its limits counts its leases as used, and says why r gets nothing', () =>
+  withScreen({ view: 'queues', given: (client) => givenQueue(client, orders(3)) }, async (ui, client) => {
+    await client.queues.update('orders', { maxLeased: 1, maxLength: 3 });
+    assert.match(await ui.press('rr'), /orders +3 of 3 .*2 ready in orders, but only 1 may be leased at once/s);
+  }));
+
+test('a queue without a leader shows no count', () =>
+  withScreen({ view: 'queues', given: (client) => givenQueue(client, orders(1)) }, async (ui, client) => {
+    const page = await client.queues.list();
+    const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
+    client.queues.list = async () => ({ ...page, queues: page.queues.map((queue) => ({ ...queue, why })) });
+    assert.match(await ui.press('<ctrl-r>'), /orders( +\?){8}.*\[ready\] leased +scheduled +dead /s);
+  }));
+
 test.run();

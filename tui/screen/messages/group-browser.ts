@@ -7,7 +7,7 @@ import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed.ts';
 import { Leases } from './leases.ts';
 import { Loader } from './loader.ts';
-import { type Group, groupClient, type Message } from './message.ts';
+import { type Group, groupClient, isLeaderless, type Message } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { redriveMany, repairActions } from './repair.ts';
 
@@ -114,7 +114,8 @@ export class GroupBrowser {
   }
 
   #tabs() {
-    const { ready, leased, scheduled, dead } = this.#parent.selected?.counts ?? {};
+    const { selected } = this.#parent;
+    const { ready, leased, scheduled, dead } = (selected && !isLeaderless(selected) && selected.counts) || {};
     return messageTabs({ ready, leased, scheduled, dead }, this.#tab, (tab) => {
       this.#choice = { name: this.#group.name, tab };
     });

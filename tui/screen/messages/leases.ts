@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import type { Settled } from '../../client/client.ts';
+import type { Queue, Settled, Subscription } from '../../client/client.ts';
 import { shellLine } from '../../commands/print/shell-line.ts';
 import type { Outcome } from '../../commands/verb.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { counted, formatLeft } from '../terminal/numbers.ts';
+import { counted, formatCount, formatLeft } from '../terminal/numbers.ts';
 import { type Group, groupClient, type Message, toMessage } from './message.ts';
 
 /** The screen's name in the list of consumers. */
@@ -18,6 +18,19 @@ interface Held {
   readonly group: Group;
   readonly message: Message;
   readonly expiry: NodeJS.Timeout;
+}
+
+function whyNothingCame({ name, counts, paused, options }: Queue | Subscription): string {
+  if (counts.ready === 0) return `No message is ready in ${name}.`;
+  const { maxLeased, rate, ordered } = options;
+  const ready = `${formatCount(counts.ready)} ready in ${name}, but`;
+  if (paused) return `${ready} it is paused. Z resumes.`;
+  if (maxLeased && counts.leased >= maxLeased) return `${ready} only ${formatCount(maxLeased)} may be leased at once.`;
+  const causes = [
+    rate && `delivery is limited to ${rate}`,
+    ordered === 'key' && 'each waits for an earlier message of its key',
+  ];
+  return `${ready} ${causes.filter(Boolean).join(', or ') || 'none was delivered. Try again'}.`;
 }
 
 /** The messages that the user has received and not yet settled. They are released when the connection closes. */
@@ -52,7 +65,8 @@ export class Leases {
     const logged = { command: shellLine(['chasqui', noun, 'receive', name]), requestId };
     const { messages } = noun === 'queue' ? client.queues : client.subscriptions;
     const [delivery] = await messages.receive(name, { max: 1, consumer }, { signal, requestId });
-    if (delivery === undefined) return void activity.tell('note', `No message is ready in ${name}.`, logged);
+    if (delivery === undefined)
+      return void activity.tell('note', whyNothingCame(await groupClient({ client }, group).info({ signal })), logged);
     const { id, lease, leaseUntil, attempt } = delivery;
     // A message comes again if its leader has died. Only the new lease is valid.
     for (const old of this.of(group)) if (old.id === id) this.#drop(old.lease!);

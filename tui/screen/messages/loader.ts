@@ -38,6 +38,9 @@ export class Loader {
   hasFailed = false;
   /** The progress of a running search, as a sentence. */
   progress: string | undefined;
+  /** The time of a search that is too long to be kept current. */
+  frozenAt: number | undefined;
+  #fetchedAt: number | undefined;
   readonly #screen: Screen;
   #partial: { readonly key: string; readonly found: Message[]; readonly looked: number } | undefined;
 
@@ -50,7 +53,9 @@ export class Loader {
     const key = `messages ${request.key} ${search}`;
     const wanted = search === '' ? Math.min(loadedMax, Math.ceil(request.wanted / step) * step) : loadedMax;
     // A long search does not start again with each new message.
-    const version = search !== '' && total > loadedMax ? '' : request.version;
+    const isFrozen = search !== '' && total > loadedMax;
+    this.frozenAt = isFrozen ? this.#fetchedAt : undefined;
+    const version = isFrozen ? '' : request.version;
     const reading = this.#screen.read(key, (call) => this.#fetch({ ...request, key, wanted }, call), {
       delayMs: search === '' ? 25 : 100,
       ...(version !== undefined && {
@@ -82,6 +87,7 @@ export class Loader {
       this.#screen.redraw();
     } while (cursor && found.length < wanted && found.reduce((sum, { bytes }) => sum + bytes.length, 0) < bytesMax);
     this.#partial = undefined;
+    this.#fetchedAt = Date.now();
     this.hasMore = cursor !== undefined;
     return arrange?.(found, !this.hasMore) ?? found;
   }

@@ -7,7 +7,7 @@ import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
 import { clickable, type Line, lineWidth, span } from '../terminal/line.ts';
-import { formatAge, formatCount, formatLeft, formatShort } from '../terminal/numbers.ts';
+import { formatAge, formatCount, formatLeft, formatShort, formatTime } from '../terminal/numbers.ts';
 import { type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import type { Loader } from './loader.ts';
 import { keyOrderText, type Message, triesOf } from './message.ts';
@@ -94,10 +94,11 @@ export class MessageList extends List<Message> {
 
   #foot(position: Line): Line {
     const { selected, rows, search } = this;
-    const { progress, hasMore } = this.#spec.loader ?? {};
+    const { progress, hasMore, frozenAt } = this.#spec.loader ?? {};
     if (progress !== undefined) return [span(progress, 'warn')];
-    if (selected === undefined) return position;
-    if (search !== '' && hasMore) return [...position, span('+', 'muted')];
+    const age = frozenAt === undefined ? [] : [span(`as of ${formatTime(frozenAt)}, Ctrl-R searches again `, 'warn')];
+    if (selected === undefined) return age;
+    if (search !== '') return [...age, ...position, span(hasMore ? '+' : '', 'muted')];
     const isAtLimit = selected === rows.at(-1) && rows.length >= 100 && rows.length < (this.#spec.total?.() ?? 0);
     return isAtLimit ? [span('/ searches the rest · ', 'muted'), ...position] : position;
   }

@@ -1,4 +1,5 @@
-import type { BrowsedMessage, MessageStatus } from '../../client/client.ts';
+import { parseSearch } from '../../../broker/core/search/parse-search.ts';
+import type { BrowsedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
 import { payloadBytes } from '../../client/payload-bytes.ts';
 import { reasonText } from '../../commands/message/event-text.ts';
 import type { Screen } from '../screen.ts';
@@ -28,6 +29,9 @@ export interface Group {
 export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: Group) =>
   noun === 'queue' ? client.queue(name) : client.subscription(name);
 
+/** Whether a partition of a queue or subscription has no leader. Its counts are unknown then. */
+export const isLeaderless = ({ why }: Queue | Subscription): boolean => why?.[0]?.cause === 'no_leader';
+
 /** The cause of a dead letter, with the error of its last consumer: `no tries left: card declined`. */
 export const causeOf = ({ reason, error }: Message): string => [reasonText(reason), error].filter(Boolean).join(': ');
 
@@ -41,14 +45,12 @@ export function keyOrderText({ blocks, blockedBy }: Message): string {
 export const triesOf = ({ attempts = 0, state }: { readonly attempts?: number; readonly state?: string }): number =>
   attempts + Number(state === 'leased');
 
-const searchTexts = new WeakMap<Message, string>();
-
-/** The text to search where the node cannot search: in a feed and in retained messages. */
-export function searchText(message: Message): string {
-  if (!searchTexts.has(message)) {
-    const { id, key, address, headers = {}, bytes } = message;
-    const named = Object.entries(headers).map(([name, value]) => `header.${name}:${value}`);
-    searchTexts.set(message, [id, key && `key:${key}`, address && `address:${address}`, ...named, bytes].join('\n'));
-  }
-  return searchTexts.get(message)!;
+/** Compiles a search by the node's rules, for a feed or retained messages. Throws if the search is invalid. */
+export function messageMatcher(search: string, now: number): (message: Message) => boolean {
+  const matches = parseSearch(search, now);
+  return ({ id, publishedAt, key = '', address = '', headers = {}, bytes }) => {
+    const named = Object.entries(headers).map(([name, value]) => ({ name, value }));
+    const message = { key, address, headers: named, payload: bytes };
+    return matches({ id, timestamp: Date.parse(publishedAt), cause: '', message });
+  };
 }

@@ -11,8 +11,8 @@ import { formatsOf } from './payload.ts';
 export const idsOf = (messages: readonly Message[]): string => messages.map(({ id }) => id).join('\n');
 
 /** A redrive of several dead letters. It asks for a rate, and runs in the background. */
-export function redriveMany({ noun, name }: Group, what: string, values: Values = {}): VerbUse {
-  const form = { title: 'Redrive', text: `Redrive ${what} of ${name}?`, fields: ['rate'] };
+export function redriveMany({ noun, name }: Group, what: string, values: Values = {}, note = ''): VerbUse {
+  const form = { title: 'Redrive', text: `Redrive ${what} of ${name}?${note && `\n${note}`}`, fields: ['rate'] };
   return {
     verb: `${noun} redrive`,
     label: 'redrive all',
@@ -49,8 +49,6 @@ export function repairActions(
     },
     onDone,
   });
-  // The list lags behind a running redrive, so a listed dead letter may already be a live message.
-  const isRedriving = screen.activity.jobs.some(({ command }) => `${command} `.includes(`${noun} redrive ${name} `));
   return [
     isDead ? resend : sendCopyAction(screen, messages, name),
     verbAction(screen, {
@@ -60,14 +58,12 @@ export function repairActions(
       label: 'redrive',
       refusal: !isDead && 'Only dead letters can be redriven.',
     }),
-
     verbAction(screen, {
       ...common,
       verb: `${noun} delete`,
       values: { ...common.values, ifDead: isDead ? 'yes' : 'no' },
       key: 'delete',
       label: 'delete',
-      refusal: isDead && isRedriving && 'A redrive is running. Wait for it, or stop it with Esc.',
       alternatives,
     }),
   ];

@@ -30,7 +30,7 @@ test('retained messages have a tab of their own', () =>
   withScreen({ view: 'topics', given }, async (ui, client) => {
     for (const path of ['door', 'lamp']) await client.topic('shop').publish(path, { payload: 'on', retain: true });
     await ui.until(/retained 2/);
-    assert.match(await ui.press('<tab>h/lamp<enter>'), /\[retained 2\].*shop\/lamp.* 1 of 1 /s);
+    assert.match(await ui.press('<tab>h/address:*/lamp<enter>'), /\[retained 2\].*shop\/lamp.* 1 of 1 /s);
   }));
 
 test('a subscription delivers like a queue, and the life of its message names every subscription', () =>
@@ -38,6 +38,13 @@ test('a subscription delivers like a queue, and the life of its message names ev
     const text = await ui.press('/billing<enter>rXlate<enter>D<enter>');
     assert.match(text, /subscription billing: dead.*late.*subscription mail: ready.*Address +shop\/eu/s, text);
     assert.match(await ui.press('E<enter>'), 'Resent as');
+  }));
+
+test('a topic lists its subscription also behind 500 others', () =>
+  withScreen({ view: 'users', given }, async (ui, client) => {
+    await client.topics.create({ name: 'zoo' });
+    await Promise.all(Array.from({ length: 500 }, (_, n) => client.subscriptions.put(`a${n}`, { filter: 'zoo/#' })));
+    assert.match(await ui.press('2'), /billing +shop\/# +150/);
   }));
 
 test.run();

@@ -1,12 +1,11 @@
 import type { Topic } from '../../client/client.ts';
 import { formField, openForm } from '../dialogs/form.ts';
-import { matcher } from '../lists/search.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { feedAction } from './feed.ts';
 import { Loader } from './loader.ts';
-import { searchText, toMessage } from './message.ts';
+import { messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { sendCopyAction } from './repair.ts';
 
@@ -99,8 +98,9 @@ export class TopicBrowser {
         if (tab !== 'retained')
           return await topics.read(name, { ...query, ...(query.cursor === undefined && start) }, call);
         const { search: _, ...paging } = query;
+        const matches = messageMatcher(search, this.#screen.connection.now());
         const page = await topics.latest({ ...paging, filter: `${name}/#` }, call);
-        const messages = page.messages.filter((json) => matcher(search)(searchText(toMessage(json))));
+        const messages = page.messages.filter((json) => matches(toMessage(json)));
         return { ...page, messages, looked: page.messages.length };
       },
     });

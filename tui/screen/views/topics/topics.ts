@@ -1,8 +1,9 @@
 import { topicOptions } from '../../../../proto/options.ts';
-import type { Subscription, Topic } from '../../../client/client.ts';
+import type { Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
 import { optionDetails } from '../../../commands/option-flags.ts';
 import { bytesText, durationText } from '../../../commands/print/units.ts';
+import { allPages } from '../../lists/all-pages.ts';
 import {
   type Column,
   countColumn,
@@ -16,6 +17,7 @@ import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Action, Page } from '../../page.ts';
+import type { CallOptions } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { paragraph } from '../../terminal/line.ts';
@@ -133,29 +135,39 @@ function feedCommands(screen: Screen, typed: string): Action[] {
   ];
 }
 
-/** The number of subscriptions that are examined to find those of a topic. */
-const subscriptionsMax = 500;
-
-function readersOf(screen: Screen, topic: string) {
-  const { value } = screen.read(
-    'readers',
-    (call) => screen.client.subscriptions.list({ limit: subscriptionsMax }, call),
-    { everyMs: 3_000 },
-  );
-  const readers =
-    value?.subscriptions.filter(({ filter }) => [topic, '*', '+', '#'].includes(filter.split('/', 1)[0]!)) ?? [];
-  return { readers, areAll: value !== undefined && value.cursor === undefined };
+/** A subscription that gets the messages of a topic. */
+interface Reader {
+  readonly name: string;
+  readonly filter: string;
+  readonly waiting: number;
 }
 
-function readerCount({ readers: { length }, areAll }: ReturnType<typeof readersOf>): string {
-  if (areAll) return countText(length);
-  return length === 0 ? '' : `${length}+`;
+/** The interval between two reads of all subscriptions. It grows with their number, so that the load stays the same. */
+const readersEveryMs = ({ connection }: Screen): number =>
+  3_000 * Math.ceil((connection.totals().value?.subscriptions || 1) / 1_000);
+
+/** The subscriptions of a topic, once they are loaded. The node cannot list them by topic. */
+function readersOf(screen: Screen, topic: string): Reader[] | undefined {
+  const fetchByTopic = async (call: CallOptions) => {
+    const all = await allPages<Reader>(async (page) => {
+      const { subscriptions, cursor } = await screen.client.subscriptions.list(page, call);
+      return {
+        rows: subscriptions.map((sub) => ({ name: sub.name, filter: sub.filter, waiting: waitingIn(sub) })),
+        cursor,
+      };
+    });
+    return Map.groupBy(all, ({ filter }) => filter.split('/', 1)[0]!.replace(/^[+#]$/, '*'));
+  };
+  const { value } = screen.read('readers', fetchByTopic, { everyMs: readersEveryMs(screen) });
+  return value && (value.get(topic) ?? []).concat(value.get('*') ?? []);
 }
 
-const readerColumns: readonly Column<Subscription>[] = [
+const readerCount = (readers: readonly Reader[] | undefined): string => (readers ? countText(readers.length) : '');
+
+const readerColumns: readonly Column<Reader>[] = [
   nameColumn(({ name }) => name, { title: 'subscription' }),
   { title: 'filter', cut: 'end', text: ({ filter }) => filter },
-  countColumn('waiting', waitingIn),
+  countColumn('waiting', ({ waiting }) => waiting),
 ];
 
 function topicDetails(screen: Screen, topic: Topic, width: number): Details {
@@ -175,10 +187,12 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
       topic.automatic ? 'created automatically' : `owner ${owner}`,
     ],
     table: () => {
-      const { readers, areAll } = readersOf(screen, name);
-      return areAll && readers.length === 0
+      const readers = readersOf(screen, name);
+      // A backlog that is read rarely would mislead.
+      const columns = readersEveryMs(screen) > 10_000 ? readerColumns.slice(0, -1) : readerColumns;
+      return readers?.length === 0
         ? paragraph('No subscriptions. S subscribes.', width, 'muted')
-        : plainTable(readerColumns, readers, width);
+        : plainTable(columns, readers ?? [], width);
     },
   };
 }

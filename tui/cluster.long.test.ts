@@ -29,8 +29,10 @@ test('the map follows a drain, a moved leader, a killed node and its return, and
       await killAndReturn(cluster, terminal);
       await terminal.type('\tl:cluster lead\r\r');
       await terminal.until(/✔ n\d leads partition 1/);
-      for (const name of ['n2', 'n3'] as const) await cluster.kill(name);
-      await terminal.until(/n2 +✖ down.*n3 +✖ down.*! refuses messages/s);
+      await cluster.kill('n2', 'SIGTERM');
+      await terminal.until(/n2 stopped.*n2 +■ stopped/s);
+      await cluster.kill('n3');
+      await terminal.until(/n2 +■ stopped.*n3 +✖ down.*! refuses messages/s);
       await cluster.kill('n1');
       await terminal.until(/✖ disconnected.*n3 +✖ down.*✖ as they were \w+ ago/s);
     }),

@@ -5,7 +5,7 @@ import type { ContextMark } from '../client/context-mark.ts';
 import { totals } from '../commands/overview.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import type { NodesHere } from '../commands/up/cluster/cluster-members.ts';
-import { Polls } from './polls.ts';
+import { type Fetch, Polls } from './polls.ts';
 
 /** A broker that the screen can show. */
 export interface Broker {
@@ -59,8 +59,25 @@ export class Connection {
     });
   }
 
+  /** The status of the cluster. Each node that is not live also gets `stopped`. */
   cluster() {
-    return this.polls.read('cluster', (call) => this.broker.client.cluster(call));
+    const reading = this.polls.read('cluster', (call) => this.broker.client.cluster(call));
+    for (const node of reading.value?.nodes ?? [])
+      if (!node.live) Object.assign(node, { stopped: this.#wasStopped(node.name) });
+    return reading;
+  }
+
+  /** Whether a node was shut down on purpose. Only the events tell, and only admins may read them. */
+  #wasStopped(name: string): boolean {
+    const { client } = this.broker;
+    const fetch: Fetch<boolean> = async (call) => {
+      const { events } = (await client.users.me(call)).admin ? await client.clusterEvents({}, call) : { events: [] };
+      const last = events.findLast(
+        ({ code, facts }) => facts.peer === name && /^node_(joined|left|down|back)$/.test(code),
+      );
+      return last?.code === 'node_left';
+    };
+    return this.polls.read(`stopped ${name}`, fetch, { everyMs: 2_000 }).value === true;
   }
 
   async leave(): Promise<void> {

@@ -17,7 +17,7 @@ export interface TestCluster {
   readonly token: string;
   readonly folder: string;
   readonly client: Chasqui;
-  readonly kill: (name: Name) => Promise<void>;
+  readonly kill: (name: Name, signal?: NodeJS.Signals) => Promise<void>;
   readonly start: (name: Name) => Promise<void>;
 }
 
@@ -29,8 +29,8 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
       const start = async (name: Name): Promise<void> => {
         processes.set(name, spawnNode(name, folder, zookeeper.url('/cluster')));
       };
-      const kill = async (name: Name): Promise<void> => {
-        processes.get(name)?.child.kill('SIGKILL');
+      const kill = async (name: Name, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> => {
+        processes.get(name)?.child.kill(signal);
         await processes.get(name)?.ended;
       };
       const address = (name: Name): string => addressOf(join(folder, name), processes.get(name)!.pid);
@@ -46,7 +46,7 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
         for (const [name, { err }] of processes) console.error(`${name} said:\n${err().slice(-4_000)}`);
         throw error;
       } finally {
-        await Promise.all(names.map(kill));
+        await Promise.all(names.map((name) => kill(name)));
       }
     }),
   );

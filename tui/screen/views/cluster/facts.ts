@@ -16,6 +16,7 @@ export function nodeLetters({ nodes }: Cluster): string[] {
 }
 
 export function nodeState({ partitions }: Cluster, node: ClusterNode) {
+  if (node.stopped) return { text: '■ stopped', token: 'warn' } as const;
   if (!node.live) return { text: '✖ down', token: 'danger' } as const;
   if (node.draining) return { text: '▼ draining', token: 'warn' } as const;
   const isBehind = partitions.some((partition) => copyState(partition, node) === 'catching up');
@@ -42,7 +43,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     Leads: listed('leader') || 'no partition',
     Follows: listed('in sync'),
     'Catching up': listed('catching up'),
-    'Missing copies': listed('down'),
+    'Missing copies': listed('down', 'stopped'),
     'Moving here': listed('arriving'),
     'Moving away': listed('leaving'),
   };

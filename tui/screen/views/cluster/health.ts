@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 
-export type ClusterNode = Cluster['nodes'][number];
+export type ClusterNode = Cluster['nodes'][number] & { readonly stopped?: boolean };
 export type Partition = Cluster['partitions'][number];
 
 export const isStandalone = ({ coordinator }: Cluster): boolean => coordinator === 'standalone';
@@ -9,13 +9,13 @@ export const isLive = ({ nodes }: Cluster, name: string): boolean =>
   nodes.some((node) => node.name === name && node.live);
 
 /** The state of a node's copy of a partition. While a partition moves, copies are `arriving` and `leaving`. */
-export type CopyState = 'leader' | 'in sync' | 'catching up' | 'down' | 'arriving' | 'leaving' | 'none';
+export type CopyState = 'leader' | 'in sync' | 'catching up' | 'down' | 'stopped' | 'arriving' | 'leaving' | 'none';
 
-export function copyState({ leader, replicas, target }: Partition, { name, live }: ClusterNode): CopyState {
+export function copyState({ leader, replicas, target }: Partition, { name, live, stopped }: ClusterNode): CopyState {
   const replica = replicas.find(({ node }) => node === name);
   const isWanted = target?.includes(name);
   if (replica === undefined) return isWanted ? 'arriving' : 'none';
-  if (!live) return 'down';
+  if (!live) return stopped ? 'stopped' : 'down';
   if (leader === name) return 'leader';
   if (isWanted === false) return 'leaving';
   if (replica.inSync) return 'in sync';

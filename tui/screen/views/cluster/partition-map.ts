@@ -16,6 +16,7 @@ const signs = {
   'in sync': span('●', 'ok'),
   'catching up': span('○', 'warn'),
   down: span('x', 'danger'),
+  stopped: span('■', 'warn'),
   'refuses messages': span('!', 'danger'),
   'new leader': span('*', 'accent'),
   moving: span('→', 'accent'),
@@ -106,7 +107,7 @@ export class PartitionMap implements Pane {
   changeText(partition: Partition): string {
     const change = this.#screen.keep(leaderChanges).recent(partition, Date.now());
     if (change === undefined) return '';
-    return ` (${change.from ? `took over from ${change.from}` : 'elected'} ${formatAge(Date.now() - change.at)} ago)`;
+    return ` (${change.from && change.from !== partition.leader ? `took over from ${change.from}` : 'elected'} ${formatAge(Date.now() - change.at)} ago)`;
   }
 
   #gridLines(cluster: Cluster, { width, height }: Size, isFocused: boolean): Line[] {

@@ -32,6 +32,8 @@ export interface Pane {
   /** Receives typed and pasted text. In a pane with this method, letters do not run actions. */
   edit?(edit: TextEdit): void;
   isLoading?(): boolean;
+  /** Ties the cursor to its row, because the user acts on it. Returns false if the cursor has only just jumped there. */
+  holdCursor?(): boolean;
 }
 
 /** A pane and its place. An area of one row has no border. */

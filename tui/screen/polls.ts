@@ -4,6 +4,8 @@ export interface Reading<T> {
   readonly error?: unknown;
   /** Whether the first answer, or the first one since a refresh, is still missing. */
   readonly isLoading?: boolean;
+  /** Whether the answer came by itself, and not after an action of the user. */
+  readonly isUnasked?: boolean;
 }
 
 /** The options that a poll passes to the SDK. */
@@ -102,7 +104,7 @@ export class Polls {
       poll.request = new AbortController();
       const { signal } = poll.request;
       const reading = await poll.fetch({ signal, timeoutMs }).then(
-        (answer) => ({ value: answer }),
+        (answer) => ({ value: answer, isUnasked: !isLoading }),
         (failure: unknown) => ({ value, error: failure }),
       );
       if (signal.aborted) return;

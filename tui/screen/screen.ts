@@ -136,9 +136,12 @@ export class Screen {
     return page.layout(this.body).flatMap(([pane]) => (pane.actions === undefined ? [] : [pane]));
   }
 
+  /** The pane that gets the keys. It keeps the focus when another pane appears before it. */
   focused(page: Page = this.page): Pane | undefined {
     const panes = this.focusable(page);
-    return panes.find((pane) => pane === this.#focus.get(page)) ?? panes[0];
+    const pane = panes.find((each) => each === this.#focus.get(page)) ?? panes[0];
+    if (pane !== undefined) this.#focus.set(page, pane);
+    return pane;
   }
 
   focus(pane: Pane): void {

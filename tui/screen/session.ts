@@ -150,7 +150,10 @@ export class Session {
     const [pane] = screen.layout(screen.page).find(([, area]) => contains(area, column, row)) ?? [];
     const isOnFooter = row === screen.size.height - 1;
     if (screen.page.isDialog && pane === undefined && !isOnFooter) return;
-    if (pane !== undefined) screen.focus(pane);
+    if (pane !== undefined) {
+      screen.focused()?.holdCursor?.();
+      screen.focus(pane);
+    }
     if (mouse === 'click') sliceLine(this.#frame?.rows[row] ?? [], column, column + 1)[0]?.onClick?.();
     else this.#typedAhead.unshift(...Array(screen.page.isDialog ? 1 : 3).fill({ name: mouse, text: '' }));
   }
@@ -158,7 +161,11 @@ export class Session {
   #run(action: Action): void {
     const running = new AbortController();
     const refusal = this.screen.refusalOf(action);
+    const usesCursor = typeof action.key !== 'number' && action.key !== 'refresh' && action.key !== 'demo';
+    const hasJumped = usesCursor && this.screen.focused()?.holdCursor?.() === false;
     try {
+      if (hasJumped && action.changes && action.key !== 'create')
+        throw new Error('The cursor has just moved to another row. Check it, and press the key again.');
       const result = refusal === undefined ? action.run(running.signal) : this.screen.activity.tell('note', refusal);
       if (result instanceof Promise) void this.#await(result, running);
     } catch (error) {

@@ -175,7 +175,8 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
     const actions = here();
     const elsewhere = { name: '', refusal: 'This key does nothing here.', run: () => {} };
     const ofKeys = Object.entries(keyTable).map(([key, { keys, meaning }]) => {
-      const action = actions.find((each) => each.key === key);
+      const bound = actions.filter((each) => each.key === key);
+      const action = bound.find((each) => screen.refusalOf(each) === undefined) ?? bound[0];
       const entry = { ...elsewhere, keys: keys.map(keyLabel).join(' '), about: meaning };
       return action === undefined ? entry : { ...entry, refusal: screen.refusalOf(action), run: action.run };
     });

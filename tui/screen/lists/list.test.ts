@@ -80,4 +80,32 @@ test('the mouse chooses a row, a tab or a footer key, and the wheel scrolls', ()
     assert.not.match(await ui.click('Esc cancel'), 'Create a topic');
   }));
 
+test('an unused cursor returns to the worst row, and a key meant for the old row does nothing', () =>
+  withScreen({ view: 'queues', given: (client) => client.queues.create({ name: 'calm' }) }, async (ui, client) => {
+    await ui.resize(80, 24);
+    await ui.press('5');
+    for (let index = 0; index < 12; index++) {
+      await client.queues.create({ name: nameOf(index) });
+      await client.queue(nameOf(index)).send({ payload: 1 });
+    }
+    assert.match(await ui.press('1z'), /▸ ! +q-000.* 1 of 13 .*The cursor has just moved/s);
+    assert.match(await ui.press('ra'), /▸ +q-000.* 13 of 13 /s, 'a cursor that was used stays on its queue');
+  }));
+
+test('on home a new problem does not take the focus, and the cursor stays on a queue whose problem changes', () =>
+  withScreen({ given: (client) => client.queues.create({ name: 'calm' }) }, async (ui, client) => {
+    for (const name of ['one', 'two']) {
+      await client.queues.create({ name });
+      await client.queue(name).send({ payload: 1 });
+    }
+    await ui.press('<ctrl-r>y<tab>gzy');
+    assert.equal(ui.copied, ['calm', 'one']);
+  }));
+
+test('a queue that is named like a command can be reached by its name', () =>
+  withScreen({ view: 'queues', given: createShop }, async (ui, client) => {
+    await client.queues.create({ name: 'pause' });
+    assert.match(await ui.press(':pause<down><enter>'), /▸ +pause /);
+  }));
+
 test.run();

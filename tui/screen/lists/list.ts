@@ -56,6 +56,8 @@ export type ListSpec<Row> = Source<Row> & {
   scope?(): string;
   /** The end at which the cursor stays while rows arrive. Otherwise the cursor stays on its row. */
   follows?(): 'first' | 'last' | undefined;
+  /** Whether the first rows matter most. A cursor that the user has not used never scrolls them out of sight. */
+  readonly isRanking?: boolean;
   /** Called before the user moves the cursor. */
   onMove?(by: number): void;
   /** The number of rows, if more exist than the source has loaded. */
@@ -66,6 +68,8 @@ export type ListSpec<Row> = Source<Row> & {
 
 const noRows = { items: [], start: 0, total: 0 };
 const searchHistory = (): string[] => [];
+/** The time that a person needs to notice that the cursor has jumped. */
+const reactionMs = 1_000;
 let requestCount = 0;
 
 /** The list model of all views: paging, search, order, selection and marks. */
@@ -87,6 +91,10 @@ export class List<Row> implements Pane {
   /** The first visible row, as a position in the whole list. */
   #top = 0;
   #height = 10;
+  /** Whether the user has chosen the selected row, or acted on it. */
+  #isHeld = false;
+  /** The time at which the cursor went to another row by itself. Infinity while that row is loading. */
+  #jumpedAt = -Infinity;
   readonly #marks = new Set<string>();
 
   constructor(screen: Screen, spec: ListSpec<Row>) {
@@ -123,6 +131,15 @@ export class List<Row> implements Pane {
     return isLoading && error === undefined;
   }
 
+  holdCursor(): boolean {
+    const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
+    // The screen still shows the old row, so the jump is called off.
+    if (this.#jumpedAt === Infinity) this.#reload(this.#here());
+    this.#isHeld = true;
+    this.#jumpedAt = -Infinity;
+    return wasSeen;
+  }
+
   /** Selects a row as soon as it is loaded. Clears a search that hides the row. */
   select(id: string): void {
     if (!this.rows.some((row) => this.#spec.id(row) === id)) this.#search = '';
@@ -134,6 +151,7 @@ export class List<Row> implements Pane {
     const { length } = this.rows;
     if (!Number.isFinite(by) && !this.#isLoaded(by)) this.#reload(by < 0 ? 'first' : 'last');
     else this.#index = clamp(this.#index + by, 0, length - 1);
+    this.#isHeld = by !== -Infinity;
     const isNearEdge = !this.#isLoaded(this.#height) || !this.#isLoaded(-this.#height);
     if (isNearEdge && !this.isLoading()) this.#request = ++requestCount;
   }
@@ -218,11 +236,26 @@ export class List<Row> implements Pane {
     const isTooEarly = isLoading && typeof this.#target === 'object';
     if (value !== undefined && value !== this.#answer && !isTooEarly) {
       this.#answer = value;
-      this.#take('items' in value ? value : this.#arrange(value));
+      this.#takeAnswer(value, reading.isUnasked);
+      if (this.#target !== undefined) return this.#load();
     } else if (error !== undefined && this.#target !== undefined) this.#window = noRows;
     const end = this.#spec.follows?.();
     if (end !== undefined) this.#index = end === 'first' ? 0 : Math.max(0, this.#window.items.length - 1);
     return reading;
+  }
+
+  /** Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on the first page. */
+  #takeAnswer(answer: Window<Row> | readonly Row[], isUnasked = false): void {
+    const { id, isRanking } = this.#spec;
+    const expected = isUnasked && this.#target === undefined ? this.#window.items[this.#index] : undefined;
+    this.#take('items' in answer ? answer : this.#arrange(answer));
+    if (!isRanking) return;
+    const row = this.#window.items[this.#index];
+    const hasJumped = expected !== undefined && row !== undefined && id(row) !== id(expected);
+    if (hasJumped || this.#jumpedAt === Infinity) this.#jumpedAt = performance.now();
+    if (this.#isHeld || this.#window.start + this.#index < this.#height) return;
+    this.#jumpedAt = Infinity;
+    this.#reload('first');
   }
 
   #read(): Reading<Window<Row> | readonly Row[]> {
@@ -266,6 +299,7 @@ export class List<Row> implements Pane {
 
   #reload(target: WindowQuery['at']): void {
     this.#target = target;
+    this.#isHeld = target !== 'first';
     this.#answer = undefined;
     this.#request = ++requestCount;
   }

@@ -91,4 +91,8 @@ test('whatever is typed, the cursor stays inside the text and on a character', (
   );
 });
 
+test('the cursor reaches an empty first line', () => {
+  assert.is(editField({ value: '\nab', cursor: 2 }, { kind: 'move', by: 'line-up' }).cursor, 0);
+});
+
 test.run();

@@ -82,7 +82,7 @@ function target(field: TextField, motion: Motion): number {
 }
 
 function lineStart(value: string, cursor: number): number {
-  return value.lastIndexOf('\n', cursor - 1) + 1;
+  return cursor === 0 ? 0 : value.lastIndexOf('\n', cursor - 1) + 1;
 }
 
 function lineEnd(value: string, cursor: number): number {

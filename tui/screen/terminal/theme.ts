@@ -10,8 +10,6 @@ const styles = {
   plain: [],
   muted: [dim],
   title: [bold],
-  heading: [underline, dim],
-  'heading-ordered': [underline, bold],
   accent: [cyan],
   ok: [green],
   warn: [yellow],

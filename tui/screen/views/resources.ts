@@ -1,6 +1,7 @@
 // The parts that the views of queues, subscriptions and topics share.
 import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/list-search.ts';
 import { type Listed, listWindow } from '../../commands/overview.ts';
+import { verbs } from '../../commands/verbs.ts';
 import { type Column, nameColumn } from '../lists/columns.ts';
 import type { List, Window, WindowQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
@@ -88,7 +89,8 @@ export function namesFor(screen: Screen, noun: Noun, typed: string): readonly st
 export const resourceCommands = (screen: Screen, noun: Noun, typed: string): Action[] => [
   createAction(screen, noun),
   ...namesFor(screen, noun, typed).map((name) => ({
-    name: `${noun} ${name}`,
+    // A command of the same name would hide the entry.
+    name: `${Object.hasOwn(verbs, `${noun} ${name}`) || /^(receive|read)$/.test(name) ? 'go to ' : ''}${noun} ${name}`,
     label: `Go to this ${words[noun]}`,
     run: () => showResource(screen, noun, name),
   })),

@@ -42,7 +42,7 @@ function countOf(title: string, field: 'inFlight' | 'waiting' | 'dropped'): Colu
 }
 
 const columns: readonly Column<MqttClient>[] = [
-  { title: 'client', cut: 'end', minWidth: 12, text: ({ client }) => client },
+  { title: 'client', cut: 'middle', minWidth: 12, text: ({ client }) => client },
   { title: 'user', cut: 'end', minWidth: 6, text: ({ user }) => user },
   {
     title: 'state',

@@ -16,6 +16,8 @@ test('Enter connects only this screen, and U makes a context the default of shel
       await using client = await connect({ context: 'ana' });
       await using ui = new TestScreen(client, { contextName: 'ana', view: 'contexts', isSteady: true });
       await ui.expectFrames('contexts');
+      await using reader = new TestScreen(client, { view: 'contexts', isReadOnly: true });
+      assert.match(await reader.press('jU'), 'This screen is read-only');
       assert.match(await ui.press('d'), 'This screen uses ana.');
       assert.match(await ui.press('jd<enter>'), 'Type bob to confirm.');
       assert.match(await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`), 'Log in to other');

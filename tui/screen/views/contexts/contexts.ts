@@ -93,7 +93,6 @@ function contextActions(screen: Screen, { name, current, protected: isProtected 
       verb: 'context use',
       key: 'useContext',
       label: 'use in shells',
-      changes: false,
       refusal: current && `Shells already use ${name}.`,
     }),
     verbAction(screen, {

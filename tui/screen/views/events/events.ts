@@ -29,6 +29,7 @@ function eventsPage(screen: Screen): Page {
     title: 'Events of the last day',
     noun: 'event',
     order: 'time',
+    isRanking: true,
     id: ({ id }) => id,
     rows: () => screen.read('events', fetchEvents, { everyMs: 2_000 }),
     searchText: ({ node, level, code, text }) => `${node} ${level} ${code} ${text}`,

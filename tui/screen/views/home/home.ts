@@ -50,6 +50,7 @@ function homePage(screen: Screen): Page {
     title: 'Top queues and subscriptions',
     noun: 'queue or subscription',
     order: 'backlog',
+    isRanking: true,
     id: idOf,
     window: async (query, call) => {
       const items = await fetchTop(screen, query, call);
@@ -101,7 +102,9 @@ function overviewPane(screen: Screen): Pane {
       if (totals === undefined) return { title, lines: [] };
       const stored = connection.cluster().value?.storage.bytes;
       const facts = [
-        ...(totals.missingPartitions ? [`Without ${counted(totals.missingPartitions, 'leaderless partition')}`] : []),
+        ...(totals.missingPartitions
+          ? [`Not counted: ${counted(totals.missingPartitions, 'partition')} without a leader`]
+          : []),
         `${counted(totals.messages, 'message')} waiting`,
         counted(totals.dead, 'dead letter') + trend('dead'),
         `redelivered ${formatRate(totals.redeliveredPerSecond)}/s${trend('redeliveredPerSecond')}`,
@@ -133,6 +136,7 @@ function attentionList(screen: Screen): List<Problem> {
       span(list.rows.length < groupsMax ? '' : '  only the worst; 1 and 3 list all', 'muted'),
     ],
     noun: 'problem',
+    isRanking: true,
     id: ({ id }) => id,
     rows: () => {
       const groups = screen.read('attention', (call) => fetchTop(screen, { search: '', sort: 'trouble' }, call));
@@ -171,9 +175,9 @@ function problemsOfCluster(screen: Screen): Problem[] {
 const problemsOfGroup = (screen: Screen, group: Group): Problem[] =>
   troublesIn(group.why)
     .filter(({ cause }, index) => index === 0 || cause === 'dead_letters')
-    .map((reason) => ({
+    .map((reason, index) => ({
       ...lookOf(reason),
-      id: `${idOf(group)} ${reason.cause}`,
+      id: `${idOf(group)} ${index}`,
       about: group.name,
       text: reasonText(reason),
       actions: () => actionsOn(screen, group),

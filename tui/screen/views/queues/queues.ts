@@ -16,6 +16,7 @@ import {
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { GroupBrowser } from '../../messages/group-browser.ts';
+import { isLeaderless } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
@@ -78,6 +79,7 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
     title,
     noun: words[noun],
     order: 'trouble, then backlog',
+    isRanking: true,
     id: ({ name }) => name,
     window: (query, call) => fetchWindow(screen, noun, query, call),
     searchHint,
@@ -98,8 +100,6 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
   });
 }
 
-/** Whether a partition has no leader. The counts are unknown then. */
-const isLeaderless = ({ why }: Group): boolean => why[0]?.cause === 'no_leader';
 const isFull = ({ why }: Group): boolean => why.some(({ cause }) => cause === 'full');
 
 export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[] {
@@ -114,12 +114,11 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
       counts,
       options: { maxLength },
     } = group;
-    if (isLeaderless(group)) return '?';
     return isFull(group) && maxLength > 0
-      ? `${formatShort(counts.ready)} of ${formatShort(maxLength)}`
+      ? `${formatShort(waitingIn(group))} of ${formatShort(maxLength)}`
       : countText(counts.ready);
   };
-  return [
+  const columns: Column<Group>[] = [
     {
       title: '',
       minWidth: 1,
@@ -155,6 +154,11 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
     resourceColumns.owner,
     resourceColumns.description,
   ];
+  return columns.map((column) =>
+    column.align === 'right'
+      ? { ...column, text: (group) => (isLeaderless(group) ? '?' : column.text(group)) }
+      : column,
+  );
 }
 
 /** The actions that change a group. Home has them too, because its verdicts name their keys. */
@@ -240,7 +244,7 @@ function groupDetails(screen: Screen, group: Group, width: number): Details {
     facts: [
       ...('filter' in group ? [`filter ${group.filter}`] : []),
       ...optionDetails(groupOptions, options).map((detail) => detail.join(' ')),
-      `size ${bytesText(bytes)}`,
+      `size ${isLeaderless(group) ? '?' : bytesText(bytes)}`,
       `owner ${owner}`,
     ],
     table: () => consumerLines(screen, group, width),

@@ -51,6 +51,8 @@ export interface Page {
   select?(name: string): void;
   /** Whether quitting would lose text that the user typed. */
   hasUnsentText?(): boolean;
+  /** Called when the user switches to the view. */
+  onShow?(): void;
   onClose?(): void;
 }
 

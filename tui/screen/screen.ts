@@ -107,6 +107,7 @@ export class Screen {
     this.#closeAll();
     this.view = this.views.find(({ name }) => name === viewName);
     this.#focus.delete(this.page);
+    this.page.onShow?.();
     if (rowName !== undefined) this.page.select?.(rowName);
   }
 

@@ -100,6 +100,11 @@ test('on home a new problem does not take the focus, and the cursor stays on a q
     }
     await ui.press('<ctrl-r>y<tab>gzy');
     assert.equal(ui.copied, ['calm', 'one']);
+    for (const name of ['one', 'two']) await client.queues.remove(name);
+    await ui.press('<ctrl-r>z');
+    assert.not.ok((await client.queues.info('calm')).paused, 'a key for a solved problem hits no other queue');
+    await ui.press('1');
+    assert.match(await ui.press('0y'), 'Copied calm.');
   }));
 
 test('a queue that is named like a command can be reached by its name', () =>

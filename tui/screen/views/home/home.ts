@@ -70,11 +70,17 @@ function homePage(screen: Screen): Page {
   const overview = overviewPane(screen);
   // Without problems the pane takes no focus, so the cursor starts in the other list.
   const allWell: Pane = { draw: (size) => attention.draw(size, false) };
+  // The pane keeps the focus when its last problem goes, or the next key would hit a queue of the other list.
+  let hadProblems = false;
   return {
+    onShow: () => {
+      hadProblems = false;
+    },
     layout: (area) => {
       const [upper, rest] = splitRows(area, area.height < 20 ? 3 : 4 + 2 * Math.floor(area.height / 11));
       const { length } = attention.rows;
-      const isWell = length === 0 && attention.search === '' && !attention.isLoading();
+      hadProblems ||= length > 0 && !attention.isLoading();
+      const isWell = !hadProblems && attention.search === '' && !attention.isLoading();
       const [middle, lower] = splitRows(rest, clamp(length + 3, 3, Math.ceil(rest.height / 2)));
       return [
         [overview, upper],

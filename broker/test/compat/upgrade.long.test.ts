@@ -98,7 +98,7 @@ class Operator {
 }
 
 /** Sends a message to itself through a persistent MQTT session. Resolves with the payload, or the reason of a refusal. */
-async function useMqtt({ name, mqttAddress }: ServedNode): Promise<string> {
+async function tryMqtt({ name, mqttAddress }: ServedNode): Promise<string> {
   const client = new PacketClient(mqttAddress!);
   try {
     const { connack } = await client.connect({
@@ -141,14 +141,14 @@ async function upgrade(cluster: FaultCluster): Promise<void> {
     assert.is(await operator.use(n1, attemptAfterTemporaryNack), 1);
   });
   await operator.letLead(n3);
-  for (const node of [n1, n2]) assert.match(await useMqtt(node), 'MQTT starts when every node');
+  for (const node of [n1, n2]) assert.match(await tryMqtt(node), 'MQTT starts when every node');
 
   await n3.stop();
   assert.match(await operator.describeQueue(n2), /upgrade_needed.*n3 is down/);
   await operator.restart(n3, 'new');
   await operator.until('the level rises', n3, ({ featureLevel }) => featureLevel === supportedFeatureLevel);
   assert.is(await operator.describeQueue(n3), 'accepted');
-  for (const node of [n1, n2, n3]) await waitUntil('MQTT serves', async () => (await useMqtt(node)) === 'served');
+  for (const node of [n1, n2, n3]) await waitUntil('MQTT serves', async () => (await tryMqtt(node)) === 'served');
 
   // From now on the old release is refused, and leaves the store usable.
   await n3.stop();

@@ -43,10 +43,10 @@ export class Connection {
    * Returns the connection's user and rights for one broker operation, and counts that operation against the user's
    * rate limit. Throws if the connection is no longer logged in.
    */
-  identify(): Identity {
+  readonly identify = (): Identity => {
     if (!this.isValid()) throw this.signal.reason;
     return this.#host.identify(this.#claims);
-  }
+  };
 
   /** Counts one operation against the user's rate limit and returns 0. If the limit is used up, returns the ms to wait. */
   takeCall(): number {

@@ -96,7 +96,9 @@ async function fanOut(port: number, seconds: number): Promise<Done> {
 async function startMosquitto(folder: string): Promise<Measured & Disposable & { port: number }> {
   const [port] = (await freePorts(1)) as [number];
   const file = join(folder, 'mosquitto.conf');
-  writeFileSync(file, `listener ${port} 127.0.0.1\nallow_anonymous true\nmax_queued_messages 100000\n`);
+  // Without TCP_NODELAY, Mosquitto's acks to the bare socket wait 40 ms each round. That would be an unfair comparison.
+  const settings = 'allow_anonymous true\nmax_queued_messages 100000\nset_tcp_nodelay true';
+  writeFileSync(file, `listener ${port} 127.0.0.1\n${settings}\n`);
   const child = spawn('/usr/sbin/mosquitto', ['-c', file], { stdio: ['ignore', 'ignore', 'pipe'] });
   await once(child, 'spawn').catch(() =>
     Promise.reject(new Error('This bench needs Mosquitto: apt-get install mosquitto')),

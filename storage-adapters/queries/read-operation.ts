@@ -163,7 +163,7 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   readonly #until: number;
   #fetched: Row[] = [];
   #atOnce = 4;
-  /** The average number of offsets per segment in the last fetch. */
+  /** The average number of log offsets that one table row covered in the last query. It sizes the next query. */
   #span = 1;
 
   constructor(partition: number, wanted: Wanted, columns = segmentColumns) {

@@ -298,7 +298,7 @@ test('a field that is wrong is refused before anything is sent', async () => {
     async ({ client, node }) => {
       const wrong: [Record<string, unknown>, string][] = [
         [{ payload: undefined }, '/payload'],
-        [{ payload: 1, priority: 5 }, '/priority'],
+        [{ payload: 1, urgency: 5 }, '/urgency'],
         [{ payload: 1, toString: 5 }, '/toString'],
         [{ payload: 1, delayMs: 1.5 }, '/delayMs'],
         [{ payload: 1, ttlMs: 0 }, '/ttlMs'],

@@ -126,7 +126,14 @@ test('a wait for stats ends like a wait for messages', () => {
   };
   const stats: Router['stats'] = (_actor, query, signal) =>
     new Promise((resolve) => {
-      assert.equal(query, { scope: 'names', names: ['a', 'b'], limit: 100, cursor: 'c', waitMs: 60_000 });
+      assert.equal(query, {
+        scope: 'names',
+        names: ['a', 'b'],
+        limit: 100,
+        cursor: 'c',
+        waitMs: 60_000,
+        seconds: undefined,
+      });
       signal.addEventListener('abort', () => resolve({ cursor: 'd', at: 0, node, queues: [] }));
       began.resolve();
     });

@@ -52,7 +52,7 @@ const clocksAgainMs = 50;
 /** Timeout for reading one partition's leader and replicas from the coordinator. */
 const readMs = 500;
 
-/** The nodes of the cluster with their own descriptions, for `cluster status`. */
+/** The cluster's controller, and the live status that each node reports, for `cluster status`. */
 export interface ClusterDescription {
   /** `standalone` or `zookeeper`. */
   readonly coordinator: string;

@@ -25,7 +25,12 @@ async function lookAround(asker: QueueAsker, waiting: number): Promise<void> {
 /** Fills the disk with another file. */
 function fillDisk(disk: string, leftBytes: number): void {
   const { bavail, bsize } = statfsSync(disk);
-  writeFileSync(join(disk, 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - leftBytes)), { flag: 'a' });
+  try {
+    writeFileSync(join(disk, 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - leftBytes)), { flag: 'a' });
+  } catch (error) {
+    // The node may have taken some of the space meanwhile.
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+  }
 }
 
 /** Acks until the disk has no space for the smallest entry. Returns the delivery whose ack was refused. */

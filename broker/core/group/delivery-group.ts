@@ -173,7 +173,8 @@ export class DeliveryGroup {
   /** Whether a seek has requeued so many messages that it must wait for consumers to ack some. This bounds memory. */
   get isSeekStalled(): boolean {
     // Only messages that the seek has processed count, since consumers cannot receive the others.
-    return this.seek !== undefined && this.returned.indexFrom(this.seek.next) >= limits.returnedMax / 2;
+    if (this.seek === undefined || this.returned.indexFrom(this.seek.next) < limits.returnedMax / 2) return false;
+    return !this.index?.waitsForSeek(this.returned, this.seek.next);
   }
 
   maxAttemptsOf(offset: number): number {
@@ -295,8 +296,8 @@ export class DeliveryGroup {
 
   /** Makes scheduled messages ready. */
   due(offsets: readonly number[]): void {
+    this.index?.makeDue(offsets.map((offset) => this.scheduled.get(offset)!));
     this.#sets.makeReady(offsets);
-    this.index?.setState(offsets, 'ready');
   }
 
   /** Makes dead letters ready again, with the new deadline `expiresAt` (0 for none). */

@@ -119,11 +119,6 @@ export class GroupFold implements Fold {
     return this.#subscriptions.size === 0 ? [] : this.#subscriptions.matches(address.split('/'));
   }
 
-  /** Whether the partition has topics or subscriptions. They share stored messages, selected by address. */
-  get sharesRows(): boolean {
-    return this.topics.size > 0 || this.#subscriptions.size > 0;
-  }
-
   /**
    * Whether a log entry older than the retained history is still needed. `stream` is the message's queue or topic id,
    * or 0 for other entries. `address` is empty for a queue. Undefined if the answer needs an omitted `address`.

@@ -1,6 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IFilledMessage, IMessage, IOrderBlock, IRetry } from '../../../proto/log-messages.ts';
 import { DeliveryOrder, indexedStates, type OrderedMessage, usesKeys } from './delivery-order.ts';
+import type { Exception, ExceptionSet } from './exception-set.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import type { GroupOptions } from './group-options.ts';
 import { type BlockObserver, blockRowsMax, type Row, SortedTable, TableBlock } from './sorted-table.ts';
@@ -121,6 +122,22 @@ export class OrderIndex {
       const joins = before.state === 'delayed' || before.state === 'dead';
       this.#write(before, { ...before, state, round: joins ? this.order.lastRound(before.key, offset) : before.round });
     }
+  }
+
+  /** Marks scheduled messages as ready. They join their keys in the order of their due times. */
+  makeDue(messages: readonly Exception[]): void {
+    for (const { offset } of messages.toSorted((a, b) => a.at - b.at)) this.setState([offset], 'ready');
+  }
+
+  /**
+   * Whether the requeued messages before a seek's position `next` wait behind later messages with their keys. Consumers
+   * cannot get them until the seek continues. To stay cheap, it checks only the first and the last.
+   */
+  waitsForSeek(returned: Pick<ExceptionSet, 'at' | 'indexFrom'>, next: number): boolean {
+    return [0, returned.indexFrom(next) - 1].every((position) => {
+      const message = this.get(returned.at(position).offset);
+      return message !== undefined && (this.order.blockerOf(message) ?? 0) >= next;
+    });
   }
 
   /**

@@ -171,4 +171,11 @@ test('blocked keys take under 64 bytes each, need no timer or read, and a checkp
   assert.is(leader.fold.takeDirtyParts().length, 2);
 });
 
+test('delayed messages of one key keep the order of their due times after an outage', () => {
+  const leader = new OneQueueLeader({ ordered: 'key' });
+  leader.send(...[500, 100, 100].map((delay, index) => ({ size: index + 1, key: 'a', dueAt: leader.now + delay })));
+  leader.tick(600);
+  assert.equal(sizesOf(drain(leader)), [2, 3, 1]);
+});
+
 test.run();

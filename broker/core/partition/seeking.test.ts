@@ -396,4 +396,22 @@ test('after any history, a seek ends all earlier messages and delivers each late
   );
 });
 
+test('redriven messages that wait behind a later message of their key do not block a seek', () => {
+  const leader = new SeekingLeader({ ordered: 'key' }, { earlier: 0 });
+  const message = { stream: topic.id, address: 't/x', key: 'a', keyHash: 1 };
+  const messages = new Array(7).fill({ message, sequence: 0 });
+  leader.request({ type: 'publish', messages, producer: undefined });
+  for (let dead = 0; dead < 6; dead++) leader.settle(leader.receive(1), { kind: 'reject', reason: '' });
+  leader.request({ type: 'redrive', group, offsets: undefined, by: 'u' });
+  const { returnedMax } = limits;
+  Object.assign(limits, { returnedMax: 4 });
+  try {
+    leader.seek(0);
+    for (const _ of messages) leader.settle(leader.receive(1), ack);
+    assert.equal([leader.group.seek, leader.group.acked], [undefined, 7]);
+  } finally {
+    Object.assign(limits, { returnedMax });
+  }
+});
+
 test.run();

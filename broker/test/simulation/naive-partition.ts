@@ -325,7 +325,7 @@ export class NaivePartition {
   #due(group: number, offsets: readonly number[], now: number): void {
     const queue = this.#live(group);
     must(offsets.length > 0 && isAscending(offsets), 'due offsets ascend');
-    for (const offset of offsets) {
+    for (const offset of offsets.toSorted((a, b) => find(queue, a).dueAt - find(queue, b).dueAt)) {
       const message = find(queue, offset);
       must(message.state === 'scheduled', `${offset} comes due and is ${message.state}`);
       must(message.dueAt <= now, `${offset} is due at ${message.dueAt}, not at ${now}`);

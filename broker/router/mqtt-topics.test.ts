@@ -240,4 +240,34 @@ test('a reader withholds the messages of a private topic that is deleted while t
     assert.equal(lines, ['home/early=rest']);
   }));
 
+test('a message is not retried even once after its publisher has gone', () =>
+  withRuntime(async (rig) => {
+    await publish(rig, ['home=will']);
+    const runner = await runnerOf(rig, 'home');
+    const request = runner.request.bind(runner);
+    runner.request = async () => {
+      runner.request = request;
+      return { type: 'refused', refused: 'partition_unavailable' };
+    };
+    const message = { name: 'home', payload: Buffer.from('online'), qos: 1, retain: false } as const;
+    await rig.router.mqttTopics.publish(ann, [message], AbortSignal.abort());
+    assert.equal(await stored(rig, 'home'), ['home=will']);
+  }));
+
+test('an interrupted deletion of a topic delays only the messages of that topic', () =>
+  withRuntime(async (rig) => {
+    await rig.router.mqttTopics.prepare(ann, 'idle');
+    await rig.router.topics.create(ann, 'home', { partitions: rig.runtime.cluster.partitions });
+    const { id, catalogOffset } = rig.runtime.catalog.log.fold.topics.get('idle')!;
+    await (await runnerOf(rig, 'idle')).request({ type: 'seal', group: id, definedAt: catalogOffset });
+    const results: string[] = [];
+    const send = (lines: string[]) => void publish(rig, lines).then((codes) => results.push(...codes));
+    send(['idle=1', 'idle=2']);
+    send(Array.from({ length: 100 }, (_, index) => `home/${index}=x`));
+    await waitUntil('the other topic has its messages', () => results.length === 100);
+    send(['idle=3']);
+    await passUntil(rig, 'the topic is created again', () => results.length === 103, 500);
+    assert.equal([[...new Set(results)], await stored(rig, 'idle')], [['ok'], ['idle=1', 'idle=2', 'idle=3']]);
+  }));
+
 test.run();

@@ -15,7 +15,7 @@ import { type LiveListener, LiveReader } from './topics/live-reader.ts';
 import { PublishQueue } from './topics/publish-queue.ts';
 import { asBrokerError, isTemporary, retrying } from './topics/retry.ts';
 
-export type { LiveMessage, LiveReader } from './topics/live-reader.ts';
+export type { LiveMessage, LiveReader, Positions } from './topics/live-reader.ts';
 
 export interface MqttMessage {
   /** The MQTT topic name. */
@@ -43,6 +43,8 @@ interface Unanswered {
 }
 
 const defaultContentType = 'application/octet-stream';
+/** The pause between attempts to publish to a topic that is being deleted. */
+const deletionRetryMs = 200;
 
 /** The router's calls for MQTT. They take topic names and filters as the client wrote them. */
 export class MqttTopics {
@@ -51,7 +53,7 @@ export class MqttTopics {
   readonly #queues: readonly PublishQueue[];
   /** Caches the publish buffers of each topic's partitions, so that the topic name is not hashed for every message. */
   readonly #queuesOf = new WeakMap<TopicRecord, readonly PublishQueue[]>();
-  /** The messages that wait for their topic to be created, in order, by topic name. */
+  /** The messages that wait for their topic to be created or deleted, in order, by topic name. */
   readonly #held = new Map<string, Unanswered[]>();
 
   constructor(directory: Directory, automatic: AutomaticTopics) {
@@ -163,8 +165,10 @@ export class MqttTopics {
       ...given.exactlyOnce,
     };
     const finish = (result: SendResult) => {
+      const code = 'error' in result ? result.error.code : undefined;
       // The topic was deleted while the message waited.
-      if ('error' in result && result.error.code === 'topic_not_found') this.#route(unanswered);
+      if (code === 'topic_not_found') this.#route(unanswered);
+      else if (code === 'partition_unavailable') this.#holdForDeletion(topic.name, unanswered);
       else unanswered.finish(result);
     };
     this.#queueFor(topic, address).add({ message, ttlMs: given.ttlMs, signal, finish });
@@ -178,6 +182,21 @@ export class MqttTopics {
       this.#queuesOf.set(topic, queues);
     }
     return queues[queues.length === 1 ? 0 : hashText(address.slice(topic.name.length + 1)) % queues.length]!;
+  }
+
+  /** Sets a message aside while its topic is being deleted, so that the partition's other topics do not wait. */
+  #holdForDeletion(name: string, unanswered: Unanswered): void {
+    if (this.#held.has(name)) {
+      this.#held.get(name)!.push(unanswered);
+      return;
+    }
+    this.#held.set(name, [unanswered]);
+    this.#directory.runtime.after(deletionRetryMs, () => {
+      this.#dropAbandoned(name);
+      const held = this.#held.get(name)!;
+      this.#held.delete(name);
+      for (const one of held) this.#route(one);
+    });
   }
 
   async #holdForCreation(name: string, first: Unanswered): Promise<void> {
@@ -194,9 +213,7 @@ export class MqttTopics {
     }
   }
 
-  /**
-   * Fails the messages that wait for topic `name` to be created if their publishers left. Returns whether any remain.
-   */
+  /** Fails the messages that wait for topic `name` if their publishers left. Returns whether any remain. */
   #dropAbandoned(name: string): boolean {
     const byState = ({ signal }: Unanswered) => (signal?.aborted ? 'abandoned' : 'wanted');
     const { abandoned = [], wanted = [] } = Object.groupBy(this.#held.get(name)!, byState);

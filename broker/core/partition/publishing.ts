@@ -13,6 +13,12 @@ import type { LeaderState } from './leader-state.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
 import type { InputOf, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
 
+/** The refusal of a whole publish because of one of its queues or topics. */
+interface TargetRefused extends Refused {
+  /** The topic's id, if it is closed for deletion. The sender can retry without that topic's messages. */
+  readonly sealedTopic?: number;
+}
+
 const tooManyUncommitted: Refused = {
   refused: 'too_many_requests',
   detail: 'Too many bytes are waiting for replication.',
@@ -79,13 +85,13 @@ export class Publishing {
 
   publish(input: InputOf<'publish'>): void {
     const unknown = this.#unknownTargetIn(input.messages);
-    if (unknown !== undefined) this.#leader.refuse(input.id, unknown.refused, unknown.detail);
+    if (unknown !== undefined) this.#leader.reply(input.id, { type: 'refused', ...unknown });
     else if (this.#leader.limited.isEmpty || this.#overflow.isReadyFor(input.messages)) this.#admit(input);
     else this.#leader.deferred.publishes.push(input);
   }
 
   /** Returns a refusal for the whole publish if this partition lacks one of its queues or topics, or is deleting it. */
-  #unknownTargetIn(messages: readonly PublishMessage[]): Refused | undefined {
+  #unknownTargetIn(messages: readonly PublishMessage[]): TargetRefused | undefined {
     // The sender's catalog is then ahead, or it is behind and the name may have been reused. The whole request is
     // refused, so that it uses no sequence number and can be repeated. Stream 0 marks a target that the sender already
     // knows to be missing.
@@ -100,10 +106,13 @@ export class Publishing {
     return undefined;
   }
 
-  #absenceOf(id: number, kind: 'topic' | 'queue'): Refused | undefined {
+  #absenceOf(id: number, kind: 'topic' | 'queue'): TargetRefused | undefined {
     const { fold, removing } = this.#leader;
     const isSealed = this.#leader.isSealed(id) || fold.topics.get(id)?.isSealed;
-    if (isSealed) return { refused: 'partition_unavailable', detail: `The ${kind} is being deleted.` };
+    if (isSealed) {
+      const detail = `The ${kind} is being deleted.`;
+      return { refused: 'partition_unavailable', detail, ...(kind === 'topic' && { sealedTopic: id }) };
+    }
     const isHere = (kind === 'topic' ? fold.topics : fold.groups).has(id);
     if (isHere && !removing.has(id)) return undefined;
     if (isHere || fold.hasRemoved(id)) return { refused: `${kind}_not_found` };

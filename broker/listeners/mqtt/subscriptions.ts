@@ -1,6 +1,7 @@
 import { matchesMqttFilter, parseShare } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
+import type { Positions } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { toMqttError } from './mqtt-context.ts';
@@ -22,6 +23,12 @@ import { isSystemTopic, type Match, Subscriber, type Subscription, sendingOf } f
 
 /** A filter in force, and the object that delivers its messages. */
 type Active = Subscription | SharedConsumer;
+
+/** A subscription that waits for its retained messages. Messages from `subscribedAt` on reach it as new ones. */
+interface RetainedRequest {
+  readonly subscription: Subscription;
+  readonly subscribedAt: Positions;
+}
 
 /** The bits in which a persistent session stores the options of a filter. */
 const flagBits = { noLocal: 1, retainAsPublished: 2 };
@@ -47,7 +54,7 @@ export class Subscriptions {
   /** The filters for which the node's reader follows the log on behalf of this client. */
   readonly #watched = new Set<string>();
   /** Subscriptions whose retained messages are still to be sent, by filter. Undefined while none are being sent. */
-  #retainedDue: Map<string, Subscription> | undefined;
+  #retainedDue: Map<string, RetainedRequest> | undefined;
 
   constructor(client: ClientState, live: LiveDelivery) {
     this.#client = client;
@@ -89,6 +96,7 @@ export class Subscriptions {
     const granted = () => requests.filter(({ filter }) => !refusals.has(filter));
     const resume = this.#pump?.pause();
     await this.#store(granted(), refusals);
+    const newlyWatched = granted().filter(({ filter }) => !this.#watched.has(filter));
     await Promise.all(granted().map((request) => this.#watch(request)));
     if (connection.isClosed) return;
     const codes = requests.map(({ filter, qos }) =>
@@ -100,6 +108,10 @@ export class Subscriptions {
       connection.withReason(text, (reasonString) => encodeSuback(connection.version!, packetId, codes, reasonString)),
     );
     if (!connection.isClosed) for (const request of granted()) this.#activate(request);
+    for (const { filter } of newlyWatched) {
+      const active = this.active.get(filter);
+      if (!(active instanceof SharedConsumer) && active?.isDurable) this.#unwatch(filter);
+    }
     resume?.();
   }
 
@@ -184,16 +196,22 @@ export class Subscriptions {
 
   /**
    * Starts live reading for a filter that needs it. For a filter that moves into the session, it waits until live
-   * delivery has sent the messages from before the move.
+   * delivery has sent the messages from before the move. Before retained messages are sent, it finds the end of the log.
    */
   async #watch(request: FilterRequest): Promise<void> {
     const { filter } = request;
     const { connection, login } = this.#client;
-    const mustWait = this.#pathOf(request) === (this.#watched.has(filter) ? 'session' : 'live');
+    const path = this.#pathOf(request);
+    if (path === 'shared' || path === 'system') return;
+    const mustWait = request.sendRetained !== 'never' || path === (this.#watched.has(filter) ? 'session' : 'live');
     if (!mustWait || connection.isClosed) return;
     await this.#live.reader.watch(filter, login.signal);
     if (connection.isClosed || this.#watched.has(filter)) this.#live.reader.unwatch(filter);
     else this.#watched.add(filter);
+  }
+
+  #unwatch(filter: string): void {
+    if (this.#watched.delete(filter)) this.#live.reader.unwatch(filter);
   }
 
   #activate(request: FilterRequest): void {
@@ -222,7 +240,7 @@ export class Subscriptions {
     const active = this.active.get(filter);
     this.active.delete(filter);
     this.#retainedDue?.delete(filter);
-    if (this.#watched.delete(filter)) this.#live.reader.unwatch(filter);
+    this.#unwatch(filter);
     if (active instanceof SharedConsumer) await active.stop();
     else if (active !== undefined) {
       this.#live.remove(active);
@@ -233,22 +251,22 @@ export class Subscriptions {
   #queueRetained(subscription: Subscription): void {
     const isSending = this.#retainedDue !== undefined;
     this.#retainedDue ??= new Map();
-    this.#retainedDue.set(subscription.filter, subscription);
+    this.#retainedDue.set(subscription.filter, { subscription, subscribedAt: this.#live.reader.positions });
     if (!isSending) this.#sendAllRetained(this.#retainedDue).catch((error) => this.#client.connection.close(error));
   }
 
   /** Sends retained messages, one filter and one page at a time. The session waits, so an address's newest message comes last. */
-  async #sendAllRetained(due: Map<string, Subscription>): Promise<void> {
+  async #sendAllRetained(due: Map<string, RetainedRequest>): Promise<void> {
     const resume = this.#pump?.pause();
-    for (const [filter, subscription] of due) {
+    for (const [filter, request] of due) {
       due.delete(filter);
-      await this.#sendRetained(subscription);
+      await this.#sendRetained(request);
     }
     this.#retainedDue = undefined;
     resume?.();
   }
 
-  #sendRetained(subscription: Subscription): Promise<void> {
+  #sendRetained({ subscription, subscribedAt }: RetainedRequest): Promise<void> {
     const { filter, subscriber } = subscription;
     const send = async (publications: readonly Publication[]) => {
       const recorded: Promise<void>[] = [];
@@ -263,8 +281,12 @@ export class Subscriptions {
     if (isSystemTopic(filter))
       return send(this.#live.systemMessages().filter(({ topic }) => matchesMqttFilter(filter, topic)));
     const { actor, login } = this.#client;
-    return this.#live.reader.retained(actor, filter, login.signal, (page) =>
-      send(page.map((message) => new Publication(message))),
+    return this.#live.reader.retained(
+      actor,
+      filter,
+      login.signal,
+      (page) => send(page.map((message) => new Publication(message))),
+      subscribedAt,
     );
   }
 }

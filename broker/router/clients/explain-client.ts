@@ -12,7 +12,7 @@ const examined = { filters: 10, messages: 16 };
 /** Explains from an MQTT client's state why it may get no messages, most important reason first. */
 export function explainClient(
   view: Omit<ClientView, 'why'>,
-  { isNodeDown, isUncounted }: Record<'isNodeDown' | 'isUncounted', boolean>,
+  { isNodeDown, isUncounted, hasLiveFilter }: Record<'isNodeDown' | 'isUncounted' | 'hasLiveFilter', boolean>,
 ): string[] {
   const { connected, node, filters, inFlight, waiting, dropped } = view;
   const isBehind = connected && waiting > 0;
@@ -21,7 +21,7 @@ export function explainClient(
     [!connected && !isNodeDown, 'It is not connected.'],
     [isUncounted, 'A partition is unavailable, so its stored messages are not counted.'],
     [filters.length === 0, 'It has no subscriptions.'],
-    [!connected && filters.some(({ qos }) => qos === 0), 'Filters with QoS 0 collect nothing while it is away.'],
+    [!connected && hasLiveFilter, 'Filters that have always had QoS 0 collect nothing while it is away.'],
     [isBehind && inFlight > 0, `It is behind: ${inFlight} not acknowledged, ${waiting} waiting.`],
     [isBehind && inFlight === 0, `It is behind: ${waiting} waiting.`],
     [dropped > 0, `Messages were dropped: ${dropped}.`],

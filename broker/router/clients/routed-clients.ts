@@ -144,7 +144,9 @@ export class RoutedClients implements ClientCalls {
       const unsent = Math.max(0, (stored?.waiting ?? 0) + (stored?.inFlight ?? 0) - facts.inFlight);
       const view = { ...facts, name, waiting: facts.waiting + unsent, dropped: facts.dropped + (stored?.dropped ?? 0) };
       const isNodeDown = record?.isConnected === true && !answers.has(view.node);
-      return [{ ...view, why: explainClient(view, { isNodeDown, isUncounted: record !== undefined && !stored }) }];
+      const isUncounted = record !== undefined && !stored;
+      const hasLiveFilter = record?.filters.some(({ qos, routes }) => qos === 0 && routes.length === 0) ?? false;
+      return [{ ...view, why: explainClient(view, { isNodeDown, isUncounted, hasLiveFilter }) }];
     });
     return { views, downNodes };
   }

@@ -38,6 +38,9 @@ export interface LiveListener {
 /** A page of the log, with the decoded message of each row. */
 type LivePage = Answers['live'] & { readonly messages: readonly LiveMessage[] };
 
+/** The next offset that a reader delivers in each partition, from partition 1 on. Undefined where it does not read. */
+export type Positions = readonly (number | undefined)[];
+
 interface Rights {
   mayRead(actor: Actor, name: string, byWildcard: boolean): boolean;
 }
@@ -109,18 +112,21 @@ export class LiveReader {
 
   /**
    * Passes the retained messages that match an MQTT filter to `onPage`. Skips any that the subscriber also gets live,
-   * or that a live message has replaced, so that an old value never follows a newer one.
+   * or that a live message has replaced, so that an old value never follows a newer one. `subscribedAt` is where the
+   * subscriber began to get new messages.
    */
   async retained(
     actor: Actor,
     filter: string,
     signal: AbortSignal,
     onPage: (messages: LiveMessage[]) => void | Promise<void>,
+    subscribedAt: Positions = [],
   ): Promise<void> {
     const topic = topicOfMqttFilter(filter);
     const isWanted = (message: LiveMessage) => {
       const name = nameOfAddress(message.address);
       return (
+        message.offset < (subscribedAt[message.partition - 1] ?? Number.POSITIVE_INFINITY) &&
         this.#hasKnownRights(message) &&
         matchesMqttFilter(filter, name) &&
         this.#rights.mayRead(actor, name, topic === undefined)
@@ -146,6 +152,10 @@ export class LiveReader {
     } finally {
       this.unwatch(filter);
     }
+  }
+
+  get positions(): Positions {
+    return this.#tails.map(({ position }) => position);
   }
 
   /** The offset up to which a partition's messages have been delivered. */

@@ -15,7 +15,10 @@ export interface QueuedMessage {
   readonly ttlMs: number | undefined;
   /** Aborts when the publisher has gone. The message then does not wait for an unavailable partition. */
   readonly signal: AbortSignal | undefined;
-  /** Reports the final result of publishing this message. Undefined once it has been called. */
+  /**
+   * Reports the result of publishing this message. `partition_unavailable` means that its topic is being deleted.
+   * Undefined once it has been called.
+   */
   finish: ((result: SendResult) => void) | undefined;
 }
 
@@ -84,7 +87,8 @@ export class PublishQueue {
       .catch((error) => ({ type: 'refused', refused: asBrokerError(error).code }) as const);
     if (reply.type === 'published') return this.#finishAll(batch, reply.outcomes, reply.copies);
     if (reply.type !== 'refused') return refuseAll(batch, { refused: 'internal' });
-    if (reply.refused === 'topic_not_found') await this.#directory.catchUp().catch(() => undefined);
+    if ('sealedTopic' in reply) this.#refuseSome(batch, ({ message }) => message.stream === reply.sealedTopic, reply);
+    else if (reply.refused === 'topic_not_found') await this.#directory.catchUp().catch(() => undefined);
     else if (!isTemporary(reply.refused)) return refuseAll(batch, reply);
     return false;
   }
@@ -110,9 +114,12 @@ export class PublishQueue {
       // One message for a deleted topic makes the partition refuse the whole batch.
       if (this.#directory.catalog.topicById(queued.message.stream!) === undefined) queued.message = placeholder;
     }
-    if (failures === 1) return;
-    const abandoned = [...batch, ...this.#waiting].filter(({ signal }) => signal?.aborted);
-    refuseAll(abandoned, { refused: 'outcome_unknown' });
+    this.#refuseSome(batch, ({ signal }) => signal?.aborted === true, { refused: 'outcome_unknown' });
+  }
+
+  /** Refuses the matching messages, both in the batch and behind it. */
+  #refuseSome(batch: readonly QueuedMessage[], matches: (queued: QueuedMessage) => boolean, refused: Refused): void {
+    refuseAll([...batch, ...this.#waiting].filter(matches), refused);
     this.#waiting = this.#waiting.filter(({ finish }) => finish !== undefined);
   }
 }

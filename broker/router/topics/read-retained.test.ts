@@ -154,4 +154,17 @@ test('retained messages survive the retention, pruning, a restart and a copy of 
     }
   }));
 
+test('a retained message that is replaced and deleted during its read is listed with its new value', () =>
+  withRuntime(async (rig) => {
+    await retain(rig, 'home/a=old');
+    const { storage } = rig;
+    const read = storage.readOffsets.bind(storage);
+    storage.readOffsets = async () => {
+      storage.readOffsets = read;
+      await retain(rig, 'home/a=new');
+      return [];
+    };
+    assert.equal(await latest(rig, 'home/#'), ['home/a=new']);
+  }));
+
 test.run();

@@ -22,14 +22,21 @@ export async function readRetained(source: QuerySource, query: QueryOf<'retained
       rows: found.length,
       bytes: pageBytesMax,
     });
-    if (read.length === found.length || found.length === 1) {
+    if (read.length === found.length) {
       const byOffset = new Map(read.map((row) => [row.offset, row]));
       return { rows: found.flatMap(({ offset }) => byOffset.get(offset) ?? []), next };
     }
-    // The messages are too large for one page.
-    [next] = found.splice(Math.max(1, Math.min(read.length, found.length >>> 1)));
+    // The messages are too large for one page, or one was replaced and deleted from the store meanwhile.
+    if (found.length === 1) found = replacementOf(source, found[0]!);
+    else [next] = found.splice(Math.max(1, Math.min(read.length, found.length >>> 1)));
   }
   return { rows: [], next };
+}
+
+/** Finds the message that has replaced a retained one. The list is empty if there is none. */
+function replacementOf({ log, now }: QuerySource, { topic, address, offset }: Found): Found[] {
+  const current = log.fold.retained.get(topic, address);
+  return current === undefined || current.offset === offset || isExpired(current, now) ? [] : [{ ...current, topic }];
 }
 
 const isExpired = ({ expiresAt }: Retained, now: number): boolean => expiresAt > 0 && expiresAt <= now;

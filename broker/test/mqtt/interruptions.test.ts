@@ -5,7 +5,7 @@ import { ClientSession } from '../../router/sessions/client-session.ts';
 import { LiveReader } from '../../router/topics/live-reader.ts';
 import { CapriciousStorage } from '../../runtime/test/capricious-storage.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { testsOnOneNode } from './mqtt-node.ts';
+import { admin, testsOnOneNode } from './mqtt-node.ts';
 
 const storage = new CapriciousStorage();
 const scenario = testsOnOneNode({}, storage);
@@ -82,6 +82,37 @@ scenario('a DISCONNECT with an invalid reason code cannot end the session', asyn
   client.send('e0 07 01 05 1100000000');
   await client.closed();
   assert.ok((await node.connect(persistent('odd'))).connack.sessionPresent);
+});
+
+for (const [kind, options] of Object.entries({ clean: {}, persistent: persistent('once') })) {
+  scenario(`a ${kind} session gets a message once that is retained right after SUBACK`, async (node) => {
+    const [client, sender] = [await node.connect(options), await node.connect()];
+    await sender.publish(`${kind}/a`, 'old', { retain: true });
+    const { retained } = LiveReader.prototype;
+    using _ = replace(
+      LiveReader.prototype,
+      'retained',
+      async function (this: LiveReader, ...call: Parameters<typeof retained>) {
+        await sender.publish(`${kind}/b`, 'new', { retain: true });
+        await retained.apply(this, call);
+        sender.send(sender.message(`${kind}/c`, 'last'));
+      },
+    );
+    await client.subscribe(`${kind}/#`);
+    assert.equal((await client.payloads(3)).sort(), ['last', 'new', 'old']);
+  });
+}
+
+scenario('client info does not claim that a filter lowered to QoS 0 collects nothing', async (node) => {
+  for (const qos of [0, 1] as const) {
+    const client = await node.connect(persistent(`away${qos}`));
+    await client.subscribe('away', { qos });
+    await client.subscribe('away', { qos: 0 });
+    client.socket.end();
+    const info = () => node.router.clients.get(admin, 'ana', `away${qos}`);
+    await waitUntil('it is away', async () => !(await info()).connected);
+    assert.is((await info()).why.join().includes('collect nothing'), qos === 0);
+  }
 });
 
 test.run();

@@ -25,7 +25,7 @@ import { StoreGuard } from './runtime/store/store-guard.ts';
 import { afterOn, withinTime } from './runtime/time/clock.ts';
 import { keepTime } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
-import { localAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
+import { keepAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { readFiles, readPeerTls } from './start/setting-files.ts';
 import { AddressGuard } from './webhooks/address-guard.ts';
@@ -276,6 +276,8 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } = settings;
   const mqttContext = { ...context, counts: metrics.mqtt, anonymousUser, anonymousOrigins };
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
+  // The file must exist before a listener can report that the node is ready.
+  if (settings.localAdmin) await keepAdminToken(auth, runtime, data, log);
   const open = await openListeners(node.listeners, context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
   const { id: cluster } = runtime.cluster;
@@ -289,7 +291,6 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   };
   // Local commands find the node by this file. The cluster id stays when the address changes.
   await writeNodeFile(data, 'node.json', JSON.stringify(note));
-  if (settings.localAdmin) await writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime));
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
   const webhooks = new Webhooks({ runtime, router, guard: webhookGuard, clock, log });
   metrics.webhooks = webhooks;

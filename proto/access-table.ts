@@ -35,7 +35,10 @@ export const accessTable = {
   manageClients: { title: 'do that with the MQTT clients of others', who: 'admin' },
   manageGrants: { title: 'see, give and take all other rights', who: 'admin' },
   manageUsers: { title: 'list and change users, hand over what they own', who: 'admin' },
-  manageNodes: { title: 'read the events of the cluster, drain nodes, move leaders', who: 'admin' },
+  manageNodes: {
+    title: 'read the events of the cluster, drain nodes, move leaders, replace the signing key',
+    who: 'admin',
+  },
 } as const satisfies Record<string, AccessRule>;
 
 export type Action = keyof typeof accessTable;

@@ -81,6 +81,10 @@ export const eventTable = {
     level: 'error',
     text: 'The new certificate {file} cannot be used: {reason}. The old one stays in use.',
   },
+  signing_key_replaced: {
+    level: 'warn',
+    text: 'The signing key was replaced by the key {key}. Users must log in again, and programs need new tokens unless theirs are short.',
+  },
 } as const satisfies Readonly<Record<string, EventKind>>;
 
 export type EventCode = keyof typeof eventTable;
@@ -103,6 +107,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 
 /** Returns the link, relative to docs/, to the advice for an event. */
 export function eventHelp(code: string): string | undefined {
+  if (code === 'signing_key_replaced') return 'secrets.md#replace-the-signing-key';
   const section = Object.keys(helpSections).find((name) => helpSections[name]!.includes(code as EventCode));
   return section && `troubleshooting.md#${section}`;
 }

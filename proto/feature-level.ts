@@ -16,11 +16,15 @@ export const resultsFeatureLevel = 4;
 /** The feature level from which a producer may have several open requests, and send them as packed batches. */
 export const openRequestsFeatureLevel = 4;
 
+/** The feature level from which the signing key can be replaced, and a service token records its form. */
+export const keyReplacementFeatureLevel = 5;
+
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;
 
 /** The log format version that the cluster must have enabled before this entry may enter its metadata log. */
 export function levelNeededBy(entry: IEntry): number {
+  if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;

@@ -22,7 +22,19 @@ export interface AccessClaims {
    * are not stored.
    */
   readonly passwordMark?: string | undefined;
+  /** The signing key that vouches for these claims. Absent for a short token and for a connection with a password. */
+  readonly keyId?: string | undefined;
 }
+
+/** Whether a signing key has been replaced. False for claims that depend on no key. */
+export const isKeyReplaced = ({ fold }: Pick<CatalogWriter, 'fold'>, keyId: string | undefined): boolean =>
+  keyId !== undefined && !fold.hasSigningKey(keyId);
+
+export const keyReplacedError = (): BrokerError =>
+  new BrokerError('invalid_token', {
+    detail:
+      'The key that signed this token was replaced, or belongs to another cluster. Log in again, or create a new token.',
+  });
 
 type Payload = Readonly<Record<string, unknown>>;
 
@@ -68,8 +80,11 @@ export class AccessTokens {
   /** Checks signature, issuer, audience and time. @throws BrokerError `token_expired`, `invalid_token` */
   verify(token: string): AccessClaims {
     if (token.length > tokenLengthMax) throw new BrokerError('invalid_token');
-    const { sub, sid, exp, nbf, pwm } =
+    const { sub, sid, exp, nbf, pwm, kid } =
       this.#verified.get(token) ?? this.#lookUpShort(token) ?? this.#checkSignature(token);
+    const keyId = kid as string | undefined;
+    // The caches outlive a key.
+    if (isKeyReplaced(this.#env.catalog, keyId)) throw keyReplacedError();
     if (typeof sub !== 'string' || typeof sid !== 'string' || !Number.isSafeInteger(exp)) {
       throw new BrokerError('invalid_token');
     }
@@ -77,7 +92,7 @@ export class AccessTokens {
     const expiresAt = (exp as number) * 1000;
     if (nbf !== undefined && !(typeof nbf === 'number' && nbf * 1000 <= now)) throw new BrokerError('invalid_token');
     if (expiresAt <= now) throw new BrokerError('token_expired');
-    return { user: sub, sessionId: sid, expiresAt, passwordMark: typeof pwm === 'string' ? pwm : undefined };
+    return { user: sub, sessionId: sid, expiresAt, passwordMark: typeof pwm === 'string' ? pwm : undefined, keyId };
   }
 
   /**
@@ -87,8 +102,7 @@ export class AccessTokens {
   mayBeNew(token: string): boolean {
     if (shortTokenPattern.test(token)) return true;
     try {
-      const isKnownKey = this.#env.catalog.fold.signingKeys().some(({ id }) => id === keyIdOf(token));
-      if (isKnownKey) this.verify(token);
+      if (this.#env.catalog.fold.hasSigningKey(keyIdOf(token))) this.verify(token);
       return token.length <= tokenLengthMax;
     } catch {
       return false;
@@ -109,9 +123,10 @@ export class AccessTokens {
   }
 
   #checkSignature(token: string): Payload {
-    const verifier = this.#verifier(keyIdOf(token));
+    const kid = keyIdOf(token);
+    const verifier = this.#verifier(kid);
     try {
-      const payload = verifier(token);
+      const payload = { ...verifier(token), kid };
       if (this.#verified.size >= cachedTokens) this.#verified.delete(this.#verified.keys().next().value!);
       this.#verified.set(token, payload);
       return payload;
@@ -141,7 +156,8 @@ export class AccessTokens {
     const known = this.#verifiers.get(keyId);
     if (known) return known;
     const key = this.#env.catalog.fold.signingKeys().find(({ id }) => id === keyId);
-    if (key?.algorithm !== signingAlgorithm) throw new BrokerError('invalid_token');
+    if (key === undefined) throw keyReplacedError();
+    if (key.algorithm !== signingAlgorithm) throw new BrokerError('invalid_token');
     const verifier = createVerifier({
       key: publicKeyPem(key),
       algorithms: [signingAlgorithm],
@@ -179,8 +195,12 @@ function keyIdOf(token: string): string {
 const signingAlgorithm = 'EdDSA';
 
 /** Creates the cluster's signing key if there is none. */
-export async function ensureSigningKey({ catalog, clock, random }: AuthEnvironment): Promise<void> {
-  if (catalog.fold.signingKeys().length > 0) return;
+export async function ensureSigningKey(env: AuthEnvironment): Promise<void> {
+  if (env.catalog.fold.signingKeys().length === 0) await createSigningKey(env);
+}
+
+/** Creates a signing key. With `replaces`, the id of the key in use, the new key becomes the only one. */
+export async function createSigningKey({ catalog, clock, random }: AuthEnvironment, replaces?: string): Promise<void> {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   await catalog.append({
     signingKeyDefined: {
@@ -189,6 +209,7 @@ export async function ensureSigningKey({ catalog, clock, random }: AuthEnvironme
       privateKey: privateKey.export({ format: 'der', type: 'pkcs8' }),
       publicKey: publicKey.export({ format: 'der', type: 'spki' }),
       createdAt: clock.now(),
+      ...(replaces && { replaces }),
     },
   });
 }
@@ -196,9 +217,12 @@ export async function ensureSigningKey({ catalog, clock, random }: AuthEnvironme
 /** The key from which rotated refresh tokens are derived. */
 export const refreshKey = (catalog: CatalogWriter): Uint8Array => derivedKey(catalog, 'chasqui refresh token');
 
+/** The id of the signing key that `derivedKey` uses. It changes only when the key is replaced. */
+export const keyIdInUse = ({ fold }: CatalogWriter): string | undefined => fold.signingKeys()[0]?.id;
+
 /** A secret key for one purpose, the same at every node of the cluster. */
 export function derivedKey(catalog: CatalogWriter, purpose: string): Uint8Array {
-  // The oldest signing key is used, so that a new one ends no session.
+  // The oldest signing key is used, because nodes of a new cluster may each add one.
   const [oldest] = catalog.fold.signingKeys();
   if (oldest === undefined) throw noSigningKey();
   return new Uint8Array(hkdfSync('sha256', oldest.privateKey, '', purpose, 32));

@@ -1,3 +1,4 @@
+import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { UserChange } from './accounts.ts';
@@ -59,6 +60,11 @@ export interface Auth {
   alterUser(by: Actor, username: string, change: UserChange): Promise<AlteredUser>;
   /** Gives a user's queues, topics and subscriptions to another user. Only admins may call it. */
   handOver(by: Actor, username: string, handover: Handover): Promise<HandoverCounts>;
-  /** Calls `listener` once when the session ends, or soon if it has ended. Returns a function that unsubscribes. */
-  onSessionEnd(sessionId: string, listener: () => void): () => void;
+  /** Replaces the key that signs tokens. All log-in sessions and signed tokens end. Only admins may call it. */
+  replaceSigningKey(by: Identity): Promise<KeyReplacement>;
+  /**
+   * Calls `listener` once when the session ends, or soon if it has ended. A replacement of the signing key counts as an
+   * end, unless `holder` shows that the caller used no signed token. Returns a function that unsubscribes.
+   */
+  onSessionEnd(sessionId: string, listener: () => void, holder?: Identity): () => void;
 }

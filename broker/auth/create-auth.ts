@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -7,7 +8,15 @@ import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
 import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import { type AccessClaims, AccessTokens, ensureSigningKey, isToken } from './access-tokens.ts';
+import {
+  type AccessClaims,
+  AccessTokens,
+  ensureSigningKey,
+  isKeyReplaced,
+  isToken,
+  keyIdInUse,
+  keyReplacedError,
+} from './access-tokens.ts';
 import { Accounts, assertStrong, assertUnchanged, type Credentials as PasswordCredentials } from './accounts.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
 import { type AuthEnvironment, type AuthLog, type CatalogWriter, randomText } from './auth-environment.ts';
@@ -19,6 +28,7 @@ import { InOrder } from './in-order.ts';
 import { KnownUser } from './known-user.ts';
 import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
+import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { type Allowance, Throttle } from './throttle.ts';
@@ -67,6 +77,7 @@ export class NodeAuth implements Auth {
   readonly #calls: Throttle | undefined;
   readonly #devices: DeviceLogIns;
   readonly #connections: ConnectionHost;
+  readonly #keyWatchers: (() => void)[] = [];
 
   constructor({ catalog, clock, registration, rateLimit, ...tools }: AuthOptions) {
     const { random = randomBytes, log = silent, derive = argon2id } = tools;
@@ -180,6 +191,7 @@ export class NodeAuth implements Auth {
 
   /** Returns `invalid_token` with the reason if the access token's session has ended, or else undefined. */
   #refusalOf(claims: AccessClaims): BrokerError | undefined {
+    if (isKeyReplaced(this.#env.catalog, claims.keyId)) return keyReplacedError();
     const user = this.#env.catalog.fold.user(claims.user);
     if (user && this.#live.covers(claims, user)) return undefined;
     return new BrokerError('invalid_token', { detail: this.#live.whyEnded(claims.sessionId, user) });
@@ -248,8 +260,25 @@ export class NodeAuth implements Auth {
     return counts;
   }
 
-  onSessionEnd(sessionId: string, listener: () => void): () => void {
-    return this.#live.onEnd(sessionId, listener);
+  async replaceSigningKey(by: Identity): Promise<KeyReplacement> {
+    const replacement = await replaceSigningKey(this.#env, by);
+    this.catalogChanged();
+    return replacement;
+  }
+
+  onSessionEnd(sessionId: string, listener: () => void, holder?: Identity): () => void {
+    return this.#live.onEnd(sessionId, listener, holder);
+  }
+
+  /** Calls `listener` with the id of the new key whenever this node learns that the signing key was replaced. */
+  onKeyReplaced(listener: (keyId: string) => void): void {
+    const { catalog } = this.#env;
+    let known = keyIdInUse(catalog);
+    this.#keyWatchers.push(() => {
+      if (!isKeyReplaced(catalog, known)) return;
+      known = keyIdInUse(catalog);
+      listener(known!);
+    });
   }
 
   /** Creates the cluster's signing key if there is none. Must run before the first log-in. */
@@ -278,6 +307,7 @@ export class NodeAuth implements Auth {
   catalogChanged(): void {
     this.#live.notifyEnded();
     for (const connection of this.#connections.open) connection.isValid();
+    for (const watch of this.#keyWatchers) watch();
   }
 
   #tokensOf(user: string): number {

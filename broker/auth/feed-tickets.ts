@@ -2,7 +2,7 @@ import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { FeedOf } from '../router/router.ts';
-import { type AccessClaims, derivedKey } from './access-tokens.ts';
+import { type AccessClaims, derivedKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
 import { isUnrecorded, passwordMarkOf } from './live-sessions.ts';
@@ -32,7 +32,8 @@ export class FeedTickets {
   }
 
   /** Issues a ticket. It gives no right: the holder's rights are checked when the feed is read. */
-  issue({ user, sessionId, expiresAt: tokenEnd }: Identity, feed: FeedOf): FeedTicket {
+  issue({ user, sessionId, expiresAt: tokenEnd, isKeyReplaced }: Identity, feed: FeedOf): FeedTicket {
+    if (isKeyReplaced) throw keyReplacedError();
     const { catalog, clock, random } = this.#env;
     const passwordMark = isUnrecorded(sessionId) ? passwordMarkOf(catalog.fold.user(user)!) : undefined;
     const claims: AccessClaims = { user, sessionId, expiresAt: tokenEnd, passwordMark };
@@ -46,15 +47,19 @@ export class FeedTickets {
   /** Returns the holder of a ticket for this feed. @throws BrokerError `invalid_token`, `token_expired` */
   async verify(ticket: string, feed: FeedOf): Promise<Identity> {
     const { catalog, clock } = this.#env;
-    const [expiresAt, claims] = this.#decrypt(Buffer.from(ticket, 'base64url'), feed);
+    const sealed = Buffer.from(ticket, 'base64url');
+    // Another node may have replaced the signing key a moment ago.
+    if (!this.#decrypt(sealed, feed)) await catalog.catchUp().catch(() => undefined);
+    const [expiresAt, claims] = this.#decrypt(sealed, feed) ?? refuseTicket();
+    const keyId = keyIdInUse(catalog);
     if (expiresAt <= clock.now())
       throw new BrokerError('token_expired', { detail: 'The ticket has expired: ask for a new one.' });
     // Another node may have created the session a moment ago.
     if (!isUnrecorded(claims.sessionId) && !catalog.fold.sessions.get(claims.sessionId)) await catalog.catchUp();
-    return this.#identify(claims);
+    return this.#identify({ ...claims, keyId });
   }
 
-  #decrypt(sealed: Buffer, feed: FeedOf): [expiresAt: number, claims: AccessClaims] {
+  #decrypt(sealed: Buffer, feed: FeedOf): [expiresAt: number, claims: AccessClaims] | undefined {
     const key = this.#key();
     try {
       const reader = createDecipheriv(cipher, key, sealed.subarray(0, nonceBytes), { authTagLength: tagBytes });
@@ -63,13 +68,17 @@ export class FeedTickets {
         Buffer.concat([reader.update(sealed.subarray(nonceBytes, -tagBytes)), reader.final()]).toString(),
       );
     } catch {
-      throw new BrokerError('invalid_token', { detail: 'This is not a ticket for this feed.' });
+      return undefined;
     }
   }
 
   #key(): Uint8Array {
     return derivedKey(this.#env.catalog, 'chasqui feed ticket');
   }
+}
+
+function refuseTicket(): never {
+  throw new BrokerError('invalid_token', { detail: 'This is not a ticket for this feed.' });
 }
 
 const nameOf = ({ queue, subscription, topic, filter }: FeedOf): Buffer =>

@@ -1,5 +1,6 @@
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor, Grant } from '../core/catalog/may.ts';
+import { type AccessClaims, isKeyReplaced } from './access-tokens.ts';
 import type { CatalogWriter } from './auth-environment.ts';
 
 /** The holder of a valid access token. */
@@ -7,6 +8,8 @@ export interface Identity extends Actor {
   readonly sessionId: string;
   /** Expiry time of the access token, in ms since 1970. Long-polls end then with an empty answer. */
   readonly expiresAt: number;
+  /** Whether the key that signed the access token has been replaced since the token was checked. */
+  readonly isKeyReplaced?: boolean;
 }
 
 /**
@@ -20,14 +23,12 @@ export class KnownUser implements Identity {
   readonly scope: Grant | undefined;
   readonly token: Identity['token'];
   readonly #catalog: Pick<CatalogWriter, 'fold'>;
+  readonly #keyId: string | undefined;
 
   /** Creates the identity of a token's holder. `session` is undefined when the catalog could not store the log-in. */
-  constructor(
-    catalog: Pick<CatalogWriter, 'fold'>,
-    session: SessionRecord | undefined,
-    token: Pick<Identity, 'user' | 'sessionId' | 'expiresAt'>,
-  ) {
+  constructor(catalog: Pick<CatalogWriter, 'fold'>, session: SessionRecord | undefined, token: AccessClaims) {
     this.#catalog = catalog;
+    this.#keyId = token.keyId;
     this.user = token.user;
     this.sessionId = token.sessionId;
     this.expiresAt = token.expiresAt;
@@ -42,6 +43,10 @@ export class KnownUser implements Identity {
 
   get grants(): readonly Grant[] {
     return this.scope !== undefined && this.#isAdmin ? [this.scope] : this.#catalog.fold.grants.of(this.user);
+  }
+
+  get isKeyReplaced(): boolean {
+    return isKeyReplaced(this.#catalog, this.#keyId);
   }
 
   get #isAdmin(): boolean {

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { limits } from '../../proto/limits.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
-import type { AccessClaims } from './access-tokens.ts';
+import { type AccessClaims, isKeyReplaced, keyIdInUse } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
+import type { Identity } from './known-user.ts';
 
 const unrecordedPrefix = 'unrecorded.';
 const reasonsMax = 10_000;
@@ -21,7 +22,7 @@ const endReasons = {
 const disabled = 'The user is disabled.';
 /** The detail for a session that ended at another node, or before this node restarted. */
 const unknownReason =
-  'The session has ended: it was logged out, the password was changed, or the user has logged in too often since.';
+  'The session has ended: it was logged out, the password was changed, the signing key was replaced, or the user has logged in too often since.';
 
 /**
  * Knows which log-in sessions are valid, ends them, and notifies listeners.
@@ -32,7 +33,7 @@ const unknownReason =
  */
 export class LiveSessions {
   readonly #env: AuthEnvironment;
-  readonly #listeners = new Map<string, Set<() => void>>();
+  readonly #listeners = new Map<string, Set<{ readonly call: () => void; readonly hasLostKey: () => boolean }>>();
   /** Logged-out sessions that the catalog never stored: session id → expiry time of the access token. */
   readonly #loggedOut = new Map<string, number>();
 
@@ -78,26 +79,31 @@ export class LiveSessions {
     this.notifyEnded();
   }
 
-  /** Calls `listener` once when the session ends, never during this call. Returns a function that unsubscribes. */
-  onEnd(sessionId: string, listener: () => void): () => void {
-    // Wraps the listener, because the same function may subscribe twice.
-    const call = () => listener();
+  /** Implements `Auth.onSessionEnd`. It never calls `call` before it returns. */
+  onEnd(sessionId: string, call: () => void, holder?: Identity): () => void {
+    const { catalog } = this.#env;
+    const keyId = holder ? undefined : keyIdInUse(catalog);
+    const listener = { call, hasLostKey: () => holder?.isKeyReplaced ?? isKeyReplaced(catalog, keyId) };
     const listeners = this.#listeners.get(sessionId) ?? new Set();
-    this.#listeners.set(sessionId, listeners.add(call));
-    if (!this.lives(sessionId)) queueMicrotask(() => this.notifyEnded());
+    this.#listeners.set(sessionId, listeners.add(listener));
+    if (!this.lives(sessionId) || listener.hasLostKey()) queueMicrotask(() => this.notifyEnded());
     return () => {
       const left = this.#listeners.get(sessionId);
-      left?.delete(call);
+      left?.delete(listener);
       if (left?.size === 0) this.#listeners.delete(sessionId);
     };
   }
 
-  /** Calls the listeners of all sessions that have ended. */
+  /** Calls the listeners of all sessions that have ended, and those whose signing key was replaced. */
   notifyEnded(): void {
     for (const [sessionId, listeners] of this.#listeners) {
-      if (this.lives(sessionId)) continue;
-      this.#listeners.delete(sessionId);
-      for (const call of listeners) call();
+      const lives = this.lives(sessionId);
+      for (const listener of listeners) {
+        if (lives && !listener.hasLostKey()) continue;
+        listeners.delete(listener);
+        if (listeners.size === 0) this.#listeners.delete(sessionId);
+        listener.call();
+      }
     }
   }
 }

@@ -1,4 +1,4 @@
-import { mqttFeatureLevel } from '../../proto/feature-level.ts';
+import { keyReplacementFeatureLevel, mqttFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
@@ -54,7 +54,11 @@ export class ServiceTokens {
       const secret = randomText(env, 16);
       const session = { id, user: by.user, refreshHash: hashSecret(secret), rotatedAt: createdAt };
       const scope = { pattern, rights: [...rights] };
-      await env.catalog.append({ sessionDefined: { ...session, createdAt, expiresAt, name, scope } });
+      const storesForm = env.catalog.fold.featureLevel >= keyReplacementFeatureLevel;
+      const form = storesForm && { form: request.short ? 'short' : 'signed' };
+      await env.catalog.append({ sessionDefined: { ...session, createdAt, expiresAt, name, scope, ...form } });
+      // A caller with the old key must not get a token that outlives the replacement.
+      if (by.isKeyReplaced) await live.end([{ id }], 'tokenRemoved');
       if (!live.lives(id)) throw new BrokerError('invalid_token');
       const token = request.short
         ? formatShortToken(id, secret)

@@ -100,6 +100,8 @@ export class Sessions {
         : this.#rotate(session, hash, successor);
     }
     if (this.#isInGrace(session, hash)) return this.#issue(session.user, sessionId, successor);
+    // These secrets never rotate, so a wrong one is no sign of theft. Every backup has the ids of their sessions.
+    if (session.token !== undefined || isMachineSession(sessionId)) throw invalidRefreshToken();
     env.log.warn({ user: session.user }, 'an old refresh token was used again: its session is ended');
     await live.end([session], 'reused');
     throw invalidRefreshToken(live.whyEnded(sessionId, undefined));

@@ -3,7 +3,9 @@ import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import type { CatalogWriter } from '../auth/auth-environment.ts';
 import { type AuthOptions, createAuth, type NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import { Coalesced } from '../runtime/coalesced.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
+import { writeNodeFile } from '../runtime/store/data-folder.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 
 const retryMs = 200;
@@ -34,6 +36,7 @@ export async function openAuth(runtime: NodeRuntime, settings: AuthSettings, adm
     if (catalog.fold.signingKeys().length === 0) await catalog.catchUp();
     await auth.ensureSigningKey();
   });
+  auth.onKeyReplaced((key) => runtime.events.note('signing_key_replaced', { key }, key));
   if (adminPassword !== undefined) await retryUntilCommitted(runtime, () => auth.ensureAdmin(adminPassword));
   return auth;
 }
@@ -51,8 +54,16 @@ async function retryUntilCommitted<T>(runtime: NodeRuntime, work: () => Promise<
   }
 }
 
-/** Returns the admin's refresh token for `--local-admin`. */
-export function localAdminToken(auth: NodeAuth, runtime: NodeRuntime): Promise<string> {
+/** Writes `admin.token` for `--local-admin`, and again whenever a new signing key ends its session. */
+export function keepAdminToken(auth: NodeAuth, runtime: NodeRuntime, data: string, log: Logger): Promise<void> {
+  const writing = new Coalesced(async () => writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime)));
+  auth.onKeyReplaced(() => {
+    writing.run().catch((err) => log.error({ err }, 'admin.token was not renewed: restart the node to get a new one'));
+  });
+  return writing.run();
+}
+
+function localAdminToken(auth: NodeAuth, runtime: NodeRuntime): Promise<string> {
   return retryUntilCommitted(runtime, async () => {
     const { refreshToken } = await auth.openSessionFor(await auth.ensureAdmin());
     if (refreshToken !== undefined) return refreshToken;

@@ -109,6 +109,19 @@ export const ClusterEvents = component('ClusterEvents', {
 });
 export type ClusterEvents = Static<typeof ClusterEvents>;
 
+const tokenList = (description: string) =>
+  Type.Array(exact({ id: Type.String(), username: Type.String(), name: Type.String() }), { description });
+
+export const KeyReplacement = component('KeyReplacement', {
+  endedSessions: Type.Integer({ minimum: 0, description: 'Log-in sessions that have ended, with that of the caller' }),
+  endedTokens: tokenList('Signed service tokens. They are deleted, and their users must create new ones'),
+  keptTokens: tokenList('Short service tokens. They still work'),
+  olderTokens: tokenList(
+    'Service tokens from before feature level 5, whose form is not stored. They stay listed, but only those that begin with `cq_` still work',
+  ),
+});
+export type KeyReplacement = Static<typeof KeyReplacement>;
+
 export const Health = component('Health', {
   status: Type.Union([Type.Literal('ok'), Type.Literal('unavailable')]),
   reason: optionalString(),

@@ -84,6 +84,7 @@ export const clusterPaths = {
   events: '/v1/cluster/events',
   drain: (node: string) => `/v1/cluster/nodes/${segment(node)}/drain`,
   leader: (partition: number) => `/v1/cluster/partitions/${partition}/leader`,
+  replaceKey: '/v1/cluster/signing-key/replace',
   healthz: '/healthz',
   readyz: '/readyz',
   metrics: '/metrics',

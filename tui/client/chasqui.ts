@@ -1,4 +1,4 @@
-import type { Cluster, ClusterEvents, Health, LeaderWish } from '../../proto/http/cluster.ts';
+import type { Cluster, ClusterEvents, Health, KeyReplacement, LeaderWish } from '../../proto/http/cluster.ts';
 import type { FeedTicket } from '../../proto/http/feeds.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
@@ -202,6 +202,15 @@ export class Chasqui implements AsyncDisposable {
     const path = clusterPaths.leader(partition);
     const body = encodeJson({ node } satisfies LeaderWish);
     await this.#calls.call({ ...options, method: 'PUT', path, body, repeatable: true });
+  }
+
+  /**
+   * Replaces the key that signs tokens. All log-in sessions and signed tokens end, also the session of this client. For
+   * admins.
+   * @throws ChasquiError `forbidden`, `upgrade_needed`
+   */
+  replaceSigningKey(options: CallOptions = {}): Promise<KeyReplacement> {
+    return this.#calls.ask({ ...options, method: 'POST', path: clusterPaths.replaceKey, repeatable: false });
   }
 
   /**

@@ -97,7 +97,7 @@ test('help speaks only of commands that exist', () => {
   const known = new Set(registry.map(({ name }) => name));
   const pages = registry.map(({ name }) => (parse(...name.split(' '), '--help') as { text: string }).text);
   for (const page of pages) {
-    for (const [, words] of page.replace(/\s+/g, ' ').matchAll(/(?<![/\w])chasqui ([a-z]+(?: [a-z]+)?)/g)) {
+    for (const [, words] of page.replace(/\s+/g, ' ').matchAll(/(?<![/\w])chasqui ([a-z]+(?: [a-z][a-z-]*)?)/g)) {
       const [noun, verb] = words!.split(' ');
       assert.ok(known.has(noun!) || known.has(`${noun} ${verb}`), words);
     }

@@ -72,6 +72,7 @@ const registry: Readonly<Loaders> = {
   'cluster events': async () => (await import('./cluster/events.ts')).events,
   'cluster drain': async () => (await import('./cluster/drain.ts')).drain,
   'cluster lead': async () => (await import('./cluster/lead.ts')).lead,
+  'cluster replace-key': async () => (await import('./cluster/replace-key.ts')).replaceKey,
   'storage info': async () => (await import('./storage/info.ts')).info,
   'storage verify': async () => (await import('./storage/verify.ts')).verify,
   'storage copy': async () => (await import('./storage/copy.ts')).copy,

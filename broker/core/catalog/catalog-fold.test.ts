@@ -254,6 +254,19 @@ test('the cluster is defined once, and signing keys are kept oldest first', () =
   );
 });
 
+test('a replaced signing key leaves the fold and the checkpoint, and a late replacement is ignored', () => {
+  const key = (id: string, replaces = ''): IEntry => ({ signingKeyDefined: { id, replaces } });
+  const fold = foldOf(key('a'), key('b'), key('c', 'a'), key('late', 'a'), key('d', 'c'), key('c', 'a'));
+  assert.equal(
+    fold.signingKeys().map(({ id }) => id),
+    ['d'],
+  );
+  assert.equal(
+    fold.takeDirtyParts().flatMap(({ group, state }) => (state ? group : [])),
+    [4],
+  );
+});
+
 test('an entry of a data partition has no place in the catalog', () => {
   assert.throws(() => foldOf({ message: { stream: 1 } }), /entry 0 has no place in the catalog/);
   foldOf({ epochStart: {} }, { trimmed: { below: 1 } });
@@ -287,6 +300,7 @@ test('only changed parts are taken, once, and what was removed has no state', ()
 const names = fc.constantFrom('a', 'b', 'Z');
 const small = fc.nat(12);
 const sessions = fc.constantFrom('s1', 's2', 's3');
+const keys = fc.constantFrom('k1', 'k2', 'k3');
 const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
   fc.record({ name: names, id: small, leaseMs: small }).map(({ name, id, leaseMs }) => ({
     groupDefined: { id, name, owner: name, options: { leaseMs, maxAttempts: 1 }, createdAt: 5 },
@@ -300,7 +314,8 @@ const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
     .record({ id: sessions, user: names, from: fc.nat(3), to: fc.nat(3) })
     .map((s) => refreshed(s.id, s.user, s.from, s.to)),
   sessions.map(ended),
-  fc.record({ id: fc.constantFrom('k1', 'k2'), createdAt: small }).map((signingKeyDefined) => ({ signingKeyDefined })),
+  fc.record({ id: keys, createdAt: small }).map((signingKeyDefined) => ({ signingKeyDefined })),
+  fc.record({ id: keys, replaces: keys }).map((signingKeyDefined) => ({ signingKeyDefined })),
   fc.constant<IEntry>({ clusterDefined: { id: 'c', partitions: 4 } }),
   fc.constant<IEntry>({ epochStart: {} }),
 );

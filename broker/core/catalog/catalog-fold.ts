@@ -19,6 +19,7 @@ import {
   type DefinitionRecord,
   decodeRecord,
   encodeRecord,
+  endsWithKey,
   type FeatureLevelRecord,
   type GroupRecord,
   grantOf,
@@ -164,6 +165,10 @@ export class CatalogFold implements Fold {
   /** Lists the signing keys, oldest first. */
   signingKeys(): readonly SigningKeyRecord[] {
     return [...this.#signingKeys.values()];
+  }
+
+  hasSigningKey(id: string): boolean {
+    return this.#signingKeys.has(id);
   }
 
   /** Finds a subscription whose filter names this topic. */
@@ -378,7 +383,13 @@ export class CatalogFold implements Fold {
   }
 
   #applySigningKey(offset: number, definition: NonNullable<IEntry['signingKeyDefined']>): void {
-    if (!this.#signingKeys.has(definition.id ?? '')) this.#put(signingKeyOf(definition, offset));
+    const { id, replaces } = definition;
+    if (this.hasSigningKey(id ?? '') || (replaces && !this.hasSigningKey(replaces))) return;
+    if (replaces) {
+      for (const old of [...this.signingKeys(), ...[...this.sessions.values()].filter(endsWithKey)]) this.#remove(old);
+      this.rightsMark = {};
+    }
+    this.#put(signingKeyOf(definition, offset));
   }
 
   #applyCluster(definition: NonNullable<IEntry['clusterDefined']>): void {
@@ -414,11 +425,12 @@ export class CatalogFold implements Fold {
     else this.#byKind[record.kind].set(record as never);
   }
 
-  #remove(record: Exclude<CatalogRecord, FeatureLevelRecord | SigningKeyRecord> | undefined): void {
+  #remove(record: Exclude<CatalogRecord, FeatureLevelRecord> | undefined): void {
     if (record === undefined) return;
     this.#dirty.add(partOf(record));
     this.#records.delete(partOf(record));
-    this.#byKind[record.kind].delete(record as never);
+    if (record.kind === 'signing-key') this.#signingKeys.delete(record.id);
+    else this.#byKind[record.kind].delete(record as never);
   }
 
   #clear(): void {

@@ -63,7 +63,12 @@ export interface SessionRecord {
   readonly createdAt: number;
   /** Name and scope, if the session belongs to a service token. Such a session has no refresh token. */
   readonly token: { readonly name: string; readonly scope: Grant } | undefined;
+  /** The form of a service token: `signed` or `short`. Absent if the token was created below feature level 5. */
+  readonly form?: string;
 }
+
+/** Whether a replacement of the signing key removes this session. A short token does not depend on the key. */
+export const endsWithKey = ({ token, form }: SessionRecord): boolean => token === undefined || form === 'signed';
 
 /** A user's extra rights to the names that match a pattern. */
 export interface GrantRecord extends Grant {
@@ -172,6 +177,7 @@ export function sessionOf(definition: Definition<'sessionDefined'>, offset: numb
     expiresAt: definition.expiresAt ?? 0,
     createdAt: definition.createdAt ?? 0,
     token: definition.scope ? { name: definition.name ?? '', scope: grantFrom(definition.scope) } : undefined,
+    ...(definition.form && { form: definition.form }),
   };
 }
 

@@ -251,6 +251,12 @@ export const apiExamples = {
     ],
     cursor: 'ZVt7Im4xIjpbIm1tcTJ4OHcwIiw1XX1d',
   } satisfies nodes.ClusterEvents,
+  KeyReplacement: {
+    endedSessions: 3,
+    endedTokens: [{ id: 'mS2dQ0s6R1yqgIhJtQm9aQ', username: 'ana', name: 'shop' }],
+    keptTokens: [],
+    olderTokens: [],
+  } satisfies nodes.KeyReplacement,
   LeaderWish: { node: 'n2' } satisfies nodes.LeaderWish,
   Health: { status: 'ok' } satisfies nodes.Health,
 } as const;

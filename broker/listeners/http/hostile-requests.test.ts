@@ -159,6 +159,7 @@ const easyAuth: EdgeScript['auth'] = {
   user: () => user,
   listUsers: () => ({ items: [user], cursor: undefined }),
   handOver: async () => ({ queues: 0, topics: 0, subscriptions: 0 }),
+  replaceSigningKey: async () => ({ endedSessions: 0, endedTokens: [], keptTokens: [], olderTokens: [] }),
   alterUser: async () => ({ ...user, endedTokens: 0 }),
   feedTickets: { issue: () => ({ ticket: 't', expiresAt: 0 }), verify: () => Promise.reject(new Error('unused')) },
   grants: {

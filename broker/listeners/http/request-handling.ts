@@ -116,6 +116,8 @@ export function addRoute(app: FastifyInstance, edge: HttpEdge, route: Route): vo
     if (token === 'required') edge.programs.note(request, reply);
   };
   const handler = async (request: FastifyRequest, reply: FastifyReply) => {
+    // A caller can delay its body until after the key of its token is replaced.
+    if (request.identity?.isKeyReplaced) throw new BrokerError('invalid_token');
     const body = await handle(edge, request, reply.code(status));
     if (Buffer.isBuffer(body)) reply.type('application/json');
     return reply.sent ? undefined : reply.send(body);

@@ -52,7 +52,7 @@ export class WaitingCalls {
     const untilExpiry = identity.expiresAt - now();
     const expires = untilExpiry < Math.min(waitMs, longestTimerMs);
     const timer = expires ? setTimeout(end, Math.max(0, untilExpiry), 'token_expired') : undefined;
-    const unsubscribe = auth.onSessionEnd(identity.sessionId, () => end('invalid_token'));
+    const unsubscribe = auth.onSessionEnd(identity.sessionId, () => end('invalid_token'), identity);
     reply.raw.once('close', leave);
     this.#open.add(controller);
     if (this.#ended) end('shutting_down');

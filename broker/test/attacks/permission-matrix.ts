@@ -52,6 +52,8 @@ interface Row {
   readonly refusal?: string;
   /** The answer is an endless stream. */
   readonly isEndless?: true;
+  /** A permitted call would end the sessions of all callers. */
+  readonly logsAllOut?: true;
 }
 
 const credentials = { username: 'nobody-else', password: 'guessed wrong' };
@@ -124,6 +126,7 @@ const table: Readonly<Record<string, Row>> = {
   drainNode: { needs: 'to be an admin', answer: noSuchNode },
   undrainNode: { needs: 'to be an admin', answer: noSuchNode },
   moveLeader: { needs: 'to be an admin', json: () => ({ node: 'nowhere' }), answer: noSuchNode },
+  replaceSigningKey: { needs: 'to be an admin', logsAllOut: true },
   listClients: { needs: 'a session' },
   getClient: { needs: 'to be an admin', answer: 'client_not_found' },
   disconnectClient: { needs: 'to be an admin', answer: 'client_not_found' },
@@ -216,7 +219,7 @@ export function permissionCases(document: object): PermissionCase[] {
       isPrivate,
       isPermitted: (caller) => (row.rule ?? has(row.needs))(caller, isPrivate),
       ask: async (caller, things) => {
-        if (row.isEndless && isPermitted(caller, row.needs, isPrivate))
+        if ((row.isEndless || row.logsAllOut) && isPermitted(caller, row.needs, isPrivate))
           return { refused: false, isGood: true, code: '' };
         const json = row.json && { json: row.json(things) };
         const place = placeOf(path, things, row.name?.(things, caller.name)) + (row.query?.(things) ?? '');

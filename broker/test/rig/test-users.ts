@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { userPaths } from '../../../proto/http/paths.ts';
-import { waitUntil } from './wait-until.ts';
 
 const credentials = { username: 'ana', password: 'correct horse battery' };
 
@@ -13,10 +12,7 @@ export async function registerUser(address: string): Promise<string> {
 
 /** Returns an admin's access token. Uses the refresh token that a node with `localAdmin` writes to its data folder. */
 export async function adminToken(address: string, data: string): Promise<string> {
-  // A node is ready before it has written the file.
-  const refreshToken = await waitUntil('admin.token exists', () =>
-    readFileSync(join(data, 'admin.token'), 'utf8').trim(),
-  );
+  const refreshToken = readFileSync(join(data, 'admin.token'), 'utf8').trim();
   return tokenOf(await ask(address, userPaths.refresh, { refreshToken }));
 }
 

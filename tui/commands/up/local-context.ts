@@ -32,7 +32,12 @@ export async function saveLocalContext(
     await store.save(name, { ...session, ...place });
     if (await worksAsAdmin(name, context)) return;
   }
-  await store.save(name, { ...place, refreshToken: await readAdminToken(data, context.signal) });
+  const logIn = async () => {
+    await store.save(name, { ...place, refreshToken: await readAdminToken(data, context.signal) });
+    return (await worksAsAdmin(name, context)) || undefined;
+  };
+  // After a replacement of the signing key, the node needs a moment to write a new token.
+  await pollUntil(logIn, { deadlineMs: tokenMs, signal: context.signal });
   const { connect } = await import('../../client/client.ts');
   await using client = await connect({ context: name });
   const { username } = await client.users.me(context.call);
@@ -82,7 +87,7 @@ async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boo
   }
 }
 
-/** Reads the admin token. Polls, because the node writes the file shortly after it becomes ready. */
+/** Reads the admin token. Polls, because a node of an older release writes the file after it becomes ready. */
 async function readAdminToken(data: string, signal: AbortSignal): Promise<string> {
   const file = join(data, 'admin.token');
   const read = async (): Promise<string | undefined> => {

@@ -1,5 +1,12 @@
 import { Type } from 'typebox';
-import { Cluster, ClusterEvents, ClusterEventsQuery, LeaderWish, NodeName } from '../../../../proto/http/cluster.ts';
+import {
+  Cluster,
+  ClusterEvents,
+  ClusterEventsQuery,
+  KeyReplacement,
+  LeaderWish,
+  NodeName,
+} from '../../../../proto/http/cluster.ts';
 import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
 import { exact } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
@@ -85,6 +92,16 @@ export const clusterRoutes = [
     errors: ['partition_not_found', 'node_not_found', 'node_alone', 'not_in_sync', 'outcome_unknown'],
     writes: false,
     handle: ({ router }, { identity, params, body }) => router.moveLeader(identity, params.partition, body.node),
+  }),
+
+  route('POST /v1/cluster/signing-key/replace', 'replaceSigningKey', {
+    summary: 'Replace the key that signs tokens',
+    description:
+      'All log-in sessions, signed service tokens and feed tickets end at once, also those of the caller. Passwords and short tokens stay valid.',
+    permission: 'an admin',
+    answers: { 200: { description: 'The key is replaced', schema: KeyReplacement } },
+    errors: ['upgrade_needed'],
+    handle: ({ auth }, { identity }) => auth.replaceSigningKey(identity),
   }),
 ];
 

@@ -1,0 +1,27 @@
+import type { KeyReplacement } from '../../proto/http/cluster.ts';
+import { endsWithKey, type SessionRecord } from '../core/catalog/catalog-record.ts';
+import { mustBeAllowed } from '../core/catalog/may.ts';
+import { createSigningKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
+import type { AuthEnvironment } from './auth-environment.ts';
+import type { Identity } from './known-user.ts';
+
+/**
+ * Replaces the signing key, and reports what has ended. If two calls race, the catalog takes the first new key. Both
+ * succeed, because the key that they knew is gone.
+ */
+export async function replaceSigningKey(env: AuthEnvironment, by: Identity): Promise<KeyReplacement> {
+  mustBeAllowed(by, 'manageNodes');
+  const { catalog, clock } = env;
+  await catalog.catchUp();
+  if (by.isKeyReplaced) throw keyReplacedError();
+  const sessions = [...catalog.fold.sessions.values()].filter(({ expiresAt }) => expiresAt > clock.now());
+  await createSigningKey(env, keyIdInUse(catalog));
+  const tokens = (isListed: (session: SessionRecord) => boolean) =>
+    sessions.filter(isListed).flatMap(({ id, user, token }) => (token ? { id, username: user, name: token.name } : []));
+  return {
+    endedSessions: sessions.filter(({ token }) => token === undefined).length,
+    endedTokens: tokens(endsWithKey),
+    keptTokens: tokens(({ form }) => form === 'short'),
+    olderTokens: tokens(({ form }) => form === undefined),
+  };
+}

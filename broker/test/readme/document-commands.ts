@@ -19,6 +19,7 @@ const pages = [
     'definitions',
     'node',
     'webhooks',
+    'secrets',
   ].map((name) => `docs/${name}.md`),
 ];
 

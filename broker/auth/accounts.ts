@@ -19,6 +19,8 @@ export const passwordAttempts: Allowance = {
 /** The limit on log lines about failed log-ins from one network. Without it a stranger could fill the disk. */
 const failureLines: Allowance = { atOnce: 20, recoveryMs: 6_000, detail: '' };
 const localAdmin = 'admin';
+const ignoredPassword =
+  '--admin-password-file is ignored: an admin exists, and this is not the password of the user admin. To set it, start with --local-admin, then run chasqui login --data FOLDER and chasqui user passwd';
 /** User names that nobody may register: `me` stands for the caller in queries, and the node itself creates `admin`. */
 const reservedNames: ReadonlySet<string> = new Set(['me', localAdmin]);
 const namePattern = new RegExp(limits.usernamePattern);
@@ -165,9 +167,13 @@ export class Accounts {
     if (password !== undefined) assertStrong(password);
     const { users } = env.catalog.fold;
     const admin = [...users.values()].find((user) => user.admin && !user.disabled);
+    const local = users.get(localAdmin);
+    const attempt = { from: '', check: () => {} };
+    if (admin && password !== undefined && !(await hasher.matches(password, local?.passwordHash, attempt))) {
+      env.log.warn({ help: 'docs/troubleshooting.md#a-forgotten-admin-password' }, ignoredPassword);
+    }
     if (admin) return admin.name;
     // Admins may have disabled each other at the same moment.
-    const local = users.get(localAdmin);
     if (local) return (await this.alter(local, { admin: true, disabled: false, password })).name;
     const passwordHash = await hasher.hash(password ?? randomText(env, 32));
     return (await this.#create({ name: localAdmin, passwordHash, admin: true })).name;

@@ -59,7 +59,7 @@ export interface Place {
   readonly folder: string;
   /** A loopback address. */
   readonly ip: string;
-  /** The ports that replace 7470 and 7471. */
+  /** The ports that replace 7470, 7471 and 7472. */
   readonly ports: readonly number[];
   readonly coordinator?: string;
 }
@@ -69,6 +69,8 @@ export class Pod implements AsyncDisposable {
   readonly #place: Place;
   readonly #child: ChildProcess;
   readonly #exit: Promise<unknown[]>;
+  /** Turns a path or an address of the pod into that of the test. */
+  readonly local: (value: string) => string;
   #output = '';
 
   constructor(manifest: Loose[], ordinal: number, place: Place) {
@@ -78,7 +80,7 @@ export class Pod implements AsyncDisposable {
     const name = `chasqui-${ordinal}`;
     const local = (value: string): string => {
       if (value.startsWith('zookeeper://')) return coordinator!;
-      if (!value.startsWith('/')) return value.replace('0.0.0.0', ip).replace(/:747([01])$/, (_, n) => `:${ports[n]}`);
+      if (!value.startsWith('/')) return value.replace('0.0.0.0', ip).replace(/:747([012])$/, (_, n) => `:${ports[n]}`);
       const mount = container.volumeMounts.find(({ mountPath }: Loose) => `${value}/`.startsWith(`${mountPath}/`));
       if (mount === undefined) throw new Error(`${value} is on no volume`);
       const secret = volumes.find((volume: Loose) => volume.name === mount.name)?.secret?.secretName;
@@ -91,7 +93,10 @@ export class Pod implements AsyncDisposable {
     const env = Object.fromEntries(Object.entries(variables).map(([key, value]) => [key, local(value)]));
     this.#container = container;
     this.#place = place;
-    this.#child = spawn(process.execPath, [program, ...container.args], { env: { ...runnerVariables, ...env } });
+    this.local = local;
+    this.#child = spawn(process.execPath, [program, ...container.args.map(local)], {
+      env: { ...runnerVariables, ...env },
+    });
     this.#exit = once(this.#child, 'exit');
     this.#child.stderr!.on('data', (chunk) => {
       this.#output += chunk;

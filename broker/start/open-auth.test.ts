@@ -1,15 +1,24 @@
-import { existsSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withAuth } from '../auth/test/with-auth.ts';
-import { withNodeProcess } from '../test/rig/with-node-process.ts';
+import { startNode } from '../main.ts';
+import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
+import { testNodeSettings } from '../test/rig/with-node.ts';
 
-test('a node is ready only after it has written admin.token', () =>
-  withNodeProcess({ commitDelayMs: 200 }, async (node) => {
-    await node.kill('SIGTERM');
-    await node.restart();
-    assert.ok(existsSync(join(node.data, 'admin.token')));
+/** A listener that cannot open unless `file` exists. */
+const listenerThatReads = (file: string) => `
+  import { readFileSync } from 'node:fs';
+  const create = (url) => (readFileSync(${JSON.stringify(file)}), { address: url.href, close: async () => {} });
+  export default { socket: 'listener', scheme: 'probe', create };`;
+
+test('a node has written admin.token before its first listener opens', () =>
+  withTemporaryFolder(async (data) => {
+    const plugin = join(data, 'probe.mjs');
+    writeFileSync(plugin, listenerThatReads(join(data, 'admin.token')));
+    const node = await startNode(testNodeSettings(data, { plugins: [plugin], listen: ['probe://127.0.0.1:0'] }));
+    await node.close();
   }));
 
 test('an admin password is reported as ignored only if it differs from the stored one', () =>

@@ -15,19 +15,22 @@ import { NodeMetrics } from './metrics/node-metrics.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { NodeRouter } from './router/node-router.ts';
-import type { Router } from './router/router.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
 import { queueFigures } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
+import { RecordsDistrusted } from './runtime/recovery/admission.ts';
 import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import { StoreGuard } from './runtime/store/store-guard.ts';
 import { afterOn, withinTime } from './runtime/time/clock.ts';
 import { keepTime } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
+import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
+import { keepNode, type RunningNode } from './start/keep-node.ts';
 import { keepAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { readFiles, readPeerTls } from './start/setting-files.ts';
+import { WaitingPages } from './start/waiting-pages.ts';
 import { AddressGuard } from './webhooks/address-guard.ts';
 import { Webhooks } from './webhooks/webhooks.ts';
 
@@ -80,18 +83,7 @@ export interface NodeSettings {
   readonly hashCost?: HashCost | undefined;
 }
 
-export interface RunningNode {
-  /** The URLs that the node listens on, with the actual ports. */
-  readonly addresses: readonly string[];
-  /** Direct access to the broker, for code in the same process. */
-  readonly router: Router;
-  /** Stops the node: ends long-polls, finishes pending writes and closes the store. Idempotent. */
-  close(): Promise<void>;
-  /** Reloads the certificates now and logs the result. They are also reloaded when their files change. */
-  renewCertificates(): void;
-  /** Resolves after a fatal error. The node then answers nothing and must be closed. */
-  readonly failed: Promise<Error>;
-}
+export type { RunningNode };
 
 const closeDeadlineMs = 5_000;
 /** The interval between log lines while a starting node waits. */
@@ -103,19 +95,46 @@ const recordFailureTimeoutMs = 3_000;
  * an error whose message is meant for the operator, or with the reason of `signal`. Tests pass a faulty `storage` to
  * replace the store of the settings.
  */
-export async function startNode(
+export function startNode(
   settings: NodeSettings,
   storage?: StorageAdapter,
   signal?: AbortSignal,
 ): Promise<RunningNode> {
+  return keepNode(settings.listen, signal, {
+    isCurable: (error) => isCurable(error, settings, storage),
+    start: (listen, stop, after) => runOnce({ ...settings, listen }, storage, stop, after),
+  });
+}
+
+/** Whether a node of a cluster starts again after this error: its records are in doubt, or its file is damaged. */
+function isCurable(error: unknown, { cluster, store }: NodeSettings, storage: StorageAdapter | undefined): boolean {
+  const ownsFile = cluster !== undefined && storage === undefined && store.startsWith('sqlite:');
+  return error instanceof RecordsDistrusted || (ownsFile && isDamagedFile(error));
+}
+
+/** Starts one run of a node. `after` is the curable error that ended the last run. */
+async function runOnce(
+  settings: NodeSettings,
+  storage: StorageAdapter | undefined,
+  signal: AbortSignal | undefined,
+  after: unknown,
+): Promise<RunningNode> {
   const node = await assembleNode(settings, storage);
+  const { events } = node.runtime;
   try {
+    if (isDamagedFile(after)) {
+      const onWaiting = (reason: string) => {
+        events.note('node_waits', { reason });
+        node.waitingPages.show(reason);
+      };
+      events.note('store_set_aside', { file: (await setDamagedStoreAside(settings, onWaiting, signal)) ?? '' });
+    }
     await orAborted(signal, startRuntime(node));
     return await orAborted(signal, serve(node));
   } catch (error) {
     node.certificates.close();
     await recordFailure(node.guard, node.clock, error);
-    await node.runtime.close();
+    await Promise.all([node.runtime.close(), node.waitingPages.close(), node.eventsSaved()]);
     node.stopWatching();
     throw error;
   }
@@ -139,14 +158,20 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
   await guard?.admit();
   const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
   const onFailure = (error: Error) => {
-    log.fatal({ err: error }, 'the node cannot go on');
+    if (isCurable(error, settings, storage)) log.warn({ reason: error.message }, 'the node starts again');
+    else log.fatal({ err: error }, 'the node cannot go on');
     recordFailure(guard, clock, error).then(() => fail(error));
   };
   // Filled when the listeners are open.
   const addresses: string[] = [];
   const version = await programVersion();
   const startedAt = clock.now();
-  const about = { clusterId: () => runtime.membership.clusterIdentity?.id, freeBytes: () => runtime.freeBytes };
+  const about = {
+    clusterId: () => runtime.membership.clusterIdentity?.id,
+    historyId: () => runtime.membership.admission?.history.id ?? '',
+    freeBytes: () => runtime.freeBytes,
+  };
+  const waitingPages = new WaitingPages(settings, log);
   const max = settings.queueMetrics ?? limits.queueMetricsDefault;
   const metrics = new NodeMetrics(
     () => runtime.figures,
@@ -161,7 +186,8 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     events,
     name: settings.node,
     about: () => ({ address: addresses[0] ?? '', version, startedAt }),
-    ...(await openCoordination(settings, { log, clock, onFailure, about, certificates })),
+    ...(await openCoordination(settings, { log, clock, onFailure, about, certificates, guard, waitingPages })),
+    acceptAlone: guard?.acceptAlone,
     storage: usedStorage,
     clock,
     maxFeatureLevel: settings.maxFeatureLevel,
@@ -173,7 +199,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
   const stopWatching = () => {
     for (const stop of watchers) stop();
   };
-  const services = { clock, log, guard, runtime, metrics, certificates };
+  const services = { clock, log, guard, runtime, metrics, certificates, waitingPages };
   return { ...services, settings, files, listeners, failed, version, addresses, stopWatching, eventsSaved };
 }
 
@@ -187,7 +213,9 @@ interface Tools {
   readonly log: Logger;
   readonly clock: NodeClock;
   readonly onFailure: (error: Error) => void;
-  readonly about: Pick<GrpcPeerOptions, 'clusterId' | 'freeBytes'>;
+  readonly about: Pick<GrpcPeerOptions, 'clusterId' | 'historyId' | 'freeBytes'>;
+  readonly guard: StoreGuard | undefined;
+  readonly waitingPages: WaitingPages;
   readonly certificates: CertificateRenewal;
 }
 
@@ -196,7 +224,7 @@ const initialPartitions = ({ partitions }: NodeSettings) => partitions ?? limits
 /** Creates the coordinator and, in a cluster, the peer network. */
 async function openCoordination(
   settings: NodeSettings,
-  { log, clock, onFailure, about, certificates }: Tools,
+  { log, clock, onFailure, about, certificates, guard, waitingPages }: Tools,
 ): Promise<Pick<RuntimeOptions, 'coordinator' | 'cluster'>> {
   const { node, cluster, insecure } = settings;
   if (cluster === undefined) return { coordinator: coordinateAlone };
@@ -218,7 +246,8 @@ async function openCoordination(
   return {
     coordinator: () => new ZooKeeperCoordinator({ ...place, node, secret, onFailure }),
     cluster: {
-      ...{ network, address: network.address, expectNodes },
+      ...{ network, address: network.address, expectNodes, place: cluster.coordinator },
+      ...{ forgetFailure: guard?.forgetFailure, onWaiting: waitingPages.show },
       birth: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),
     },
   };
@@ -247,7 +276,10 @@ function refuseOtherPartitions(wanted: number | undefined, actual: number): void
 
 function waitingFor({ cluster, store }: NodeSettings, { membership }: NodeRuntime): string {
   if (cluster === undefined) return `starting: reading the ${store.split(':')[0]} store`;
-  if (membership.clusterIdentity !== undefined) return 'waiting for the catalog';
+  if (membership.admission?.waiting !== undefined) return membership.admission.waiting;
+  if (membership.clusterIdentity !== undefined) {
+    return 'waiting for the catalog; if all its in-sync copies are lost, run chasqui cluster recover';
+  }
   const { size } = membership.nodes;
   // With enough nodes the cluster exists already, and this node has not read it yet.
   if (size === 0 || size >= cluster.expectNodes) return `waiting for ${cluster.coordinator}`;
@@ -278,6 +310,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
   // The file must exist before a listener can report that the node is ready.
   if (settings.localAdmin) await keepAdminToken(auth, runtime, data, log);
+  await node.waitingPages.close();
   const open = await openListeners(node.listeners, context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
   const { id: cluster } = runtime.cluster;

@@ -23,6 +23,21 @@ export const eventTable = {
     level: 'info',
     text: 'The feature level is now {featureLevel}. Releases that do not understand it can no longer run on this data.',
   },
+  cluster_founded: { level: 'info', text: 'This node founded the cluster from {source}.' },
+  cluster_recovered: {
+    level: 'warn',
+    text: "The cluster's records were rebuilt from {stores} stores. Leases from before are stale.",
+  },
+  partitions_revived: {
+    level: 'warn',
+    text: 'Partitions that were revived without an in-sync copy: {partitions}. They may lack confirmed messages.',
+  },
+  log_cut: { level: 'warn', text: 'This node dropped {entries} entries of partition {partition}: {reason}.' },
+  node_waits: { level: 'error', text: 'This node waits and serves nothing. {reason}' },
+  store_set_aside: {
+    level: 'warn',
+    text: 'The store was damaged. This node keeps it as {file}, and fetches its data from the other nodes.',
+  },
   node_joined: { level: 'info', text: 'Node {peer} has joined the cluster.' },
   node_left: { level: 'info', text: 'Node {peer} has stopped.' },
   node_down: { level: 'warn', text: 'Node {peer} is down: it does not answer.' },
@@ -42,7 +57,7 @@ export const eventTable = {
   },
   leaders_missing: {
     level: 'error',
-    text: 'Partitions without a leader: {partitions}. They work again when a node that has all their messages is back.',
+    text: 'Partitions without a leader: {partitions}. They work again when a node that has all their messages is back, or after chasqui cluster recover.',
   },
   leaders_complete: { level: 'info', text: 'Every partition has a leader again.' },
   copies_moving: { level: 'info', text: 'Copies of partitions are moving to other nodes.' },
@@ -93,6 +108,9 @@ export type EventCode = keyof typeof eventTable;
 const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'node-down': ['node_joined', 'node_left', 'node_down', 'node_paused', 'node_back'],
   'zookeeper-is-unreachable': ['coordinator_away', 'coordinator_back'],
+  'zookeeper-has-lost-its-data': ['node_waits', 'cluster_recovered', 'cluster_founded', 'log_cut'],
+  'a-partition-has-no-copy-left': ['partitions_revived'],
+  'a-store-is-damaged': ['store_set_aside'],
   'sends-are-refused': ['sends_refused', 'sends_accepted', 'leaders_missing', 'leaders_complete'],
   'copies-are-missing': ['node_catching_up', 'node_in_sync', 'copies_moving', 'copies_moved', 'copies_fetched'],
   'dead-letters-pile-up': ['dead_letters'],

@@ -18,6 +18,8 @@ export const openRequestsFeatureLevel = 4;
 
 /** The feature level from which the signing key can be replaced, and a service token records its form. */
 export const keyReplacementFeatureLevel = 5;
+/** The feature level of the first release that checks a cluster's history. Older ones cannot join after a recovery. */
+export const recoveryFeatureLevel = 5;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

@@ -1,20 +1,12 @@
+import type { ClusterRecord, History } from '../core/recovery/cluster-history.ts';
+import type { Announcement, CoordinatorView, RecoveryRequest } from '../core/recovery/judge-store.ts';
+import type { RecoveryChange } from '../core/recovery/plan-recovery.ts';
+import type { StoreReport } from '../core/recovery/store-report.ts';
 import type { PartitionRecord, VersionedRecord } from '../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../core/replica/store-identity.ts';
 
-/** Settings that are fixed when the cluster is created. */
-export interface ClusterRecord {
-  /**
-   * The cluster's id, which each node's store remembers. A store of another cluster is refused, because joining would
-   * discard its data.
-   */
-  readonly id: string;
-  /** Number of data partitions, numbered from 1. The catalog is partition 0. */
-  readonly partitions: number;
-  /** Replicas of each partition, if there are enough nodes. */
-  readonly copies: number;
-  readonly minInSync: number;
-}
+export type { ClusterRecord };
 
 /** A running broker process that has registered as a member of the cluster. */
 export interface RegisteredNode {
@@ -65,6 +57,10 @@ export type CoordinatorEvent =
   | { readonly type: 'registered'; readonly incarnation: string }
   /** This process must stop: another process has registered under its name, or its store was marked as failed. */
   | { readonly type: 'superseded'; readonly reason: string }
+  /** The guard has refused the coordinator's state after a reconnect. The coordinator is not used any more. */
+  | { readonly type: 'distrusted' }
+  /** A recovery was requested, carried out or cancelled. */
+  | { readonly type: 'recovery' }
   /** A watched partition's leader and replicas. Sent when the watch starts, after each change and after a reconnect. */
   | { readonly type: 'record'; readonly partition: number; readonly versioned: VersionedRecord }
   /** The event that partitions were created or replicas moved. The node must re-read which partitions it hosts. */
@@ -83,6 +79,9 @@ export type OnOutcome = (outcome: ProposalOutcome) => void;
  * `controller` and `placement` are repeated when it is back. Every other callback is called exactly once.
  */
 export interface Coordinator {
+  /** Undefined for a single node, whose records cannot be lost. */
+  readonly recovery?: RecoveryCalls;
+
   /** Connects to the cluster coordinator; `hear` gets its events. Call it once, before any other method. */
   open(hear: (event: CoordinatorEvent) => void): void;
   /** Ends the coordinator session, so that other nodes see this node leave without waiting for a timeout. */
@@ -107,9 +106,14 @@ export interface Coordinator {
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
   /**
    * Atomically stores a new cluster's settings, unless a cluster exists. `records` gives each partition's leader and
-   * replicas if this node already has data. Otherwise it is empty, and the controller assigns them.
+   * replicas if this node already has data, and `history` names that data. Otherwise the controller assigns them.
    */
-  createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void;
+  createCluster(
+    cluster: ClusterRecord,
+    records: ReadonlyMap<number, PartitionRecord>,
+    answer: OnOutcome,
+    history?: History,
+  ): void;
 
   /**
    * Makes this node the controller in place of the one of this epoch, whose later writes fail. Does nothing if the
@@ -134,4 +138,29 @@ export interface Coordinator {
    * Answers false if that is unknown.
    */
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void;
+}
+
+/** Begins a check of the coordinator's state, before that is read. The returned function says whether to trust it. */
+export type CoordinatorGuard = () => (view: CoordinatorView) => boolean;
+
+/** The calls that notice and repair a loss of the coordinator's data (docs/replication.md, rules 31 to 39). */
+export interface RecoveryCalls {
+  /** Reads the coordinator's whole state, and retries until it gets an answer. */
+  inspect(answer: (view: CoordinatorView) => void): void;
+  /** Sets the check that runs after each reconnect, before any other use of the coordinator. */
+  guard(guard: CoordinatorGuard): void;
+  /** Raises this node's stamp, if this process is registered. Answers with the new value, or undefined if unknown. */
+  stamp(answer: (stamp: number | undefined) => void): void;
+  /** Publishes this node's announcement and report until its session ends. Without an announcement, removes both. */
+  announce(announcement: Announcement | undefined, report: StoreReport | undefined, answer: OnOutcome): void;
+
+  /** Publishes an operator's request until this session ends. It replaces the request of any other session. */
+  request(request: RecoveryRequest, answer: OnOutcome): void;
+  /** Reads the reports that answer a request, and retries until it gets an answer. */
+  readReports(request: RecoveryRequest, answer: (reports: readonly StoreReport[]) => void): void;
+  /**
+   * Atomically writes a recovery and ends its request. It is refused if the request is gone or a record has changed. A
+   * recovery of the whole cluster also ends all registrations, and locks out releases that do not check the history.
+   */
+  recover(change: RecoveryChange, answer: OnOutcome): void;
 }

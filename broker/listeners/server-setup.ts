@@ -93,7 +93,7 @@ export function addressOf(server: Server, { protocol }: URL): string {
 }
 
 /** Returns the node's certificate files, or throws if it has none. */
-export function requireTls({ protocol, host }: URL, { tls }: ListenerContext): TlsFiles {
+export function requireTls({ protocol, host }: URL, { tls }: Pick<ListenerContext, 'tls'>): TlsFiles {
   if (tls !== undefined) return tls;
   throw new ListenError(
     'bad_certificate',

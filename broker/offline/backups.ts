@@ -5,6 +5,11 @@ import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-con
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
 import { forgetStore } from '../runtime/store/store-guard.ts';
+import { firstNotePartition, markAsBackup } from '../runtime/store/store-notes.ts';
+import { withExistingStore } from './stopped-store.ts';
+
+/** A copy of a member's store is marked as a backup: no cluster relies on it, and it may start alone. */
+const edit = { from: firstNotePartition, run: (draft: string) => withExistingStore(`sqlite:${draft}`, markAsBackup) };
 
 /**
  * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the
@@ -13,7 +18,7 @@ import { forgetStore } from '../runtime/store/store-guard.ts';
 export async function backUpStore(store: string, to: string, options: BackupOptions): Promise<number> {
   const [, file] = /^sqlite:(.*)$/.exec(store) ?? [];
   if (file === undefined) throw invalid('The store is in a database server: back it up with pg_dump or mariadb-dump.');
-  await backUpSqlite(file, to, options);
+  await backUpSqlite(file, to, { ...options, edit });
   return statSync(to).size;
 }
 
@@ -48,15 +53,41 @@ export async function restoreStore(
   try {
     const draft = `${path}.restored`;
     rmSync(draft, { force: true }); // A killed restore may have left one.
-    await backUpSqlite(backup, draft, options);
+    await backUpSqlite(backup, draft, { ...options, edit });
     giveToOwner(dirname(path), [draft, `${path}.lock`]);
-    const stamp = now.toISOString().replace(/[-:]|\.\d+/g, '');
-    const before = setAside(path, `${path}.before-${stamp}`);
+    const before = setAside(path, 'before', now);
     renameSync(draft, path);
     await forgetStore(data);
     syncFolder(dirname(path));
     if (existsSync(data)) syncFolder(data);
     return { bytes: statSync(path).size, before };
+  } finally {
+    lock.close();
+  }
+}
+
+/**
+ * Renames the store of a stopped node, so that the node starts empty. Returns the new path, or undefined if there is no
+ * store. Rejects with `StorageError`.
+ */
+export async function setStoreAside(
+  store: string,
+  { data, now, label }: Pick<RestoreOptions, 'data' | 'now'> & { readonly label: string },
+): Promise<string | undefined> {
+  if (!store.startsWith('sqlite:')) {
+    throw invalid(
+      'The store is in a database server: keep that database, and give the node an empty one with --store.',
+    );
+  }
+  const path = resolve(store.slice('sqlite:'.length));
+  if (!existsSync(path)) return undefined;
+  const lock = takeLock(path);
+  try {
+    giveToOwner(dirname(path), [`${path}.lock`]);
+    const kept = setAside(path, label, now);
+    await forgetStore(data);
+    syncFolder(dirname(path));
+    return kept;
   } finally {
     lock.close();
   }
@@ -70,7 +101,10 @@ function giveToOwner(folder: string, files: readonly string[]): void {
 }
 
 /** Renames a database, then its log. The other order could leave a database that looks complete but is not. */
-function setAside(path: string, to: string): string | undefined {
+function setAside(path: string, label: string, now: Date): string | undefined {
+  const name = `${path}.${label}-${now.toISOString().replace(/[-:]|\.\d+/g, '')}`;
+  let to = name;
+  for (let number = 2; existsSync(to); number++) to = `${name}-${number}`;
   const parts = ['', '-wal', '-shm'].filter((part) => existsSync(`${path}${part}`));
   for (const part of parts) renameSync(`${path}${part}`, `${to}${part}`);
   return parts.length === 0 ? undefined : to;

@@ -9,6 +9,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { toBatches } from '../core/log/row-batch.ts';
 import { groupsAt, storedBlocks } from '../runtime/store/snapshot.ts';
+import { replicasOf } from '../runtime/store/store-notes.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './stopped-store.ts';
 
@@ -46,7 +47,7 @@ export function copyStore(from: string, to: string, options: CopyOptions): Promi
         total = { ...total, rows: total.rows + copied.rows, bytes: total.bytes + copied.bytes };
         onProgress(index + 1, inOrder.length, total.rows);
       }
-      return { partitions: inOrder.length, rows: total.rows, bytes: total.bytes };
+      return { partitions: replicasOf({ partitions }).length, rows: total.rows, bytes: total.bytes };
     } finally {
       await target.close();
     }

@@ -1,6 +1,7 @@
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
+import { replicasOf } from '../runtime/store/store-notes.ts';
 
 /**
  * Opens the existing store of a stopped node while `body` runs. Weak durability is accepted: only a node refuses that.
@@ -31,8 +32,8 @@ export function describeStore(url: string) {
       cluster: cluster?.id,
       /** The cluster's number of partitions. `copies` counts the replicas in this store. */
       partitions: cluster?.partitions ?? 0,
-      copies: identity.partitions.length,
-      entries: identity.partitions.reduce((sum, { floor, end }) => sum + end - floor, 0),
+      copies: replicasOf(identity).length,
+      entries: replicasOf(identity).reduce((sum, { floor, end }) => sum + end - floor, 0),
       ...(await storage.stats()),
     };
   });
@@ -54,6 +55,6 @@ export function renewStore(url: string): Promise<RenewedStore> {
   return withExistingStore(url, async (storage, { storageId: before, partitions }) => ({
     storageId: await storage.renewStorageId(),
     before,
-    copies: partitions.length,
+    copies: replicasOf({ partitions }).length,
   }));
 }

@@ -6,6 +6,7 @@ import { GroupFold } from '../core/group/group-fold.ts';
 import type { Fold } from '../core/log/fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { noteOf } from '../runtime/store/store-guard.ts';
+import { replicasOf } from '../runtime/store/store-notes.ts';
 import { storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { withExistingStore } from './stopped-store.ts';
 
@@ -29,7 +30,8 @@ export function verifyStore(
   onPartition: (verified: VerifiedPartition, of: number) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  return withExistingStore(url, async (storage, { partitions }) => {
+  return withExistingStore(url, async (storage, identity) => {
+    const partitions = replicasOf(identity);
     for (const state of partitions) onPartition(await verify(storage, state, signal), partitions.length);
   });
 }

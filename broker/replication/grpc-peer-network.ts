@@ -9,9 +9,9 @@ import {
 } from '../cluster/peer-network.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import type { After } from '../runtime/time/clock.ts';
+import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
-import type { LinkTools } from './outgoing-calls.ts';
+import { type LinkTools, OutgoingCalls } from './outgoing-calls.ts';
 import { formatPeerAddress, PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { PeerCredentials, type PeerTls } from './peer-credentials.ts';
 import { PeerRefusal } from './peer-identity.ts';
@@ -31,6 +31,8 @@ export interface GrpcPeerOptions {
   readonly insecure?: boolean;
   /** Returns the cluster id. No peer is contacted or accepted while it is undefined. */
   readonly clusterId: () => string | undefined;
+  /** Returns the id of the cluster's history. Peers of another history are refused. */
+  readonly historyId?: () => string;
   /** Free space in this node's store, sent with each heartbeat. */
   readonly freeBytes?: () => number | undefined;
   readonly clock: NodeClock;
@@ -38,6 +40,9 @@ export interface GrpcPeerOptions {
   readonly log: Pick<Logger, 'info' | 'warn' | 'error'>;
   readonly settings?: Partial<PeerSettings>;
 }
+
+/** How long a starting node waits for an answer of the process that is still registered under its name. */
+const twinMs = 2_000;
 
 /**
  * The network between cluster nodes, over gRPC. Two nodes share one two-way replication stream, opened by the node
@@ -77,7 +82,8 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const port = await server.listen(wanted);
     const listening = formatPeerAddress({ ...wanted, port });
     const address = advertise ?? listening;
-    const identity = { node, address, clusterId: options.clusterId, isSecure: credentials.isSecure };
+    const { clusterId, historyId } = options;
+    const identity = { node, address, clusterId, historyId, isSecure: credentials.isSecure };
     return new GrpcPeerNetwork(listening, { ...tools, identity, credentials }, server, options.log);
   }
 
@@ -143,6 +149,15 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk> {
     return this.#links.get(from)?.snapshot(partition) ?? unreachable(from);
+  }
+
+  async hasTwinAt(address: string, clusterId: string, historyId: string): Promise<boolean> {
+    const identity = { ...this.#tools.identity, clusterId: () => clusterId, historyId: () => historyId };
+    const calls = new OutgoingCalls({ node: identity.node, address }, { ...this.#tools, identity }, () => {});
+    const asked = calls.call({ type: 'describe' }, undefined).then(Boolean, () => false);
+    const isThere = await withinTime<boolean>(this.#tools.after, twinMs, (answer) => asked.then(answer));
+    calls.close();
+    return isThere ?? false;
   }
 
   #begin(node: string, address: string): void {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterDescription } from '../runtime/membership/membership.ts';
+import type { ClusterDescription } from '../runtime/membership/node-description.ts';
 import { clusterView } from './cluster-view.ts';
 
 const gibibyte = 2 ** 30;

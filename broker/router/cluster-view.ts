@@ -2,8 +2,7 @@ import { firstFeatureLevel } from '../../proto/feature-level.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
-import type { ClusterDescription } from '../runtime/membership/membership.ts';
-import type { LedPartition } from '../runtime/membership/node-description.ts';
+import type { ClusterDescription, LedPartition } from '../runtime/membership/node-description.ts';
 
 export interface ClusterView {
   readonly id: string;

@@ -29,6 +29,7 @@ import { handOverLeases, stepDownEverywhere } from './partition/stepping-down.ts
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
+import { RecordsDistrusted } from './recovery/admission.ts';
 import { Scheduler } from './schedules/scheduler.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
@@ -131,6 +132,7 @@ export class NodeRuntime {
       ...options,
       hosted: this.#hosted,
       after: this.after,
+      events: this.events,
       answer: (call, signal) => answerPeer(this, name, call, signal),
       partitions: () => this.cluster.partitions,
       onFailure,
@@ -288,7 +290,9 @@ export class NodeRuntime {
       this.#changed();
       this.feeds.closeAll();
       // Leave the cluster first, so that other nodes lead while the last checkpoint is written.
+      const noted = this.membership.admission?.flush();
       const left = this.membership.close();
+      await noted;
       await this.#maintenance.finish().catch(ignoreFullDisk);
       await left;
     } else await this.membership.close();
@@ -439,22 +443,25 @@ export class NodeRuntime {
   #abort(): void {
     this.#state = 'failed';
     this.#stopTicking();
+    const later = this.#failure instanceof RecordsDistrusted ? 'shutting_down' : 'storage_failed';
     // Pending writes may or may not be on disk. Only an idempotent retry can find out.
-    for (const runner of this.#hosted.all) runner.close('outcome_unknown', 'storage_failed');
+    for (const runner of this.#hosted.all) runner.close('outcome_unknown', later);
     this.#changed();
     this.feeds.closeAll();
   }
 
   /**
-   * Prepares for exit after a fatal error. A store that lost data is marked as failed at the coordinator. A log that
-   * contradicts the cluster is checkpointed, so that a restart keeps it.
+   * Prepares for exit after a fatal error. A store that lost data is marked as failed at the coordinator. A store that
+   * contradicts the cluster saves all that this process knows, so that the next one judges alike (rules 4 and 12).
    */
   #recordFailure(error: unknown): Promise<void> {
-    const isLoss = !this.membership.isAlone && isLossOfStore(error);
+    const { membership } = this;
     const isQuarantine = error instanceof ReplicaTrouble && error.kind === 'quarantine';
-    if (isLoss) this.#failureRecorded ??= this.membership.poison();
-    // A checkpoint marks entries as committed, so a restart will not truncate them (docs/replication.md, rule 12).
-    else if (isQuarantine) this.#failureRecorded ??= this.#maintenance.checkpointAll().catch(() => {});
+    if (!membership.isAlone && isLossOfStore(error)) this.#failureRecorded ??= membership.poison();
+    else if (isQuarantine || error instanceof RecordsDistrusted) {
+      const saved = [membership.admission?.flush(), this.#maintenance.checkpointAll()];
+      this.#failureRecorded ??= Promise.allSettled(saved).then(() => {});
+    }
     return this.#failureRecorded ?? Promise.resolve();
   }
 }

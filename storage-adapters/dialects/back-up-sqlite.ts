@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, rmSync, statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
+import Database from 'better-sqlite3';
 import { StorageError } from '../storage-adapter.ts';
 import {
   lastStartSignal,
@@ -19,6 +20,8 @@ export interface BackupOptions {
   readonly signal: AbortSignal;
   /** Reports the pages written so far and the total. */
   readonly onProgress: (done: number, of: number) => void;
+  /** A change to the copy before it gets its name. It is made only if the copy has a partition of `from` or above. */
+  readonly edit?: { readonly from: number; run(draft: string): Promise<void> };
 }
 
 /**
@@ -36,13 +39,30 @@ export async function backUpSqlite(path: string, to: string, options: BackupOpti
   try {
     beginDraft(draft);
     await writeDraft(path, draft, options);
+    if (options.edit !== undefined) await editDraft(draft, options.edit);
     const file = await open(draft, 'r+');
     await file.sync().finally(() => file.close());
     await rename(draft, to);
     syncFolder(folder);
   } finally {
-    for (const rest of [draft, `${draft}-journal`]) await rm(rest, { force: true });
+    for (const rest of ['', '-journal', '-wal', '-shm', '.lock']) await rm(`${draft}${rest}`, { force: true });
   }
+}
+
+async function editDraft(draft: string, { from, run }: NonNullable<BackupOptions['edit']>): Promise<void> {
+  const query = (sql: string) => {
+    const database = new Database(draft, { fileMustExist: true });
+    try {
+      return database.prepare(sql).get();
+    } finally {
+      database.close();
+    }
+  };
+  const isStore = query("select 1 from sqlite_master where name = 'partitions'") !== undefined;
+  if (!isStore || query(`select 1 from partitions where partition_id >= ${from}`) === undefined) return;
+  await run(draft);
+  // A database with a write-ahead log cannot be read on a read-only disk.
+  query('pragma journal_mode = delete');
 }
 
 /** Creates the temporary backup file, owner-only because it will hold password hashes and keys. @throws StorageError */

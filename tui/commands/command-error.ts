@@ -16,6 +16,7 @@ const commandErrors = {
   address_in_use: 6,
   data_in_use: 6,
   store_refused: 6,
+  recovery_refused: 6,
   definitions_differ: 6,
   no_context: 7,
   nothing_received: 8,

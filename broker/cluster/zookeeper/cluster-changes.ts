@@ -1,3 +1,4 @@
+import type { History } from '../../core/recovery/cluster-history.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
@@ -8,7 +9,7 @@ import type { ZnodePaths } from './znode-paths.ts';
 export const nothing = Buffer.alloc(0);
 
 /** Builds the write that tells all nodes that replicas moved. It only triggers watches, so it checks no version. */
-function placementChange(paths: ZnodePaths): ZnodeChange {
+export function placementChange(paths: ZnodePaths): ZnodeChange {
   return { type: 'set', path: paths.placement, data: nothing };
 }
 
@@ -51,9 +52,11 @@ export function clusterChanges(
   paths: ZnodePaths,
   cluster: ClusterRecord,
   records: ReadonlyMap<number, PartitionRecord>,
+  history: History | undefined,
 ): readonly ZnodeChange[] {
   return [
     writeChange(paths.cluster, encode(cluster)),
+    ...(history === undefined ? [] : [writeChange(paths.history, encode(history))]),
     ...[...records].map(([partition, record]) => writeChange(paths.partition(partition), encode(record))),
     placementChange(paths),
   ];

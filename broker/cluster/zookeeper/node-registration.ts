@@ -90,7 +90,8 @@ export class NodeRegistration {
   }
 
   #describeSuccessor({ store }: NodeContents): string {
-    const { storageId, bootSequence } = store ?? {};
+    if (store === undefined) return `ZooKeeper has lost the registration of ${this.#node}; start the node again`;
+    const { storageId, bootSequence } = store;
     return `another process is registered as ${this.#node}, with store ${storageId} opened ${bootSequence} times`;
   }
 

@@ -41,7 +41,7 @@ test('foreign content is refused with the name of the wrong field', () => {
 });
 
 test('a znode that is larger than any record is a bug', () => {
-  assert.throws(() => encode(sampleRecord({ nonce: 'x'.repeat(70_000) })), /more than 65536/);
+  assert.throws(() => encode(sampleRecord({ nonce: 'x'.repeat(270_000) })), /more than 262144/);
 });
 
 test.run();

@@ -1,4 +1,6 @@
 import { assert } from '../../core/assert.ts';
+import type { CatalogExtension, History, RecoveredStore, Revival } from '../../core/recovery/cluster-history.ts';
+import type { Announcement, RecoveryRequest, WaitReason } from '../../core/recovery/judge-store.ts';
 import type { Member, PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { RegisteredStore } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
@@ -19,13 +21,13 @@ export interface LiveContents {
   readonly address: string;
 }
 
-/** Size limit of a znode, far above any real content. */
-const contentsBytesMax = 65_536;
+/** Size limit of a znode, far above any real content. The largest is the history of a cluster with many partitions. */
+const contentsBytesMax = 262_144;
+
+type OfCluster = ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents;
 
 /** Encodes znode content as JSON, so that operators can read it in ZooKeeper's shell. */
-export function encode(
-  contents: ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents,
-): Buffer {
+export function encode(contents: OfCluster | History | RecoveryRequest | Announcement): Buffer {
   const bytes = Buffer.from(JSON.stringify(contents));
   assert(bytes.length <= contentsBytesMax, `a znode of ${bytes.length} bytes, more than ${contentsBytesMax}`);
   return bytes;
@@ -96,3 +98,20 @@ export const decodeRecord = decoder<PartitionRecord>({
 
 const store = object<RegisteredStore>({ storageId: text, bootSequence: count, boot: optional(text), isPoisoned: flag });
 export const decodeNode = decoder<NodeContents>({ store: optional(store), process: optional(text), isDraining: flag });
+
+export const decodeRequest = decoder<RecoveryRequest>({ id: text, partitions: optional(list(count)) });
+export const decodeAnnouncement = decoder<Announcement>({
+  node: text,
+  reason: optional(text as Reader<WaitReason>),
+  answered: optional(text),
+});
+
+const removals = list(object<CatalogExtension['removals'][number]>({ kind: text, id: count }));
+const catalog = optional(object<CatalogExtension>({ end: count, leaderEpoch: count, removals }));
+const logs = list(object<Revival['logs'][number]>({ partition: count, lastEpoch: count, end: count }));
+export const decodeHistory = decoder<History>({
+  id: text,
+  recoveries: count,
+  stores: list(object<RecoveredStore>({ token: text, cuts: list(list(count)), catalog })),
+  revivals: list(object<Revival>({ id: text, leaderEpoch: count, stores: list(text), logs })),
+});

@@ -32,13 +32,24 @@ export function znodePaths(base: string) {
   const parents = segments.map((_, index) => `/${segments.slice(0, index + 1).join('/')}`);
   const nodes = `${base}/nodes`;
   const partitions = `${base}/p`;
+  const ofRecovery = {
+    /** One znode for each node, whose version only that node raises. */
+    stamps: `${base}/stamps`,
+    /** Ephemeral znodes: the request of a running `cluster recover`, and the nodes' announcements and reports. */
+    requests: `${base}/recovery`,
+    announcements: `${base}/waiting`,
+    reports: `${base}/reports`,
+  };
   return {
     base,
     nodes,
     partitions,
+    ...ofRecovery,
     /** Znodes that only hold children, parents first. */
-    folders: [...parents, nodes, partitions],
+    folders: [...parents, nodes, partitions, ...Object.values(ofRecovery)],
     cluster: `${base}/cluster`,
+    /** Absent in a cluster that was founded from empty stores and never recovered. */
+    history: `${base}/history`,
     /** Ephemeral znode that names the controller. */
     seat: `${base}/controller`,
     /** The znode whose version is the controller epoch. Checking it in each write fences off a deposed controller. */

@@ -20,6 +20,7 @@ export interface ConnectionOptions {
   /** Timeout for the server's handshake. */
   readonly openMs: number;
   readonly secret: string;
+  readonly oldSecret?: string | undefined;
   opened(): void;
   /** Called once when the connection ends or fails to open. The outcome of open requests stays unknown. */
   lost(): void;
@@ -89,7 +90,7 @@ export class ZooKeeperConnection {
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
-    const { secret, session, timeoutMs, openMs } = options;
+    const { secret, oldSecret, session, timeoutMs, openMs } = options;
     this.#acl = [new zookeeper.ACL(zookeeper.Permission.ALL, new zookeeper.Id('digest', digestOf(secret)))];
     // The address is a placeholder: `#connect` sets the real one.
     this.#client = zookeeper.createClient('server', {
@@ -99,7 +100,7 @@ export class ZooKeeperConnection {
       retries: 0,
       ...(session && { sessionId: session.id, sessionPassword: session.password }),
     } as zookeeper.Option);
-    this.#client.addAuthInfo('digest', Buffer.from(`${user}:${secret}`));
+    for (const one of [secret, oldSecret]) if (one) this.#client.addAuthInfo('digest', Buffer.from(`${user}:${one}`));
     this.#manager = (this.#client as unknown as { connectionManager: ConnectionManager }).connectionManager;
     this.#confirmedAt = performance.now();
     this.#connect();
@@ -182,6 +183,15 @@ export class ZooKeeperConnection {
         else if (refusals.includes(codeOf(error) ?? 0)) settle('refused');
         else fail(error);
       });
+    });
+  }
+
+  /** Makes the connection's secret the only one that opens a znode. Does nothing if the znode is gone. */
+  protect(path: string): Promise<void> {
+    return this.#ask(path, (settle, fail) => {
+      this.#client.setACL(path, this.#acl, -1, (error) =>
+        !error || codeOf(error) === NO_NODE ? settle() : fail(error),
+      );
     });
   }
 

@@ -1,12 +1,22 @@
 import { assert } from '../../core/assert.ts';
+import type { History } from '../../core/recovery/cluster-history.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
-import type { ClusterRecord, Coordinator, CoordinatorEvent, OnOutcome, RegistrationOutcome } from '../coordinator.ts';
+import type {
+  ClusterRecord,
+  Coordinator,
+  CoordinatorEvent,
+  CoordinatorGuard,
+  OnOutcome,
+  RecoveryCalls,
+  RegistrationOutcome,
+} from '../coordinator.ts';
 import { clusterChanges, nothing, proposalChanges, seatChanges, seatRemoval, writeChange } from './cluster-changes.ts';
 import { readNodes, readOrAwait, readRecords, registeredNodes, versionedRecord } from './cluster-reads.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
+import { RecoveryZnodes } from './recovery-znodes.ts';
 import { Watched } from './watched.ts';
 import { inOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
 import { decodeCluster, decodeSeat } from './znode-contents.ts';
@@ -37,6 +47,8 @@ export class ZooKeeperCoordinator implements Coordinator {
   readonly #options: ZooKeeperOptions;
   readonly #paths: ZnodePaths;
   readonly #registration: NodeRegistration;
+  readonly #recovery: RecoveryZnodes;
+  #guard: CoordinatorGuard | undefined;
   /** The listener for coordinator events. Undefined before `open` and after `close`. */
   #hear: ((event: CoordinatorEvent) => void) | undefined;
   /** The ZooKeeper watches, by subject: for example the node list or one partition. */
@@ -65,7 +77,25 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#options = options;
     this.#paths = znodePaths(options.path);
     this.#registration = new NodeRegistration(this.#paths, options.node);
+    this.#recovery = new RecoveryZnodes(this.#paths, options.node);
   }
+
+  readonly recovery: RecoveryCalls = {
+    inspect: (answer) => this.#insist((session) => this.#recovery.inspect(session), answer),
+    guard: (guard) => {
+      this.#guard = guard;
+    },
+    stamp: (answer) => {
+      const incarnation = this.#isReady ? this.#incarnation : undefined;
+      const stamp = async () => (incarnation ? this.#recovery.stamp(this.#session, incarnation) : undefined);
+      this.#answer(stamp().catch(this.#failed), (value) => answer(value ?? undefined));
+    },
+    announce: (announcement, report, answer) =>
+      this.#insist((session) => this.#recovery.announce(session, announcement, report), answer),
+    request: (request, answer) => this.#insist((session) => this.#recovery.request(session, request), answer),
+    readReports: (request, answer) => this.#insist((session) => this.#recovery.readReports(session, request), answer),
+    recover: (change, answer) => this.#attempt((session) => this.#recovery.recover(session, change), answer),
+  };
 
   open(hear: (event: CoordinatorEvent) => void): void {
     assert(this.#session === undefined, 'the coordinator is opened twice');
@@ -74,6 +104,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#watches.set('nodes', new Watched((changed) => this.#readNodes(changed), this.#failed));
     this.#watches.set('controller', new Watched((changed) => this.#readSeat(changed), this.#failed));
     this.#watches.set('placement', new Watched((changed) => this.#readPlacement(changed), this.#failed));
+    this.#watches.set('recovery', new Watched((changed) => this.#readRecovery(changed), this.#failed));
     this.#reconcileTimer = setInterval(() => {
       if (this.#isReady) this.#refreshWatches();
     }, reconcileMs);
@@ -102,8 +133,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   poison(storageId: string, answer: () => void): void {
-    const poisoned = this.#retry((session) => this.#registration.poison(session, storageId));
-    this.#answer(poisoned, answer);
+    this.#insist((session) => this.#registration.poison(session, storageId), answer);
   }
 
   setDraining(node: string, isDraining: boolean, answer: OnOutcome): void {
@@ -137,8 +167,13 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#answer(read, answer);
   }
 
-  createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void {
-    this.#attempt((session) => session.change(clusterChanges(this.#paths, cluster, records)), answer);
+  createCluster(
+    cluster: ClusterRecord,
+    records: ReadonlyMap<number, PartitionRecord>,
+    answer: OnOutcome,
+    history?: History,
+  ): void {
+    this.#attempt((session) => session.change(clusterChanges(this.#paths, cluster, records, history)), answer);
   }
 
   replaceController(controllerEpoch: number): void {
@@ -204,6 +239,10 @@ export class ZooKeeperCoordinator implements Coordinator {
     }
   }
 
+  #insist<T>(work: (session: ZooKeeperSession) => Promise<T>, answer: (value: T) => void): void {
+    this.#answer(this.#retry(work), answer);
+  }
+
   #refreshWatches(): void {
     for (const watched of this.#watches.values()) watched.refresh();
   }
@@ -241,6 +280,14 @@ export class ZooKeeperCoordinator implements Coordinator {
   async #readPlacement(changed: () => void): Promise<void> {
     const znode = await readOrAwait(this.#session, this.#paths.placement, changed);
     if (znode !== undefined) this.#tellIfNew('placement', znode.version, { type: 'placement' });
+  }
+
+  async #readRecovery(changed: () => void): Promise<void> {
+    const [requests, history] = await Promise.all([
+      this.#session.children(this.#paths.requests, changed),
+      readOrAwait(this.#session, this.#paths.history, changed),
+    ]);
+    if (this.#guard !== undefined) this.#tellIfNew('recovery', `${requests} ${history?.version}`, { type: 'recovery' });
   }
 
   async #readRecord(partition: number, changed: () => void): Promise<void> {
@@ -287,12 +334,17 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   /**
-   * Sets up a new ZooKeeper connection: creates missing znodes, registers this node again if needed, and resumes calls
-   * and watches. Gives up if the count of session state changes no longer equals `change`.
+   * Sets up a new ZooKeeper connection: creates missing znodes, asks the guard, registers this node again if needed,
+   * and resumes calls and watches. Gives up if the count of session state changes no longer equals `change`.
    */
   async #becomeReady(change: number): Promise<void> {
     const session = this.#session;
+    const trusts = this.#guard?.();
     await this.#prepare(session);
+    if (trusts !== undefined && !trusts(await this.#recovery.inspect(session))) {
+      this.#tell({ type: 'distrusted' });
+      return;
+    }
     const registered = this.#registered;
     if (registered !== undefined && this.#incarnation === undefined) {
       const incarnation = this.#incarnationOf(registered);

@@ -15,6 +15,8 @@ export interface SessionOptions {
   /** The requested ZooKeeper session timeout. The server may grant another one. */
   readonly timeoutMs: number;
   readonly secret: string;
+  /** A second secret to log in with, while the znodes pass from it to `secret`. */
+  readonly oldSecret?: string;
   /** The znode that is polled to check that ZooKeeper still answers. */
   readonly heartbeatPath: string;
   hear(news: SessionNews): void;
@@ -89,6 +91,11 @@ export class ZooKeeperSession {
     return this.#connection.change(changes);
   }
 
+  /** Makes the session's secret the only one that opens a znode. */
+  protect(path: string): Promise<void> {
+    return this.#connection.protect(path);
+  }
+
   /** Makes later reads on this ZooKeeper connection see all writes committed so far. They need not await it. */
   catchUp(): Promise<void> {
     // Every transaction is ordered with all writes, even one that only checks or fails. The client has no `sync`, which
@@ -104,7 +111,7 @@ export class ZooKeeperSession {
   }
 
   #connect(): void {
-    const { timeoutMs, secret } = this.#options;
+    const { timeoutMs, secret, oldSecret } = this.#options;
     const share = this.#key === undefined ? openShares.first : openShares.again;
     const connection = new ZooKeeperConnection({
       server: this.#turns.next(),
@@ -112,6 +119,7 @@ export class ZooKeeperSession {
       timeoutMs,
       openMs: this.#timeoutMs * share,
       secret,
+      oldSecret,
       opened: () => this.#opened(connection),
       lost: () => this.#lost(connection),
       expired: () => this.#expire(),

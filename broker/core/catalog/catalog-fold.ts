@@ -208,7 +208,14 @@ export class CatalogFold implements Fold {
     else if (entry.clientSubscribed) this.#subscribe(offset, entry.clientSubscribed);
     else if (entry.scheduleDefined) this.#applySchedule(offset, entry.scheduleDefined);
     else if (entry.scheduleRemoved) this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
+    else if (entry.epochStart?.isPadding) this.#forgetChanges();
     else assert(entry.epochStart != null || entry.trimmed != null, `entry ${offset} has no place in the catalog`);
+  }
+
+  /** Makes each partition compare its definitions with the whole catalog. */
+  #forgetChanges(): void {
+    this.#recent.forget();
+    this.clientChanges.forget();
   }
 
   markDirty(parts: Iterable<number>): void {
@@ -436,8 +443,7 @@ export class CatalogFold implements Fold {
   #clear(): void {
     for (const index of [...Object.values(this.#byKind), this.#records, this.#signingKeys]) index.clear();
     this.#dirty.clear();
-    this.#recent.forget();
-    this.clientChanges.forget();
+    this.#forgetChanges();
     this.rightsMark = {};
     this.cluster = undefined;
     this.#featureLevel = undefined;

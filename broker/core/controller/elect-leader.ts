@@ -90,9 +90,12 @@ function isAhead(candidate: Member, best: Member, reports: ReadonlyMap<string, L
   const mine = reports.get(candidate.node);
   const others = reports.get(best.node);
   if (mine === undefined) return false;
-  if (others === undefined) return true;
-  if (mine.lastEpoch !== others.lastEpoch) return mine.lastEpoch > others.lastEpoch;
-  return mine.end > others.end;
+  return others === undefined || compareLogs(mine, others) > 0;
+}
+
+/** Compares two logs by the epoch of their last entry, then by length. Positive if the first is newer. */
+export function compareLogs(one: LogReport, other: LogReport): number {
+  return one.lastEpoch - other.lastEpoch || one.end - other.end;
 }
 
 function withoutLeader(version: number, record: PartitionRecord, nonce: string): Proposal {

@@ -52,6 +52,8 @@ export class PartitionLog<F extends Fold = Fold> {
   highWatermark = 0;
   /** The offset after the last committed entry. The entries below it may not all be applied yet. */
   committed: number;
+  /** The commit position that an earlier process stored. It only protects entries: they are applied as usual. */
+  committedBefore = 0;
   /** The offset at which the log on disk will end once all pending appends and truncations are done. */
   writeEnd: number;
   /** The offset that the next appended entry gets. Counts entries that are not handed to the disk yet. */
@@ -134,6 +136,11 @@ export class PartitionLog<F extends Fold = Fold> {
   /** The end of the entries that are synced to disk. */
   get durableEnd(): number {
     return this.#disk.end;
+  }
+
+  /** The highest commit position that this replica has learned, also before a restart. */
+  get knownCommitted(): number {
+    return Math.max(this.committed, this.committedBefore);
   }
 
   get isEpochDurable(): boolean {

@@ -4,6 +4,7 @@ import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
+import { isRecoveryBetween } from '../recovery/cluster-history.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
 import { Acks, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
@@ -76,6 +77,8 @@ function findLease(
     return known.nonce === claim.nonce && known.leaderEpoch === claim.leaderEpoch ? known : undefined;
   }
   if (claim.leaderEpoch >= leader.leaderEpoch || isStale(claim, dispatcher)) return undefined;
+  // After a recovery, the token's offset may belong to another message.
+  if (isRecoveryBetween(claim.leaderEpoch, leader.leaderEpoch)) return undefined;
   if (group.attemptsOfLive(claim.offset) !== claim.attempt - 1) return undefined;
   const isReturned = group.returned.has(claim.offset);
   if (!isReturned && !group.isWaitingInOrder(claim.offset)) return undefined;

@@ -74,7 +74,8 @@ export class Followers {
     if (end < log.floor) {
       // Forget its acknowledgements: a snapshot deletes its log, and an interrupted one leaves it empty.
       this.#peers.delete(from);
-      this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch });
+      const differsFrom = end < hello.end ? end + 1 : 0;
+      this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
       return;
     }
     const peer: Peer = {

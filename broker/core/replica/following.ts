@@ -88,6 +88,7 @@ export class Following {
     if (answer.leaderEpoch < log.leaderEpoch || answer.attempt !== this.#attempt) return;
     if (answer.type === 'matched') this.#matched(answer.end);
     else if (answer.type === 'tooFarBehind') {
+      if (answer.differsFrom > 0 && this.#refusesCut(answer.differsFrom - 1)) return;
       this.#stage = 'installing';
       this.#context.emit({ type: 'install', from });
     } else if (answer.storageId === self.storageId) {
@@ -139,13 +140,18 @@ export class Following {
     else this.#context.send(from, { type: 'confirmed', leaderEpoch, round, storageId: self.storageId });
   }
 
+  /** Stops the replica if it would lose committed entries by a cut at `end` (docs/replication.md, rule 12). */
+  #refusesCut(end: number): boolean {
+    const committed = this.#context.log.knownCommitted;
+    if (end >= committed) return false;
+    const reason = `the leader's log differs from offset ${end} on, but this copy is committed up to ${committed}`;
+    this.#context.emit({ type: 'quarantine', reason });
+    return true;
+  }
+
   #matched(end: number): void {
     const { log } = this.#context;
-    if (end < log.committed) {
-      const reason = `the leader's log differs from offset ${end} on, but this copy is committed up to ${log.committed}`;
-      this.#context.emit({ type: 'quarantine', reason });
-      return;
-    }
+    if (this.#refusesCut(end)) return;
     if (end < log.writeEnd) this.#context.emit({ type: 'write', write: log.writeTruncation(end) });
     this.#stage = 'streaming';
     this.#committed = 0;

@@ -19,7 +19,13 @@ export type PeerMessage =
   /** The logs are equal up to `end`. The follower truncates there, and the leader sends from there. */
   | { readonly type: 'matched'; readonly attempt: string; readonly leaderEpoch: number; readonly end: number }
   /** The leader has pruned entries that the follower lacks. The follower needs a snapshot. */
-  | { readonly type: 'tooFarBehind'; readonly attempt: string; readonly leaderEpoch: number }
+  | {
+      readonly type: 'tooFarBehind';
+      readonly attempt: string;
+      readonly leaderEpoch: number;
+      /** The first offset at which the follower has another entry than the leader, plus one. 0 if there is none. */
+      readonly differsFrom: number;
+    }
   /** The follower lacks entries that it once acknowledged. */
   | { readonly type: 'lostData'; readonly attempt: string; readonly leaderEpoch: number; readonly storageId: string }
   | { readonly type: 'append'; readonly append: Append }

@@ -39,7 +39,7 @@ const answering = { attempt: text, leaderEpoch: natural };
 export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   record({ type: of('hello'), ...answering, storageId: text, incarnation: text, end: natural, starts }),
   record({ type: of('matched'), ...answering, end: natural }),
-  record({ type: of('tooFarBehind'), ...answering }),
+  record({ type: of('tooFarBehind'), ...answering, differsFrom: natural }),
   record({ type: of('lostData'), ...answering, storageId: text }),
   record({
     type: of('append'),

@@ -1,24 +1,37 @@
+import { crc32 } from 'node:zlib';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
+import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
+import { blankNote } from '../../core/recovery/member-note.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import type { EventLog } from '../events/event-log.ts';
+import { type Admission, RecordsDistrusted, storeOfAnotherNode } from '../recovery/admission.ts';
+import type { MemberStore } from '../recovery/member-store.ts';
+import { StoreNote } from '../store/store-notes.ts';
 import type { After, Clock } from '../time/clock.ts';
-import { adoptedRecords, storedCluster } from './stored-cluster.ts';
+import { adoptedRecords } from './stored-cluster.ts';
 
 /** Options of a node that belongs to a cluster. */
 export interface ClusterOptions {
   readonly network: PeerNetwork;
   /** The address that other nodes use. */
   readonly address: string;
+  /** The URL of the coordinator. */
+  readonly place: string;
   /** A new cluster is created when this many nodes have registered. */
   readonly expectNodes: number;
   /** Returns the settings for a new cluster. */
   readonly birth: () => ClusterRecord;
   /** Settings for when this node is the controller; only tests change them. */
   readonly controller?: ControllerSettings | undefined;
+  /** Set if the last process stopped because its store failed. Called once the store has a new id. */
+  readonly forgetFailure?: (() => Promise<void>) | undefined;
+  /** Called when the node begins to wait for its cluster's records, and when the reason changes. */
+  readonly onWaiting?: (sentence: string) => void;
 }
 
 /**
@@ -36,16 +49,19 @@ export interface NodeBasics {
   /** The settings and network for joining a cluster. Undefined for a standalone node. */
   readonly cluster?: ClusterOptions;
   readonly clock: Clock;
+  /** Throws unless the operator has given `code`, to start a member of a cluster as a single node. */
+  readonly acceptAlone?: ((reason: string, code: string) => void) | undefined;
 }
 
 /**
- * Registers the node and its store with the coordinator. Rejects with `in_use` if either belongs to another node. In
- * the result, `isDoubtful` means that the store got a new id because it may have lost data.
+ * Registers the node and its store with the coordinator. Rejects with `in_use` if either belongs to another node.
+ * `renew` gives the store a new id, because it may have lost data.
  */
 export async function registerNode(
   { storageId, bootSequence, boots }: StorageIdentity,
   coordinator: Coordinator,
-  { name, storage, cluster, clock, after }: NodeBasics & { readonly after: After },
+  { name, cluster, clock, after }: NodeBasics & { readonly after: After },
+  renew: () => Promise<string>,
 ) {
   let store: StoreIdentity = { storageId, bootSequence, boots, isNew: false };
   const address = cluster?.address ?? '';
@@ -54,15 +70,12 @@ export async function registerNode(
     const outcome = await new Promise<RegistrationOutcome>((resolve) => coordinator.register(store, address, resolve));
     switch (outcome.type) {
       case 'registered':
-        return { incarnation: outcome.incarnation, storageId: store.storageId, isDoubtful: store.isNew ?? false };
+        return { incarnation: outcome.incarnation, storageId: store.storageId };
       case 'newStorageId':
-        store = { ...store, storageId: await storage.renewStorageId(), isNew: true };
+        store = { ...store, storageId: await renew(), isNew: true };
         break;
       case 'foreignStore':
-        throw new StorageError(
-          'in_use',
-          `The store is that of node ${outcome.node}: start it with --node ${outcome.node}, or give another --data.`,
-        );
+        throw storeOfAnotherNode(outcome.node);
       case 'taken':
         deadline ??= clock.steady() + takenMs;
         if (clock.steady() >= deadline) {
@@ -75,11 +88,10 @@ export async function registerNode(
 
 export interface JoiningNode {
   readonly name: string;
-  readonly storage: StorageAdapter;
-  readonly identity: StorageIdentity;
-  /** The store's data may be damaged or incomplete. */
-  readonly isDoubtful: boolean;
+  readonly store: MemberStore;
+  readonly admission: Admission;
   readonly coordinator: Coordinator;
+  readonly events: Pick<EventLog, 'note'>;
   /** How many nodes are registered now. */
   readonly liveNodes: () => number;
   /** Resolves at the next event of the coordinator. */
@@ -87,35 +99,46 @@ export interface JoiningNode {
 }
 
 /**
- * Joins the existing cluster, or creates one when enough nodes have registered. A store with data creates the cluster
- * from that data at once. Rejects with `StorageError` (`in_use`) if the store belongs to another cluster.
+ * Joins the existing cluster, or creates one when enough nodes have registered. The store of a single node creates the
+ * cluster from its data at once. A member's store never does (docs/replication.md, rule 31).
  */
 export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: ClusterOptions): Promise<ClusterRecord> {
-  const { name, storage, identity, isDoubtful, coordinator, liveNodes, news } = entry;
-  const stored = await storedCluster(storage, identity).catch((error) => {
-    // A corrupt catalog in a doubtful store counts as empty, because its replicas are fetched again.
-    if (isDoubtful && error instanceof StorageError && error.code === 'corrupt') return undefined;
-    throw error;
-  });
-  const create = (cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>) =>
-    new Promise((resolve) => coordinator.createCluster(cluster, records, resolve));
+  const { name, store, admission, coordinator, events, liveNodes, news } = entry;
+  const create = async (cluster: ClusterRecord, records: Map<number, PartitionRecord>, history?: History) => {
+    const outcome = await new Promise((resolve) => coordinator.createCluster(cluster, records, resolve, history));
+    if (outcome === 'done') events.note('cluster_founded', { source: history ? 'its own store' : 'empty stores' });
+  };
   for (;;) {
     const cluster = await new Promise<ClusterRecord | undefined>((resolve) => coordinator.readCluster(resolve));
-    if (cluster !== undefined) {
-      if (stored === undefined || stored.id === cluster.id) return cluster;
-      throw new StorageError('in_use', `The store belongs to cluster ${stored.id}, and this is ${cluster.id}.`);
-    }
-    if (stored !== undefined) {
-      const adopted = { ...birth(), id: stored.id, partitions: stored.partitions };
-      await create(adopted, adoptedRecords(adopted, name, identity));
+    if (cluster !== undefined) return cluster;
+    if (store.replicas.length > 0 && store.note.place !== undefined) throw new RecordsDistrusted();
+    if (store.replicas.length > 0 && store.cluster !== undefined) {
+      const adopted = { ...birth(), id: store.cluster.id, partitions: store.cluster.partitions };
+      const identity = { storageId: store.storageId, partitions: store.replicas };
+      await create(adopted, adoptedRecords(adopted, name, identity), await admission.beginHistory());
     } else if (liveNodes() >= expectNodes) await create(birth(), new Map());
     else await news();
   }
 }
 
 /**
- * Throws if the store has log entries but no metadata partition, which `storage copy` copies last. Only for a single
- * node, which has no peer to fetch the metadata from.
+ * Lets a store run as a single node. A member's store needs the operator's word, unless it is a backup. Afterwards its
+ * old cluster refuses it.
+ */
+export async function leaveCluster(identity: StorageIdentity, { storage, acceptAlone }: NodeBasics): Promise<void> {
+  const stored = StoreNote.ofMember(storage);
+  const note = await stored.read(identity);
+  if (note?.place === undefined) return;
+  const code = crc32(`${note.storageId} ${note.bootSequence}`).toString(16).padStart(8, '0');
+  const cluster = note.place === '' ? 'a cluster' : `the cluster at ${note.place}`;
+  const reason = `This store is a member of ${cluster}, and cannot return there once it has run alone`;
+  if (!note.isBackup) acceptAlone?.(reason, code);
+  await stored.write({ ...blankNote, history: { ...firstHistory, id: 'alone' } });
+}
+
+/**
+ * Throws if the store has log entries but no catalog, which `storage copy` copies last. Only for a single node, which
+ * has no peer to fetch the catalog from.
  */
 export function refuseUnfinishedCopy({ partitions }: StorageIdentity): void {
   const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);

@@ -18,6 +18,10 @@ export class Leaders {
     this.#now = now;
   }
 
+  get all(): ReadonlyMap<number, VersionedRecord> {
+    return this.#records;
+  }
+
   of(partition: number): string | undefined {
     return this.#records.get(partition)?.record.leader;
   }

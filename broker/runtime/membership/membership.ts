@@ -13,19 +13,30 @@ import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
+import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-watch.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+import { Admission } from '../recovery/admission.ts';
+import { MemberStore } from '../recovery/member-store.ts';
+import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
-import { enterCluster, type NodeBasics, refuseUnfinishedCopy, registerNode } from './enter-cluster.ts';
+import {
+  type ClusterOptions,
+  enterCluster,
+  leaveCluster,
+  type NodeBasics,
+  refuseUnfinishedCopy,
+  registerNode,
+} from './enter-cluster.ts';
 import { Leaders } from './leaders.ts';
 import { moveLeader } from './move-leader.ts';
-import { type NodeDescription, nodeReport } from './node-description.ts';
+import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
 
 export interface MembershipOptions extends NodeBasics {
@@ -33,6 +44,7 @@ export interface MembershipOptions extends NodeBasics {
   /** Answers a call that this node makes to itself. */
   answer(call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
   readonly after: After;
+  readonly events: EventLog;
   /** Number of data partitions. Available once the catalog has been read. */
   readonly partitions: () => number;
   readonly onFailure: (error: Error) => void;
@@ -52,26 +64,6 @@ const clocksAgainMs = 50;
 /** Timeout for reading one partition's leader and replicas from the coordinator. */
 const readMs = 500;
 
-/** The cluster's controller, and the live status that each node reports, for `cluster status`. */
-export interface ClusterDescription {
-  /** `standalone` or `zookeeper`. */
-  readonly coordinator: string;
-  readonly isReachable: boolean;
-  /** Name of the controller node. */
-  readonly controller: string | undefined;
-  /** Replicas that a healthy partition has: the configured number, limited by the usable nodes. */
-  readonly copies: number;
-  readonly featureLevel?: number;
-  /** Registered nodes. A node that does not answer has no description. */
-  readonly nodes: readonly {
-    readonly name: string;
-    readonly isDraining: boolean;
-    readonly description: NodeDescription | undefined;
-  }[];
-  /** Returns the last known leader and replicas of a partition. */
-  remembered(partition: number): PartitionRecord | undefined;
-}
-
 /**
  * A node's place in its cluster: its session with the coordinator, the replicas that it hosts, and calls to peers. A
  * single node is a cluster of one.
@@ -85,6 +77,8 @@ export class Membership {
   isReachable = true;
   /** This node's date differs from that of most nodes, so it must not lead. */
   isClockOff = false;
+  /** Undefined on a single node. */
+  admission: Admission | undefined;
   /** Runs elections and replica placement whenever this node is the cluster controller. Undefined on a single node. */
   #controller: ControllerDriver | undefined;
   #seat: ControllerSeat | undefined;
@@ -96,8 +90,7 @@ export class Membership {
   #coordinator: Coordinator | undefined;
   #incarnation = '';
   #storageId = '';
-  /** The store may be damaged or lack acknowledged entries. */
-  #isDoubtful = false;
+  #store: MemberStore | undefined;
   #nodes: RegisteredNodes = new Map();
   #cluster: ClusterRecord | undefined;
   /** Counts the leader moves requested at this node, to give each proposal to the coordinator a unique id. */
@@ -147,22 +140,50 @@ export class Membership {
     const { name, coordinator: newCoordinator, partitions, cluster, storage } = this.#options;
     this.#storageId = identity.storageId;
     this.process = identity.boots.at(-1)!;
-    const coordinator = newCoordinator(name, identity, partitions);
-    this.#coordinator = coordinator;
-    coordinator.open((event) => this.#onEvent(event));
-    if (cluster === undefined) refuseUnfinishedCopy(identity);
-    const { incarnation, storageId, isDoubtful } = await registerNode(identity, coordinator, this.#options);
+    this.#coordinator = newCoordinator(name, identity, partitions);
+    this.#coordinator.open((event) => this.#onEvent(event));
+    const isKnown = await (cluster === undefined ? this.#joinAlone(identity) : this.#joinCluster(identity, cluster));
+    // Until now the coordinator knew the store by an earlier process. On a full disk the next start forgets it.
+    if (isKnown && identity.boots.length > 1) await storage.forgetOlderBoots().catch(ignoreFullDisk);
+  }
+
+  async #joinAlone(identity: StorageIdentity): Promise<boolean> {
+    refuseUnfinishedCopy(identity);
+    await leaveCluster(identity, this.#options);
+    await this.#register(identity, () => this.#options.storage.renewStorageId());
+    return true;
+  }
+
+  /** Resolves with whether a coordinator that forgets this process's registration would be noticed. */
+  async #joinCluster(identity: StorageIdentity, cluster: ClusterOptions): Promise<boolean> {
+    const { coordinator } = this;
+    const store = await MemberStore.open(this.#options.storage, identity, cluster.forgetFailure !== undefined);
+    await cluster.forgetFailure?.();
+    const known = { records: this.leaders.all, nodes: () => this.#nodes };
+    const admission = new Admission({
+      ...this.#options,
+      ...cluster,
+      ...known,
+      identity,
+      store,
+      calls: coordinator.recovery!,
+    });
+    [this.#store, this.admission] = [store, admission];
+    await admission.enter();
+    await this.#register({ ...identity, storageId: store.storageId }, () => store.renew());
+    admission.isRegistered = true;
+    const entry = { ...this.#options, store, admission, coordinator, liveNodes: () => this.#nodes.size };
+    const record = await enterCluster({ ...entry, news: this.#nextEvent }, cluster);
+    const isStamped = await admission.joined();
+    this.#cluster = record;
+    this.#startController(record);
+    return isStamped;
+  }
+
+  async #register(identity: StorageIdentity, renew: () => Promise<string>): Promise<void> {
+    const { incarnation, storageId } = await registerNode(identity, this.coordinator, this.#options, renew);
     this.#incarnation = incarnation;
     this.#storageId = storageId;
-    this.#isDoubtful = isDoubtful;
-    // Only after registering: until then the coordinator knows the store by an earlier process. On a full disk the next
-    // start does it.
-    if (identity.boots.length > 1) await storage.forgetOlderBoots().catch(ignoreFullDisk);
-    if (cluster === undefined) return;
-    const registered = { ...identity, storageId };
-    const entry = { name, storage, identity: registered, isDoubtful, coordinator };
-    this.#cluster = await enterCluster({ ...entry, liveNodes: () => this.#nodes.size, news: this.#nextEvent }, cluster);
-    this.#startController(this.#cluster);
   }
 
   /** Waits for the peers' clocks. Rejects with `ClockError` if this node's date is far from all of them. */
@@ -180,7 +201,7 @@ export class Membership {
   }
 
   async hostCatalog(): Promise<void> {
-    await this.#host(catalogPartition, (await this.#read(catalogPartition)) ?? this.leaders.record(catalogPartition));
+    await this.#host(catalogPartition);
   }
 
   /** Opens a replica of every partition that is placed on this node. */
@@ -192,7 +213,10 @@ export class Membership {
       this.leaders.heard(partition, versioned);
       const { name } = this.#options;
       const isMine = record.replicas.includes(name) || record.target?.includes(name);
-      if (isMine) await this.#host(partition, versioned);
+      // A doubtful copy may wait long for a leader, and must not hold up the others.
+      if (isMine && this.#store?.note.doubtful.includes(partition))
+        this.#host(partition).catch(this.#options.onFailure);
+      else if (isMine) await this.#host(partition);
     }
   }
 
@@ -306,6 +330,7 @@ export class Membership {
    * node's disk takes no more messages.
    */
   tick(now: number, isFull: boolean): void {
+    this.admission?.tick(now);
     if (now - this.#decidedAt >= decideMs) {
       this.#decidedAt = now;
       this.#controller?.tick(now);
@@ -334,6 +359,7 @@ export class Membership {
   /** Leaves the cluster at once. Resolves when finished answers have been sent to the peers. */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.admission?.close();
     this.#coordinator?.close();
     await this.#options.cluster?.network.close();
   }
@@ -364,24 +390,33 @@ export class Membership {
     this.#controller.hear({ type: 'controller', seat: this.#seat }, now);
   }
 
-  /** Opens this node's replica of a partition, once. `versioned` names the partition's leader and replicas. */
-  #host(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
+  /** Opens this node's replica of a partition, once. */
+  #host(partition: number): Promise<void> {
     // Concurrent callers share one run. A second could delete a suspect replica that the first has just read.
     const { hosted } = this.#options;
     if (hosted.runnerOf(partition) !== undefined) return Promise.resolve();
     let hosting = this.#hosting.get(partition);
     if (hosting === undefined) {
-      hosting = this.#hostFirst(partition, versioned).finally(() => this.#hosting.delete(partition));
+      hosting = this.#hostFirst(partition).finally(() => this.#hosting.delete(partition));
       this.#hosting.set(partition, hosting);
     }
     return hosting;
   }
 
-  async #hostFirst(partition: number, versioned: VersionedRecord | undefined): Promise<void> {
+  async #hostFirst(partition: number): Promise<void> {
     const { hosted, name, storage } = this.#options;
-    // A possibly damaged replica is deleted if another in-sync node has the data. The only copy is always kept.
-    const isElsewhere = versioned?.record.inSync.some(({ node }) => node !== name);
-    if (this.#isDoubtful && isElsewhere) await storage.removePartition(partition);
+    const store = this.#store;
+    if (store?.note.doubtful.includes(partition)) {
+      const read = () => this.#read(partition);
+      await replaceDoubtful(partition, {
+        ...this.#options,
+        store,
+        calls: this.calls,
+        read,
+        isClosed: () => this.#isClosed,
+      });
+      if (this.#isClosed) return;
+    }
     const state = await storage.readState(partition);
     const identity: ReplicaIdentity = {
       node: name,
@@ -392,6 +427,7 @@ export class Membership {
     };
     await hosted.host(partition, identity, state);
     const runner = hosted.runnerOf(partition)!;
+    if (state !== undefined) runner.log.committedBefore = store?.committed(state) ?? 0;
     // The new runner has missed the earlier events, so it gets the current state.
     runner.tellReplica({ type: 'registered', incarnation: this.#incarnation });
     for (const node of this.#connected) runner.tellReplica({ type: 'connected', node });
@@ -409,6 +445,7 @@ export class Membership {
   #onEvent(event: CoordinatorEvent): void {
     const { hosted, onFailure } = this.#options;
     this.#controller?.hear(event, this.#options.clock.steady());
+    this.admission?.hear(event);
     switch (event.type) {
       case 'record': {
         const { partition, versioned } = event;

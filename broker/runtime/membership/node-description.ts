@@ -1,4 +1,5 @@
 import type { NodeReport } from '../../core/controller/controller-view.ts';
+import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { EventPage } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
@@ -35,6 +36,26 @@ export interface NodeDescription extends NodeAbout {
   readonly led: readonly LedPartition[];
   /** The node's recent operator events, such as a lost peer, if the caller asked for them. Older releases send none. */
   readonly events?: EventPage;
+}
+
+/** The cluster's controller, and the live status that each node reports, for `cluster status`. */
+export interface ClusterDescription {
+  /** `standalone` or `zookeeper`. */
+  readonly coordinator: string;
+  readonly isReachable: boolean;
+  /** Name of the controller node. */
+  readonly controller: string | undefined;
+  /** Replicas that a healthy partition has: the configured number, limited by the usable nodes. */
+  readonly copies: number;
+  readonly featureLevel?: number;
+  /** Registered nodes. A node that does not answer has no description. */
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly isDraining: boolean;
+    readonly description: NodeDescription | undefined;
+  }[];
+  /** Returns the last known leader and replicas of a partition. */
+  remembered(partition: number): PartitionRecord | undefined;
 }
 
 export function describeNode({ all }: HostedPartitions, about: Omit<NodeDescription, 'led'>): NodeDescription {

@@ -42,7 +42,7 @@ export async function storedCluster(
 export function adoptedRecords(
   { partitions, minInSync }: SharedCluster,
   node: string,
-  { storageId, partitions: stored }: StorageIdentity,
+  { storageId, partitions: stored }: Pick<StorageIdentity, 'storageId' | 'partitions'>,
 ): Map<number, PartitionRecord> {
   const records = new Map<number, PartitionRecord>();
   for (let partition = 0; partition <= partitions; partition++) {

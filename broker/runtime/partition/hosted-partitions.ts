@@ -94,6 +94,11 @@ export class HostedPartitions {
     for (const runner of this.all) runner.tellReplica(input);
   }
 
+  /** Runs `work` while no log is checkpointed or pruned. */
+  withoutPruning<T>(work: () => Promise<T>): Promise<T> {
+    return this.#maintenance.pause(work);
+  }
+
   /** Streams a partition's snapshot to another node. Pruning is paused meanwhile. */
   async *snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
     const runner = this.runnerOf(partition);

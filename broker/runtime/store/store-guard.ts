@@ -25,8 +25,8 @@ export class StoreRefusal extends Error {
 
 /**
  * Keeps a single node from silently starting on a store that failed, was emptied or belongs to another node. It
- * recognises the data by the cluster id, which backups, copies and renewed stores share. A cluster needs no guard:
- * other nodes have the data, and the coordinator knows which stores to trust.
+ * recognises the data by the cluster id, which backups, copies and renewed stores share. A node of a cluster is never
+ * refused, because other nodes have the data. Its failure is only recorded, in case the coordinator forgets it.
  */
 export class StoreGuard {
   readonly #options: StoreGuardOptions;
@@ -48,12 +48,13 @@ export class StoreGuard {
    * Call it before opening: SQLite would turn an empty file into a new store and delete its write-ahead log.
    */
   async admit(): Promise<void> {
-    const { data, store, accepted, isAlone, log } = this.#options;
+    const { data, store, isAlone } = this.#options;
     const note = await noteOf(store, data);
     if (note !== undefined) {
       this.#note = note;
       this.#cluster = note.cluster;
-      if (note.failure !== undefined) this.#accept(failureText(note), `run chasqui storage verify; then ${restoring}`);
+      const advice = `run chasqui storage verify; then ${restoring}`;
+      if (note.failure !== undefined) this.#accept(failureText(note), advice);
       const file = sqliteFile(store);
       if (isAlone && note.cluster !== undefined && file !== undefined && (await isEmpty(file))) {
         this.#accept(`${file} is empty or gone, and this node had data in it`, restoring);
@@ -61,16 +62,28 @@ export class StoreGuard {
         await unlessMissing(rename(`${file}-wal`, `${file}-wal.${note.code}`));
       }
     }
-    if (accepted !== undefined && !this.#isAccepted) log.info('there is nothing that --accept-storage would change');
   }
+
+  /** A function that deletes the record of the last process's store failure. Undefined if there is none. */
+  get forgetFailure(): (() => Promise<void>) | undefined {
+    if (!this.#note?.hasFailedInCluster) return undefined;
+    return () => writeStoreNote(this.#options.data, { place: this.#place, cluster: this.#cluster, failure: undefined });
+  }
+
+  /** Refuses to run a member of a cluster alone, unless the operator gave this code. */
+  readonly acceptAlone = (reason: string, code: string): void => {
+    // The code of a failure that was just accepted is enough: the option takes only one.
+    if (!this.#isAccepted) this.#accept(reason, 'add its --coordinator', code);
+  };
 
   /** Records the store's cluster id before the node serves. Rejects with `StoreRefusal` if the id has changed. */
   async served(cluster: string): Promise<void> {
-    const { data, isAlone, log } = this.#options;
+    const { data, isAlone, accepted, log } = this.#options;
     const isSame = this.#cluster === cluster;
     if (isAlone && this.#cluster !== undefined && !isSame) {
       this.#accept('The store was emptied, or belongs to another node', restoring);
     }
+    if (accepted !== undefined && !this.#isAccepted) log.info('there is nothing that --accept-storage would change');
     this.#cluster = cluster;
     if (this.#failed !== undefined || (isSame && this.#note?.failure === undefined)) return;
     this.#served = writeStoreNote(data, { place: this.#place, cluster, failure: undefined }).catch((error) => {
@@ -82,8 +95,9 @@ export class StoreGuard {
   /** Records a store failure that stops the node, as far as the failing disk allows. Idempotent. */
   async failed(error: unknown): Promise<void> {
     const { data, isAlone, log } = this.#options;
-    if (!isAlone || !isDoubtful(error)) return;
-    const note = { place: this.#place, cluster: this.#cluster, failure: error.message };
+    if (!isDoubtful(error)) return;
+    const failure = isAlone ? { failure: error.message } : { failure: undefined, hasFailedInCluster: true };
+    const note = { place: this.#place, cluster: this.#cluster, ...failure };
     const write = async (): Promise<void> => {
       await this.#served;
       await writeStoreNote(data, note).catch((reason) => {
@@ -95,9 +109,8 @@ export class StoreGuard {
   }
 
   /** Refuses a suspect store with `StoreRefusal`, unless the operator gave the current `--accept-storage` code. */
-  #accept(reason: string, advice: string): void {
+  #accept(reason: string, advice: string, code = this.#note!.code): void {
     const { accepted, log } = this.#options;
-    const { code } = this.#note!;
     if (accepted === undefined || accepted !== code) {
       throw new StoreRefusal(`${reason}: ${advice}, or start once with --accept-storage ${code}.`);
     }
@@ -164,6 +177,8 @@ export interface StoreNote {
   readonly cluster: string | undefined;
   /** The store failure that stopped the node. Undefined if there was none, or the operator accepted it. */
   readonly failure: string | undefined;
+  /** Whether a store failure stopped a node of a cluster, and the store still has the id from before. */
+  readonly hasFailedInCluster?: boolean;
 }
 
 export interface FoundNote extends StoreNote {

@@ -32,7 +32,7 @@ export const machineClock: MachineClock = {
 /** Calls back once after `delayMs`. Returns a function that cancels the timer. */
 export type After = (delayMs: number, callback: () => void) => () => void;
 
-export function afterOn(clock: Clock): After {
+export function afterOn(clock: Pick<Clock, 'every'>): After {
   return (delayMs, callback) => {
     const stop = clock.every(delayMs, () => {
       stop();

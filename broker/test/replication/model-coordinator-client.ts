@@ -1,7 +1,16 @@
-import type { ClusterRecord, Coordinator, CoordinatorEvent, RegistrationOutcome } from '../../cluster/coordinator.ts';
+import type {
+  ClusterRecord,
+  Coordinator,
+  CoordinatorEvent,
+  CoordinatorGuard,
+  RecoveryCalls,
+  RegistrationOutcome,
+} from '../../cluster/coordinator.ts';
+import type { History } from '../../core/recovery/cluster-history.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import { copyOf } from '../rig/copy-of.ts';
 import { instantMs } from '../simulation/virtual-time.ts';
 import type { CoordinatorState, ModelCoordinator, Topic } from './model-coordinator.ts';
 
@@ -12,6 +21,8 @@ interface Connection {
 /** A call that is repeated on each new connection until it is answered. */
 interface Insistent {
   readonly work: () => () => void;
+  /** Whether the first result stays valid in a later session. */
+  readonly isKept: boolean;
   result: (() => void) | undefined;
 }
 
@@ -38,12 +49,43 @@ export class ModelCoordinatorClient implements Coordinator {
   /** For each watch that fired: the oldest state that the following read may return. */
   readonly #noticed = new Map<Topic, number>();
   readonly #insistent = new Set<Insistent>();
+  #guard: CoordinatorGuard | undefined;
+  /** Whether the guard has yet to accept the state that this connection shows. */
+  #isUnchecked = false;
 
   constructor(node: string, shared: ModelCoordinator) {
     this.node = node;
     this.#shared = shared;
     shared.clients.add(this);
   }
+
+  readonly recovery: RecoveryCalls = {
+    inspect: (answer) => this.#ask(() => this.#shared.view, answer),
+    guard: (guard) => {
+      this.#guard = guard;
+    },
+    stamp: (answer) => {
+      let stamp: number | undefined;
+      const raise = (): ProposalOutcome => {
+        stamp = this.#shared.stamp(this.node, this.#incarnation);
+        return 'done';
+      };
+      this.#attempt(raise, (outcome) => answer(outcome === 'done' ? stamp : undefined));
+    },
+    announce: (announcement, report, answer) =>
+      this.#ask(() => {
+        const { announced } = this.#shared;
+        if (announcement === undefined) announced.delete(this.node);
+        else announced.set(this.node, { announcement, report: report && copyOf(report), owner: this });
+        return 'done' as const;
+      }, answer),
+    request: (request, answer) => this.#ask(() => this.#shared.request(request, this) ?? ('done' as const), answer),
+    readReports: ({ id }, answer) => {
+      const all = () => [...this.#shared.announced.values()];
+      this.#ask(() => all().flatMap((one) => (one.announcement.answered === id ? [one.report!] : [])), answer);
+    },
+    recover: (change, answer) => this.#attempt(() => this.#shared.recover(change), answer),
+  };
 
   get isConnected(): boolean {
     return this.#connection.isOpen;
@@ -87,9 +129,21 @@ export class ModelCoordinatorClient implements Coordinator {
   mend(): void {
     if (this.#connection.isOpen || this.#hear === undefined) return;
     this.#connection = { isOpen: true };
-    const isRegistered = this.#registration === undefined || this.#incarnation !== undefined;
-    if (this.#isExpired || !isRegistered) this.#beginSession();
-    else this.#resume();
+    const goOn = () => {
+      const isRegistered = this.#registration === undefined || this.#incarnation !== undefined;
+      if (this.#isExpired || !isRegistered) this.#beginSession();
+      else this.#resume();
+    };
+    const trusts = this.#guard?.();
+    this.#isUnchecked = trusts !== undefined;
+    if (trusts === undefined) return goOn();
+    const connection = this.#connection;
+    this.#shared.time.plan(this.#shared.delay(), () => {
+      if (!connection.isOpen) return;
+      this.#isUnchecked = !trusts(this.#shared.view);
+      if (this.#isUnchecked) this.#tellLater({ type: 'distrusted' });
+      else goOn();
+    });
   }
 
   /** Ends the session on the server. The client learns of it at once. */
@@ -142,8 +196,9 @@ export class ModelCoordinatorClient implements Coordinator {
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
     answer: (outcome: ProposalOutcome) => void,
+    history?: History,
   ): void {
-    this.#attempt(() => this.#shared.createCluster(cluster, records), answer);
+    this.#attempt(() => this.#shared.createCluster(cluster, records, history), answer);
   }
 
   replaceController(controllerEpoch: number): void {
@@ -191,6 +246,7 @@ export class ModelCoordinatorClient implements Coordinator {
 
   /** Fires a watch. Changes before the following read are merged into one event. */
   notice(topic: Topic, sequence: number): void {
+    if (topic === 'recovery' && this.#guard === undefined) return;
     if (this.#hear === undefined || (typeof topic === 'number' && !this.#watched.has(topic))) return;
     const expected = this.#noticed.get(topic);
     this.#noticed.set(topic, Math.max(expected ?? 0, sequence));
@@ -225,7 +281,7 @@ export class ModelCoordinatorClient implements Coordinator {
   #attempt(work: () => ProposalOutcome, answer: (outcome: ProposalOutcome) => void): void {
     const { time, faults } = this.#shared;
     const once = this.#once(answer);
-    if (!this.#connection.isOpen) {
+    if (!this.#connection.isOpen || this.#isUnchecked) {
       time.plan(this.#shared.delay(), () => once('unknown'));
       return;
     }
@@ -249,8 +305,15 @@ export class ModelCoordinatorClient implements Coordinator {
     };
   }
 
-  #insist(work: () => () => void): void {
-    const call: Insistent = { work, result: undefined };
+  #ask<T>(work: () => T, answer: (value: T) => void): void {
+    this.#insist(() => {
+      const value = work();
+      return () => answer(value);
+    }, false);
+  }
+
+  #insist(work: () => () => void, isKept = true): void {
+    const call: Insistent = { work, isKept, result: undefined };
     this.#insistent.add(call);
     this.#try(call);
   }
@@ -267,6 +330,9 @@ export class ModelCoordinatorClient implements Coordinator {
   #expire(): void {
     if (this.#isExpired) return;
     this.#isExpired = true;
+    this.#shared.removeEphemerals(this);
+    // The state may have been replaced, so an answer that was on its way is asked for again.
+    for (const call of this.#insistent) if (!call.isKept) call.result = undefined;
     if (this.#incarnation !== undefined) this.#shared.expire(this.node, this.#incarnation);
     this.#incarnation = undefined;
   }
@@ -308,12 +374,13 @@ export class ModelCoordinatorClient implements Coordinator {
 
   #noticeAll(): void {
     this.#noticed.clear();
-    for (const topic of [...this.#watched, 'nodes', 'controller', 'placement'] as const) this.notice(topic, 0);
+    for (const topic of [...this.#watched, 'nodes', 'controller', 'placement', 'recovery'] as const)
+      this.notice(topic, 0);
   }
 
   #exchange(work: () => void): void {
     const connection = this.#connection;
-    if (!connection.isOpen) return;
+    if (!connection.isOpen || this.#isUnchecked) return;
     this.#shared.time.plan(this.#shared.delay(), () => {
       if (connection.isOpen) work();
     });
@@ -343,7 +410,7 @@ export class ModelCoordinatorClient implements Coordinator {
 function eventOf(topic: Topic, { records, nodes, seat }: CoordinatorState): CoordinatorEvent | undefined {
   if (topic === 'nodes') return { type: 'nodes', nodes };
   if (topic === 'controller') return { type: 'controller', seat };
-  if (topic === 'placement') return { type: 'placement' };
+  if (topic === 'placement' || topic === 'recovery') return { type: topic };
   const versioned = records.get(topic);
   return versioned === undefined ? undefined : { type: 'record', partition: topic, versioned };
 }

@@ -5,6 +5,10 @@ import type {
   RegisteredNodes,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
+import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
+import type { Announcement, CoordinatorView, RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
+import type { StoreReport } from '../../core/recovery/store-report.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
 import {
@@ -35,10 +39,15 @@ export interface CoordinatorState {
   readonly draining: ReadonlySet<string>;
   readonly seat: ControllerSeat | undefined;
   readonly controllerEpoch: number;
+  readonly history: History;
+  readonly stamps: ReadonlyMap<string, number>;
 }
 
+/** A value that ends with the session of its `owner`. */
+type Ephemeral<T> = T & { readonly owner: object };
+
 /** The subject of a watch. A number stands for that partition's record. */
-export type Topic = number | 'nodes' | 'controller' | 'placement';
+export type Topic = number | 'nodes' | 'controller' | 'placement' | 'recovery';
 
 export interface CoordinatorWatch {
   changed(partition: number, before: VersionedRecord | undefined, after: VersionedRecord): void;
@@ -53,11 +62,15 @@ export class ModelCoordinator {
   readonly random: Random;
   faults: CoordinatorFaults;
   readonly #watch: CoordinatorWatch;
-  readonly clients = new Set<{ expire(): void; notice(topic: Topic, sequence: number): void }>();
+  readonly clients = new Set<{ readonly node: string; expire(): void; notice(topic: Topic, sequence: number): void }>();
   /** The recent states, newest last. */
   #history: CoordinatorState[];
   /** Turns off all faults. */
   isHealed = false;
+  /** The state of a new coordinator. */
+  readonly empty: CoordinatorState;
+  readonly announced = new Map<string, Ephemeral<{ announcement: Announcement; report: StoreReport | undefined }>>();
+  #request: Ephemeral<{ request: RecoveryRequest }> | undefined;
 
   constructor(
     time: VirtualTime,
@@ -80,9 +93,12 @@ export class ModelCoordinator {
         draining: new Set(),
         seat: undefined,
         controllerEpoch: 0,
+        history: firstHistory,
+        stamps: new Map(),
         ...birth,
       },
     ];
+    this.empty = this.now;
   }
 
   /** The true state, which clients may not have seen yet. */
@@ -164,9 +180,13 @@ export class ModelCoordinator {
     this.#change({ draining, nodes }, ['nodes']);
   }
 
-  createCluster(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>): 'done' | 'refused' {
+  createCluster(
+    cluster: ClusterRecord,
+    records: ReadonlyMap<number, PartitionRecord>,
+    history = firstHistory,
+  ): 'done' | 'refused' {
     if (this.now.cluster !== undefined) return 'refused';
-    this.#change({ cluster }, []);
+    this.#change({ cluster, history }, []);
     for (const [partition, record] of records) this.propose(partition, { version: 0, record, alive: [] }, undefined);
     return 'done';
   }
@@ -189,9 +209,62 @@ export class ModelCoordinator {
     return 'done';
   }
 
+  get view(): CoordinatorView {
+    const announcements = [...this.announced.values()].map(({ announcement }) => announcement);
+    return { ...this.now, announcements, request: this.#request?.request };
+  }
+
+  stamp(node: string, incarnation: string | undefined): number | undefined {
+    const { nodes, stamps } = this.now;
+    if (incarnation === undefined || nodes.get(node)?.incarnation !== incarnation) return undefined;
+    const stamp = (stamps.get(node) ?? 0) + 1;
+    this.#change({ stamps: new Map(stamps).set(node, stamp) }, []);
+    return stamp;
+  }
+
+  request(request: RecoveryRequest, owner: object): void {
+    this.#request = { request, owner };
+    this.#change({}, ['recovery']);
+  }
+
+  /** Removes the request and the announcement of a session that has ended. */
+  removeEphemerals(owner: object): void {
+    for (const [node, announced] of this.announced) if (announced.owner === owner) this.announced.delete(node);
+    if (this.#request?.owner !== owner) return;
+    this.#request = undefined;
+    this.#change({}, ['recovery']);
+  }
+
+  /** Whether `recover` would carry out this change now. */
+  accepts({ request, records }: RecoveryChange): boolean {
+    const versionOf = (partition: number) => this.now.records.get(partition)?.version ?? 0;
+    const isCurrent = [...records].every(([partition, { version }]) => version === versionOf(partition));
+    return isCurrent && this.#request?.request.id === request.id;
+  }
+
+  recover(change: RecoveryChange): 'done' | 'refused' {
+    if (!this.accepts(change)) return 'refused';
+    const { request, cluster, history, records } = change;
+    this.#request = undefined;
+    const { nodes, controllerEpoch } = this.now;
+    const forgotten = {
+      cluster,
+      nodes: new Map(),
+      stores: new Map(),
+      seat: undefined,
+      controllerEpoch: controllerEpoch + 1,
+    };
+    const isWhole = request.partitions === undefined;
+    this.#change({ history, ...(isWhole && forgotten) }, ['recovery', 'placement', 'nodes', 'controller']);
+    for (const [partition, versioned] of records) this.propose(partition, { ...versioned, alive: [] }, undefined);
+    this.#history = [this.now];
+    for (const client of this.clients) if (isWhole && nodes.has(client.node)) client.expire();
+    return 'done';
+  }
+
   /** Restores a backup of the coordinator's data, which ends every session. */
-  restore({ cluster, records, stores, draining }: CoordinatorState): void {
-    this.#change({ cluster, records, stores, draining }, []);
+  restore({ cluster, records, stores, draining, history, stamps }: CoordinatorState): void {
+    this.#change({ cluster, records, stores, draining, history, stamps }, []);
     this.#history = [this.now];
     for (const client of this.clients) client.expire();
   }

@@ -15,6 +15,7 @@ export interface FaultTargets {
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   /** Whether every partition has been assigned its replicas. */
   isCreated(): boolean;
+  readonly disaster?: { readonly isUnderWay: boolean } | undefined;
 }
 
 /** Injects faults into nodes, disks, the network and the coordinator. Most faults end by themselves. */
@@ -107,6 +108,7 @@ export class FaultInjector {
     };
     return (
       this.#world.isCreated() &&
+      !this.#world.disaster?.isUnderWay &&
       [...coordinator.now.records.values()].every(({ record: { inSync, replicas, minInSync } }) => {
         // This node may be about to join the in-sync set. So may a replica with undetected damage.
         const coming = replicas.filter((name) => !inSync.some((member) => member.node === name));

@@ -18,6 +18,8 @@ import type { Random } from './random.ts';
 export interface StreamMessage {
   readonly partition: number;
   readonly message: PeerMessage;
+  /** The id of the sender's history. The real network compares it in the handshake. */
+  readonly history?: string;
 }
 
 export interface CallFaults {
@@ -36,13 +38,14 @@ interface Socket {
   readonly process: ProcessTime;
   readonly end: PeerEnd;
   readonly say: SayVitals;
+  readonly history: () => string;
   /** The peers that the process knows. */
   known: ReadonlySet<string>;
   /** Unanswered incoming calls: the caller, and a function that fails the call. */
   readonly asked: Map<AbortController, { readonly from: string; readonly gone: () => void }>;
 }
 
-type Caller = Pick<Socket, 'node' | 'process'>;
+type Caller = Pick<Socket, 'node' | 'process' | 'history'>;
 
 /** Simulates all traffic between nodes: replication streams, calls and snapshots. */
 export class ModelPeerNetwork {
@@ -70,8 +73,9 @@ export class ModelPeerNetwork {
     node: string,
     process: ProcessTime,
     say: SayVitals = () => ({ clock: process.now, machineClock: process.now, freeBytes: undefined }),
+    history = () => '',
   ): PeerNetwork {
-    const caller = { node, process };
+    const caller = { node, process, history };
     const mine = () => {
       const socket = this.#sockets.get(node);
       return socket?.process === process ? socket : undefined;
@@ -90,7 +94,8 @@ export class ModelPeerNetwork {
         if (socket !== undefined) this.#know(socket, new Set(nodes.keys()));
       },
       send: (to, partition, message) => {
-        if (mine()?.known.has(to)) this.streams.send(node, to, { partition, message: copyOf(message) });
+        if (mine()?.known.has(to))
+          this.streams.send(node, to, { partition, message: copyOf(message), history: history() });
       },
       call: (to, call, signal) => this.#call(caller, to, copyOf(call), signal),
       snapshot: (from, partition) => this.#snapshot(caller, from, partition),
@@ -112,7 +117,8 @@ export class ModelPeerNetwork {
     const { node, process, end } = socket;
     this.#sockets.set(node, socket);
     this.streams.join(node, {
-      receive: (from, { partition, message }) => process.when(() => end.receive(from, partition, copyOf(message))),
+      receive: (from, { partition, message, history = '' }) =>
+        process.when(() => history === socket.history() && end.receive(from, partition, copyOf(message))),
       connected: (other) => process.when(() => socket.known.has(other) && end.connected(other)),
       disconnected: (other) => process.when(() => socket.known.has(other) && end.disconnected(other)),
     });
@@ -184,7 +190,7 @@ export class ModelPeerNetwork {
 
   /** Runs `work` on the other node. The request or the result may be lost. */
   #exchange<T>(
-    { node, process }: Caller,
+    { node, process, history }: Caller,
     to: string,
     work: (end: PeerEnd) => Promise<T>,
     controller = new AbortController(),
@@ -201,7 +207,8 @@ export class ModelPeerNetwork {
       };
       const gone = () => fail(true);
       const socket = this.#sockets.get(to);
-      if (socket === undefined || !this.streams.isReachable(node, to)) return fail(false);
+      if (socket === undefined || socket.history() !== history() || !this.streams.isReachable(node, to))
+        return fail(false);
       const answer = (settlement: () => void) => {
         if (!socket.asked.delete(controller) || socket.process.isDead) return;
         this.streams.carry(to, node, () => settle(settlement), gone);

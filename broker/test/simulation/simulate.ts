@@ -1,13 +1,19 @@
 import { type SeedOptions, seedCommand } from './seed-options.ts';
-import { Simulation, type SimulationReport } from './simulation.ts';
+import { Simulation } from './simulation.ts';
+import type { SimulationReport } from './simulation-types.ts';
 
 interface Options extends SeedOptions {
   readonly cluster: boolean;
+  readonly disasters?: true;
 }
 
 const values = seedCommand('simulate', 200)
   .description('Runs a node, or a whole cluster, with its clients in simulated time, once for each seed.')
   .option('--cluster', 'several nodes', false)
+  .option(
+    '--disasters',
+    'with --cluster: lose ZooKeeper, its path or all copies in every seed, not only in each fourth',
+  )
   .parse()
   .opts<Options>();
 
@@ -54,7 +60,11 @@ printTotals();
 if (anomalies.size > 0 || mismatches > 0) process.exitCode = 1;
 
 function run(seed: number, options: { traceLines?: number } = {}): Promise<SimulationReport> {
-  return new Simulation(seed, { ...options, cluster: values.cluster }).run();
+  return new Simulation(seed, {
+    ...options,
+    cluster: values.cluster,
+    ...(values.disasters && { disaster: true }),
+  }).run();
 }
 
 function add(report: SimulationReport): void {
@@ -64,7 +74,7 @@ function add(report: SimulationReport): void {
     anomalies.set(kind, (anomalies.get(kind) ?? 0) + 1);
     console.log(`seed ${report.seed}: ${kind}: ${detail}`);
     console.log(
-      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}--from ${report.seed} --seeds 1 --trace`,
+      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}--from ${report.seed} --seeds 1 --trace`,
     );
   }
 }

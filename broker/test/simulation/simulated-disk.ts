@@ -37,6 +37,7 @@ export class SimulatedDisk {
   failsNext = false;
   /** Whether data acknowledged under this storage id may be lost or damaged. */
   hasLost = false;
+  #hasRenewed = false;
   /** Whether a bit was flipped. */
   isDamaged = false;
   /** Partition → offset from which the log is complete after a snapshot. */
@@ -70,6 +71,11 @@ export class SimulatedDisk {
     return [...this.#logs.keys()].sort((a, b) => a - b);
   }
 
+  /** Whether this node has ever lost data, or given up a store. */
+  get hasEverLost(): boolean {
+    return this.hasLost || this.#hasRenewed;
+  }
+
   log(partition: number): readonly CommittedRow[] {
     return this.#logs.get(partition) ?? [];
   }
@@ -100,6 +106,7 @@ export class SimulatedDisk {
     if (store !== this.store) return storageId;
     this.storageId = storageId;
     this.hasLost = false;
+    this.#hasRenewed = true;
     this.#onRenew();
     return storageId;
   }

@@ -23,7 +23,8 @@ import { AnswerLost } from './world.ts';
 export interface NodeSurroundings {
   readonly time: VirtualTime;
   readonly profile: Profile;
-  readonly coordinator: ModelCoordinator;
+  /** The coordinators by path. The first holds the cluster. */
+  readonly coordinators: ReadonlyMap<string, ModelCoordinator>;
   readonly network: ModelPeerNetwork;
   /** Called when the node has a fatal error. */
   failed(node: SimulatedNode, error: Error): void;
@@ -35,6 +36,8 @@ export interface NodeSurroundings {
   count(fault: string): void;
   trace(line: string): void;
 }
+
+export const homePath = '/chasqui';
 
 /** The runtime options that differ between a standalone node and a cluster member. */
 type Surroundings = Pick<RuntimeOptions, 'coordinator' | 'cluster'>;
@@ -57,6 +60,10 @@ export class SimulatedNode {
   readonly name: string;
   readonly disk: SimulatedDisk;
   boots = 0;
+  /** The coordinator's path for the next start. */
+  path = homePath;
+  /** Whether the last process recorded a failure of its store. */
+  hasFailed = false;
   /**
    * Amount by which the machine's clock was set ahead since the start. A start resets it: a standalone node must trust
    * the clock that it finds.
@@ -201,10 +208,10 @@ export class SimulatedNode {
   }
 
   #newBoot(isAlone: boolean): Boot {
-    const { time, coordinator, count } = this.#around;
+    const { time, coordinators, count } = this.#around;
     const process = new ProcessTime(time);
     const storage = new SimulatedStorage(this.disk, process, this.#random.fork(), () => this.faults, count);
-    const session = new ModelCoordinatorClient(this.name, coordinator);
+    const session = new ModelCoordinatorClient(this.name, coordinators.get(this.path)!);
     const boot = {
       process,
       storage,
@@ -231,12 +238,19 @@ export class SimulatedNode {
     return {
       coordinator: () => heldCoordinator(session, process),
       cluster: {
-        network: network.connect(this.name, process, () => ({
-          clock: clock.now(),
-          machineClock: clock.machineNow(),
-          freeBytes: this.#boot?.runtime.freeBytes,
-        })),
+        network: network.connect(
+          this.name,
+          process,
+          () => ({
+            clock: clock.now(),
+            machineClock: clock.machineNow(),
+            freeBytes: this.#boot?.runtime.freeBytes,
+          }),
+          () => this.#boot?.runtime.membership.admission?.history.id ?? '',
+        ),
         address: this.name,
+        place: this.path,
+        forgetFailure: this.hasFailed ? async () => void Object.assign(this, { hasFailed: false }) : undefined,
         expectNodes: profile.nodes - profile.latecomers,
         controller,
         birth: () => ({ id: 'simulated', partitions, copies, minInSync }),
@@ -284,6 +298,7 @@ export class SimulatedNode {
 
   #failed(boot: Boot, reason: unknown): void {
     if (boot.process.isDead) return;
+    this.hasFailed ||= reason instanceof StorageError && reason.code === 'corrupt';
     this.#around.failed(this, reason instanceof Error ? reason : new Error(String(reason)));
     // A real node also exits after a fatal error.
     this.#around.time.plan(0, () => {
@@ -293,19 +308,26 @@ export class SimulatedNode {
 }
 
 /** Wraps a coordinator so that its callbacks wait while the process is paused. */
-function heldCoordinator(coordinator: Coordinator, process: ProcessTime): Coordinator {
+function heldCoordinator(coordinator: ModelCoordinatorClient, process: ProcessTime): Coordinator {
   const held =
     <Given extends unknown[]>(answer: (...given: Given) => void) =>
     (...given: Given): void =>
       process.when(() => answer(...given));
   return {
+    recovery: {
+      ...coordinator.recovery,
+      inspect: (answer) => coordinator.recovery.inspect(held(answer)),
+      stamp: (answer) => coordinator.recovery.stamp(held(answer)),
+      announce: (announcement, report, answer) => coordinator.recovery.announce(announcement, report, held(answer)),
+    },
     open: (hear) => coordinator.open(held(hear)),
     close: () => coordinator.close(),
     register: (store, address, answer) => coordinator.register(store, address, held(answer)),
     poison: (storageId, answer) => coordinator.poison(storageId, held(answer)),
     setDraining: (node, isDraining, answer) => coordinator.setDraining(node, isDraining, held(answer)),
     readCluster: (answer) => coordinator.readCluster(held(answer)),
-    createCluster: (cluster, records, answer) => coordinator.createCluster(cluster, records, held(answer)),
+    createCluster: (cluster, records, answer, history) =>
+      coordinator.createCluster(cluster, records, held(answer), history),
     replaceController: (controllerEpoch) => coordinator.replaceController(controllerEpoch),
     watch: (partition) => coordinator.watch(partition),
     read: (partition, isCurrent, answer) => coordinator.read(partition, isCurrent, held(answer)),

@@ -1,10 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
-import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { ReplicaTrouble } from '../../runtime/partition/partition-runner.ts';
+import { RecordsDistrusted } from '../../runtime/recovery/admission.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
-import type { Anomaly } from './checks/anomaly.ts';
 import { auditCluster } from './checks/audit-cluster.ts';
 import { auditStandalone, readyNow } from './checks/audit-standalone.ts';
 import { ClusterChecker } from './checks/cluster-checker.ts';
@@ -19,6 +18,7 @@ import { Host } from './clients/host.ts';
 import { LiveClient } from './clients/live-client.ts';
 import { Planner } from './clients/planner.ts';
 import { drawClusterProfile } from './cluster-profile.ts';
+import { Disaster, otherPath } from './disaster.ts';
 import { FaultInjector } from './fault-injector.ts';
 import { setClocks } from './machine-clocks.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
@@ -26,37 +26,15 @@ import { NaiveCatalog } from './naive-catalog.ts';
 import { NaivePartition } from './naive-partition.ts';
 import { NaiveRights } from './naive-rights.ts';
 import { NaiveViolation } from './naive-violation.ts';
+import { causeOf, isExplained } from './node-failures.ts';
 import { drawProfile, type Profile } from './profile.ts';
 import { Random } from './random.ts';
-import type { CommittedRow, SimulatedDisk } from './simulated-disk.ts';
-import { type NodeSurroundings, SimulatedNode } from './simulated-node.ts';
+import type { CommittedRow } from './simulated-disk.ts';
+import { homePath, type NodeSurroundings, SimulatedNode } from './simulated-node.ts';
+import type { SimulationOptions, SimulationReport } from './simulation-types.ts';
 import { Trace } from './trace.ts';
 import { VirtualTime } from './virtual-time.ts';
 import { NameRegister, type Participant, type World } from './world.ts';
-
-export interface SimulationReport {
-  readonly seed: number;
-  readonly steps: number;
-  readonly calls: number;
-  readonly checks: number;
-  readonly entries: number;
-  readonly virtualMs: number;
-  readonly faults: ReadonlyMap<string, number>;
-  readonly anomalies: readonly Anomaly[];
-  readonly sends: ReturnType<Ledger['sendTotals']>;
-  readonly traceHash: string;
-  readonly trace: readonly string[];
-}
-
-interface SimulationOptions {
-  /** Simulates three to five nodes instead of a standalone node. */
-  readonly cluster?: boolean;
-  readonly change?: (drawn: Profile) => Profile;
-  /** Number of trace lines that the report keeps. */
-  readonly traceLines?: number;
-  /** Receives each line of the trace. */
-  readonly hear?: (line: string) => void;
-}
 
 const startOfTime = 1_700_000_000_000;
 /** Default timeout of a wait, in virtual time. */
@@ -81,6 +59,8 @@ export class Simulation {
   readonly #faults = new Map<string, number>();
   readonly #participants: Participant[] = [];
   readonly coordinator: ModelCoordinator;
+  readonly coordinators: ReadonlyMap<string, ModelCoordinator>;
+  readonly disaster: Disaster | undefined;
   readonly streams: ModelNetwork<StreamMessage>;
   readonly #peers: ModelPeerNetwork;
   readonly #checker: ClusterChecker;
@@ -116,14 +96,21 @@ export class Simulation {
       {},
       { changed: (...change) => this.#recordChanged(...change) },
     );
+    const other = new ModelCoordinator(this.time, new Random(seed + 7), this.profile.coordinator, {}, { changed() {} });
+    this.coordinators = new Map([
+      [homePath, this.coordinator],
+      [otherPath, other],
+    ]);
     this.streams = new ModelNetwork(this.time, this.#random.fork(), this.profile.network);
     const count = (fault: string) => this.count(fault);
     this.#peers = new ModelPeerNetwork(this.streams, this.#random.fork(), this.profile.calls, count);
     this.#checker = new ClusterChecker(this.nodes, this.history, report);
     this.#makeNodes(count);
-    this.clientCalls = new ClientCalls(this.time, this.profile, { count, trace: (line) => this.#note(line) });
+    this.clientCalls = new ClientCalls(this.time, this.profile, { count, trace: (line) => this.note(line) });
     this.#injector = new FaultInjector(this, this.#random.fork());
     this.world = this.#makeWorld();
+    const { disaster = seed % 4 === 0 && options.change === undefined } = options;
+    this.disaster = cluster && disaster ? new Disaster(this, new Random(seed + 8)) : undefined;
     this.#addClients();
   }
 
@@ -179,7 +166,7 @@ export class Simulation {
       if (this.time.isEmpty || this.time.now > deadline) {
         const nodes = [...this.nodes.values()].filter(({ isUp }) => !isUp).map(({ name }) => `${name} is not up`);
         const waited = typeof what === 'string' ? what : what();
-        this.ledger.report('stuck', [waited, ...nodes, ...this.#unserved()].join('; '));
+        this.ledger.insist('stuck', [waited, ...nodes, ...this.#unserved()].join('; '));
         return;
       }
       await this.#step();
@@ -194,7 +181,11 @@ export class Simulation {
     }
     this.#steps += 1;
     await turn();
-    this.#checker.look();
+    this.#look();
+  }
+
+  #look(): void {
+    if (!this.disaster?.isLossy) this.#checker.look();
   }
 
   /** Advances time until `promise` settles. Returns undefined after a rejection or a timeout. */
@@ -241,9 +232,11 @@ export class Simulation {
     this.#heal();
     await this.pass(
       () => `clients that finish: ${[...alive].map(({ name }) => name)}`,
-      () => alive.size === 0,
+      () => (this.disaster?.isLossy ? !alive.has(this.disaster) : alive.size === 0),
+      2 * patienceMs,
     );
-    await this.audit();
+    if (!this.disaster?.isLossy) await this.audit();
+    else if (!this.#isOver) this.disaster.compareDisks();
   }
 
   /** Compares all answers of the idle nodes with the log, then drains all messages. */
@@ -257,7 +250,7 @@ export class Simulation {
   }
 
   #heal(): void {
-    this.#note('everything heals');
+    this.note('everything heals');
     this.streams.isHealed = true;
     this.clientCalls.isHealed = true;
     this.#peers.isHealed = true;
@@ -303,7 +296,7 @@ export class Simulation {
     const random = this.#random.fork();
     while (!this.#isOver) {
       await this.time.wait(random.between(20, this.#isEnding || this.profile.isStandalone ? 300 : 3_000));
-      if (node.isDown && this.#restartsNodes) await node.start();
+      if (node.isDown && this.#restartsNodes && !this.disaster?.absent.has(node)) await node.start();
     }
   }
 
@@ -318,7 +311,7 @@ export class Simulation {
       const node = random.pick([...this.nodes.values()]);
       if (!(await this.#injector.inject(kind, node))) continue;
       this.count(kind);
-      this.#note(`${kind} ${node.name}`);
+      this.note(`${kind} ${node.name}`);
     }
   }
 
@@ -327,10 +320,10 @@ export class Simulation {
     const around: NodeSurroundings = {
       time: this.time,
       profile: this.profile,
-      coordinator: this.coordinator,
+      coordinators: this.coordinators,
       network: this.#peers,
       failed: (node, error) => this.#failed(node, error),
-      ends: () => this.#checker.look(),
+      ends: () => this.#look(),
       started: ({ boots }) => {
         if (isStandalone) this.ledger.nodeStarted(boots);
       },
@@ -342,7 +335,7 @@ export class Simulation {
         if (isStandalone) this.ledger.report('unfaithful log', 'a standalone node truncated its log');
       },
       count,
-      trace: (line) => this.#note(line),
+      trace: (line) => this.note(line),
     };
     for (let index = 1; index <= this.profile.nodes; index++) {
       const name = `n${index}`;
@@ -351,10 +344,11 @@ export class Simulation {
   }
 
   #failed({ name, disk }: SimulatedNode, error: Error): void {
-    this.#note(`${name} gives up: ${causeOf(error)}`);
+    this.note(`${name} gives up: ${causeOf(error)}`);
     const isExpected = this.mayQuarantine && error instanceof ReplicaTrouble && error.kind === 'quarantine';
-    if (!isExpected && !isExplained(error, disk)) {
-      this.ledger.report('broken invariant', `${name}: ${error.stack ?? error.message}`);
+    const isDistrust = error instanceof RecordsDistrusted && this.disaster?.isUnderWay;
+    if (!isExpected && !isDistrust && !isExplained(error, disk)) {
+      this.ledger.insist('broken invariant', `${name}: ${error.stack ?? error.message}`);
     }
   }
 
@@ -370,6 +364,7 @@ export class Simulation {
     if (this.profile.topics) add(new LiveClient(this, new Random(this.#seed + 3)));
     for (const n of this.profile.topics ? [4, 5] : []) add(new Device(`device-${n}`, this, new Random(this.#seed + n)));
     if (this.#seed % 2 === 0) add(new Planner(this, new Random(this.#seed + 6)));
+    if (this.disaster) add(this.disaster);
     if (this.profile.guests.length === 0) return;
     const random = new Random(this.#seed + 1);
     const guests = this.profile.guests.map((name) => new Guest(name, this.world, this, random.fork()));
@@ -402,19 +397,19 @@ export class Simulation {
     const { leader, leaderEpoch, inSync, replicas, target } = after.record;
     const members = inSync.map(({ node }) => node);
     const moving = target === undefined ? '' : ` to ${target}`;
-    this.#note(
-      `record ${partition}: ${leader ?? 'nobody'} leads in ${leaderEpoch}, ${members} of ${replicas}${moving}`,
-    );
+    this.note(`record ${partition}: ${leader ?? 'nobody'} leads in ${leaderEpoch}, ${members} of ${replicas}${moving}`);
     if (before?.record.leaderEpoch !== leaderEpoch) {
       this.count('leader change');
       this.ledger.leaderChanged();
     }
+    // Outdated records are untrue, and may even give an epoch to a second leader.
+    if (this.disaster?.isUnderWay && (this.disaster.isLossy || this.coordinator.now.history.recoveries === 0)) return;
     this.#checker.recordChanged(partition, before, after);
   }
 
   #committed(partition: number, rows: readonly CommittedRow[]): void {
     const model = this.models.get(partition);
-    this.#note(`partition ${partition} has ${rows[0]!.offset} … ${rows.at(-1)!.offset}`);
+    this.note(`partition ${partition} has ${rows[0]!.offset} … ${rows.at(-1)!.offset}`);
     if (this.#isOver) return;
     for (const { offset, bytes } of rows) {
       try {
@@ -428,7 +423,7 @@ export class Simulation {
     }
   }
 
-  #note(line: string): void {
+  note(line: string): void {
     this.#hear(line);
     this.#trace.add(`${(this.time.now - startOfTime).toFixed(1)} ${line}`);
   }
@@ -452,18 +447,6 @@ export class Simulation {
       trace: this.#trace.last,
     };
   }
-}
-
-function causeOf(error: Error): string {
-  if (error instanceof ReplicaTrouble) return error.kind;
-  return error instanceof StorageError ? error.code : error.message;
-}
-
-/** Whether an injected disk fault explains the error. */
-function isExplained(error: Error, disk: SimulatedDisk): boolean {
-  if (error instanceof ReplicaTrouble) return error.kind === 'rotateStorage' && disk.hasLost;
-  if (!(error instanceof StorageError)) return false;
-  return error.code === 'failed' || (error.code === 'corrupt' && disk.isDamaged);
 }
 
 /** Returns the time as clients see it, without fractions. */

@@ -82,6 +82,7 @@ export const rooms: readonly Room[] = [
       'proto/',
       'broker/cluster/peer-network.ts',
       'broker/metrics/',
+      'broker/runtime/time/clock.ts',
       'type:broker/runtime/',
       `type:${storageContract}`,
     ],
@@ -165,7 +166,7 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/offline/'],
-    ours: ['broker/core/', 'broker/runtime/', 'storage-adapters/', 'proto/'],
+    ours: ['broker/core/', 'broker/runtime/', 'broker/cluster/zookeeper/', 'storage-adapters/', 'proto/'],
     packages: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'],
     node: true,
   },
@@ -200,7 +201,7 @@ export const rooms: readonly Room[] = [
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
   {
-    at: ['tui/commands/serve/', 'tui/commands/storage/', 'tui/commands/cert/'],
+    at: ['tui/commands/serve/', 'tui/commands/storage/', 'tui/commands/cert/', 'tui/commands/cluster/'],
     ours: [
       'tui/commands/',
       'tui/client/',

@@ -54,16 +54,17 @@ export function clusterSettings(
 }
 
 function secretOf(file: string | undefined, variable: string | undefined): string {
-  const secret = file === undefined ? (variable ?? '') : readSecret(file);
+  const secret = file === undefined ? (variable ?? '') : readSecret(file, '--cluster-secret-file');
   if (secret !== '') return secret;
   throw usageError(`The nodes of a cluster share a secret: add --cluster-secret-file FILE, or set ${secretVariable}.`);
 }
 
-function readSecret(file: string): string {
+/** Reads a file with a secret. `what` names it in an error. @throws CommandError `usage` */
+export function readSecret(file: string, what: string): string {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch (error) {
-    throw usageError(`--cluster-secret-file: ${(error as Error).message}`);
+    throw usageError(`${what}: ${(error as Error).message}`);
   }
 }
 

@@ -65,7 +65,10 @@ export const nodeOptions = {
   tlsKey: text('file', 'Private key for --tls-cert'),
   tlsCa: text('file', 'Private CA of --tls-cert, for commands on this machine'),
   acceptWeakDurability,
-  acceptStorage: text('code', 'Start once on a store that failed or is empty; the refusal prints the code'),
+  acceptStorage: text(
+    'code',
+    'Start once on a store that failed, is empty or belongs to a cluster; the refusal prints the code',
+  ),
   insecure: flag('Listen without TLS on an address that others can reach'),
   ...clusterOptions,
 } satisfies OptionSet;
@@ -194,7 +197,7 @@ function nodeName(given = 'node1'): string {
 }
 
 /** Reads from environment variables the options that were not given on the command line. */
-function fromVariables<S extends OptionSet>(options: S, typed: ValuesOf<S>, env: Env): Partial<ValuesOf<S>> {
+export function fromVariables<S extends OptionSet>(options: S, typed: ValuesOf<S>, env: Env): Partial<ValuesOf<S>> {
   const found: Record<string, unknown> = {};
   for (const [key, option] of Object.entries<Option<unknown>>(options)) {
     const name = variableName(key);

@@ -58,6 +58,8 @@ export function refusalToStart(error: unknown): unknown {
   const { name, code, reason, message } = error as { name?: string; code?: string; reason?: string; message: string };
   if (name === 'StorageError' && code === 'in_use') return new CommandError('data_in_use', message, { cause: error });
   if (name === 'StorageError' && code === 'invalid') return new CommandError('usage', message, { cause: error });
+  if (name === 'AbortError') return error;
+  if (name === 'RecoveryRefusal') return new CommandError('recovery_refused', message);
   if (name === 'StoreRefusal') return new CommandError('store_refused', message);
   if (name === 'SettingError' || name === 'ZooKeeperUrlError' || name === 'PluginError') {
     return new CommandError('usage', message);

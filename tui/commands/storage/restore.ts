@@ -15,7 +15,7 @@ export const restore = defineCommand({
   summary: 'Replace the store of a stopped node with a backup',
   details: [
     'The old store is kept under another name. Delete it when you no longer need it.',
-    'In a cluster run chasqui storage renew next: other nodes may rely on messages that the backup lacks.',
+    'In a running cluster, the node then fetches what the backup lacks. To restore a whole cluster, run chasqui cluster recover next.',
   ].join('\n'),
   arguments: { file: one('A file from chasqui storage backup') },
   options: storeOptions,

@@ -45,7 +45,7 @@ export class CommittedHistory {
       if (known === undefined) {
         log.push(row);
         added.push(row);
-      } else if (!isSame(known, row)) {
+      } else if (!isSameRow(known, row)) {
         this.#watch.report(
           'diverged',
           `${offset} of partition ${partition} is ${said(row)} at ${node}, not ${said(known)}`,
@@ -61,12 +61,12 @@ export class CommittedHistory {
     const complete = disk.installedAt.get(partition) ?? 0;
     return this.log(partition).find((known) => {
       const row = found[known.offset];
-      return row === undefined ? known.offset >= complete : !isSame(known, row);
+      return row === undefined ? known.offset >= complete : !isSameRow(known, row);
     });
   }
 }
 
-function isSame(a: CommittedRow, b: CommittedRow): boolean {
+export function isSameRow(a: CommittedRow, b: CommittedRow): boolean {
   if (a.leaderEpoch !== b.leaderEpoch || a.stream !== b.stream) return false;
   return a.bytes === b.bytes || Buffer.compare(a.bytes, b.bytes) === 0;
 }

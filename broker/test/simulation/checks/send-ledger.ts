@@ -32,6 +32,8 @@ interface Stored {
 /** Collects the anomalies of a run, and checks the answers to sends against the model of the log. */
 export class SendLedger {
   readonly anomalies: Anomaly[] = [];
+  /** Set once an operator has accepted a loss: the models of the log are wrong from then on. */
+  isMuted = false;
   /** A logical clock that orders calls and answers. */
   clock = 0;
   checks = 0;
@@ -46,6 +48,11 @@ export class SendLedger {
   }
 
   report(kind: AnomalyClass, detail: string): void {
+    if (!this.isMuted) this.insist(kind, detail);
+  }
+
+  /** Reports an anomaly that no accepted loss can explain. */
+  insist(kind: Anomaly['kind'], detail: string): void {
     this.anomalies.push({ kind, detail });
   }
 

@@ -1,0 +1,42 @@
+import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
+import { ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
+import { znodePaths } from './znode-paths.ts';
+import { ZooKeeperSession } from './zookeeper-session.ts';
+
+const timeoutMs = 10_000;
+
+/**
+ * Gives every znode of a stopped cluster to a new secret, and returns their number. The session holds both secrets, so
+ * an interrupted run can be repeated. Rejects with `ZooKeeperRefusal` or `ZooKeeperUnreachable`.
+ */
+export async function replaceSecret({ servers, path }: ZooKeeperPlace, oldSecret: string, secret: string) {
+  const paths = znodePaths(path);
+  const reached = Promise.withResolvers<void>();
+  const hear = () => reached.resolve();
+  const session = new ZooKeeperSession({ servers, secret, oldSecret, timeoutMs, heartbeatPath: path, hear });
+  const timer = setTimeout(() => reached.reject(new ZooKeeperUnreachable('ZooKeeper does not answer')), timeoutMs);
+  try {
+    await reached.promise;
+    await session.catchUp();
+    if (!(await session.exists(paths.cluster))) throw new ZooKeeperRefusal(`there is no cluster at ${path}`);
+    const all = await subtree(session, path);
+    const running = all.flatMap((znode) => (znode.startsWith(`${paths.nodes}/`) ? [znode.slice(path.length)] : []));
+    const nodes = new Set(running.flatMap((znode) => (znode.split('/').length > 3 ? [znode.split('/')[2]] : [])));
+    if (nodes.size > 0) {
+      const advice = 'Stop every node first. ZooKeeper notices a killed one after 10 s';
+      throw new ZooKeeperRefusal(`these nodes still run: ${[...nodes].join(', ')}. ${advice}`);
+    }
+    // The root comes first, so that no node with the old secret gets far.
+    for (const znode of all) await session.protect(znode);
+    return all.length;
+  } finally {
+    clearTimeout(timer);
+    session.close();
+  }
+}
+
+/** The path of a znode and those of all its descendants, parents first. */
+async function subtree(session: ZooKeeperSession, path: string): Promise<string[]> {
+  const children = (await session.children(path)) ?? [];
+  return [path, ...(await Promise.all(children.map((name) => subtree(session, `${path}/${name}`)))).flat()];
+}

@@ -1,0 +1,110 @@
+import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
+import type { VersionedRecord } from '../replica/partition-record.ts';
+import type { RegisteredStore } from '../replica/store-identity.ts';
+import type { ClusterRecord, History } from './cluster-history.ts';
+import type { MemberNote } from './member-note.ts';
+
+/**
+ * The reason why a node may not use the coordinator's records.
+ * - `missing`: there is no cluster, and the store was a member of one.
+ * - `older`: the store has seen newer records.
+ * - `foreign`: the records belong to another cluster.
+ * - `leftOut`: the store belongs to another history of this cluster.
+ * - `othersWait`: there is no cluster, and members of one wait for it.
+ * - `recovering`: an operator has asked all nodes to stop and report.
+ */
+export type WaitReason = 'missing' | 'older' | 'foreign' | 'leftOut' | 'othersWait' | 'recovering';
+
+/** An operator's request that the nodes report their stores. */
+export interface RecoveryRequest {
+  readonly id: string;
+  /** The partitions to revive. Undefined for a recovery of the whole cluster, which stops every node. */
+  readonly partitions?: readonly number[] | undefined;
+}
+
+/** A node's sign of life to `cluster recover`. */
+export interface Announcement {
+  readonly node: string;
+  /** Undefined if the node has joined the cluster. */
+  readonly reason?: WaitReason | undefined;
+  /** The id of the request that the node's report answers. Undefined while it has not reported. */
+  readonly answered?: string | undefined;
+}
+
+/** The coordinator's state, no older than the call that read it. */
+export interface CoordinatorView {
+  readonly cluster: ClusterRecord | undefined;
+  readonly history: History;
+  readonly records: ReadonlyMap<number, VersionedRecord>;
+  /** The registered processes, by node name. */
+  readonly nodes: ReadonlyMap<string, { readonly storageId: string; readonly address: string }>;
+  /** The store that each node last registered with. */
+  readonly stores: ReadonlyMap<string, RegisteredStore | undefined>;
+  readonly stamps: ReadonlyMap<string, number>;
+  readonly request: RecoveryRequest | undefined;
+  readonly announcements: readonly Announcement[];
+}
+
+export interface StoredLogEnd extends LogReport {
+  readonly partition: number;
+  /** The highest epoch that the replica has accepted. */
+  readonly currentEpoch: number;
+}
+
+/** The facts about a store that decide whether it may join. */
+export interface JudgedStore {
+  readonly storageId: string;
+  readonly note: MemberNote;
+  /** Undefined if the store is empty, or its catalog cannot be read. */
+  readonly clusterId: string | undefined;
+  readonly logs: readonly StoredLogEnd[];
+}
+
+/**
+ * Decides whether a store may use the coordinator's records (docs/replication.md, rules 31 to 33 and 37). `adopt` means
+ * that it took part in the last recovery, and must apply its changes first.
+ */
+export function judgeStore(store: JudgedStore, view: CoordinatorView): 'join' | 'adopt' | WaitReason {
+  const verdict = view.cluster === undefined ? judgeWithoutCluster(store, view) : judgeRecords(store, view);
+  const isStopped = view.request !== undefined && view.request.partitions === undefined;
+  return verdict === 'join' && isStopped ? 'recovering' : verdict;
+}
+
+function judgeWithoutCluster({ note, logs }: JudgedStore, { announcements }: CoordinatorView): 'join' | WaitReason {
+  if (note.place !== undefined && logs.length > 0) return 'missing';
+  return announcements.some(({ reason }) => reason === 'missing') ? 'othersWait' : 'join';
+}
+
+function judgeRecords(store: JudgedStore, view: CoordinatorView): 'join' | 'adopt' | WaitReason {
+  const { note, logs, clusterId } = store;
+  const { cluster, history } = view;
+  if (logs.length === 0) return 'join';
+  if (clusterId !== undefined && clusterId !== cluster?.id) return 'foreign';
+  if (note.history.id !== history.id) {
+    if (history.stores.some(({ token }) => token === note.token)) return 'adopt';
+    return note.history.recoveries > history.recoveries ? 'older' : 'leftOut';
+  }
+  if (hasSeenNewerRecords(store, view)) return 'older';
+  return wasLeftOutOfRevival(store, history) ? 'leftOut' : 'join';
+}
+
+function hasSeenNewerRecords({ note, logs }: JudgedStore, { records, stamps }: CoordinatorView): boolean {
+  const versionOf = (partition: number) => records.get(partition)?.version ?? 0;
+  const epochOf = (partition: number) => records.get(partition)?.record.leaderEpoch ?? 0;
+  return (
+    note.stamp > (stamps.get(note.node) ?? 0) ||
+    Object.entries(note.records).some(([partition, { version }]) => version > versionOf(Number(partition))) ||
+    logs.some(({ partition, currentEpoch }) => currentEpoch > epochOf(partition))
+  );
+}
+
+/** Whether a store holds more of a partition than the copy from which that partition was revived without it. */
+export function wasLeftOutOfRevival(store: Pick<JudgedStore, 'storageId' | 'logs'>, { revivals }: History): boolean {
+  return revivals.some(({ stores, leaderEpoch, logs }) => {
+    if (stores.includes(store.storageId)) return false;
+    return logs.some((winner) => {
+      const own = store.logs.find(({ partition }) => partition === winner.partition);
+      return own !== undefined && own.lastEpoch < leaderEpoch && compareLogs(own, winner) > 0;
+    });
+  });
+}

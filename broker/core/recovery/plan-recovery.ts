@@ -1,0 +1,193 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { placedOf } from '../controller/wanted-replicas.ts';
+import type { PartitionRecord, VersionedRecord } from '../replica/partition-record.ts';
+import { commonEnd, hasAllCommitted, rankCopies } from './choose-copy.ts';
+import { type CatalogExtension, type ClusterRecord, type History, recoveryEpochAbove } from './cluster-history.ts';
+import type { CoordinatorView, RecoveryRequest } from './judge-store.ts';
+import type { CopyReport, ReportedDefinition, StoreReport } from './store-report.ts';
+import { type MissingNode, type OperatorFacts, RecoveryRefusal, type Survey, surveyStores } from './survey-stores.ts';
+
+/** The decision for one partition. */
+export interface PartitionPlan {
+  readonly partition: number;
+  /** The node whose copy wins. */
+  readonly node: string;
+  /** Whether no intact copy is left, so that the partition starts empty. */
+  readonly isEmpty: boolean;
+  /** The reason why confirmed messages may be lost. Undefined if the partition is safe. */
+  readonly risk: string | undefined;
+  /** The queues, topics, subscriptions and schedules in the partition. */
+  readonly definitions: readonly ReportedDefinition[];
+}
+
+/** The write to the coordinator that carries out a plan. */
+export interface RecoveryChange {
+  readonly request: RecoveryRequest;
+  readonly cluster: ClusterRecord;
+  readonly history: History;
+  /** The new records, each with the version that it replaces. */
+  readonly records: ReadonlyMap<number, VersionedRecord>;
+}
+
+export interface RecoveryPlan {
+  /** The nodes whose stores take part. */
+  readonly answered: readonly string[];
+  readonly missing: readonly MissingNode[];
+  readonly partitions: readonly PartitionPlan[];
+  /** The definitions that are newer than the winning catalog. They are deleted with their messages. */
+  readonly lacking: readonly ReportedDefinition[];
+  readonly change: RecoveryChange;
+}
+
+type HeldCopy = CopyReport & { readonly store: StoreReport };
+
+interface Choice {
+  readonly partition: number;
+  readonly copies: readonly HeldCopy[];
+  /** Undefined if the partition starts empty. */
+  readonly winner: HeldCopy | undefined;
+  /** The stores of the new replicas, the winner's first. */
+  readonly replicas: readonly StoreReport[];
+}
+
+/** The partitions that have no registered in-sync copy, and so cannot get a leader. */
+export function lostPartitions({ records, nodes }: CoordinatorView): number[] {
+  const isLost = ({ inSync }: PartitionRecord) =>
+    inSync.every(({ node, storageId }) => nodes.get(node)?.storageId !== storageId);
+  return [...records].flatMap(([partition, { record }]) => (isLost(record) ? [partition] : [])).sort((a, b) => a - b);
+}
+
+/** Plans a recovery from the stores' reports (docs/replication.md, rules 34 to 39). Throws `RecoveryRefusal`. */
+export function planRecovery(
+  request: RecoveryRequest,
+  view: CoordinatorView,
+  reports: readonly StoreReport[],
+  given: OperatorFacts,
+): RecoveryPlan {
+  const survey = surveyStores(view, reports, given);
+  const { cluster, stores, history: before, missing } = survey;
+  const isWhole = request.partitions === undefined;
+  const numbers = request.partitions ?? Array.from({ length: cluster.partitions + 1 }, (_, partition) => partition);
+  const catalog = choose(catalogPartition, survey, true);
+  if (isWhole && !catalog.winner?.content?.definitions) {
+    throw new RecoveryRefusal('No node has an intact copy of the catalog. Restore a backup on one node first.');
+  }
+  const choices = numbers.map((partition) => choose(partition, survey, isWhole));
+  const leaderEpoch = recoveryEpochAbove(highestEpoch(view, survey));
+  const known = catalog.winner?.content?.definitions ?? [];
+  const partitions = choices.map((choice) => ({
+    partition: choice.partition,
+    node: choice.replicas[0]!.node,
+    isEmpty: choice.winner === undefined,
+    risk: isWhole ? riskOf(choice, survey) : 'all its in-sync copies are lost',
+    definitions: known.filter(({ partitions }) => partitions?.includes(choice.partition)),
+  }));
+  const records = new Map(
+    choices.map((choice) => {
+      const version = view.records.get(choice.partition)?.version ?? 0;
+      return [choice.partition, { version, record: recordOf(choice, cluster, leaderEpoch, request.id) }] as const;
+    }),
+  );
+  const history = isWhole
+    ? newHistory(request.id, survey, choices, leaderEpoch)
+    : { ...before, revivals: [...before.revivals, revivalOf(request.id, survey, choices, leaderEpoch)] };
+  const lacking = isWhole ? newerThanCatalog(choices) : [];
+  const answered = stores.map(({ node }) => node);
+  return { answered, missing, partitions, lacking, change: { request, cluster, history, records } };
+}
+
+/** Chooses a partition's winner and replicas. With `mayCut`, a store can be told to empty a damaged copy. */
+function choose(partition: number, { stores, records, cluster }: Survey, mayCut: boolean): Choice {
+  // The turn spreads the leaders of equal logs over the nodes.
+  const turn = partition % stores.length;
+  const inTurn = [...stores.slice(turn), ...stores.slice(0, turn)];
+  const copies = inTurn.flatMap((store) =>
+    store.copies.filter((copy) => copy.partition === partition && copy.end > 0).map((copy) => ({ ...copy, store })),
+  );
+  const known = records.get(partition)?.record;
+  const ranked = rankCopies(copies, known?.minInSync ?? cluster.minInSync);
+  const without = inTurn.filter((store) => !copies.some((copy) => copy.store === store));
+  const first = ranked[0]?.store ?? without[0] ?? (mayCut ? inTurn[0] : undefined);
+  if (first === undefined) {
+    throw new RecoveryRefusal(`Every copy of partition ${partition} is damaged. Add a node with an empty store first.`);
+  }
+  const placed = inTurn.filter(({ node }) => known !== undefined && placedOf(known).includes(node));
+  const replicas = new Set([first, ...placed, ...ranked.map(({ store }) => store), ...inTurn]);
+  return { partition, copies, winner: ranked[0], replicas: [...replicas].slice(0, cluster.copies) };
+}
+
+/** The reason why a partition may lose confirmed messages, or undefined (docs/replication.md, rule 36). */
+function riskOf({ partition, copies, winner }: Choice, { stores, records, cluster, missing }: Survey) {
+  const record = records.get(partition)?.record;
+  const isReplaced = ({ node, storageId }: StoreReport) =>
+    record?.inSync.some((member) => member.node === node && member.storageId !== storageId);
+  const isDamaged = (store: StoreReport) => copies.some((copy) => copy.store === store && copy.content === undefined);
+  const unsound = stores.filter(
+    (store) => isReplaced(store) || isDamaged(store) || store.note.doubtful.includes(partition),
+  );
+  const lost = [...new Set([...missing, ...unsound].map(({ node }) => node))].sort();
+  const disks = record === undefined ? cluster.minInSync : Math.min(record.minInSync, record.inSync.length);
+  if (lost.length >= disks) return `confirmed messages may be only on ${lost.join(', ')}`;
+  const isComplete = winner === undefined ? copies.length === 0 : hasAllCommitted(winner, copies);
+  return isComplete ? undefined : 'no intact copy has all messages that the others have confirmed';
+}
+
+function highestEpoch(view: CoordinatorView, { stores, records }: Survey): number {
+  const ofRecords = [...view.records.values(), ...records.values()].map(({ record }) => record.leaderEpoch);
+  const ofLogs = stores.flatMap(({ copies }) => copies.map(({ currentEpoch }) => currentEpoch));
+  return [...ofRecords, ...ofLogs].reduce((highest, epoch) => Math.max(highest, epoch), 0);
+}
+
+/** Only the winner starts in sync, so nothing is confirmed until enough replicas have caught up with it. */
+function recordOf({ replicas }: Choice, { minInSync }: ClusterRecord, leaderEpoch: number, id: string) {
+  const { node, storageId } = replicas[0]!;
+  const record: PartitionRecord = {
+    ...{ leader: undefined, leaderIncarnation: undefined, leaderEpoch, inSync: [{ node, storageId }] },
+    ...{ replicas: replicas.map(({ node }) => node), target: undefined },
+    ...{ minInSync, minInSyncWanted: minInSync, nonce: `recovery ${id}` },
+  };
+  return record;
+}
+
+function newHistory(id: string, survey: Survey, choices: readonly Choice[], leaderEpoch: number): History {
+  const stores = survey.stores.flatMap((store) => {
+    const cuts = choices.flatMap(({ partition, copies, winner }) => {
+      const own = copies.find((copy) => copy.store === store);
+      const end = own?.content === undefined || winner === undefined ? 0 : commonEnd(own, winner);
+      return own === undefined || end === own.end ? [] : [[partition, end]];
+    });
+    const catalog = choices[0]!.winner!.store === store ? extensionOf(choices, leaderEpoch) : undefined;
+    const { token } = store.note;
+    return token === undefined ? [] : [{ token, cuts, catalog }];
+  });
+  return { id, recoveries: survey.history.recoveries + 1, stores, revivals: [] };
+}
+
+function revivalOf(id: string, { stores }: Survey, choices: readonly Choice[], leaderEpoch: number) {
+  const logs = choices.map(({ partition, winner }) => {
+    return { partition, lastEpoch: winner?.lastEpoch ?? 0, end: winner?.end ?? 0 };
+  });
+  return { id, leaderEpoch, stores: stores.map(({ storageId }) => storageId), logs };
+}
+
+/** The changes to a catalog that is older than a partition. `choices` has every partition, the catalog first. */
+function extensionOf(choices: readonly Choice[], leaderEpoch: number): CatalogExtension | undefined {
+  const catalog = choices[0]!.winner!;
+  const contents = choices.map(({ winner }) => winner?.content);
+  const seen = Math.max(...contents.map((content) => content?.catalogSeen ?? 0));
+  if (seen < catalog.end) return undefined;
+  const ids = contents.map((content) => new Set(content?.definitions.map(({ id }) => id)));
+  const hasDeleted = (partition: number, id: number) =>
+    (contents[partition]?.catalogApplied ?? 0) >= catalog.end && !ids[partition]!.has(id);
+  const deleted = catalog.content!.definitions.filter(({ id, partitions = [] }) =>
+    partitions.some((partition) => hasDeleted(partition, id)),
+  );
+  // The newest go first, because the catalog keeps a topic as long as it has subscriptions.
+  const removals = deleted.map(({ kind, id }) => ({ kind, id })).sort((a, b) => b.id - a.id);
+  return { end: seen + 2, leaderEpoch, removals };
+}
+
+function newerThanCatalog([catalog, ...data]: readonly Choice[]): ReportedDefinition[] {
+  const all = data.flatMap(({ winner }) => winner?.content?.definitions ?? []);
+  return [...new Map(all.filter(({ id }) => id >= catalog!.winner!.end).map((one) => [one.id, one])).values()];
+}

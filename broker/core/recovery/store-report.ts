@@ -1,0 +1,45 @@
+import type { LeaderEpochStart } from '../log/epoch-history.ts';
+import type { StoredLogEnd } from './judge-store.ts';
+import type { MemberNote } from './member-note.ts';
+
+/** A node's description of its store, for a recovery. */
+export interface StoreReport {
+  readonly node: string;
+  readonly storageId: string;
+  readonly note: MemberNote;
+  /** The cluster that the store belongs to. Undefined for an empty store. */
+  readonly cluster: { readonly id: string; readonly partitions: number } | undefined;
+  readonly copies: readonly CopyReport[];
+}
+
+/** A store's copy of one partition. */
+export interface CopyReport extends StoredLogEnd {
+  readonly epochs: readonly ReportedEpoch[];
+  /** The entries below this offset are known to be committed. */
+  readonly committed: number;
+  /** Undefined if the copy is damaged. */
+  readonly content: CopyContent | undefined;
+}
+
+export interface ReportedEpoch extends LeaderEpochStart {
+  /** The checksum of the epoch's first entry, which tells two epochs with one number apart. Only the newest have it. */
+  readonly crc?: number | undefined;
+}
+
+/** The result of applying all entries of a copy. */
+export interface CopyContent {
+  readonly definitions: readonly ReportedDefinition[];
+  /** In a data partition: the catalog offset up to which its definitions are complete. */
+  readonly catalogApplied: number;
+  /** In a data partition: the highest catalog offset that its state refers to. */
+  readonly catalogSeen: number;
+}
+
+/** A queue, topic, subscription or schedule. */
+export interface ReportedDefinition {
+  readonly id: number;
+  readonly kind: string;
+  readonly name: string;
+  /** In the catalog: the partitions that host it. */
+  readonly partitions?: readonly number[];
+}

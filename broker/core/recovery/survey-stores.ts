@@ -1,0 +1,112 @@
+import type { VersionedRecord } from '../replica/partition-record.ts';
+import type { ClusterRecord, History } from './cluster-history.ts';
+import { type CoordinatorView, wasLeftOutOfRevival } from './judge-store.ts';
+import { newestRecords } from './member-note.ts';
+import type { StoreReport } from './store-report.ts';
+
+/** A recovery cannot go ahead. The message tells the operator why, and what to do. */
+export class RecoveryRefusal extends Error {
+  override readonly name = 'RecoveryRefusal';
+}
+
+/** The operator's description of the cluster. It counts only where the stores have no records of it. */
+export interface OperatorFacts extends Pick<ClusterRecord, 'copies' | 'minInSync'> {
+  /** Node names, in addition to those in the records. */
+  readonly nodes: readonly string[];
+}
+
+/** A node whose store cannot be relied on. */
+export interface MissingNode {
+  readonly node: string;
+  readonly why: 'did not answer' | 'is empty' | 'belongs to another history' | 'was restored, or has failed';
+}
+
+/** The stores that can take part in a recovery, and their combined knowledge of the cluster. */
+export interface Survey {
+  readonly cluster: ClusterRecord;
+  /** The newest history of the cluster. */
+  readonly history: History;
+  /** The reports of that history, by node name. Restored stores are among them, although they count as missing. */
+  readonly stores: readonly StoreReport[];
+  /** The newest known record of each partition. */
+  readonly records: ReadonlyMap<number, VersionedRecord>;
+  readonly missing: readonly MissingNode[];
+}
+
+/** Sorts the reports into those that take part and those that are missing. Throws `RecoveryRefusal`. */
+export function surveyStores(view: CoordinatorView, reports: readonly StoreReport[], given: OperatorFacts): Survey {
+  const ofCluster = reportsOfCluster(view, reports);
+  const history = newestHistory(view, ofCluster);
+  const isOfHistory = ({ note }: StoreReport) => note.history.id === history.id;
+  // A store that reported to the last recovery, but has not adopted it yet, is unchanged since.
+  const isAdmitted = ({ note }: StoreReport) => history.stores.some(({ token }) => token === note.token);
+  const stores = ofCluster
+    .filter((store) => isOfHistory(store) || isAdmitted(store))
+    .filter(({ storageId, copies }) => !wasLeftOutOfRevival({ storageId, logs: copies }, history))
+    .sort((a, b) => (a.node < b.node ? -1 : 1));
+  if (stores.length === 0) {
+    throw new RecoveryRefusal('No store of this cluster has reported. Start its nodes, or restore their backups.');
+  }
+  const ofNotes = stores.filter(isOfHistory).map(({ note }) => Object.entries(note.records));
+  const records = newestRecords([...ofNotes, view.history.id === history.id ? view.records : []]);
+  if (records.size === 0 && given.nodes.length === 0) {
+    throw new RecoveryRefusal('These stores do not list the nodes of their cluster. Name them all: --nodes n1,n2,n3.');
+  }
+  const { id, partitions } = stores[0]!.cluster!;
+  const { copies, minInSync } = view.cluster ?? stores.find(({ note }) => note.cluster)?.note.cluster ?? given;
+  const missing = [...new Set([...nodesIn(records), ...given.nodes, ...stores.map(({ node }) => node)])]
+    .sort()
+    .flatMap((node) => {
+      const why = whyMissing(node, reports, stores);
+      return why === undefined ? [] : [{ node, why }];
+    });
+  return { cluster: { id, partitions, copies, minInSync }, history, stores, records, missing };
+}
+
+/** The names of all nodes that hold a replica, or are about to. */
+export function nodesIn(records: ReadonlyMap<number, VersionedRecord>): string[] {
+  return [...records.values()].flatMap(({ record: { replicas, inSync } }) => [
+    ...replicas,
+    ...inSync.map(({ node }) => node),
+  ]);
+}
+
+function reportsOfCluster(view: CoordinatorView, reports: readonly StoreReport[]): StoreReport[] {
+  const members = reports.filter(({ note }) => note.place !== undefined);
+  const ids = new Set(view.cluster ? [view.cluster.id] : members.flatMap(({ cluster }) => cluster?.id ?? []));
+  if (ids.size > 1) {
+    const nodes = members.map(({ node, cluster }) => `${node} of ${cluster?.id}`).join(', ');
+    throw new RecoveryRefusal(`Nodes of several clusters wait here: ${nodes}. Stop those that do not belong here.`);
+  }
+  return reports.filter(({ cluster }) => cluster !== undefined && ids.has(cluster.id));
+}
+
+/** The history with the most recoveries. Among equals, the coordinator's comes first, then the one with most stores. */
+function newestHistory(view: CoordinatorView, reports: readonly StoreReport[]): History {
+  const ofMembers = reports.filter(({ note }) => note.place !== undefined).map(({ note }) => note.history);
+  const isCurrent = ({ id }: History) => Number(view.cluster !== undefined && id === view.history.id);
+  const stores = ({ id }: History) => ofMembers.filter((history) => history.id === id).length;
+  const sorted = [...(view.cluster === undefined ? [] : [view.history]), ...ofMembers].sort(
+    (a, b) =>
+      b.recoveries - a.recoveries ||
+      isCurrent(b) - isCurrent(a) ||
+      stores(b) - stores(a) ||
+      b.revivals.length - a.revivals.length,
+  );
+  return sorted[0] ?? view.history;
+}
+
+function whyMissing(
+  name: string,
+  reports: readonly StoreReport[],
+  stores: readonly StoreReport[],
+): MissingNode['why'] | undefined {
+  const report = reports.find(({ node }) => node === name);
+  if (report === undefined) return 'did not answer';
+  if (!stores.includes(report)) return report.copies.length === 0 ? 'is empty' : 'belongs to another history';
+  const { storageId, note } = report;
+  // A store of an older release has no note, so nothing speaks against it.
+  if (note.storageId === '') return undefined;
+  const isOlderCopy = stores.some((other) => (other.note.boots[storageId] ?? 0) > note.bootSequence);
+  return storageId !== note.storageId || isOlderCopy ? 'was restored, or has failed' : undefined;
+}

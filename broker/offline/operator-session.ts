@@ -1,0 +1,63 @@
+import { randomUUID } from 'node:crypto';
+import { parseZooKeeperUrl } from '../cluster/zookeeper/parse-zookeeper-url.ts';
+import { replaceSecret } from '../cluster/zookeeper/replace-secret.ts';
+import { ZooKeeperCoordinator } from '../cluster/zookeeper/zookeeper-coordinator.ts';
+import type { CoordinatorView } from '../core/recovery/judge-store.ts';
+import type { RecoveryPlan } from '../core/recovery/plan-recovery.ts';
+import { RecoveryRefusal } from '../core/recovery/survey-stores.ts';
+import { carryOut, prepareRecovery, type RecoveryOptions } from '../runtime/recovery/recover-cluster.ts';
+import { afterOn, machineClock } from '../runtime/time/clock.ts';
+
+export type { RecoveryPlan };
+
+/** How long an operator's command waits for ZooKeeper's first answer. */
+const answerMs = 15_000;
+/** How long it waits for the ZooKeeper that the stores remember, which is often gone. */
+const elsewhereMs = 5_000;
+
+type PlanOptions = Pick<RecoveryOptions, 'nodes' | 'copies' | 'minInSync' | 'partitions' | 'waitMs' | 'say'>;
+
+/** Opens a ZooKeeper session that does not register as a node. Its calls reject when `signal` aborts. */
+export function openOperatorSession(place: string, secret: string, signal: AbortSignal | undefined) {
+  const ended = Promise.withResolvers<never>();
+  ended.promise.catch(() => {});
+  const abort = () => ended.reject(signal?.reason);
+  signal?.addEventListener('abort', abort);
+  if (signal?.aborted) abort();
+  const options = { ...parseZooKeeperUrl(place), node: 'operator', secret, onFailure: ended.reject };
+  const coordinator = new ZooKeeperCoordinator(options);
+  coordinator.open(() => {});
+  const calls = coordinator.recovery;
+  const after = afterOn(machineClock);
+  const unlessEnded = <T>(work: Promise<T>) => Promise.race([work, ended.promise]);
+  const inspect = () => unlessEnded(new Promise<CoordinatorView>((resolve) => calls.inspect(resolve)));
+  const inspectWithin = async (ms: number) => {
+    const late = Promise.withResolvers<undefined>();
+    const stopTimer = after(ms, () => late.resolve(undefined));
+    return Promise.race([inspect(), late.promise]).finally(stopTimer);
+  };
+  const inspectAt = async (other: string): Promise<CoordinatorView | undefined> => {
+    using session = openOperatorSession(other, secret, signal);
+    return await session.inspectWithin(elsewhereMs).catch(() => undefined);
+  };
+  return {
+    inspect,
+    inspectWithin,
+    /** Collects the nodes' reports, and returns the plan. Undefined if nothing is lost. */
+    async plan(given: PlanOptions): Promise<RecoveryPlan | undefined> {
+      if ((await inspectWithin(answerMs)) === undefined) {
+        throw new RecoveryRefusal(`ZooKeeper does not answer at ${place}. Start it, or correct --coordinator.`);
+      }
+      return unlessEnded(prepareRecovery({ ...given, id: randomUUID(), place, calls, after, inspectAt }));
+    },
+    carryOut: (plan: RecoveryPlan) => unlessEnded(carryOut(plan, calls)),
+    [Symbol.dispose]() {
+      signal?.removeEventListener('abort', abort);
+      coordinator.close();
+    },
+  };
+}
+
+/** Replaces the secret of a stopped cluster in ZooKeeper, and returns the number of znodes. */
+export const replaceClusterSecret = (place: string, oldSecret: string, secret: string): Promise<number> =>
+  replaceSecret(parseZooKeeperUrl(place), oldSecret, secret);

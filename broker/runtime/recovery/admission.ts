@@ -1,0 +1,344 @@
+import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
+import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes } from '../../cluster/coordinator.ts';
+import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
+import {
+  type CoordinatorView,
+  type JudgedStore,
+  judgeStore,
+  type WaitReason,
+} from '../../core/recovery/judge-store.ts';
+import { type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
+import type { StoreReport } from '../../core/recovery/store-report.ts';
+import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import { type RegisteredStore, reasonForNewStorageId } from '../../core/replica/store-identity.ts';
+import { Coalesced } from '../coalesced.ts';
+import type { EventLog } from '../events/event-log.ts';
+import type { ClusterOptions } from '../membership/enter-cluster.ts';
+import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+import { ignoreFullDisk } from '../store/journal.ts';
+import { type After, withinTime } from '../time/clock.ts';
+import type { MemberStore } from './member-store.ts';
+import { reportCopy } from './report-store.ts';
+import { waitText } from './wait-text.ts';
+
+/** Pause between two looks of a waiting node at the coordinator. */
+const lookMs = 500;
+/** A changed commit position is stored within this time (docs/replication.md, rule 12). */
+const commitsMs = 1_000;
+const stampMs = 1_000;
+
+/** A running node must leave its cluster, and judge the coordinator's records again as it does at a start. */
+export class RecordsDistrusted extends Error {
+  override readonly name = 'RecordsDistrusted';
+  override readonly message = "ZooKeeper's records no longer fit this node's store, or a recovery has begun.";
+}
+
+export interface AdmissionTools extends Pick<ClusterOptions, 'place' | 'address' | 'network' | 'onWaiting'> {
+  readonly name: string;
+  readonly identity: StorageIdentity;
+  readonly store: MemberStore;
+  readonly calls: RecoveryCalls;
+  readonly hosted: HostedPartitions;
+  /** The newest record of each partition that this process has heard of. */
+  readonly records: ReadonlyMap<number, VersionedRecord>;
+  readonly nodes: () => RegisteredNodes;
+  readonly events: Pick<EventLog, 'note'>;
+  readonly after: After;
+  readonly onFailure: (error: Error) => void;
+}
+
+/**
+ * Lets a node use the coordinator's records only while they fit its store (docs/replication.md, rules 31 to 39). It
+ * keeps the store's notes current, and answers `cluster recover`.
+ */
+export class Admission {
+  /** The reason why the node waits, for the operator. Undefined once it is admitted. */
+  waiting: string | undefined;
+  /** Whether this process has registered with the coordinator. */
+  isRegistered = false;
+  readonly #tools: AdmissionTools;
+  readonly #store: MemberStore;
+  readonly #looking = new Coalesced(() => this.#lookWhileRunning());
+  readonly #stamping = new Coalesced(() => this.#stamp());
+  #stage: 'waiting' | 'admitted' | 'joined' | 'closed' = 'waiting';
+  /** The report of the whole store. It is made once, because a waiting node changes nothing. */
+  #report: StoreReport | undefined;
+  #stampAt = Number.POSITIVE_INFINITY;
+  #commitsAt = 0;
+
+  constructor(tools: AdmissionTools) {
+    this.#tools = tools;
+    this.#store = tools.store;
+  }
+
+  get history(): History {
+    return this.#store.note.history;
+  }
+
+  /** Waits until the store may use the coordinator's records. Rejects with `StorageError`. */
+  async enter(): Promise<void> {
+    const { name, identity, calls, after } = this.#tools;
+    const store = this.#store;
+    const { node, storageId } = store.note;
+    if (node !== name && storageId === store.storageId) throw storeOfAnotherNode(node);
+    for (;;) {
+      const view = await this.#inspect();
+      const verdict = judgeStore(this.#judged(), view);
+      if (verdict === 'join') {
+        calls.guard(() => {
+          const judged = this.#judged();
+          const { isRegistered } = this;
+          // An empty store fits any records. Its node must still register anew if they have forgotten it.
+          const isKnown = (known?: RegisteredStore) =>
+            known !== undefined && (known.storageId !== store.storageId || known.bootSequence >= identity.bootSequence);
+          return (later) => judgeStore(judged, later) === 'join' && (!isRegistered || isKnown(later.stores.get(name)));
+        });
+        this.#stage = 'admitted';
+        this.waiting = undefined;
+        await this.#refuseTwin(view);
+        await this.#mark(view);
+        return;
+      }
+      if (verdict === 'adopt') await this.#adopt(view);
+      else {
+        await this.#wait(verdict, view);
+        await new Promise<void>((resolve) => after(lookMs, resolve));
+      }
+    }
+  }
+
+  /** Gives the store's data a history of its own before it founds a cluster, so that no copy of the store can join. */
+  async beginHistory(): Promise<History> {
+    const history = { ...firstHistory, id: this.#tools.identity.boots.at(-1)! };
+    await this.#store.save({ history });
+    return history;
+  }
+
+  /** Marks the store as a member once the node has registered and the cluster exists. Resolves with whether it is stamped. */
+  async joined(): Promise<boolean> {
+    const view = await this.#inspect();
+    if (judgeStore(this.#judged(), view) !== 'join') throw new RecordsDistrusted();
+    await this.#mark(view);
+    this.#stage = 'joined';
+    this.#looking.run().catch(this.#failed);
+    return this.#stamping.run();
+  }
+
+  hear(event: CoordinatorEvent): void {
+    if (this.#stage === 'waiting') return;
+    if (event.type === 'distrusted') this.#failed(new RecordsDistrusted());
+    else if (event.type === 'recovery') this.#looking.run().catch(this.#failed);
+    else if (event.type === 'record' || event.type === 'placement' || event.type === 'nodes') this.#stampAt = 0;
+  }
+
+  /** Stores changed records and commit positions when that is due. `now` is monotonic time. */
+  tick(now: number): void {
+    if (this.#stage !== 'joined') return;
+    if (now >= this.#stampAt) {
+      this.#stampAt = Number.POSITIVE_INFINITY;
+      const retry = (isStamped: boolean) => {
+        if (!isStamped) this.#stampAt = Math.min(this.#stampAt, now + stampMs);
+      };
+      this.#stamping.run().then(retry, this.#failed);
+    }
+    if (now < this.#commitsAt) return;
+    this.#commitsAt = now + commitsMs;
+    this.#saveCommits().catch(this.#failed);
+  }
+
+  /** Stores all that this process knows. Call it when the node has stopped committing, unless its store has failed. */
+  async flush(): Promise<void> {
+    if (this.#stage !== 'joined') return;
+    this.#stage = 'closed';
+    await Promise.all([this.#store.save(this.#knowledge()).catch(ignoreFullDisk), this.#saveCommits()]);
+  }
+
+  close(): void {
+    this.#stage = 'closed';
+  }
+
+  readonly #failed = (error: Error): void => {
+    if (this.#stage !== 'closed') this.#tools.onFailure(error);
+  };
+
+  #inspect(): Promise<CoordinatorView> {
+    return new Promise((resolve) => this.#tools.calls.inspect(resolve));
+  }
+
+  #records(): Record<number, VersionedRecord> {
+    // A waiting node also hears of records, but does not trust them.
+    const heard = this.#stage === 'waiting' ? [] : this.#tools.records;
+    return Object.fromEntries(newestRecords([Object.entries(this.#store.note.records), heard]));
+  }
+
+  /** The newest records, and the last boot of each store that is registered or in sync. */
+  #knowledge(): Pick<MemberNote, 'records' | 'boots'> {
+    const records = this.#records();
+    const members = Object.values(records).flatMap(({ record }) => record.inSync.map(({ storageId }) => storageId));
+    const kept = Object.entries(this.#store.note.boots).filter(([storageId]) => members.includes(storageId));
+    const live = [...this.#tools.nodes().values()].map((node) => [node.storageId, bootSequenceOf(node)]);
+    return { records, boots: Object.fromEntries([...kept, ...live]) };
+  }
+
+  #judged(): JudgedStore {
+    const { storageId, note, cluster } = this.#store;
+    const logs = new Map(this.#store.logs.map((log) => [log.partition, log]));
+    for (const { partition, log, isRecovered } of this.#tools.hosted.all) {
+      if (isRecovered) logs.set(partition, { partition, ...log.tail, currentEpoch: log.leaderEpoch });
+    }
+    return { storageId, clusterId: cluster?.id, note: { ...note, records: this.#records() }, logs: [...logs.values()] };
+  }
+
+  /** Refuses a clone of a running node. Its registration would replace that of the original, which would then stop. */
+  async #refuseTwin({ cluster, history, nodes }: CoordinatorView): Promise<void> {
+    const { name, address, network } = this.#tools;
+    const twin = nodes.get(name);
+    if (cluster === undefined || twin?.storageId !== this.#store.storageId || twin.address === address) return;
+    if (!(await network.hasTwinAt?.(twin.address, cluster.id, history.id))) return;
+    const advice = 'To add a node, give it a new --node and an empty --data';
+    throw new StorageError(
+      'in_use',
+      `This store is a clone of node ${name}, which runs at ${twin.address}. ${advice}.`,
+    );
+  }
+
+  /** Notes in the store that it is a member of the cluster in `view`. On a full disk, the next stamp tries again. */
+  async #mark({ cluster, history, records, stamps, stores }: CoordinatorView, doubtful?: number[]): Promise<void> {
+    if (cluster === undefined) return;
+    const { name: node, place, identity } = this.#tools;
+    const store = this.#store;
+    const registered = stores.get(node);
+    // An older copy must not get a note that looks current. At the second mark, this process is the registered one.
+    const isEarlierProcess = registered?.storageId === store.storageId && registered.boot !== identity.boots.at(-1);
+    if (
+      isEarlierProcess &&
+      reasonForNewStorageId({ ...identity, storageId: store.storageId, isNew: false }, registered)
+    ) {
+      await store.renew().catch(ignoreFullDisk);
+    }
+    store.cluster = cluster;
+    const own = { node, storageId: store.storageId, bootSequence: identity.bootSequence, stamp: stamps.get(node) ?? 0 };
+    const known = { place, cluster, history, records: Object.fromEntries(records), token: undefined };
+    const saved = store.save({ ...own, ...known, ...(doubtful && { doubtful }) });
+    await (doubtful === undefined ? saved.catch(ignoreFullDisk) : saved);
+  }
+
+  async #adopt(view: CoordinatorView): Promise<void> {
+    const { history, records } = view;
+    const { events } = this.#tools;
+    const store = this.#store;
+    const doubtful = await store.adopt(
+      history.stores.find(({ token }) => token === store.note.token)!,
+      (partition) =>
+        records.get(partition)?.record.inSync.some(({ storageId }) => storageId === store.storageId) === true,
+      (partition, entries) => events.note('log_cut', { partition, entries, reason: 'a recovery chose another copy' }),
+    );
+    await this.#mark(view, doubtful);
+    this.#report = undefined;
+    events.note('cluster_recovered', { stores: history.stores.length }, history.id);
+  }
+
+  async #wait(reason: WaitReason, view: CoordinatorView): Promise<void> {
+    const { place, events, onWaiting } = this.#tools;
+    const { note, cluster } = this.#store;
+    if (reason === 'foreign' && note.place === undefined) {
+      throw new StorageError('in_use', `The store belongs to cluster ${cluster?.id}, and this is ${view.cluster?.id}.`);
+    }
+    const sentence = waitText(reason, place, note.place);
+    if (sentence !== this.waiting) {
+      this.waiting = sentence;
+      events.note('node_waits', { reason: sentence });
+      onWaiting?.(sentence);
+    }
+    await this.#announce(view, reason);
+  }
+
+  /** Checks the records again after a recovery has begun or ended, and reports the copies that a revival asks for. */
+  async #lookWhileRunning(): Promise<void> {
+    const judged = this.#judged();
+    const view = await this.#inspect();
+    if (judgeStore(judged, view) !== 'join') throw new RecordsDistrusted();
+    if (this.#stage !== 'joined') return;
+    for (const { id, logs } of view.history.revivals.slice(this.history.revivals.length)) {
+      this.#tools.events.note('partitions_revived', { partitions: logs.map((log) => log.partition).join(', ') }, id);
+    }
+    this.#store.note = { ...this.#store.note, history: view.history };
+    await this.#announce(view, undefined);
+  }
+
+  /** Tells `cluster recover` that this node is there, and gives it the report that it asks for. */
+  async #announce({ request, announcements }: CoordinatorView, reason: WaitReason | undefined): Promise<void> {
+    const { name: node, calls } = this.#tools;
+    const publish = (...content: [Parameters<RecoveryCalls['announce']>[0], StoreReport?]) =>
+      new Promise((resolve) => calls.announce(content[0], content[1], resolve));
+    const known = announcements.find((one) => one.node === node);
+    if (reason === undefined && request === undefined) {
+      if (known !== undefined) await publish(undefined);
+      return;
+    }
+    if (known !== undefined && known.reason === reason && known.answered === request?.id) return;
+    await publish({ node, reason });
+    if (request === undefined) return;
+    const report = reason === undefined ? await this.#reportRunning(request.partitions ?? []) : await this.#reportAll();
+    await publish({ node, reason, answered: request.id }, report);
+  }
+
+  async #reportAll(): Promise<StoreReport> {
+    const store = this.#store;
+    if (store.note.token === undefined) await store.save({ token: this.#tools.identity.boots.at(-1)! });
+    this.#report ??= await this.#reportOf(store.replicas.map(({ partition }) => partition));
+    return this.#report;
+  }
+
+  /** Reports the catalog and the given partitions. A hosted copy that is damaged stops the node (rule 24). */
+  async #reportRunning(partitions: readonly number[]): Promise<StoreReport> {
+    const { hosted } = this.#tools;
+    const report = await hosted.withoutPruning(() => this.#reportOf([0, ...partitions]));
+    const damaged = report.copies.find(
+      ({ partition, content }) => !content && partitions.includes(partition) && hosted.runnerOf(partition),
+    );
+    if (damaged !== undefined) throw new StorageError('corrupt', `Partition ${damaged.partition} is damaged.`);
+    return report;
+  }
+
+  async #reportOf(partitions: readonly number[]): Promise<StoreReport> {
+    const store = this.#store;
+    const copies = [];
+    for (const partition of partitions) {
+      const state = await store.storage.readState(partition);
+      if (state !== undefined) copies.push(await reportCopy(store, state));
+    }
+    const { storageId, cluster, note } = store;
+    return { node: this.#tools.name, storageId, cluster, note: { ...note, records: this.#records() }, copies };
+  }
+
+  /** Raises the stamp at the coordinator, then stores it with the records. Resolves with whether both were done. */
+  async #stamp(): Promise<boolean> {
+    const { calls, after } = this.#tools;
+    const stamp = await withinTime<number | undefined>(after, stampMs, (answer) => calls.stamp(answer));
+    if (this.#stage !== 'joined') return false;
+    const saved = this.#store.save({ ...this.#knowledge(), stamp: stamp ?? this.#store.note.stamp });
+    return saved.then(
+      () => stamp !== undefined,
+      (error) => ignoreFullDisk(error) ?? false,
+    );
+  }
+
+  async #saveCommits(): Promise<void> {
+    const { commits } = this.#store;
+    const changed = this.#tools.hosted.all.flatMap(({ partition, log: { knownCommitted: end, epochs } }) =>
+      end === 0 || end === commits[partition]?.[0] ? [] : [[partition, [end, epochs.at(end - 1)]] as const],
+    );
+    if (changed.length === 0) return;
+    await this.#store.saveCommits({ ...commits, ...Object.fromEntries(changed) }).catch(ignoreFullDisk);
+  }
+}
+
+export function storeOfAnotherNode(node: string): StorageError {
+  const advice = `start it with --node ${node}, or give another --data`;
+  return new StorageError('in_use', `The store is that of node ${node}: ${advice}.`);
+}
+
+function bootSequenceOf({ incarnation }: RegisteredNode): number {
+  return Number(incarnation.split('-').at(-2));
+}

@@ -1,0 +1,124 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
+import type { RecoveryCalls } from '../../cluster/coordinator.ts';
+import { type CoordinatorView, judgeStore, type RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import { newestRecords } from '../../core/recovery/member-note.ts';
+import { lostPartitions, planRecovery, type RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
+import type { StoreReport } from '../../core/recovery/store-report.ts';
+import { nodesIn, type OperatorFacts, RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
+import type { After } from '../time/clock.ts';
+
+export interface RecoveryOptions extends OperatorFacts {
+  /** A random id for this recovery. */
+  readonly id: string;
+  /** The URL of the coordinator. */
+  readonly place: string;
+  readonly calls: RecoveryCalls;
+  /** The partitions to revive. Empty means all that are lost. */
+  readonly partitions: readonly number[];
+  /** How long to wait for a node that gives no sign of life. */
+  readonly waitMs: number;
+  readonly after: After;
+  /** Reads the coordinator at another URL. Undefined if it does not answer. */
+  inspectAt(place: string): Promise<CoordinatorView | undefined>;
+  /** Tells the operator of the progress. */
+  say(sentence: string): void;
+}
+
+const lookMs = 250;
+/** The operator hears which nodes are awaited only after this time. */
+const quietMs = 2_000;
+
+/**
+ * Asks the nodes for their reports and plans a recovery. Undefined if nothing is lost. The request stays until the plan
+ * is carried out or the coordinator's session ends. Rejects with `RecoveryRefusal`.
+ */
+export async function prepareRecovery(options: RecoveryOptions): Promise<RecoveryPlan | undefined> {
+  const { calls, id, say } = options;
+  const request = requestFor(await inspect(calls), options);
+  if (request === undefined) return undefined;
+  const outcome = await new Promise((resolve) => calls.request({ ...request, id }, resolve));
+  if (outcome !== 'done') throw new RecoveryRefusal('Another recovery is beginning. Wait until it has ended.');
+  say(request.partitions ? 'The nodes check their copies.' : 'The nodes stop confirming, and check their stores.');
+  const reports = await collectReports(request, options);
+  await refuseLiveCluster(reports, options);
+  return planRecovery(request, await inspect(calls), reports, options);
+}
+
+/** Writes a plan to the coordinator. The nodes then go on by themselves. Rejects with `RecoveryRefusal`. */
+export async function carryOut({ change }: RecoveryPlan, calls: RecoveryCalls): Promise<void> {
+  const outcome = await new Promise((resolve) => calls.recover(change, resolve));
+  if (outcome === 'done') return;
+  const { history } = await inspect(calls);
+  if ([history, ...history.revivals].some(({ id }) => id === change.request.id)) return;
+  throw new RecoveryRefusal('The cluster has changed since the plan was made. Run the command again.');
+}
+
+function inspect(calls: RecoveryCalls): Promise<CoordinatorView> {
+  return new Promise((resolve) => calls.inspect(resolve));
+}
+
+function requestFor(view: CoordinatorView, { id, partitions: wanted }: RecoveryOptions): RecoveryRequest | undefined {
+  const lost = lostPartitions(view);
+  const isOutdated = view.cluster === undefined || view.announcements.some(({ reason }) => reason === 'older');
+  // The catalog must continue above all partitions, so they all take part.
+  if (isOutdated || lost.includes(catalogPartition)) return { id };
+  const sound = wanted.find((partition) => !lost.includes(partition));
+  if (sound !== undefined) {
+    throw new RecoveryRefusal(`Partition ${sound} is not lost. Lost partitions: ${lost.join(', ') || 'none'}.`);
+  }
+  return lost.length === 0 ? undefined : { id, partitions: wanted.length > 0 ? [...new Set(wanted)] : lost };
+}
+
+/** Waits for the report of every known node. Only nodes that are checking their stores get longer than `waitMs`. */
+async function collectReports(request: RecoveryRequest, options: RecoveryOptions): Promise<readonly StoreReport[]> {
+  const { calls, after, waitMs, say } = options;
+  let reports: readonly StoreReport[] = [];
+  let said = '';
+  for (let waitedMs = 0; ; waitedMs += lookMs) {
+    await new Promise<void>((resolve) => after(lookMs, resolve));
+    const view = await inspect(calls);
+    const { announcements } = view;
+    if (view.request?.id !== request.id) {
+      throw new RecoveryRefusal('Another recovery has begun, or ZooKeeper was away. Run the command again.');
+    }
+    const hasReported = (name: string) => reports.some(({ node }) => node === name);
+    if (announcements.some(({ node, answered }) => answered === request.id && !hasReported(node))) {
+      reports = await new Promise((resolve) => calls.readReports(request, resolve));
+    }
+    const checking = announcements.filter(({ node }) => !hasReported(node));
+    const expected = expectedNodes(view, reports, options);
+    const awaited = expected.filter((node) => !hasReported(node));
+    const isComplete = expected.length > 0 && awaited.length === 0;
+    if (isComplete || (waitedMs >= waitMs && checking.length === 0)) return reports;
+    const sentence = `Waiting for ${awaited.join(', ') || 'the nodes'}.`;
+    if (waitedMs < quietMs || sentence === said) continue;
+    said = sentence;
+    say(sentence);
+  }
+}
+
+/** The nodes that run. A recovery of the whole cluster also expects every node that any record names. */
+function expectedNodes(view: CoordinatorView, reports: readonly StoreReport[], given: OperatorFacts): string[] {
+  const running = [...view.nodes.keys(), ...view.announcements.map(({ node }) => node)];
+  const records = newestRecords([view.records, ...reports.map(({ note }) => Object.entries(note.records))]);
+  const members = view.request?.partitions === undefined ? [...nodesIn(records), ...given.nodes] : [];
+  return [...new Set([...running, ...members])].sort();
+}
+
+/** Refuses if the stores' cluster is intact at the coordinator that they remember: `place` is then a typo. */
+async function refuseLiveCluster(reports: readonly StoreReport[], options: RecoveryOptions): Promise<void> {
+  const places = new Set(reports.flatMap(({ note: { place } }) => (place && place !== options.place ? [place] : [])));
+  for (const place of places) {
+    const view = await options.inspectAt(place);
+    if (view === undefined) options.say(`The stores last joined at ${place}, which cannot be read.`);
+    // With this request, it is the same path under another address.
+    if (view?.cluster === undefined || view.request?.id === options.id) continue;
+    const stores = reports.filter(({ note, cluster }) => note.place === place && cluster?.id === view.cluster?.id);
+    const fits = ({ storageId, note, cluster, copies: logs }: StoreReport) =>
+      storageId === note.storageId && judgeStore({ storageId, note, clusterId: cluster?.id, logs }, view) === 'join';
+    if (stores.length === 0 || (view.nodes.size === 0 && !stores.every(fits))) continue;
+    const nodes = stores.map(({ node }) => node).join(', ');
+    const state = view.nodes.size > 0 ? 'is running' : 'is intact';
+    throw new RecoveryRefusal(`The cluster ${state} at ${place}. Start ${nodes} with that --coordinator.`);
+  }
+}

@@ -1,0 +1,49 @@
+import { isMember, type VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { EventLog } from '../events/event-log.ts';
+import type { PeerCalls } from '../membership/peer-calls.ts';
+import { ignoreFullDisk } from '../store/journal.ts';
+import type { After } from '../time/clock.ts';
+import type { MemberStore } from './member-store.ts';
+
+interface DoubtTools {
+  readonly name: string;
+  readonly store: MemberStore;
+  readonly calls: Pick<PeerCalls, 'describe'>;
+  readonly events: Pick<EventLog, 'note'>;
+  readonly after: After;
+  /** Reads the partition's current record. */
+  read(): Promise<VersionedRecord | undefined>;
+  isClosed(): boolean;
+}
+
+const askAgainMs = 250;
+
+/**
+ * Waits until a doubtful copy can be used (docs/replication.md, rule 22). It is deleted once an in-sync copy on another
+ * node leads the partition. It is kept as it is if a recovery has chosen it.
+ */
+export async function replaceDoubtful(partition: number, tools: DoubtTools): Promise<void> {
+  const { name, store, events, after, read, isClosed } = tools;
+  const { floor = 0, end = 0 } = (await store.storage.readState(partition)) ?? {};
+  while (end > 0) {
+    const versioned = await read();
+    if (versioned && isMember(versioned.record.inSync, { node: name, storageId: store.storageId })) break;
+    const isElsewhere = versioned !== undefined && (await isLedElsewhere(partition, versioned, tools));
+    if (isClosed()) return;
+    if (isElsewhere) {
+      await store.storage.removePartition(partition);
+      const reason = `its copy was doubtful, and is fetched from ${versioned.record.leader}`;
+      events.note('log_cut', { partition, entries: end - floor, reason });
+      break;
+    }
+    await new Promise<void>((resolve) => after(askAgainMs, resolve));
+  }
+  // If the disk is full, a later write of the note catches up.
+  await store.save({ doubtful: store.note.doubtful.filter((other) => other !== partition) }).catch(ignoreFullDisk);
+}
+
+async function isLedElsewhere(partition: number, { record }: VersionedRecord, { name, calls }: DoubtTools) {
+  if (record.leader === undefined || record.leader === name) return false;
+  const { led = [] } = (await calls.describe(record.leader)) ?? {};
+  return led.some((one) => one.partition === partition && one.leaderEpoch === record.leaderEpoch);
+}

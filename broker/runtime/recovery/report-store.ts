@@ -1,0 +1,67 @@
+import { catalogPartition, partitionOfQueue } from '../../../proto/partition-hash.ts';
+import type { PartitionState, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { GroupFold } from '../../core/group/group-fold.ts';
+import { PartitionLog } from '../../core/log/partition-log.ts';
+import type { CopyContent, CopyReport } from '../../core/recovery/store-report.ts';
+import { placesOf } from '../../core/routing/place.ts';
+import { storedRows } from '../store/stored-rows.ts';
+import { ignoreDamage, logEndOf, type MemberStore } from './member-store.ts';
+
+/** The number of a log's newest epochs whose first entry is compared between copies. */
+const checkedEpochs = 16;
+
+/** Reads a whole replica, and describes it for a recovery. Its log must not be pruned meanwhile. */
+export async function reportCopy(store: MemberStore, state: PartitionState): Promise<CopyReport> {
+  const read = await readCopy(store.storage, state).catch(ignoreDamage);
+  return {
+    ...logEndOf(state),
+    epochs: state.epochs.map((epoch) => ({ ...epoch, crc: read?.crcs.get(epoch.startOffset) })),
+    committed: Math.max(store.committed(state), read?.checkpointed ?? 0),
+    content: read?.content,
+  };
+}
+
+/** Checks every row, and applies every entry: if the copy wins, its uncommitted entries are committed too. */
+async function readCopy(storage: StorageAdapter, state: PartitionState) {
+  const { partition, epochs } = state;
+  const log = new PartitionLog(partition === catalogPartition ? new CatalogFold() : new GroupFold());
+  const checkpoint = await storage.loadCheckpoint(partition, 'newest');
+  if (checkpoint !== undefined) log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+  const starts = new Set(epochs.slice(-checkedEpochs).map(({ startOffset }) => startOffset));
+  const crcs = new Map<number, number>();
+  for await (const rows of storedRows(storage, state)) {
+    for (const { offset, crc, bytes } of rows) {
+      if (starts.has(offset)) crcs.set(offset, crc);
+      if (offset === log.highWatermark) log.replay(offset, bytes);
+    }
+  }
+  const { fold, highWatermark } = log;
+  if (highWatermark < state.end) return undefined;
+  const content = fold instanceof GroupFold ? contentOfPartition(fold) : contentOfCatalog(fold);
+  return { crcs, content, checkpointed: checkpoint?.offset ?? 0 };
+}
+
+function contentOfCatalog(fold: CatalogFold): CopyContent {
+  const count = fold.cluster?.partitions ?? 0;
+  const definitions = Array.from(fold.definitions(), (record) => {
+    const partitions =
+      record.kind === 'schedule'
+        ? [partitionOfQueue(record.queue, count)]
+        : placesOf(record, (name) => fold.topics.get(name), count);
+    return { id: record.id, kind: record.kind, name: record.name, partitions };
+  });
+  return { definitions, catalogApplied: 0, catalogSeen: 0 };
+}
+
+function contentOfPartition({ groups, topics, schedules, inboxes, catalogApplied }: GroupFold): CopyContent {
+  const all = [
+    ...Array.from(groups.values(), (one) => [one.isSubscription ? 'subscription' : 'queue', one.definition] as const),
+    ...Array.from(topics.values(), ({ definition }) => ['topic', definition] as const),
+    ...Array.from(schedules.byId.values(), ({ definition }) => ['schedule', definition] as const),
+  ];
+  let catalogSeen = catalogApplied;
+  for (const [, { catalogOffset }] of all) catalogSeen = Math.max(catalogSeen, catalogOffset);
+  for (const { version, epoch } of inboxes.bySession.values()) catalogSeen = Math.max(catalogSeen, version, epoch);
+  return { definitions: all.map(([kind, { id, name }]) => ({ id, kind, name })), catalogApplied, catalogSeen };
+}

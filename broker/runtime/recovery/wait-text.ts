@@ -1,0 +1,24 @@
+import type { WaitReason } from '../../core/recovery/judge-store.ts';
+
+const keepAside =
+  'Its data is kept whole. To join empty, stop the node, run chasqui storage set-aside, and start the node again.';
+const recover = 'If it is gone for good, start all nodes and run chasqui cluster recover.';
+
+/** The one line that tells the operator why a node waits at the coordinator `place`, and what to do. */
+export function waitText(reason: WaitReason, place: string, joinedAt: string | undefined): string {
+  const member = `a member of one${joinedAt && joinedAt !== place ? `, which it joined at ${joinedAt}` : ''}`;
+  switch (reason) {
+    case 'missing':
+      return `ZooKeeper has no cluster at ${place}, and this store is ${member}. Correct --coordinator, or bring ZooKeeper's data back. ${recover}`;
+    case 'older':
+      return `The records at ${place} are older than this store. Bring ZooKeeper's newest data back. ${recover}`;
+    case 'foreign':
+      return `ZooKeeper has another cluster at ${place}, and this store is ${member}. Correct --coordinator, or give the other cluster its own path.`;
+    case 'leftOut':
+      return `The cluster at ${place} went on without this store, which may hold messages that the cluster lacks. ${keepAside}`;
+    case 'othersWait':
+      return `ZooKeeper has no cluster at ${place}, and members of one wait there. See their logs for what to do.`;
+    case 'recovering':
+      return `chasqui cluster recover runs at ${place}. The node goes on when it has ended.`;
+  }
+}

@@ -1,0 +1,54 @@
+import { setTimeout } from 'node:timers/promises';
+import { StorageError } from '../../storage-adapters/storage-adapter.ts';
+import type { ClusterSettings } from '../config/cluster-settings.ts';
+import type { CoordinatorView } from '../core/recovery/judge-store.ts';
+import { isMember } from '../core/replica/partition-record.ts';
+import { noteOf } from '../runtime/store/store-guard.ts';
+
+interface DamagedNode {
+  readonly node: string;
+  readonly data: string;
+  readonly store: string;
+  readonly cluster?: ClusterSettings | undefined;
+}
+
+const lookMs = 500;
+
+/** Whether SQLite itself finds a node's file damaged, so that replacing single partitions does not help. */
+export function isDamagedFile(error: unknown): boolean {
+  if (!(error instanceof StorageError)) return false;
+  return (error.code === 'corrupt' && /\(SQLITE_(CORRUPT|NOTADB)/.test(error.message)) || isDamagedFile(error.cause);
+}
+
+/**
+ * Waits until other nodes lead every partition, then renames the damaged file and returns its new path. The node can
+ * then start empty. `onWaiting` gets the reason for each wait.
+ */
+export async function setDamagedStoreAside(
+  { node, data, store, cluster }: DamagedNode,
+  onWaiting: (sentence: string) => void,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const { openOperatorSession } = await import('../offline/operator-session.ts');
+  const { setStoreAside } = await import('../offline/backups.ts');
+  using session = openOperatorSession(cluster!.coordinator, cluster!.secret, signal);
+  const known = await noteOf(store, data);
+  for (let said = false; ; said = true) {
+    const view = await session.inspect();
+    const isSameCluster = view.cluster !== undefined && view.cluster.id === (known?.cluster ?? view.cluster.id);
+    if (isSameCluster && isServedWithout(node, view)) break;
+    if (!said) onWaiting(damageText(store, cluster!.coordinator));
+    await setTimeout(lookMs, undefined, signal && { signal });
+  }
+  return setStoreAside(store, { data, now: new Date(), label: 'damaged' });
+}
+
+function isServedWithout(node: string, { records, nodes }: CoordinatorView): boolean {
+  return [...records.values()].every(({ record: { leader = node, inSync } }) => {
+    const storageId = nodes.get(leader)?.storageId;
+    return leader !== node && storageId !== undefined && isMember(inSync, { node: leader, storageId });
+  });
+}
+
+const damageText = (store: string, place: string) =>
+  `${store} is damaged. The node sets it aside and refills once other nodes lead every partition at ${place}. If they cannot, stop the node, run chasqui storage restore or chasqui storage set-aside, start it, and run chasqui cluster recover.`;

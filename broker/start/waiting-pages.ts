@@ -1,0 +1,36 @@
+import type { Logger } from 'pino';
+import { openWaitingPage } from '../listeners/http/waiting-page.ts';
+import type { ListenerContext } from '../listeners/listener.ts';
+
+type PageSettings = Pick<ListenerContext, 'insecure' | 'tls'> & { readonly listen: readonly string[] };
+
+/** Shows at the node's REST addresses why it waits, until the real listeners take over. */
+export class WaitingPages {
+  readonly #settings: PageSettings;
+  readonly #log: Logger;
+  #reason = '';
+  #pages: Promise<(() => Promise<void>) | undefined>[] | undefined;
+
+  constructor(settings: PageSettings, log: Logger) {
+    this.#settings = settings;
+    this.#log = log;
+  }
+
+  readonly show = (reason: string): void => {
+    this.#reason = reason;
+    const urls = this.#settings.listen.map((address) => new URL(address));
+    this.#pages ??= urls
+      .filter(({ protocol, port }) => ['http:', 'https:'].includes(protocol) && port !== '0')
+      .map((url) =>
+        openWaitingPage(url, this.#settings, () => this.#reason).catch(
+          (err: Error) => void this.#log.warn(err.message),
+        ),
+      );
+  };
+
+  async close(): Promise<void> {
+    const pages = this.#pages ?? [];
+    this.#pages = [];
+    await Promise.all(pages.map(async (page) => (await page)?.()));
+  }
+}

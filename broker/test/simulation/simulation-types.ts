@@ -1,0 +1,29 @@
+import type { Anomaly } from './checks/anomaly.ts';
+import type { Ledger } from './checks/ledger.ts';
+import type { Profile } from './profile.ts';
+
+export interface SimulationReport {
+  readonly seed: number;
+  readonly steps: number;
+  readonly calls: number;
+  readonly checks: number;
+  readonly entries: number;
+  readonly virtualMs: number;
+  readonly faults: ReadonlyMap<string, number>;
+  readonly anomalies: readonly Anomaly[];
+  readonly sends: ReturnType<Ledger['sendTotals']>;
+  readonly traceHash: string;
+  readonly trace: readonly string[];
+}
+
+export interface SimulationOptions {
+  /** Simulates three to five nodes instead of a standalone node. */
+  readonly cluster?: boolean;
+  /** Whether a cluster meets a mishap that needs its operator. Default: in every fourth seed. */
+  readonly disaster?: boolean;
+  readonly change?: (drawn: Profile) => Profile;
+  /** Number of trace lines that the report keeps. */
+  readonly traceLines?: number;
+  /** Receives each line of the trace. */
+  readonly hear?: (line: string) => void;
+}

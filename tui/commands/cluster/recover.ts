@@ -1,0 +1,128 @@
+import { crc32 } from 'node:zlib';
+import type { RecoveryPlan } from '../../../broker/offline/operator-session.ts';
+import { defineCommand } from '../command.ts';
+import { CommandError, usageError } from '../command-error.ts';
+import { confirmFlag } from '../confirm.ts';
+import { duration, flag, repeated, text as textOption } from '../option.ts';
+import { countText } from '../print/units.ts';
+import { details, text } from '../print/view.ts';
+import { unlessRefused } from '../storage/unless-refused.ts';
+import { accessOptions, clusterAccess } from './cluster-access.ts';
+
+const waitMs = 20_000;
+/** The most names that the text lists in one line. The JSON has all. */
+const namesMax = 12;
+
+type Plan = ReturnType<typeof planRow>;
+type Row = Plan | { readonly recovered: boolean };
+
+export const recover = defineCommand({
+  name: 'cluster recover',
+  summary: "Rebuild ZooKeeper's records from the stores, or revive partitions that lost all in-sync copies",
+  details: [
+    "Start all nodes first. The command talks only to ZooKeeper, and needs the cluster's secret instead of a login.",
+    'It shows its plan before it changes anything. If confirmed messages may be lost, the plan has a code for --accept-loss.',
+    'Single partitions are revived while the others serve. For anything more, all nodes stop confirming until the command ends.',
+    'It can be interrupted and run again.',
+  ].join('\n'),
+  arguments: {},
+  options: {
+    ...accessOptions,
+    dryRun: flag('Only show the plan'),
+    acceptLoss: textOption('code', 'Carry out a plan that is not safe; the plan shows the code'),
+    partition: repeated('number', 'Revive only this lost partition, repeatable; default all that are lost'),
+    nodes: repeated('names', 'All nodes of the cluster, if the stores do not list them'),
+    wait: duration('How long to wait for nodes that do not answer; default 20s'),
+    yes: confirmFlag,
+  },
+  examples: [
+    'chasqui cluster recover --coordinator zookeeper://zk1,zk2,zk3/chasqui --cluster-secret-file cluster.secret',
+    'chasqui cluster recover --config /etc/chasqui/chasqui.env --cluster-secret-file /etc/chasqui/cluster.secret --dry-run',
+  ],
+  client: false,
+  question: () => 'Carry out this plan?',
+  view: () => text(rowText),
+  async *run({ options, context }): AsyncGenerator<Row> {
+    const { coordinator, secret, copies, minInSync } = clusterAccess(options, context.shell.env);
+    const given = { nodes: itemsOf(options.nodes), partitions: itemsOf(options.partition).map(partitionOf) };
+    const { openOperatorSession } = await import('../../../broker/offline/operator-session.ts');
+    using session = await unlessRefused((async () => openOperatorSession(coordinator, secret, context.signal))());
+    const asked = { ...given, copies, minInSync, waitMs: options.wait ?? waitMs, say: context.note };
+    const plan = await unlessRefused(session.plan(asked));
+    if (plan === undefined) return yield { recovered: false };
+    const row = planRow(plan);
+    yield row;
+    if (options.dryRun) return;
+    if (row.code !== undefined && options.acceptLoss !== row.code) {
+      const advice = `Start the missing nodes, or accept that with --accept-loss ${row.code}.`;
+      throw new CommandError('not_confirmed', `Nothing was changed: this plan may lose confirmed messages. ${advice}`);
+    }
+    await context.confirm();
+    await unlessRefused(session.carryOut(plan));
+    yield { recovered: true };
+  },
+});
+
+const itemsOf = (lists: readonly string[]) => lists.flatMap((list) => list.split(',')).filter((item) => item !== '');
+
+function partitionOf(typed: string): number {
+  if (/^\d+$/.test(typed)) return Number(typed);
+  throw usageError(`--partition: "${typed}" is not the number of a partition.`);
+}
+
+function planRow({ answered, missing, partitions, lacking, change }: RecoveryPlan) {
+  const named = (definitions: RecoveryPlan['lacking']) => definitions.map(({ kind, name }) => ({ kind, name }));
+  const atRisk = partitions.flatMap(({ partition, risk, isEmpty }) =>
+    risk === undefined ? [] : [[partition, isEmpty]],
+  );
+  const isSafe = atRisk.length === 0 && lacking.length === 0;
+  // The code fits only this loss, so that it cannot accept a greater one in a later run.
+  const loss = JSON.stringify([change.cluster.id, missing, atRisk, lacking]);
+  return {
+    scope: change.request.partitions === undefined ? 'cluster' : 'partitions',
+    answered,
+    missing,
+    partitions: partitions.map(({ partition, node, isEmpty, risk, definitions }) => {
+      return { partition, node, empty: isEmpty, safe: risk === undefined, risk, holds: named(definitions) };
+    }),
+    lacking: named(lacking),
+    safe: isSafe,
+    code: isSafe ? undefined : crc32(loss).toString(16).padStart(8, '0'),
+  };
+}
+
+function rowText(row: Row): string {
+  if ('scope' in row) return planText(row);
+  return row.recovered
+    ? 'Recovered. The nodes go on by themselves; chasqui cluster status --wait returns when all copies are in sync.'
+    : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync copy on a registered node.';
+}
+
+function planText({ scope, answered, missing, partitions, lacking, safe }: Plan): string {
+  const atRisk = partitions.filter((one) => !one.safe);
+  const lines = atRisk.flatMap(({ partition, node, empty, risk, holds }) => [
+    `Partition ${partition} ${empty ? 'starts empty' : `continues from ${node}`}: ${risk}.`,
+    `  ${partition === 0 ? 'the catalog: users, rights and all definitions' : namesText(holds)}`,
+  ]);
+  if (lacking.length > 0)
+    lines.push('Newer than the catalog, and deleted with their messages:', `  ${namesText(lacking)}`);
+  return [
+    details([
+      [
+        'plan',
+        scope === 'cluster' ? "rebuild ZooKeeper's records" : `revive ${countText(partitions.length, 'partition')}`,
+      ],
+      ['answered', answered.join(', ')],
+      ['missing', missing.map(({ node, why }) => `${node} ${why}`).join('; ') || 'none'],
+      ['safe', `${partitions.length - atRisk.length} of ${countText(partitions.length, 'partition')}`],
+    ]),
+    ...lines,
+    safe ? 'No confirmed message is lost.' : 'Confirmed messages may be lost, and settled ones may be delivered again.',
+  ].join('\n');
+}
+
+function namesText(all: Plan['lacking']): string {
+  const names = all.slice(0, namesMax).map(({ kind, name }) => `${kind} ${name}`);
+  if (all.length > namesMax) names.push(`and ${all.length - namesMax} more; --json lists all`);
+  return names.join(', ') || 'no queue or topic';
+}

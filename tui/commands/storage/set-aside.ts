@@ -1,0 +1,26 @@
+import { defineCommand } from '../command.ts';
+import { text } from '../print/view.ts';
+import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { unlessRefused } from './unless-refused.ts';
+
+export const setAside = defineCommand({
+  name: 'storage set-aside',
+  summary: 'Keep the store of a stopped node under another name, so that the node starts empty',
+  details: [
+    'Use it for a store that its cluster refuses. Nothing is deleted.',
+    'To read its messages, start a single node on the file: chasqui serve --data NEW-FOLDER --store sqlite:FILE.',
+  ].join('\n'),
+  arguments: {},
+  options: storeOptions,
+  examples: ['chasqui storage set-aside --data /var/lib/chasqui'],
+  client: false,
+  view: () =>
+    text(({ file }: { readonly file: string | undefined }) =>
+      file === undefined ? 'There is no store to set aside.' : `The store is kept as ${file}. The node starts empty.`,
+    ),
+  async run({ options, context }) {
+    const { data, store } = storePlace(options, nodeVariables(options, context.shell.env));
+    const { setStoreAside } = await import('../../../broker/offline/backups.ts');
+    return { file: await unlessRefused(setStoreAside(store, { data, now: new Date(), label: 'aside' })) };
+  },
+});

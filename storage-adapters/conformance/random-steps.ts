@@ -18,7 +18,7 @@ export interface Step {
 }
 
 /** The random numbers from which one store call of a randomized test is generated. */
-interface Seed {
+export interface Seed {
   readonly kind: keyof typeof stepKinds;
   readonly partition: number;
   readonly numbers: readonly [number, number, number];

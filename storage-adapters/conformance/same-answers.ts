@@ -3,13 +3,14 @@ import { test as uvuTest } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../memory-storage-adapter.ts';
 import type { StorageAdapter, StorageIdentity } from '../storage-adapter.ts';
-import { contentsOf, StepMaker, seeds } from './random-steps.ts';
+import { contentsOf, type Seed, StepMaker, seeds } from './random-steps.ts';
 import { OpenStore, type RegisterTest, type StoreKind } from './suite.ts';
 
 const partitionsOfRun = 3;
+const writeKinds = ['append', 'truncate', 'checkpoint', 'prune', 'install', 'remove'];
 
 interface Options {
-  /** Number of random sequences of operations. */
+  /** The least number of random sequences of operations. More follow while a kind of write has rarely succeeded. */
   readonly runs: number;
   readonly test?: RegisterTest;
 }
@@ -50,7 +51,9 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
   let base = 0;
   const seen = { reference: [] as string[], store: [] as string[] };
   const accepted = new Map<string, number>();
-  const property = fc.asyncProperty(seeds, fc.boolean(), async (sequence, restarts) => {
+  // The comparison proves little unless every kind of write succeeds often.
+  const rareKinds = () => writeKinds.filter((kind) => (accepted.get(kind) ?? 0) < runs / 6);
+  const compareSequence = async (sequence: readonly Seed[], restarts: boolean) => {
     base += partitionsOfRun;
     const maker = new StepMaker(base);
     for (const seed of sequence) {
@@ -68,10 +71,18 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
     const places = placesOf(seen.reference, reference.identity);
     assert.equal(placesOf(seen.store, store.identity), places);
     await assertSameContents(reference.adapter, store.adapter, base);
+  };
+  let passed = 0;
+  let hasFailed = false;
+  const property = fc.asyncProperty(seeds, fc.boolean(), async (sequence, restarts) => {
+    // After a failure, fast-check shrinks the sequence, and each of these calls must run.
+    if (!hasFailed && passed >= runs && rareKinds().length === 0) return;
+    await compareSequence(sequence, restarts).catch((error) => {
+      hasFailed = true;
+      throw error;
+    });
+    passed += 1;
   });
-  await fc.assert(property, { numRuns: runs });
-  // The comparison proves little unless every kind of call succeeds often.
-  for (const kind of ['append', 'truncate', 'checkpoint', 'prune', 'install', 'remove']) {
-    assert.ok((accepted.get(kind) ?? 0) >= runs / 6, `${kind}: ${accepted.get(kind)}`);
-  }
+  await fc.assert(property, { numRuns: runs * 10 });
+  assert.equal(rareKinds(), [], `accepted writes: ${[...accepted].join(' ')}`);
 }

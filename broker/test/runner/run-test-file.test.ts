@@ -46,6 +46,15 @@ test('the stack of a failure names the line in the TypeScript source', () =>
     assert.match(readFileSync(path!, 'utf8').split('\n')[Number(line) - 1]!, 'gave up after');
   }));
 
+test('property tests are seeded, also when only a helper imports fast-check', () =>
+  withFixtures(async ({ folder, run }) => {
+    writeFileSync(join(folder, 'inner.js'), `export { default as fc } from 'fast-check'; import './outer.js';`);
+    writeFileSync(join(folder, 'outer.js'), `export * from './inner.js';`);
+    const { output } = await run(`import { fc } from './outer.js';
+      test('a', () => console.log('seed', fc.readConfigureGlobal().seed + '.')); test.run();`);
+    assert.match(output, `seed ${process.env.SEED ?? 1}.`);
+  }));
+
 test('a failing test is counted, and the ones that passed with it', () =>
   withFixtures(async ({ run }) => {
     const result = await run(`test('a', () => {}); test('b', () => { throw new Error('no'); }); test.run();`);

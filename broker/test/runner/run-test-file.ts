@@ -6,6 +6,7 @@ import { SourceMap } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { importsPackage } from './imports-package.ts';
 import { killProcesses, leftoverProcesses, testRunMark } from './leftover-processes.ts';
 import { readUvuSummary, type Skip } from './read-uvu-summary.ts';
 
@@ -58,7 +59,7 @@ export async function runTestFile(program: string, options: RunOptions): Promise
 
 async function runToItsEnd(program: string, folder: string, options: RunOptions): Promise<Ended> {
   const mark = randomUUID();
-  const preloads = readFileSync(program, 'utf8').includes("'fast-check'") ? ['--import', seedProperties] : [];
+  const preloads = importsPackage(program, 'fast-check') ? ['--import', seedProperties] : [];
   const child = spawn(process.execPath, [...preloads, program], {
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],

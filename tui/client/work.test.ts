@@ -1,6 +1,8 @@
+import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import type { ReceivedMessage } from './received-message.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
 import { problem } from './test/scripted-node.ts';
@@ -104,18 +106,25 @@ test('stopping tells the handlers, waits for them, and gives back what was fetch
 
 test('messages are fetched ahead while the handlers are quick, and given back at the end', async () => {
   const queue = new ScriptedQueue('jobs');
-  queue.push(...Array.from({ length: 1_000 }, (_, n) => n));
+  queue.push(...Array.from({ length: 100 }, (_, n) => n));
+  // While the clock stands still, every handler is quick.
+  const now = performance.now();
+  const clock = mock.method(performance, 'now', () => now);
   await withClient(queue.script, async ({ client }) => {
     const aborter = new AbortController();
-    const slow = gate();
-    const handler = () => (queue.leased > 2 ? slow.opened : undefined);
-    const work = client.queue('jobs').work(handler, { prefetch: 20, signal: aborter.signal });
-    await waitUntil('several are fetched and one is handled slowly', () => queue.leased > 2);
-    aborter.abort();
-    slow.open();
-    await work;
-    assert.ok(queue.leases('release').length > 0);
-  });
+    const isLastOfResponse = (n: number) => {
+      const sizes = queue.received.map(({ max }) => Number(max));
+      return sizes.some((_, index) => sizes.slice(0, index + 1).reduce((sum, size) => sum + size) === n + 1);
+    };
+    let last = 0;
+    // Only a handler knows that a response has arrived. The node counts its messages as leased before that.
+    const handler = (message: ReceivedMessage) => {
+      last = message.json<number>();
+      if (!isLastOfResponse(last) || last === 99) aborter.abort();
+    };
+    await client.queue('jobs').work(handler, { prefetch: 20, signal: aborter.signal });
+    assert.ok(queue.leases('release').includes(`lease-${last + 1}`), `the last handled message is ${last}`);
+  }).finally(() => clock.mock.restore());
 });
 
 test('a message whose consumers were lost again and again is handled alone', async () => {

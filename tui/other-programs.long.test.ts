@@ -4,7 +4,7 @@ import { processIsAlive } from '../broker/test/rig/process-is-alive.ts';
 import { missingPackage, testUnless } from '../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
 import { connect } from './client/client.ts';
-import { narrow, withUp } from './test/with-up.ts';
+import { narrow, processOf, withUp } from './test/with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
@@ -61,6 +61,29 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
       for (const message of received) await message.ack();
       await terminal.press('C-c');
       await terminal.until(/exit code 0/);
+    },
+    programsIn,
+  ));
+
+test('a Ctrl-C for the pager that arrives late does not end the screen, but SIGINT after the next key does', () =>
+  withUp(
+    narrow,
+    async ({ terminal, folder }) => {
+      await using chasqui = await connect({ context: 'local' });
+      await chasqui.queues.create({ name: 'orders' });
+      await chasqui.queue('orders').send({ payload: { city: 'Cusco' } });
+      await terminal.until(/\[ready 1\][\s\S]*Cusco/);
+      await terminal.press('Tab', 'Enter');
+      await terminal.until(/queue orders: ready, not delivered yet/);
+      await terminal.type('o');
+      await terminal.until(/Return goes on/);
+      await terminal.press('Enter');
+      await terminal.until(/● live.*Message \d+-\d+/s);
+      process.kill(processOf(folder, 'up'), 'SIGINT');
+      await terminal.type('w');
+      assert.match(await terminal.until(/Saved as|exit code/), 'Saved as');
+      process.kill(processOf(folder, 'up'), 'SIGINT');
+      await terminal.until(/exit code 130/);
     },
     programsIn,
   ));

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Box, render, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
 import { useEffect, useRef, useState } from 'react';
 import { CommandError } from '../../commands/command-error.ts';
@@ -8,6 +7,7 @@ import { Session } from '../session.ts';
 import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
 import { mouseEvents, splitKeys } from './input.ts';
+import { InterruptMute } from './interrupt-mute.ts';
 import { paintLine } from './line.ts';
 import { RowStandIns } from './row-stand-ins.ts';
 
@@ -29,10 +29,11 @@ interface InkLink {
 export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
   const ending = Promise.withResolvers<'quit' | 'keep'>();
   const ink: InkLink = { show: () => {}, suspend: (work) => work() };
+  const mute = new InterruptMute();
   const terminal: Terminal = {
     quit: ending.resolve,
     copy: (bytes) => copyToClipboard(bytes, stdout, process.env),
-    lend: (work) => ink.suspend(() => lend(modes, work)),
+    lend: (work) => ink.suspend(() => lend(modes, mute, work)),
   };
   const session = new Session(views, options, terminal, (frame) => ink.show(frame));
   const modes = terminalModes(session, !options.noMouse);
@@ -41,7 +42,7 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
   // Ink sets raw mode only after its first frame. Until then, typed keys would be echoed.
   stdin.setRawMode(true);
   modes.set();
-  const instance = render(<App session={session} ink={ink} standIns={standIns} />, {
+  const instance = render(<App session={session} ink={ink} standIns={standIns} mute={mute} />, {
     alternateScreen: true,
     incrementalRendering: true,
     // The session limits the frames for new data. The frame for a key must not wait.
@@ -56,6 +57,7 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
   try {
     return await ending.promise;
   } finally {
+    mute.end();
     const stopped = session.stop();
     modes.reset();
     instance.unmount();
@@ -65,12 +67,22 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
   }
 }
 
-function App({ session, ink, standIns }: { session: Session; ink: InkLink; standIns: RowStandIns }) {
+interface AppProps {
+  readonly session: Session;
+  readonly ink: InkLink;
+  readonly standIns: RowStandIns;
+  readonly mute: InterruptMute;
+}
+
+function App({ session, ink, standIns, mute }: AppProps) {
   const [frame, show] = useState<Frame>();
   const { suspendTerminal } = useApp();
   const isSpoken = useIsScreenReaderEnabled();
   const spoken = useRef({ moment: '', text: '' });
-  useInput((input, key) => session.input(splitKeys(input, key)));
+  useInput((input, key) => {
+    mute.keyPressed();
+    session.input(splitKeys(input, key));
+  });
   usePaste((pasted) => session.input([{ pasted }]));
   useEffect(() => {
     ink.show = show;
@@ -118,14 +130,12 @@ function terminalModes(session: Session, hasMouse: boolean) {
 }
 
 /** Leaves the keyboard to another program, including Ctrl-C, which the terminal sends to the whole process group. */
-async function lend(modes: ReturnType<typeof terminalModes>, work: () => Promise<void>): Promise<void> {
-  const listeners = process.listeners('SIGINT');
-  let wasInterrupted = false;
-  const ignore = (): void => {
-    wasInterrupted = true;
-  };
-  process.on('SIGINT', ignore);
-  for (const listener of listeners) process.off('SIGINT', listener);
+async function lend(
+  modes: ReturnType<typeof terminalModes>,
+  mute: InterruptMute,
+  work: () => Promise<void>,
+): Promise<void> {
+  mute.begin();
   modes.reset();
   // A pause works only after Node has noticed that Ink stopped listening, and reading ends one tick later.
   await new Promise(setImmediate);
@@ -134,10 +144,6 @@ async function lend(modes: ReturnType<typeof terminalModes>, work: () => Promise
   try {
     await work();
   } finally {
-    // npm forwards the signal, so it arrives a second time.
-    if (wasInterrupted) await sleep(50);
-    for (const listener of listeners) process.on('SIGINT', listener);
-    process.off('SIGINT', ignore);
     modes.set();
   }
 }

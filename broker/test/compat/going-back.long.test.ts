@@ -1,7 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
@@ -10,7 +9,7 @@ import { type NodeSettings, startNode } from '../../main.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
-import { unpackFirstRelease } from './first-release.ts';
+import { unpackRelease } from './releases.ts';
 
 /** Runs `body` with a data folder of the first release. */
 function withOldData(body: (data: string) => Promise<void>): Promise<void> {
@@ -33,7 +32,7 @@ async function runThisRelease(data: string, settings: Partial<NodeSettings>, use
 
 /** Starts the first release and stops it as soon as it serves. Resolves with `served`, or with its output. */
 async function tryFirstRelease(data: string): Promise<string> {
-  const program = join(unpackFirstRelease(), 'tui', 'main.js');
+  const { program } = unpackRelease('1e71801');
   const options = ['--data', data, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
   const child = spawn(process.execPath, [program, 'serve', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
   let output = '';

@@ -1,16 +1,20 @@
-// Programs and plugins written against commit 1e71801 run with today's SDK and node, and with the SDK of that commit.
+// Programs and plugins written against older commits run with today's SDK and node, and with the SDK of their commit.
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { testExamples } from '../../../examples/test/example-scenarios.ts';
 import { testPlugins } from '../../../examples/test/plugin-scenarios.ts';
-import { unpackFirstRelease } from './first-release.ts';
+import { LogStore as LaterLogStore } from './programs/c4bb6b09/custom-store.ts';
 import { LogStore } from './programs/custom-store.ts';
+import { unpackRelease } from './releases.ts';
 
 const frozen = (name: string): string => join(import.meta.dirname, 'programs', `${name}.js`);
-const firstRelease = unpackFirstRelease();
 
 testExamples("old programs with today's SDK", frozen);
-testExamples('old programs with their own SDK', (name) => join(firstRelease, 'examples', name, `${name}.js`));
-testPlugins('old plugins', { fileOf: frozen, LogStore });
+for (const commit of ['1e71801', 'c4bb6b09'] as const) {
+  const { dist } = unpackRelease(commit);
+  testExamples(`programs of ${commit} with their own SDK`, (name) => join(dist, 'examples', name, `${name}.js`));
+}
+testPlugins('plugins of 1e71801', { fileOf: frozen, LogStore });
+testPlugins('plugins of c4bb6b09', { fileOf: (name) => frozen(`c4bb6b09/${name}`), LogStore: LaterLogStore });
 
 test.run();

@@ -1,5 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Release } from '../../compat/releases.ts';
 import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
 import { Random } from '../../simulation/random.ts';
 import type { Anomaly } from './anomaly.ts';
@@ -24,8 +25,8 @@ export interface FaultSettings {
   readonly databases?: boolean;
   /** Adds MQTT clients of all QoS levels. */
   readonly mqtt?: boolean;
-  /** Path to the `main.js` that nodes start with, to test another release. */
-  readonly program?: string;
+  /** An older release that the nodes start with. */
+  readonly release?: Release;
   /** The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never overlap. */
   readonly plan: { readonly stormMs: number; readonly apart: boolean } | { readonly faults: readonly Fault[] };
   /** Receives progress lines during the test. */
@@ -71,7 +72,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
     if (log !== '') appendFileSync(log, `${new Date().toISOString()} ${line}\n`);
     settings.tell?.(line);
   };
-  const cluster = new FaultCluster({ nodes, more, isRoot, partitions, databases, program: settings.program }, tell);
+  const cluster = new FaultCluster({ nodes, more, isRoot, partitions, databases, release: settings.release }, tell);
   log = join(cluster.folder, 'storm.log');
   let keeps = true;
   try {
@@ -112,12 +113,12 @@ interface Weathered {
 
 async function weather(
   cluster: FaultCluster,
-  { seed, plan, mqtt, program }: FaultSettings,
+  { seed, plan, mqtt, release }: FaultSettings,
   tell: (text: string) => void,
 ): Promise<Weathered> {
   const random = new Random(seed);
   await cluster.start();
-  const workload = new Workload(cluster.client, partitions, random.fork(), program === undefined);
+  const workload = new Workload(cluster.client, partitions, random.fork(), release?.featureLevel !== 1);
   await workload.create();
   const urls = () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []);
   const load = {

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Release } from '../../compat/releases.ts';
 import { missingNetworkNamespaces, NetworkNamespaces } from '../../rig/network-namespaces.ts';
 import { missingSmallDisk, mountDisk, unmountDisk } from '../../rig/small-disk.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
@@ -19,8 +20,8 @@ export interface ClusterShape {
   readonly partitions: number;
   /** The first two nodes keep their stores in PostgreSQL and MariaDB. */
   readonly databases: boolean;
-  /** Path to the `main.js` that nodes start with, to test another release. */
-  readonly program?: string | undefined;
+  /** An older release that the nodes start with. */
+  readonly release?: Release | undefined;
 }
 
 const servers = 3;
@@ -109,7 +110,7 @@ export class FaultCluster {
       this.smallDisk = { node, folder: data };
     }
     this.nodes.push(node);
-    node.program = this.#shape.program;
+    node.release = this.#shape.release;
     node.start();
     return node;
   }

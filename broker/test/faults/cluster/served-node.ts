@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Release } from '../../compat/releases.ts';
 import type { NodeDatabase } from './node-databases.ts';
 
 const ownProgram = fileURLToPath(new URL('../../../../tui/main.js', import.meta.url));
@@ -32,8 +33,10 @@ export class ServedNode {
   readonly name: string;
   readonly data: string;
   readonly database: NodeDatabase | undefined;
-  /** Path to the `main.js` of another release, to run at the node's next start. */
-  program: string | undefined;
+  /** An older release to run at the node's next start. */
+  release: Release | undefined;
+  /** Further options of `serve` for the node's next start. */
+  ownOptions: readonly string[] = [];
   readonly #place: NodePlace;
   #child: ChildProcess | undefined;
   #isWanted = false;
@@ -84,12 +87,13 @@ export class ServedNode {
     const store = this.database === undefined ? [] : ['--store', this.database.url];
     const places = ['--data', data, ...store, '--listen', `http://${host}:0`, '--peer-listen', `${host}:0`];
     // The first release has no MQTT.
-    if (this.program === undefined) places.push('--listen', `mqtt://${host}:0`);
-    const program = this.program ?? ownProgram;
+    if (this.release?.featureLevel !== 1) places.push('--listen', `mqtt://${host}:0`);
+    const program = this.release?.program ?? ownProgram;
     const [first, ...args] = [...command, process.execPath, program, 'serve', '--node', name];
     const output = openSync(log, 'a');
     const env = { ...process.env, CHASQUI_NODE_CLUSTER_SECRET: secret };
-    const child = spawn(first!, [...args, ...places, ...options], { stdio: ['ignore', output, output], env });
+    args.push(...places, ...options, ...this.ownOptions);
+    const child = spawn(first!, args, { stdio: ['ignore', output, output], env });
     closeSync(output);
     this.#child = child;
     child.once('exit', (code, signal) => this.#exited(child, `${signal ?? `exit code ${code}`}`));

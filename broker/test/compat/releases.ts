@@ -1,0 +1,33 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The commits whose compiled packages are kept here, each with the highest feature level that it supports. */
+const featureLevels = { '1e71801': 1, c4bb6b09: 4 } as const;
+
+export interface Release {
+  /** The package's folder `dist`: commands, SDK, node and examples. */
+  readonly dist: string;
+  /** The path of its command `chasqui`. */
+  readonly program: string;
+  readonly featureLevel: number;
+}
+
+/** Unpacks the compiled package of a commit, once. */
+export function unpackRelease(commit: keyof typeof featureLevels): Release {
+  // Inside `node_modules`, its programs find the packages that they import.
+  const unpacked = `node_modules/.release-${commit}`;
+  if (!existsSync(unpacked)) {
+    const folder = mkdtempSync(`${unpacked}-`);
+    execFileSync('tar', ['-xzf', `broker/test/compat/release-${commit}.tgz`, '-C', folder]);
+    try {
+      renameSync(folder, unpacked);
+    } catch (error) {
+      // Another test was faster.
+      rmSync(folder, { recursive: true });
+      if (!existsSync(unpacked)) throw error;
+    }
+  }
+  const dist = join(process.cwd(), unpacked, 'package', 'dist');
+  return { dist, program: join(dist, 'tui', 'main.js'), featureLevel: featureLevels[commit] };
+}

@@ -3,10 +3,17 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
 import { missingEntries } from './missing-entries.ts';
+import { readMqttAnswers } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';
+import { readExports } from './read-exports.ts';
 
 const folder = 'broker/test/compat';
-const kept = { 'contract.json': await readContract(), 'command-answers.json': await answers() };
+const kept = {
+  'contract.json': await readContract(),
+  'command-answers.json': await answers(),
+  'exports.json': await readExports(),
+  'mqtt-answers.json': await readMqttAnswers(),
+};
 
 for (const [name, current] of Object.entries(kept)) {
   const path = `${folder}/${name}`;

@@ -7,6 +7,7 @@ import mqtt from 'mqtt';
 import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import {
   connect,
   type QueueClient,
@@ -15,10 +16,15 @@ import {
 } from '../../../tui/client/client.ts';
 import { startNode } from '../../main.ts';
 import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
+import { ana as mqttLogin } from '../mqtt/mqtt-node.ts';
+import { PacketClient } from '../mqtt/packet-client.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
+
+/** Results last as long as the history, so it must not expire, however old a store gets. */
+const endlessHistory = { ...maintenanceDefaults, history: { bytes: 2 ** 26, ms: Number.POSITIVE_INFINITY } };
 
 /** Receives and acks messages. */
 async function take(group: QueueClient | SubscriptionClient, count: number): Promise<ReceivedMessage[]> {
@@ -132,9 +138,7 @@ async function firstPush(queue: QueueClient, secret: string): Promise<unknown> {
 test('a data folder of feature level 4 opens with its results, schedules, webhooks and watch grants', () =>
   withTemporaryFolder(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-4.tgz', '-C', data]);
-    // Results last as long as the history, so it must not expire, however old this store gets.
-    const maintenance = { ...maintenanceDefaults, history: { bytes: 2 ** 26, ms: Number.POSITIVE_INFINITY } };
-    const node = await startNode(testNodeSettings(data, { maintenance, webhookAllow: ['127.0.0.1'] }));
+    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory, webhookAllow: ['127.0.0.1'] }));
     try {
       const nodes = node.addresses[0]!;
       await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
@@ -160,6 +164,40 @@ test('a data folder of feature level 4 opens with its results, schedules, webhoo
         assert.equal([options.webhook, options.webhookConcurrency], ['https://shop.invalid/hooks', 2]);
         assert.is(await firstPush(hook, `whsec_${btoa('s'.repeat(24))}`), name);
       }
+    } finally {
+      await node.close();
+    }
+  }));
+
+test('a data folder of commit c4bb6b09 opens after kill -9 with its messages, results, schedules and MQTT sessions', () =>
+  withTemporaryFolder(async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-c4bb6b09.tgz', '-C', data]);
+    const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
+    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory, listen }));
+    try {
+      const [nodes, broker] = node.addresses as [string, string];
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      for (const [name, ackedId] of Object.entries({ checkpointed: '4-2', logged: '4-18' })) {
+        const queue = admin.queue(name);
+        assert.equal((await admin.messages.ended(ackedId)).result, { answer: name });
+        const [dead] = (await queue.browse({ state: 'dead' })).messages;
+        assert.equal([dead!.payload, dead!.error], ['spoilt', 'no good']);
+        const [urgent, first, second] = await take(queue, 3);
+        assert.equal([urgent!.json(), first!.json(), second!.json()], ['urgent', 'a1', 'a2']);
+        assert.equal([urgent!.priority, first!.key, first!.headers], [9, 'a', { kind: 'order' }]);
+
+        const { cron, timezone, paused } = await admin.schedules.get(name);
+        assert.equal([cron, timezone, paused], ['0 3 * * *', 'America/Lima', true]);
+        const published = await take(admin.subscription(name), 2);
+        assert.is(published.map((message) => message.text()).join(), 'off,on');
+
+        const device = await new PacketClient(broker, 4).connect({ ...mqttLogin, clientId: name, clean: false });
+        assert.equal([device.connack.sessionPresent, await device.payloads(1)], [true, ['on']]);
+        await device.subscribe(`${name}/state`);
+        assert.equal(await device.payloads(1), ['off']);
+        await device.disconnect();
+      }
+      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
     } finally {
       await node.close();
     }

@@ -41,7 +41,7 @@ export async function operateUnderLoad(
   });
   const { anomalies, history } = report;
   if (failure !== undefined) throw failure;
-  assert.equal(anomalies.filter(({ kind }) => kind !== 'slow').slice(0, 20), [], told.join('\n'));
+  assert.equal(anomalies.slice(0, 20), [], told.join('\n'));
   const crashes = told.filter((text) => text.includes('ended by itself') && !text.includes(refusal));
   assert.equal(crashes, []);
   assert.ok(history.deliveries.length > 500, 'the clients were busy');

@@ -42,8 +42,8 @@ export interface FaultReport {
   readonly judgedOrder: number;
   /** The time from the end of the last fault until all replicas were in sync. */
   readonly healedMs: number;
-  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. */
-  readonly neighbour: SendFigures;
+  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. Not for upgrades. */
+  readonly neighbour: SendFigures | undefined;
   /** A line with the counts of the MQTT clients, if there were any. */
   readonly mqtt: string | undefined;
   readonly seconds: number;
@@ -108,7 +108,7 @@ interface Weathered {
   readonly mqtt: string | undefined;
   readonly healing: readonly Anomaly[];
   readonly healedMs: number;
-  readonly neighbour: SendFigures;
+  readonly neighbour: SendFigures | undefined;
 }
 
 async function weather(
@@ -147,8 +147,8 @@ async function weather(
     .catch((error: Error) => healing.push({ kind: 'unhealed' as const, text: error.message }));
   const tookMs = performance.now() - healingAt;
   tell(`healed ${Math.round(tookMs)} ms after the last fault`);
-  const neighbour = await measureNeighbour(cluster.client);
-  const slow = slownessOf(neighbour);
+  const neighbour = release === undefined ? await measureNeighbour(cluster.client) : undefined;
+  const slow = neighbour && slownessOf(neighbour);
   if (slow !== undefined) healing.push({ kind: 'slow', text: slow });
   for (const payload of await workload.endSending(decidedMs)) {
     healing.push({ kind: 'unanswered' as const, text: payload.split(' ', 1)[0]! });

@@ -1,5 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Release } from '../../compat/releases.ts';
 import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
 import { Random } from '../../simulation/random.ts';
 import type { Anomaly } from './anomaly.ts';
@@ -24,8 +25,8 @@ export interface FaultSettings {
   readonly databases?: boolean;
   /** Adds MQTT clients of all QoS levels. */
   readonly mqtt?: boolean;
-  /** Path to the `main.js` that nodes start with, to test another release. */
-  readonly program?: string;
+  /** An older release that the nodes start with. */
+  readonly release?: Release;
   /** The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never overlap. */
   readonly plan: { readonly stormMs: number; readonly apart: boolean } | { readonly faults: readonly Fault[] };
   /** Receives progress lines during the test. */
@@ -41,8 +42,8 @@ export interface FaultReport {
   readonly judgedOrder: number;
   /** The time from the end of the last fault until all replicas were in sync. */
   readonly healedMs: number;
-  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. */
-  readonly neighbour: SendFigures;
+  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. Not for upgrades. */
+  readonly neighbour: SendFigures | undefined;
   /** A line with the counts of the MQTT clients, if there were any. */
   readonly mqtt: string | undefined;
   readonly seconds: number;
@@ -71,7 +72,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
     if (log !== '') appendFileSync(log, `${new Date().toISOString()} ${line}\n`);
     settings.tell?.(line);
   };
-  const cluster = new FaultCluster({ nodes, more, isRoot, partitions, databases, program: settings.program }, tell);
+  const cluster = new FaultCluster({ nodes, more, isRoot, partitions, databases, release: settings.release }, tell);
   log = join(cluster.folder, 'storm.log');
   let keeps = true;
   try {
@@ -107,17 +108,17 @@ interface Weathered {
   readonly mqtt: string | undefined;
   readonly healing: readonly Anomaly[];
   readonly healedMs: number;
-  readonly neighbour: SendFigures;
+  readonly neighbour: SendFigures | undefined;
 }
 
 async function weather(
   cluster: FaultCluster,
-  { seed, plan, mqtt, program }: FaultSettings,
+  { seed, plan, mqtt, release }: FaultSettings,
   tell: (text: string) => void,
 ): Promise<Weathered> {
   const random = new Random(seed);
   await cluster.start();
-  const workload = new Workload(cluster.client, partitions, random.fork(), program === undefined);
+  const workload = new Workload(cluster.client, partitions, random.fork(), release?.featureLevel !== 1);
   await workload.create();
   const urls = () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []);
   const load = {
@@ -146,8 +147,8 @@ async function weather(
     .catch((error: Error) => healing.push({ kind: 'unhealed' as const, text: error.message }));
   const tookMs = performance.now() - healingAt;
   tell(`healed ${Math.round(tookMs)} ms after the last fault`);
-  const neighbour = await measureNeighbour(cluster.client);
-  const slow = slownessOf(neighbour);
+  const neighbour = release === undefined ? await measureNeighbour(cluster.client) : undefined;
+  const slow = neighbour && slownessOf(neighbour);
   if (slow !== undefined) healing.push({ kind: 'slow', text: slow });
   for (const payload of await workload.endSending(decidedMs)) {
     healing.push({ kind: 'unanswered' as const, text: payload.split(' ', 1)[0]! });

@@ -127,7 +127,9 @@ async function runOnce(
         events.note('node_waits', { reason });
         node.waitingPages.show(reason);
       };
-      events.note('store_set_aside', { file: (await setDamagedStoreAside(settings, onWaiting, signal)) ?? '' });
+      events.note('store_set_aside', {
+        file: (await setDamagedStoreAside(settings, onWaiting, node.clock, signal)) ?? '',
+      });
     }
     await orAborted(signal, startRuntime(node));
     return await orAborted(signal, serve(node));

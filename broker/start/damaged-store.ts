@@ -4,6 +4,7 @@ import type { ClusterSettings } from '../config/cluster-settings.ts';
 import type { CoordinatorView } from '../core/recovery/judge-store.ts';
 import { isMember } from '../core/replica/partition-record.ts';
 import { noteOf } from '../runtime/store/store-guard.ts';
+import type { Clock } from '../runtime/time/clock.ts';
 
 interface DamagedNode {
   readonly node: string;
@@ -27,6 +28,7 @@ export function isDamagedFile(error: unknown): boolean {
 export async function setDamagedStoreAside(
   { node, data, store, cluster }: DamagedNode,
   onWaiting: (sentence: string) => void,
+  clock: Pick<Clock, 'now'>,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
   const { openOperatorSession } = await import('../offline/operator-session.ts');
@@ -40,7 +42,7 @@ export async function setDamagedStoreAside(
     if (!said) onWaiting(damageText(store, cluster!.coordinator));
     await setTimeout(lookMs, undefined, signal && { signal });
   }
-  return setStoreAside(store, { data, now: new Date(), label: 'damaged' });
+  return setStoreAside(store, { data, now: new Date(clock.now()), label: 'damaged' });
 }
 
 function isServedWithout(node: string, { records, nodes }: CoordinatorView): boolean {

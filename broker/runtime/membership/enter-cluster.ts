@@ -2,26 +2,20 @@ import { crc32 } from 'node:zlib';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
-import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
 import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
 import { blankNote } from '../../core/recovery/member-note.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
-import { type Admission, RecordsDistrusted, storeOfAnotherNode } from '../recovery/admission.ts';
+import { type Admission, type ClusterPlace, RecordsDistrusted, storeOfAnotherNode } from '../recovery/admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { StoreNote } from '../store/store-notes.ts';
 import type { After, Clock } from '../time/clock.ts';
 import { adoptedRecords } from './stored-cluster.ts';
 
 /** Options of a node that belongs to a cluster. */
-export interface ClusterOptions {
-  readonly network: PeerNetwork;
-  /** The address that other nodes use. */
-  readonly address: string;
-  /** The URL of the coordinator. */
-  readonly place: string;
+export interface ClusterOptions extends ClusterPlace {
   /** A new cluster is created when this many nodes have registered. */
   readonly expectNodes: number;
   /** Returns the settings for a new cluster. */
@@ -30,8 +24,6 @@ export interface ClusterOptions {
   readonly controller?: ControllerSettings | undefined;
   /** Set if the last process stopped because its store failed. Called once the store has a new id. */
   readonly forgetFailure?: (() => Promise<void>) | undefined;
-  /** Called when the node begins to wait for its cluster's records, and when the reason changes. */
-  readonly onWaiting?: (sentence: string) => void;
 }
 
 /**
@@ -58,12 +50,12 @@ export interface NodeBasics {
  * `renew` gives the store a new id, because it may have lost data.
  */
 export async function registerNode(
-  { storageId, bootSequence, boots }: StorageIdentity,
+  opened: StoreIdentity,
   coordinator: Coordinator,
   { name, cluster, clock, after }: NodeBasics & { readonly after: After },
   renew: () => Promise<string>,
 ) {
-  let store: StoreIdentity = { storageId, bootSequence, boots, isNew: false };
+  let store = opened;
   const address = cluster?.address ?? '';
   let deadline: number | undefined;
   for (;;) {

@@ -150,7 +150,7 @@ export class Membership {
   async #joinAlone(identity: StorageIdentity): Promise<boolean> {
     refuseUnfinishedCopy(identity);
     await leaveCluster(identity, this.#options);
-    await this.#register(identity, () => this.#options.storage.renewStorageId());
+    await this.#register(identity, identity.storageId, () => this.#options.storage.renewStorageId());
     return true;
   }
 
@@ -170,7 +170,7 @@ export class Membership {
     });
     [this.#store, this.admission] = [store, admission];
     await admission.enter();
-    await this.#register({ ...identity, storageId: store.storageId }, () => store.renew());
+    await this.#register(identity, store.storageId, () => store.renew());
     admission.isRegistered = true;
     const entry = { ...this.#options, store, admission, coordinator, liveNodes: () => this.#nodes.size };
     const record = await enterCluster({ ...entry, news: this.#nextEvent }, cluster);
@@ -180,8 +180,15 @@ export class Membership {
     return isStamped;
   }
 
-  async #register(identity: StorageIdentity, renew: () => Promise<string>): Promise<void> {
-    const { incarnation, storageId } = await registerNode(identity, this.coordinator, this.#options, renew);
+  /** Registers under `id`, which differs from the opened store's if this process has renewed it. */
+  async #register(opened: StorageIdentity, id: string, renew: () => Promise<string>): Promise<void> {
+    const store = {
+      storageId: id,
+      bootSequence: opened.bootSequence,
+      boots: opened.boots,
+      isNew: id !== opened.storageId,
+    };
+    const { incarnation, storageId } = await registerNode(store, this.coordinator, this.#options, renew);
     this.#incarnation = incarnation;
     this.#storageId = storageId;
   }

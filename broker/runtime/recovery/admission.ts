@@ -1,5 +1,6 @@
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes } from '../../cluster/coordinator.ts';
+import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
 import {
   type CoordinatorView,
@@ -13,7 +14,6 @@ import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { type RegisteredStore, reasonForNewStorageId } from '../../core/replica/store-identity.ts';
 import { Coalesced } from '../coalesced.ts';
 import type { EventLog } from '../events/event-log.ts';
-import type { ClusterOptions } from '../membership/enter-cluster.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, withinTime } from '../time/clock.ts';
@@ -33,7 +33,18 @@ export class RecordsDistrusted extends Error {
   override readonly message = "ZooKeeper's records no longer fit this node's store, or a recovery has begun.";
 }
 
-export interface AdmissionTools extends Pick<ClusterOptions, 'place' | 'address' | 'network' | 'onWaiting'> {
+/** The settings of a node that decide where and how it waits for its cluster. */
+export interface ClusterPlace {
+  readonly network: PeerNetwork;
+  /** The address that other nodes use. */
+  readonly address: string;
+  /** The URL of the coordinator. */
+  readonly place: string;
+  /** Called when the node begins to wait for its cluster's records, and when the reason changes. */
+  readonly onWaiting?: (sentence: string) => void;
+}
+
+export interface AdmissionTools extends ClusterPlace {
   readonly name: string;
   readonly identity: StorageIdentity;
   readonly store: MemberStore;

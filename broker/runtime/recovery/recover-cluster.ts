@@ -33,15 +33,23 @@ const quietMs = 2_000;
  * is carried out or the coordinator's session ends. Rejects with `RecoveryRefusal`.
  */
 export async function prepareRecovery(options: RecoveryOptions): Promise<RecoveryPlan | undefined> {
-  const { calls, id, say } = options;
-  const request = requestFor(await inspect(calls), options);
+  const { calls, say } = options;
+  const before = await inspect(calls);
+  const request = requestFor(before, options);
   if (request === undefined) return undefined;
-  const outcome = await new Promise((resolve) => calls.request({ ...request, id }, resolve));
+  const outcome = await new Promise((resolve) => calls.request(request, resolve));
   if (outcome !== 'done') throw new RecoveryRefusal('Another recovery is beginning. Wait until it has ended.');
   say(request.partitions ? 'The nodes check their copies.' : 'The nodes stop confirming, and check their stores.');
   const reports = await collectReports(request, options);
   await refuseLiveCluster(reports, options);
-  return planRecovery(request, await inspect(calls), reports, options);
+  const view = await inspect(calls);
+  const lost = lostPartitions(view);
+  const epochOf = ({ records }: CoordinatorView, partition: number) => records.get(partition)?.record.leaderEpoch;
+  const back = request.partitions?.find((one) => !lost.includes(one) || epochOf(view, one) !== epochOf(before, one));
+  if (back !== undefined) {
+    throw new RecoveryRefusal(`An in-sync copy of partition ${back} has come back. Nothing was changed.`);
+  }
+  return planRecovery(request, view, reports, options);
 }
 
 /** Writes a plan to the coordinator. The nodes then go on by themselves. Rejects with `RecoveryRefusal`. */

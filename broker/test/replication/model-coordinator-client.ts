@@ -136,7 +136,10 @@ export class ModelCoordinatorClient implements Coordinator {
     };
     const trusts = this.#guard?.();
     this.#isUnchecked = trusts !== undefined;
-    if (trusts === undefined) return goOn();
+    if (trusts === undefined) {
+      goOn();
+      return;
+    }
     const connection = this.#connection;
     this.#shared.time.plan(this.#shared.delay(), () => {
       if (!connection.isOpen) return;

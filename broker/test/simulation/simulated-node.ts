@@ -77,6 +77,8 @@ export class SimulatedNode {
   /** The disk as it was before this process began. */
   #backup: DiskCopy | undefined;
   #boot: Boot | undefined;
+  /** The last process whose failure was reported. A failure during the start would otherwise be reported twice. */
+  #failedBoot: Boot | undefined;
 
   constructor(name: string, skewMs: number, random: Random, around: NodeSurroundings) {
     this.name = name;
@@ -297,7 +299,8 @@ export class SimulatedNode {
   }
 
   #failed(boot: Boot, reason: unknown): void {
-    if (boot.process.isDead) return;
+    if (boot.process.isDead || this.#failedBoot === boot) return;
+    this.#failedBoot = boot;
     this.hasFailed ||= reason instanceof StorageError && reason.code === 'corrupt';
     this.#around.failed(this, reason instanceof Error ? reason : new Error(String(reason)));
     // A real node also exits after a fatal error.

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import pino, { type Logger } from 'pino';
+import type { Logger } from 'pino';
 import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
 import { openStorage } from '../storage-adapters/open-storage.ts';
@@ -25,6 +25,7 @@ import { StoreGuard } from './runtime/store/store-guard.ts';
 import { afterOn, withinTime } from './runtime/time/clock.ts';
 import { keepTime } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
+import { createLog } from './start/create-log.ts';
 import { localAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { readFiles, readPeerTls } from './start/setting-files.ts';
@@ -126,7 +127,7 @@ type NodeParts = Awaited<ReturnType<typeof assembleNode>>;
 /** Creates the parts of a node and connects them. The store is not opened yet. */
 async function assembleNode(settings: NodeSettings, storage: StorageAdapter | undefined) {
   const clock = new NodeClock();
-  const log = pino({ level: settings.logLevel, base: { node: settings.node } }, pino.destination(2));
+  const log = createLog(settings.node, settings.logLevel);
   const plugins = await loadPlugins(settings.plugins ?? []);
   const listeners = settings.listen.map((address) => findListener(address, plugins));
   const files = readFiles(settings);

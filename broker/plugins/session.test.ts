@@ -7,6 +7,7 @@ import { refusalOf } from '../auth/test/with-auth.ts';
 import type { PluginContext, Session } from '../plugin.ts';
 import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
 import { type TestNode, withNode } from '../test/rig/with-node.ts';
+import { openSession } from './session.ts';
 
 const orders = { queue: 'orders' };
 
@@ -99,6 +100,17 @@ test('a waiting receive ends when its user is disabled, its session closes or th
     await running.close();
     assert.equal(await waits[2], []);
     assert.is(await refusalOf(() => stopped.receive(orders)), 'shutting_down');
+  }));
+
+test('the audit log shows neither the secret of a webhook nor the path of its URL', () =>
+  withSession(async (_, { auth, token }) => {
+    const changes: unknown[] = [];
+    const log = { info: ({ change }: { change?: object }) => change && changes.push(change) };
+    const createQueue = async () => ({});
+    const context = { router: { createQueue }, auth, log };
+    const session = await openSession(context as never, { token }, new AbortController().signal);
+    await session.create({ queue: 'q' }, { webhook: 'https://shop.example/token', webhookSecret: 'whsec_1' });
+    assert.equal(changes, [{ webhook: 'https://shop.example', webhookSecret: 'changed' }]);
   }));
 
 test.run();

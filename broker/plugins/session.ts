@@ -2,6 +2,7 @@ import type { SettleRequest as Settlement } from '../../proto/http/messages.ts';
 import { type DeliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import type { Connection, Credentials, NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import { auditedFields } from '../listeners/audited-fields.ts';
 import type { ListenerContext } from '../listeners/listener.ts';
 import type * as api from '../router/router.ts';
 
@@ -132,7 +133,9 @@ export class Session {
     else if (kind === 'topic') view = await this.#router.topics.create(identity, name, options);
     else ({ view } = await this.#router.subscriptions.put(identity, name, { filter, start }, rest));
     const by = { by: identity.user, token: identity.token?.name, tokenId: identity.token?.id };
-    this.#log.info({ audit: 'create', kind, ...by, on: name, change: options, status: 201 }, 'audit');
+    // The router has refused unknown options.
+    const change = auditedFields(options, Object.keys(options));
+    this.#log.info({ audit: 'create', kind, ...by, on: name, change, status: 201 }, 'audit');
     return view;
   }
 

@@ -50,6 +50,18 @@ test('the log says what was changed, and names the token that did it', () =>
     ]);
   }));
 
+test('the log shows only the known fields of a refused body, whatever its form', () =>
+  withBrokerEdge(async ({ as, audited }) => {
+    const alice = await as('alice');
+    const nested = { name: 'q', unknown: 1, leaseMs: [[1, 2]], webhook: ['https://shop.example/token'] };
+    for (const json of ['one long text', [1, 2], 7, nested]) await alice('POST', '/v1/queues', { json });
+    const refused = { audit: 'createQueue', by: 'alice', on: undefined, status: 400 };
+    assert.equal(withoutLogIns(audited).slice(1), [
+      ...Array(3).fill(refused),
+      { ...refused, on: 'q', change: { leaseMs: [undefined] } },
+    ]);
+  }));
+
 test('log-ins are logged; failed ones in bounded number and without unknown user names', () =>
   withBrokerEdge(async ({ as, call, audited, clock }) => {
     await as('alice');

@@ -66,7 +66,9 @@ export function routesOf(tag: string) {
     const schema = { operationId, tags: [tag], ...schemaOf(method, url, facts as RouteFacts) };
     const { token = 'required', answers, options, identifyByUrl, handle } = facts;
     const status = Number(Object.keys(answers)[0]);
-    return { options: { ...options, method, url, schema }, status, token, identifyByUrl, handle };
+    const { properties = {} } = (facts.body ?? {}) as { readonly properties?: object };
+    const config = { bodyFields: Object.keys(properties) };
+    return { options: { ...options, method, url, schema, config }, status, token, identifyByUrl, handle };
   };
 }
 

@@ -5,6 +5,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { auditedFields } from '../audited-fields.ts';
 import type { ListenerContext } from '../listener.ts';
 import type { EdgeClock } from './events/event-stream.ts';
 import type { EventStreams } from './events/event-streams.ts';
@@ -62,6 +63,10 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The caller. Null if the request has no token, or its route takes none. */
     identity: Identity | null;
+  }
+  interface FastifyContextConfig {
+    /** The fields that the schema of the route's body names. The audit log shows no others. */
+    readonly bodyFields?: readonly string[];
   }
 }
 
@@ -191,27 +196,14 @@ export function recordChanges(app: FastifyInstance, log: ListenerContext['log'])
   });
 }
 
-/** Text that is safe in a log: short, and without control characters that a terminal would obey. */
-const loggable = /^[\x20-\x7e]{1,128}$/;
-const listedMax = 10;
-
-/** Splits a request into the name of its target and the other fields, for the audit log. */
-function describeChange({ params, body }: FastifyRequest): { readonly target: unknown; readonly change: object } {
-  const given = { ...(body as object), ...(params as object) } as Readonly<Record<string, unknown>>;
-  const key = ['name', 'partition', 'username'].find((name) => given[name] !== undefined);
-  const rest = Object.entries(given).flatMap(([name, value]) => {
-    // The rest of a webhook's URL may be a token.
-    const safe = name === 'webhook' && typeof value === 'string' && value ? URL.parse(value)?.origin : value;
-    const shown = /password|secret/i.test(name) ? 'changed' : shownValue(safe);
-    return name === key || shown === undefined ? [] : [[name, shown]];
-  });
-  const change = rest.length === 0 ? {} : { change: Object.fromEntries(rest) };
-  return { target: key && shownValue(given[key]), change };
-}
-
-function shownValue(value: unknown): unknown {
-  if (typeof value === 'number' || typeof value === 'boolean') return value;
-  if (typeof value === 'string') return loggable.test(value) ? value : undefined;
-  if (!Array.isArray(value)) return undefined;
-  return value.length > listedMax ? `${value.length} items` : value.map(shownValue);
+/** Splits the known fields of a request into the name of its target and the others, for the audit log. */
+function describeChange(request: FastifyRequest): { readonly target: unknown; readonly change: object } {
+  const { params, body, routeOptions } = request;
+  const given = {
+    ...auditedFields(body, routeOptions.config.bodyFields ?? []),
+    ...auditedFields(params, Object.keys(params as object)),
+  };
+  const key = ['name', 'partition', 'username'].find((name) => name in given) ?? '';
+  const { [key]: target, ...change } = given;
+  return { target, change: Object.keys(change).length === 0 ? {} : { change } };
 }

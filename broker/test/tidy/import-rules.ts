@@ -93,6 +93,7 @@ export const rooms: readonly Room[] = [
     at: ['broker/plugins/'],
     ours: [
       'broker/plugin.ts',
+      'broker/listeners/audited-fields.ts',
       'broker/auth/',
       'storage-adapters/',
       'proto/options.ts',
@@ -110,6 +111,7 @@ export const rooms: readonly Room[] = [
     packages: ['type:pino'],
     node: false,
   },
+  { at: ['broker/listeners/audited-fields.ts'], ours: [], packages: [], node: false },
   { at: ['broker/listeners/server-setup.ts'], ours: ['broker/listeners/listener.ts'], packages: [], node: true },
   { at: ['broker/listeners/mqtt/packets/'], ours: ['proto/'], packages: [], node: true },
   {
@@ -131,6 +133,7 @@ export const rooms: readonly Room[] = [
   {
     at: ['broker/listeners/http/'],
     ours: [
+      'broker/listeners/audited-fields.ts',
       'broker/listeners/server-setup.ts',
       'broker/listeners/listener.ts',
       'broker/router/input-checks.ts',

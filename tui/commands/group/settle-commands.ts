@@ -1,13 +1,12 @@
-import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../client/client.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { duration, many, type OptionSet, text, type ValuesOf } from '../option.ts';
-import { decodePieces } from '../parse/decode-text.ts';
 import { defined } from '../parse/defined.ts';
 import { outgoingPayload } from '../parse/payload.ts';
+import { readPayloadLines } from '../parse/read-payload.ts';
 import { countText, durationText } from '../print/units.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
@@ -109,7 +108,8 @@ const settledView = (): TextView<{ readonly lease: string } & Settled> =>
   });
 
 /**
- * Acks or otherwise settles leases in batches, and yields a result for each, in order.
+ * Acks or otherwise settles leases, and yields a result for each, in order. A batch never waits for more input,
+ * because its leases would run out.
  * @throws CommandError at a line of stdin that has no lease, after settling the leases before it
  */
 async function* settleLeases(
@@ -122,22 +122,13 @@ async function* settleLeases(
     const { results, repeated } = await messages.settle(name, requestOf(batch), call);
     return results.map((result, index) => ({ ...explain(result, repeated), lease: batch[index]! }));
   };
-  let batch: string[] = [];
   let count = 0;
-  let wrongLine: number | undefined;
-  for await (const lease of readLeases(leases, shell.stdin)) {
-    if (typeof lease !== 'string') {
-      wrongLine = lease.wrongLine;
-      break;
-    }
-    count += 1;
-    batch.push(lease);
-    if (batch.length < limits.settleMax) continue;
-    yield* await settle(batch);
-    batch = [];
+  for await (const { found, wrongLine } of readLeases(leases, shell.stdin)) {
+    for (let at = 0; at < found.length; at += limits.settleMax)
+      yield* await settle(found.slice(at, at + limits.settleMax));
+    count += found.length;
+    if (wrongLine !== undefined) throw wrongLineError(wrongLine, count);
   }
-  if (batch.length > 0) yield* await settle(batch);
-  if (wrongLine !== undefined) throw wrongLineError(wrongLine, count);
 }
 
 function wrongLineError(line: number, before: number): CommandError {
@@ -156,36 +147,25 @@ function explain(result: Settled | SettleRefused, repeated: boolean): Settled | 
   return { ...result, error: { code: 'outcome_unknown', detail } };
 }
 
-/** The number of a line of stdin, from 1, that has no lease. */
-interface WrongLine {
-  readonly wrongLine: number;
+/** Leases that arrived together. */
+interface LeaseGroup {
+  readonly found: readonly string[];
+  /** The number of the next line of stdin, from 1, if it has no lease. */
+  readonly wrongLine?: number | undefined;
 }
 
-/**
- * Yields the leases in the arguments. `-` reads stdin: one lease per line, or the output of `receive --json`. Stops
- * after an invalid line.
- */
-async function* readLeases(
-  typed: readonly string[],
-  stdin: Readable,
-): AsyncGenerator<string | WrongLine, void, undefined> {
-  for (const lease of typed) {
-    if (lease !== '-') {
-      yield lease;
-      continue;
-    }
-    let number = 0;
-    for await (const line of createInterface({
-      input: Readable.from(decodePieces(stdin)),
-      crlfDelay: Number.POSITIVE_INFINITY,
-    })) {
-      number += 1;
-      if (line.trim() === '') continue;
-      const found = leaseOfLine(line.trim());
-      yield found ?? { wrongLine: number };
-      if (found === undefined) return;
-    }
+/** Yields the leases in the arguments. `-` reads stdin: one lease per line, or the output of `receive --json`. */
+async function* readLeases(typed: readonly string[], stdin: Readable): AsyncGenerator<LeaseGroup, void, undefined> {
+  const dash = typed.indexOf('-');
+  yield { found: dash < 0 ? typed : typed.slice(0, dash) };
+  if (dash < 0) return;
+  // A line of `receive` is longer than its payload, which JSON may have escaped.
+  for await (const lines of readPayloadLines({ argument: '-', file: undefined, stdin }, limits.bodyBytesMax)) {
+    const leases = lines.map(({ bytes }) => leaseOfLine(Buffer.from(bytes).toString().trim()));
+    const wrong = leases.indexOf(undefined);
+    yield { found: (wrong < 0 ? leases : leases.slice(0, wrong)) as string[], wrongLine: lines[wrong]?.number };
   }
+  yield { found: typed.slice(dash).filter((lease) => lease !== '-') };
 }
 
 /** Extracts the lease token from a line of stdin. Returns undefined if it has none. */

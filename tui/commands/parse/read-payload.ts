@@ -37,10 +37,13 @@ export interface PayloadLine {
 
 /**
  * Yields the non-blank lines without their line ends, grouped as they arrived. Reading may stop at a line that exceeds
- * the payload limit.
+ * `bytesMax`.
  * @throws CommandError `usage`, `file_unreadable`
  */
-export async function* readPayloadLines(source: PayloadSource): AsyncGenerator<PayloadLine[], void, undefined> {
+export async function* readPayloadLines(
+  source: PayloadSource,
+  bytesMax: number = limits.payloadBytesMax,
+): AsyncGenerator<PayloadLine[], void, undefined> {
   let rest: Buffer = Buffer.alloc(0);
   let number = 0;
   for await (const piece of decodePieces(open(source))) {
@@ -51,7 +54,7 @@ export async function* readPayloadLines(source: PayloadSource): AsyncGenerator<P
     if (lines.length > 0) yield lines;
     rest = whole.subarray(end);
     // One extra byte is allowed for the carriage return of a CRLF.
-    if (rest.length > limits.payloadBytesMax + 1) {
+    if (rest.length > bytesMax + 1) {
       yield [{ number: number + 1, bytes: rest, length: rest.length }];
       return;
     }

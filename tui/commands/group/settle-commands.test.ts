@@ -1,0 +1,46 @@
+import { PassThrough } from 'node:stream';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { limits } from '../../../proto/limits.ts';
+import { startCommandLine, withCommands } from '../test/with-commands.ts';
+
+/** Gives a command one line at a time, and waits for its result while stdin stays open. */
+async function feedSlowly(command: string, lines: readonly string[]): Promise<void> {
+  const stdin = new PassThrough();
+  const { shell, ended } = startCommandLine(command, { stdin });
+  for (const [index, line] of lines.entries()) {
+    stdin.write(`${line}\n`);
+    await waitUntil(`${command} has handled line ${index + 1}`, () => shell.out().split('\n').length > index + 1);
+  }
+  stdin.end();
+  const { exitCode, err } = await ended;
+  assert.is(exitCode, 0, err);
+}
+
+test('each line of stdin is sent or settled without waiting for the next', () =>
+  withCommands(async ({ run }) => {
+    for (const verb of ['ack', 'nack', 'reject', 'extend', 'release']) {
+      await run(`queue create ${verb} --lease 1h`);
+      await feedSlowly(`queue send ${verb} --lines -`, ['1', '2']);
+      const { out } = await run(`queue receive ${verb} --count 2`);
+      await feedSlowly(`queue ${verb} ${verb} -`, out.trim().split('\n'));
+    }
+  }));
+
+test('more leases than fit one request are settled, and so is the line of the largest message', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --lease 1h');
+    await run('queue send q --lines -', { stdin: '1\n'.repeat(limits.settleMax + 2) });
+    const [first, ...others] = (await run(`queue receive q --count ${limits.settleMax + 2}`)).rows;
+    await run(`queue ack q - ${first.lease}`, { stdin: others.map(({ lease }) => lease).join('\n') });
+    await run('queue send q -', { stdin: Buffer.alloc(limits.payloadBytesMax, '"') });
+    const { out } = await run('queue receive q');
+    const stdin = new PassThrough({ objectMode: true });
+    stdin.write(out.slice(0, -9));
+    stdin.end(out.slice(-9));
+    await run('queue ack q -', { stdin });
+    assert.is((await run('queue info q')).rows[0].counts.acked, limits.settleMax + 3);
+  }));
+
+test.run();

@@ -12,8 +12,15 @@ export function durationOf(typed: string): number | undefined {
   return Number.isSafeInteger(Math.round(ms)) ? Math.round(ms) : Number.POSITIVE_INFINITY;
 }
 
+/** Whether a text starts with a day that its month does not have. `Date` would read 31 February as a day in March. */
+export function hasImpossibleDay(text: string): boolean {
+  const day = /^\d{4}-\d\d-(\d\d)/.exec(text);
+  return day !== null && new Date(day[0]).getUTCDate() !== Number(day[1]);
+}
+
 /** Parses a date-time with a zone, a day (UTC), or a duration meaning "that long ago", into ms. Undefined if invalid. */
 export function timeOf(typed: string, now: number): number | undefined {
+  if (hasImpossibleDay(typed)) return undefined;
   const ms = new Date(instant.test(typed) ? typed : now - (durationOf(typed) ?? Number.NaN)).getTime();
   return Number.isNaN(ms) ? undefined : ms;
 }

@@ -12,8 +12,10 @@ export function toListQuery(
   { user }: Identity,
 ): ListGroups {
   checkMatch(rest.match);
-  if ([around, rest.cursor, rest.part].filter((given) => given !== undefined).length > 1)
-    throw invalidField('/query/part', 'goes with neither a cursor nor around, nor these together');
+  const places = { part: rest.part, around, cursor: rest.cursor };
+  const [first, second] = Object.entries(places).flatMap(([name, given]) => (given === undefined ? [] : name));
+  if (second !== undefined)
+    throw invalidField(`/query/${first}`, `cannot be combined with ${second}: leave one of them out`);
   return {
     limit: limits.pageLimitDefault,
     ...rest,
@@ -30,7 +32,10 @@ export function needsOverview({ search, why, seconds }: Omit<ListSubscriptionsQu
 /** Throws unless `match` is a valid name pattern. */
 export function checkMatch(match: string | undefined): void {
   if (match !== undefined && nameMatcher(match) === undefined)
-    throw invalidField('/query/match', 'has more than texts, ., .*, ^, $ and |');
+    throw invalidField(
+      '/query/match',
+      'is not a supported pattern: use part of a name, or an expression such as "^orders.*eu$|^bills"',
+    );
 }
 
 /** Builds the JSON response for a page of a list: its items and the cursor of the next page. */

@@ -18,4 +18,10 @@ test('other text is not a time, and neither is a time without a zone', () => {
   }
 });
 
+test('a day that its month does not have is not a time', () => {
+  for (const typed of ['2026-02-31', '2026-02-29', '2100-02-29T12:00Z', '2026-04-31T00:30:00+02:00', '2026-01-00'])
+    assert.is(instantOf(typed, now), undefined, typed);
+  assert.is(instantOf('2028-02-29T23:30:00-02:00', now), '2028-03-01T01:30:00.000Z');
+});
+
 test.run();

@@ -2,6 +2,7 @@ import { ExplainQuery, RouteExplanation } from '../../../../proto/http/explain.t
 import { PurgeResult } from '../../../../proto/http/queues.ts';
 import * as schemas from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { hasImpossibleDay } from '../../../../proto/typed-time.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { ReadTopic } from '../../../router/router.ts';
 import { routesOf } from '../describe-route.ts';
@@ -108,13 +109,14 @@ export const topicRoutes = [
 
 function toReadTopic({ from, order = 'oldest', filter, payloadText: _, ...rest }: schemas.ReadTopicQuery): ReadTopic {
   if (order === 'newest' && (from ?? rest.search ?? rest.cursor) !== undefined)
-    throw invalidField('/query/order', 'newest goes with none of from, search and cursor');
+    throw invalidField('/query/order', 'cannot be newest together with from, search or cursor: leave those out');
   return { ...rest, order, from: toStart(from ?? '0'), filter, limit: messageLimit(rest.limit) };
 }
 
 function toStart(from: string): ReadTopic['from'] {
   if (/^\d{1,15}$/.test(from)) return { offset: Number(from) };
-  const time = /^\d{4}-\d\d-\d\dT/.test(from) ? Date.parse(from) : Number.NaN;
-  if (Number.isNaN(time)) throw invalidField('/query/from', 'is no offset and no instant');
+  const time = /^\d{4}-\d\d-\d\dT/.test(from) && !hasImpossibleDay(from) ? Date.parse(from) : Number.NaN;
+  if (Number.isNaN(time))
+    throw invalidField('/query/from', 'is neither an offset nor a valid time: write one like 2030-01-31T12:00:00Z');
   return { time };
 }

@@ -111,15 +111,18 @@ export class SharedConsumer implements Source {
   }
 
   #take(delivery: Delivery): void {
-    const { id, lease } = delivery;
+    const { id, lease, leaseUntil, expiresAt = 0 } = delivery;
+    // A message that was leased after its expiry is a redriven dead letter. Its first time to live no longer applies.
+    const message =
+      expiresAt > 0 && expiresAt <= leaseUntil - leaseMs ? { ...delivery, expiresAt: undefined } : delivery;
     // A new leader hands out unacknowledged messages again. They must not be repeated on the same connection (§4.4).
     const sent = [...this.#inFlight.values()].find((message) => message.id === id);
-    if (sent === undefined) this.#unsent.push({ id, lease, publication: new Publication(delivery) });
+    if (sent === undefined) this.#unsent.push({ id, lease, publication: new Publication(message) });
     else sent.lease = lease;
   }
 
   #send({ id, lease, publication }: Held): void {
-    const { outbox } = this.#client;
+    const { outbox, context } = this.#client;
     const verdict = this.#subscription!.judge(publication.topic);
     if (verdict === 'forbidden') {
       this.#mustFind = true;
@@ -131,9 +134,10 @@ export class SharedConsumer implements Source {
     const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
     if (!outbox.publish(publication, how, packetId)) {
       outbox.free(packetId);
-      void this.#settle({
-        reject: [{ lease, reason: 'The message has expired, or is too large for the MQTT client.' }],
-      });
+      const { expiresAt = Number.POSITIVE_INFINITY } = publication.message;
+      // The leader ends an expired message as the subscription's `expiredTo` says.
+      if (expiresAt <= context.now()) void this.#settle({ release: [lease] });
+      else void this.#settle({ reject: [{ lease, reason: 'The message is too large for the MQTT client.' }] });
     } else if (packetId === 0) this.#ack(lease);
     else this.#inFlight.set(packetId, { id, lease });
   }

@@ -7,7 +7,7 @@ import { countOf } from '../count-of.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { CatalogRunner } from '../partition/partition-runner.ts';
-import type { After } from '../time/clock.ts';
+import { type After, withinTime } from '../time/clock.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
 /** How long a call waits for this node's replica of the metadata log to reach an offset. */
@@ -96,13 +96,11 @@ export class SharedCatalog {
     const deadline = runtime.steadyNow + copyWaitMs;
     while (runtime.catalog.log.highWatermark < end) {
       if (runtime.steadyNow >= deadline || runtime.notServing !== undefined) throw new BrokerError(otherwise);
-      await new Promise<void>((resolve) => {
-        const stopTimer = runtime.after(copyWaitMs, resolve);
-        runtime.onChange(() => {
-          stopTimer();
-          resolve();
-        });
+      let stopWatching = () => {};
+      await withinTime<void>(runtime.after, Math.ceil(deadline - runtime.steadyNow), (changed) => {
+        stopWatching = runtime.onChange(changed);
       });
+      stopWatching();
     }
   }
 }

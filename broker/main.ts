@@ -55,6 +55,8 @@ export interface NodeSettings {
   readonly allowedOrigins?: readonly string[];
   /** Addresses and ranges that webhooks may call although they are not public. */
   readonly webhookAllow?: readonly string[];
+  /** The most connections of all webhooks of this node. The default follows the limit on open files. */
+  readonly webhookConnections?: number | undefined;
   /** Calls per second that one user may make. Default: no limit. */
   readonly rateLimit?: number | undefined;
   /** How many of the busiest queues and subscriptions have metrics of their own; 0: no queue has any. Default 300. */
@@ -292,7 +294,14 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   await writeNodeFile(data, 'node.json', JSON.stringify(note));
   if (settings.localAdmin) await writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime));
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
-  const webhooks = new Webhooks({ runtime, router, guard: webhookGuard, clock, log });
+  const webhooks = new Webhooks({
+    runtime,
+    router,
+    guard: webhookGuard,
+    clock,
+    log,
+    connectionsMax: settings.webhookConnections,
+  });
   metrics.webhooks = webhooks;
   log.info({ addresses }, 'serving');
 

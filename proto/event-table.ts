@@ -65,6 +65,14 @@ export const eventTable = {
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
   schedule_skipped: { level: 'warn', text: 'The schedule {name} sent nothing to the queue {queue}: {reason}.' },
+  webhooks_limited: {
+    level: 'warn',
+    text: 'Webhooks wait for a connection: this node allows them {max}. Look for targets that do not answer, or raise --webhook-connections.',
+  },
+  webhooks_out_of_files: {
+    level: 'error',
+    text: 'Webhooks wait, because this node cannot open more files. Raise its limit on open files, or set --webhook-connections below {max}.',
+  },
   clock_set: {
     level: 'warn',
     text: 'The clock of this machine was set {change}. This node keeps its time for now. It follows the clock after a minute, in a cluster only if most machines agree. If the clock is wrong, correct it.',
@@ -93,6 +101,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'copies-are-missing': ['node_catching_up', 'node_in_sync', 'copies_moving', 'copies_moved', 'copies_fetched'],
   'dead-letters-pile-up': ['dead_letters'],
   'a-schedule-sends-nothing': ['schedule_skipped'],
+  'webhooks-wait': ['webhooks_limited', 'webhooks_out_of_files'],
   'leaders-change': ['leaders_changed', 'controller_changed'],
   'the-disk-is-full': ['disk_full', 'disk_has_room'],
   'the-store-is-slow-or-away': ['store_away', 'store_back'],

@@ -168,6 +168,8 @@ export const limits = {
   webhookConcurrencyDefault: 4,
   webhookConcurrencyMax: 100,
   webhookRequestsMax: 10_000,
+  /** A node's webhooks may by default use a quarter of its open files, but no more connections than this. */
+  webhookConnectionsDefaultMax: 2_048,
   /** A webhook's connection is closed when a response is longer than this. */
   webhookResponseBytesMax: 64 * 1024,
   usersMax: 100_000,

@@ -21,6 +21,8 @@ export interface Symptoms {
   webhookStopped?: { readonly owner: string };
   /** The webhook's target fails. `error` describes the latest failure. */
   webhookDown?: { readonly host: string; readonly error: string; readonly since: number };
+  /** The webhook waits for a connection, because its node allows only `max` for all webhooks. */
+  webhookWaiting?: { readonly node: string; readonly max: number };
   /** The oldest lease. */
   held?: { readonly consumer: string; readonly message: string; readonly since: number };
   /** A failed message that holds back `blocks` later messages of its key. */
@@ -144,6 +146,15 @@ const rules = [
       const { since, host, error } = symptoms.webhookDown!;
       const sentence = `Webhook ${host} is down: ${error}. ${count(ready)} waiting.`;
       return { since, facts: { host, error, ready }, sentence };
+    },
+  },
+  {
+    cause: 'webhook_waiting',
+    applies: ({ symptoms, counts }) => symptoms.webhookWaiting !== undefined && counts.ready > 0,
+    explain({ symptoms, counts: { ready } }) {
+      const { node, max } = symptoms.webhookWaiting!;
+      const sentence = `Webhook waits for a connection: all webhooks of ${node} share ${count(max)}. ${count(ready)} waiting.`;
+      return { facts: { node, max, ready }, sentence };
     },
   },
   {

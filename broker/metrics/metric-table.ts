@@ -57,6 +57,15 @@ export const nodeMetricTable = {
     help: 'Webhook requests that succeeded (status 2xx) or failed.',
     labels: ['outcome'],
   },
+  chasqui_webhook_connections: {
+    type: 'gauge',
+    help: 'Open connections to the targets of webhooks, including idle ones.',
+  },
+  chasqui_webhook_connections_max: {
+    type: 'gauge',
+    help: 'The limit on the connections of webhooks: --webhook-connections.',
+  },
+  chasqui_webhooks_waiting: { type: 'gauge', help: 'Webhooks that wait because of the limit on connections.' },
   chasqui_fold_entries: {
     type: 'gauge',
     help: 'Records in memory for all replicas on this node: groups, exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.',

@@ -19,13 +19,19 @@ function createMetrics<T extends Table>(table: T, registry: Registry): Metrics<T
   return Object.fromEntries(entries);
 }
 
+interface WebhookFigures {
+  readonly states: object;
+  readonly requests: object;
+  readonly load: { readonly connections: number; readonly max: number; readonly waiting: number };
+}
+
 const delayResolutionMs = 20;
 
 /** The Prometheus metrics of one node, as `metric-table.ts` declares them. */
 export class NodeMetrics {
   readonly mqtt = new MqttCounts();
   /** The node's webhooks. Undefined until the node serves. */
-  webhooks: { readonly states: object; readonly requests: object } | undefined;
+  webhooks: WebhookFigures | undefined;
   readonly #registry = new Registry();
   readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
   readonly #figures: () => NodeFigures;
@@ -88,6 +94,10 @@ export class NodeMetrics {
     setByLabel(metrics.chasqui_schedule_runs_skipped_total, 'reason', figures.scheduleRuns.skipped);
     setByLabel(metrics.chasqui_webhooks, 'state', this.webhooks?.states ?? {});
     setByLabel(metrics.chasqui_webhook_requests_total, 'outcome', this.webhooks?.requests ?? {});
+    const { connections = 0, max = 0, waiting = 0 } = this.webhooks?.load ?? {};
+    metrics.chasqui_webhook_connections.set(connections);
+    metrics.chasqui_webhook_connections_max.set(max);
+    metrics.chasqui_webhooks_waiting.set(waiting);
     const { packedBytes, ...entries } = figures.fold;
     setByLabel(metrics.chasqui_fold_entries, 'kind', entries);
     metrics.chasqui_fold_bytes.set(packedBytes);

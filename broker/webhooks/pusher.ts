@@ -7,20 +7,24 @@ import { BrokerError } from '../core/broker-error.ts';
 import { allowed, storedActor } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import { concurrencyOf } from '../core/group/group-options.ts';
-import type { Actor, Delivery, GroupCalls, SettleRequest } from '../router/router.ts';
+import type { Actor, Delivery, GroupCalls, ReceiveRequest, SettleRequest } from '../router/router.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { waitFor } from '../runtime/time/clock.ts';
 import { requestHeaders } from './request-headers.ts';
+import type { Holder, Slot, SlotPool } from './slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
-import type { WebhookClient } from './webhook-client.ts';
+import type { Answer, WebhookClient } from './webhook-client.ts';
 
 interface PusherTools {
   readonly runtime: NodeRuntime;
   readonly calls: GroupCalls;
   readonly client: WebhookClient;
+  readonly pool: SlotPool;
   readonly log: Logger;
   /** The node's counts of finished requests, for metrics. */
   readonly requests: { succeeded: number; failed: number };
+  /** Reports that a request was not sent, because the node could not open another file. */
+  onOutOfFiles(): void;
 }
 
 const consumerPrefix = 'webhook@';
@@ -41,6 +45,10 @@ export class Pusher {
   readonly #cancel = new AbortController();
   readonly #running: Promise<void>;
   #record: GroupRecord;
+  /** This webhook's identity in the pool. A new owner gets a new one. */
+  #holder: Holder;
+  /** Whether messages are waiting for slots of the pool. The next receive then takes its slots first. */
+  #takesSlotsFirst = false;
   #health = new TargetHealth();
   /** Ends the current wait, for messages or for the end of a pause. */
   #wait = new AbortController();
@@ -51,6 +59,7 @@ export class Pusher {
 
   constructor(record: GroupRecord, tools: PusherTools) {
     this.#record = record;
+    this.#holder = { owner: record.owner };
     this.#tools = tools;
     this.#consumer = `${consumerPrefix}${tools.runtime.name}`;
     setMaxListeners(0, this.#cancel.signal);
@@ -62,12 +71,15 @@ export class Pusher {
     const { owner, options } = this.#record;
     if (this.#consumingOwner() === undefined) return { webhookStopped: { owner } };
     const { outage } = this.#health;
-    return outage ? { webhookDown: { ...outage, host: new URL(options.webhook!.url).host } } : {};
+    if (outage) return { webhookDown: { ...outage, host: new URL(options.webhook!.url).host } };
+    const { pool, runtime } = this.#tools;
+    return pool.holdsBack(this.#holder) ? { webhookWaiting: { node: runtime.name, max: pool.max } } : {};
   }
 
   /** Applies a changed definition. The change may have fixed the webhook, so a target that is down is tried at once. */
   update(record: GroupRecord): void {
     if (record.catalogOffset === this.#record.catalogOffset) return;
+    if (record.owner !== this.#holder.owner) this.#holder = { owner: record.owner };
     this.#record = record;
     this.#health = new TargetHealth();
     this.#wait.abort();
@@ -92,30 +104,55 @@ export class Pusher {
     await Promise.all(this.#openRequests);
   }
 
-  /** Receives messages for the free slots and starts their requests. Waits if no slot is free. */
+  /** Receives as many messages as the concurrency allows, and starts their requests. */
   async #step(): Promise<void> {
-    const { runtime, calls } = this.#tools;
+    const { runtime, pool } = this.#tools;
     const record = this.#record;
     const actor = this.#consumingOwner();
     if (actor === undefined) return this.#pause(retryMs);
     if (this.#heldElsewhere !== 0) await this.#countHeldElsewhere(actor);
-    const max = this.#freeSlots();
+    const max = this.#requestsAllowed();
     const pauseMs = Math.ceil(this.#health.resumeAt - runtime.steadyNow);
     if (max === 0) return this.#pause(Math.max(pauseMs, 0) || retryMs);
+    // An idle webhook holds no slot. Otherwise many idle ones would use up the pool.
+    if (!this.#takesSlotsFirst) return this.#receive(actor, record, [], { max, waitMs: limits.waitMsMax });
+    // With a rate, the next message may be due later. Giving it back for lack of a slot would waste its turn.
+    const hasRate = Boolean(record.options.rate);
+    const slots = await pool.take(this.#holder, hasRate ? 1 : max, this.#wait.signal);
+    if (slots.length === 0) return;
+    return this.#receive(actor, record, slots, { max: slots.length, waitMs: hasRate ? limits.waitMsMax : 0 });
+  }
+
+  /** Receives messages and pushes them, using `slots` first. A message that gets no slot is released at once. */
+  async #receive(
+    actor: Actor,
+    record: GroupRecord,
+    slots: Slot[],
+    asked: Pick<ReceiveRequest, 'max' | 'waitMs'>,
+  ): Promise<void> {
+    const { runtime, calls, pool } = this.#tools;
     const leaseMs = Math.min(record.options.leaseMs + settleMs, limits.leaseMsMax);
-    const request = { max, leaseMs, waitMs: limits.waitMsMax, consumer: this.#consumer };
+    const request = { ...asked, leaseMs, consumer: this.#consumer };
     const askedAt = runtime.steadyNow;
-    const deliveries = await calls.receive(actor, record.name, request, this.#wait.signal);
-    // A stopping partition returns no messages at once. Without a pause, this loop would spin.
-    if (deliveries.length === 0 && runtime.steadyNow - askedAt < retryMs) return this.#pause(retryMs);
-    // The target, the definition or the owner's rights may have changed during the wait.
-    const isCurrent = runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
-    const slots = isCurrent && !this.#isStopping && this.#consumingOwner() ? this.#freeSlots() : 0;
-    for (const delivery of deliveries.slice(0, slots)) void this.#start(actor, delivery, leaseMs - settleMs);
-    const release = deliveries.slice(slots).map(({ lease }) => lease);
-    if (release.length === 0) return;
-    await this.#settle(actor, { release });
-    await this.#pause(retryMs);
+    const left: Delivery[] = [];
+    let mustPause: boolean;
+    try {
+      left.push(...(await calls.receive(actor, record.name, request, this.#wait.signal)));
+      // The target, the definition or the owner's rights may have changed during the wait.
+      const isCurrent = runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
+      const count =
+        isCurrent && !this.#isStopping && this.#consumingOwner() ? Math.min(left.length, this.#requestsAllowed()) : 0;
+      // A stopping partition returns no messages at once. Without a pause, the loop would spin.
+      mustPause = left.length === 0 ? asked.waitMs > 0 && runtime.steadyNow - askedAt < retryMs : count < left.length;
+      const hasBacklog = this.#takesSlotsFirst && left.length === asked.max;
+      slots.push(...pool.takeFree(this.#holder, count - slots.length));
+      this.#takesSlotsFirst = hasBacklog || slots.length < count;
+      for (const slot of slots.splice(0, count)) void this.#start(actor, left.shift()!, slot, leaseMs - settleMs);
+    } finally {
+      for (const slot of slots) pool.giveBack(slot);
+    }
+    if (left.length > 0) await this.#settle(actor, { release: left.map(({ lease }) => lease) });
+    if (mustPause) await this.#pause(retryMs);
   }
 
   /** The owner with their current rights. Undefined if they are disabled, or may not receive these messages. */
@@ -139,38 +176,54 @@ export class Pusher {
   }
 
   /** The number of requests that may start now. A target that is down gets one at a time. */
-  #freeSlots(): number {
+  #requestsAllowed(): number {
     const { outage, resumeAt } = this.#health;
     if (this.#tools.runtime.steadyNow < resumeAt) return 0;
-    const slots = concurrencyOf(this.#record.options.webhook) - (this.#heldElsewhere ?? 0);
-    return Math.max(0, (outage ? Math.min(slots, 1) : slots) - this.#openRequests.size);
+    const most = concurrencyOf(this.#record.options.webhook) - (this.#heldElsewhere ?? 0);
+    return Math.max(0, (outage ? Math.min(most, 1) : most) - this.#openRequests.size);
   }
 
-  /** Pushes a message in the background. It takes a slot until it is settled. */
-  async #start(actor: Actor, delivery: Delivery, timeoutMs: number): Promise<void> {
-    const request = this.#push(actor, delivery, timeoutMs).catch((error) => this.#logFault(error));
+  /** Pushes a message in the background. It counts towards the concurrency until it is settled. */
+  async #start(actor: Actor, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
+    const request = this.#push(actor, delivery, slot, timeoutMs).catch((error) => this.#logFault(error));
     this.#openRequests.add(request);
     await request;
     this.#openRequests.delete(request);
     this.#onRequestEnd();
   }
 
-  async #push(actor: Actor, delivery: Delivery, timeoutMs: number): Promise<void> {
-    const { runtime, client, log, requests } = this.#tools;
+  async #push(actor: Actor, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
+    const { runtime, log, requests, onOutOfFiles } = this.#tools;
     const { kind, name, options } = this.#record;
     const health = this.#health;
-    const url = new URL(options.webhook!.url);
-    const headers = requestHeaders(this.#record, delivery, { cluster: runtime.cluster.id, now: runtime.now });
-    const { signal } = this.#cancel;
-    const answer = await client.post({ url, headers, body: delivery.payload, timeoutMs, signal });
-    if (signal.aborted && 'error' in answer) return this.#settle(actor, { release: [delivery.lease] });
+    const answer = await this.#post(delivery, slot, timeoutMs);
+    if (answer === undefined) return this.#settle(actor, { release: [delivery.lease] });
     const before = health.outage;
     const settlement = health.judge(delivery, answer, runtime);
-    requests[settlement.ack ? 'succeeded' : 'failed']++;
-    const facts = { [kind]: name, host: url.host };
+    if ('isOutOfFiles' in answer) onOutOfFiles();
+    else requests[settlement.ack ? 'succeeded' : 'failed']++;
+    const facts = { [kind]: name, host: new URL(options.webhook!.url).host };
     if (health.outage && !before) log.warn({ ...facts, reason: health.outage.error }, 'a webhook is down');
     if (before && !health.outage) log.info(facts, 'a webhook works again');
     await this.#settle(actor, settlement);
+  }
+
+  /** Sends the request, and then gives its slot back. Undefined if a stop or the pool cancelled it. */
+  async #post(delivery: Delivery, slot: Slot, timeoutMs: number): Promise<Answer | undefined> {
+    const { runtime, client, pool } = this.#tools;
+    const cancelled = new AbortController();
+    const cancel = () => cancelled.abort();
+    slot.request = { startedAt: runtime.steadyNow, cancel };
+    this.#cancel.signal.addEventListener('abort', cancel);
+    try {
+      const url = new URL(this.#record.options.webhook!.url);
+      const headers = requestHeaders(this.#record, delivery, { cluster: runtime.cluster.id, now: runtime.now });
+      const answer = await client.post({ url, headers, body: delivery.payload, timeoutMs, signal: cancelled.signal });
+      return cancelled.signal.aborted && 'error' in answer ? undefined : answer;
+    } finally {
+      this.#cancel.signal.removeEventListener('abort', cancel);
+      pool.giveBack(slot);
+    }
   }
 
   /** Settles messages, and retries during a leader change. If that fails, their leases expire. */

@@ -49,6 +49,10 @@ export class TargetHealth {
     at: Moment,
   ): Partial<SettleRequest> {
     const { id, lease, attempt } = delivery;
+    if ('isOutOfFiles' in answer) {
+      this.resumeAt = Math.max(this.resumeAt, at.steadyNow + probePauseMs.first);
+      return { release: [lease] };
+    }
     const { status = 0, retryAfter } = 'status' in answer ? answer : {};
     const error = 'error' in answer ? answer.error : `HTTP ${status}`;
     const askedMs = retryAfterMs(retryAfter, at.now);

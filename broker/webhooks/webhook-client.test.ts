@@ -1,4 +1,6 @@
 // Every URL and every DNS answer here leads to a server of the test, so a broken guard reaches nothing else.
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type After, machineClock } from '../runtime/time/clock.ts';
@@ -15,7 +17,7 @@ function clientAllowing(...allowed: string[]) {
     world.timeOut = callback;
     return () => {};
   };
-  const client = new WebhookClient(new AddressGuard(allowed), after, async () => {
+  const client = new WebhookClient(new AddressGuard(allowed), after, 2, async () => {
     world.lookups += 1;
     return world.dns.map((address) => ({ address, family: address.includes(':') ? 6 : 4 }));
   });
@@ -27,7 +29,7 @@ function clientAllowing(...allowed: string[]) {
       timeoutMs: 1,
       signal: new AbortController().signal,
     });
-  return { world, post };
+  return { world, post, client };
 }
 
 test('a forbidden address gets no connection, whether the URL or DNS names it', () =>
@@ -99,6 +101,33 @@ test('a failed TLS handshake counts as no connection', () =>
   withTarget(async ({ port }) => {
     const answer = await clientAllowing('127.0.0.1').post(`https://localhost:${port}/`);
     assert.is('error' in answer && answer.wasConnected, false);
+  }));
+
+test('an idle connection is closed when another target needs its place', () =>
+  withTarget(async (target) => {
+    const { post, client } = clientAllowing('127.0.0.1');
+    // The client's resolver gives each name the address of the target.
+    for (const host of ['a', 'b', 'c', 'd']) {
+      await post(`http://${host}.localhost:${target.port}/`);
+      assert.ok(client.connections <= 2);
+    }
+    assert.is(target.connections, 4);
+  }));
+
+test('a process without a free file blames neither the address nor the name of a target', () =>
+  withTarget(async ({ port }) => {
+    const program = `
+      import { openSync } from 'node:fs';
+      import { AddressGuard } from '${new URL('address-guard.js', import.meta.url)}';
+      import { WebhookClient } from '${new URL('webhook-client.js', import.meta.url)}';
+      const client = new WebhookClient(new AddressGuard(['127.0.0.1']), () => () => {}, 2);
+      const { stdout } = process;
+      try { for (;;) openSync('/dev/null', 'r'); } catch {}
+      const post = (host) => client.post({ url: new URL('http://' + host + ':${port}'), headers: {}, body: '' });
+      stdout.write(JSON.stringify([await post('127.0.0.1'), await post('localhost')]));`;
+    const script = 'ulimit -n 128 && exec "$0" --input-type=module -e "$1"';
+    const { stdout } = await promisify(execFile)('sh', ['-c', script, process.execPath, program]);
+    assert.equal(JSON.parse(stdout), [{ isOutOfFiles: true }, { isOutOfFiles: true }]);
   }));
 
 test.run();

@@ -1,8 +1,11 @@
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
+import { closeSync, openSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import type { LookupFunction } from 'node:net';
+import { devNull } from 'node:os';
+import type { Duplex } from 'node:stream';
 import { limits } from '../../proto/limits.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { type AddressGuard, addressIn } from './address-guard.ts';
@@ -21,7 +24,9 @@ interface Post {
 /** The result of a request. `error` never contains the URL or text from the target. */
 export type Answer =
   | { readonly status: number; readonly retryAfter?: string | undefined }
-  | { readonly error: string; readonly wasConnected: boolean };
+  | { readonly error: string; readonly wasConnected: boolean }
+  /** The node could not open a connection. That says nothing about the target. */
+  | { readonly isOutOfFiles: true };
 
 /** An idle connection is closed after this time. Many servers close theirs after 5 s. */
 const idleMs = 4_000;
@@ -34,18 +39,40 @@ const errorTexts: Readonly<Record<string, string>> = {
   ECONNRESET: 'connection closed without an answer',
 };
 
+const isOutOfFiles = (code?: string) => code === 'EMFILE' || code === 'ENFILE';
 const errorWith = (code: string) => Object.assign(new Error(code), { code });
-const failure = (code: string, wasConnected: boolean): Answer => ({ error: errorTexts[code] ?? code, wasConnected });
+const failure = (code: string, wasConnected: boolean): Answer =>
+  isOutOfFiles(code) ? { isOutOfFiles: true } : { error: errorTexts[code] ?? code, wasConnected };
+
+/** The error of opening a file, if the node has none left. The system's resolver then says that a name is unknown. */
+function outOfFiles(): Error | undefined {
+  try {
+    closeSync(openSync(devNull, 'r'));
+  } catch (error) {
+    if (isOutOfFiles((error as NodeJS.ErrnoException).code)) return error as Error;
+  }
+  return undefined;
+}
 
 /** Sends the requests of webhooks. It connects only to addresses that the guard allows, and follows no redirect. */
 export class WebhookClient {
   readonly #guard: AddressGuard;
   readonly #after: After;
   readonly #agents: { readonly http: http.Agent; readonly https: https.Agent };
+  readonly #connectionsMax: number;
+  /** The open connections, including idle ones. */
+  readonly #connections = new Set<Duplex>();
 
-  constructor(guard: AddressGuard, after: After, resolve: Resolver = (name) => lookup(name, { all: true })) {
+  /** The caller keeps its open requests within `connectionsMax`. The client closes idle connections to make room. */
+  constructor(
+    guard: AddressGuard,
+    after: After,
+    connectionsMax: number,
+    resolve: Resolver = (name) => lookup(name, { all: true }),
+  ) {
     this.#guard = guard;
     this.#after = after;
+    this.#connectionsMax = connectionsMax;
     // The socket connects to exactly the checked addresses, so a second DNS answer cannot change them.
     const checkedLookup: LookupFunction = (hostname, _options, done) => {
       resolve(hostname).then(
@@ -53,11 +80,16 @@ export class WebhookClient {
           const allowed = found.filter(({ address }) => guard.allows(address));
           done(allowed.length === 0 ? errorWith('FORBIDDEN_ADDRESS') : null, allowed);
         },
-        (error) => done(error, []),
+        (error) => done(outOfFiles() ?? error, []),
       );
     };
     const options = { keepAlive: true, timeout: idleMs, autoSelectFamily: true, lookup: checkedLookup };
     this.#agents = { http: new http.Agent(options), https: new https.Agent(options) };
+    for (const agent of Object.values(this.#agents)) this.#limitConnections(agent);
+  }
+
+  get connections(): number {
+    return this.#connections.size;
   }
 
   /** Sends a POST request. A network failure resolves with an `error`. */
@@ -81,6 +113,23 @@ export class WebhookClient {
 
   close(): void {
     for (const agent of Object.values(this.#agents)) agent.destroy();
+  }
+
+  #limitConnections(agent: http.Agent): void {
+    const connect = agent.createConnection.bind(agent);
+    agent.createConnection = (...given) => {
+      if (this.#connections.size >= this.#connectionsMax) this.#makeRoom();
+      const socket = connect(...given)!;
+      this.#connections.add(socket);
+      return socket.once('close', () => this.#connections.delete(socket));
+    };
+  }
+
+  /** Closes an idle connection, unless another connection is closing already. */
+  #makeRoom(): void {
+    const idle = () => Object.values(this.#agents).flatMap(({ freeSockets }) => Object.values(freeSockets).flat());
+    const socket = [...this.#connections].find(({ destroyed }) => destroyed) ?? idle().find((one) => !one!.destroyed);
+    if (socket !== undefined) this.#connections.delete(socket.destroy());
   }
 
   #open({ url, headers, signal }: Post): http.ClientRequest {

@@ -7,6 +7,7 @@ import { webhookSymptoms } from '../runtime/queries/group-health.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import type { AddressGuard } from './address-guard.ts';
 import { Pusher } from './pusher.ts';
+import { defaultSlots, SlotPool } from './slot-pool.ts';
 import { WebhookClient } from './webhook-client.ts';
 
 interface NodeParts {
@@ -15,9 +16,15 @@ interface NodeParts {
   readonly guard: AddressGuard;
   readonly clock: Clock;
   readonly log: Logger;
+  /** The most connections of all webhooks together. The default follows the limit on open files. */
+  readonly connectionsMax?: number | undefined;
 }
 
 const tickMs = 100;
+/** The most pushers that start in one tick. Each reads messages at once, which would hold up the node's clients. */
+const startsMax = 50;
+/** The shortest time between two events about the same shortage. */
+const reportEveryMs = 600_000;
 
 /**
  * Starts and stops the pushers of this node. A webhook has one pusher in the cluster, on the leader of one of its
@@ -29,6 +36,9 @@ export class Webhooks {
   readonly #node: NodeParts;
   readonly #ports: PartitionPorts;
   readonly #client: WebhookClient;
+  readonly #pool: SlotPool;
+  /** The monotonic time before which each event is not reported again. */
+  readonly #quietUntil = { webhooks_limited: 0, webhooks_out_of_files: 0 };
   readonly #stopTicking: () => void;
   /** All queues and subscriptions of the cluster that have a webhook, by id. */
   readonly #records = new Map<number, GroupRecord>();
@@ -43,7 +53,8 @@ export class Webhooks {
   constructor(node: NodeParts) {
     this.#node = node;
     this.#ports = new PartitionPorts(node.runtime);
-    this.#client = new WebhookClient(node.guard, node.runtime.after);
+    this.#pool = new SlotPool(node.connectionsMax ?? defaultSlots(), () => node.clock.steady());
+    this.#client = new WebhookClient(node.guard, node.runtime.after, this.#pool.max);
     this.#stopTicking = node.clock.every(tickMs, () => this.#tick());
   }
 
@@ -53,6 +64,11 @@ export class Webhooks {
     for (const { symptoms } of this.#pushers.values())
       states[symptoms.webhookStopped ? 'stopped' : symptoms.webhookDown ? 'down' : 'working']++;
     return states;
+  }
+
+  /** The open connections, their limit, and the number of webhooks that wait because of it. */
+  get load() {
+    return { connections: this.#client.connections, max: this.#pool.max, waiting: this.#pool.waiting };
   }
 
   /** Stops all pushers. Open requests get a few seconds to end. */
@@ -66,11 +82,24 @@ export class Webhooks {
   #tick(): void {
     this.#readCatalog();
     if (this.#records.size + this.#pushers.size === 0) return;
+    this.#pool.tick();
+    if (this.#pool.waiting > 0) this.#report('webhooks_limited');
     const leaders = this.#ports.all.map(({ partition }) => this.#leaderOf(partition));
     if (this.#leaders?.every((leader, index) => leader === leaders[index])) return;
     this.#leaders = leaders;
     for (const id of this.#pushers.keys()) if (!this.#records.has(id)) this.#stop(id);
-    for (const record of this.#records.values()) this.#assign(record);
+    const pushersMax = this.#pushers.size + startsMax;
+    for (const record of this.#records.values()) {
+      if (this.#pushers.size < pushersMax || this.#pushers.has(record.id)) this.#assign(record);
+      else this.#leaders = undefined;
+    }
+  }
+
+  #report(code: 'webhooks_limited' | 'webhooks_out_of_files'): void {
+    const { runtime } = this.#node;
+    if (runtime.steadyNow < this.#quietUntil[code]) return;
+    this.#quietUntil[code] = runtime.steadyNow + reportEveryMs;
+    runtime.events.note(code, { max: this.#pool.max });
   }
 
   #readCatalog(): void {
@@ -104,7 +133,16 @@ export class Webhooks {
       return;
     }
     const calls = kind === 'queue' ? router.queues : router.subscriptions;
-    const tools = { runtime, calls, log, client: this.#client, requests: this.requests };
+    const onOutOfFiles = () => this.#report('webhooks_out_of_files');
+    const tools = {
+      runtime,
+      calls,
+      log,
+      onOutOfFiles,
+      client: this.#client,
+      pool: this.#pool,
+      requests: this.requests,
+    };
     const pusher = this.#pushers.get(id) ?? new Pusher(record, tools);
     this.#pushers.set(id, pusher);
     pusher.update(record);

@@ -56,6 +56,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     paused: own('resume'),
     webhook_stopped: own('info'),
     webhook_down: own('info'),
+    webhook_waiting: ['cluster', 'events'],
     no_consumers: own('receive'),
     held_too_long: ['message', 'status', String(facts.message)],
     blocked_key: own('browse', '--state', 'blocking'),

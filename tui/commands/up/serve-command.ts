@@ -27,6 +27,7 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
       'allow-origin': settings.allowedOrigins,
       'trusted-proxies': trustedProxies,
       'webhook-allow': settings.webhookAllow,
+      'webhook-connections': settings.webhookConnections,
       'admin-password-file': adminPasswordFile,
       'accept-weak-durability': acceptWeakDurability,
       'accept-storage': acceptStorage,

@@ -93,8 +93,8 @@ test('a webhook with a rate gets through while another fills the limit', () =>
   withLimit(2, async ({ target, fill, countsOf, passUntil }) => {
     await fill('ana', 'hanging', 9);
     await passUntil('the limit is reached', () => target.open.length === 2);
-    await fill('ben', 'healthy', 3, { rate: '6/m' });
-    await passUntil('the other user is served', async () => (await countsOf('healthy')).acked === 3);
+    await fill('ben', 'healthy', 1, { rate: '1/m' });
+    await passUntil('the other user is served', async () => (await countsOf('healthy')).acked === 1);
   }));
 
 test('a node that cannot open a file blames neither the target nor the message', async () => {

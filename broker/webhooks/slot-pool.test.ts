@@ -1,8 +1,8 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { defaultSlots, type Slot, SlotPool } from './slot-pool.ts';
 
+const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 const { signal } = new AbortController();
 
 /** A pool on a manual clock. Its webhooks want to keep their whole concurrency open, and no request ends by itself. */

@@ -1,9 +1,10 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { TestClock } from '../test/with-runtime.ts';
 import { afterOn } from '../time/clock.ts';
 import { SharedCatalog } from './shared-catalog.ts';
+
+const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
 test('a wait for the catalog ends after 5 s, even if the node changes in between', async () => {
   const clock = new TestClock();

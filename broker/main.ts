@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import pino, { type Logger } from 'pino';
+import type { Logger } from 'pino';
 import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
 import { openStorage } from '../storage-adapters/open-storage.ts';
@@ -25,6 +25,7 @@ import { StoreGuard } from './runtime/store/store-guard.ts';
 import { afterOn, withinTime } from './runtime/time/clock.ts';
 import { keepTime } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
+import { createLog } from './start/create-log.ts';
 import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
 import { keepNode, type RunningNode } from './start/keep-node.ts';
 import { keepAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
@@ -57,6 +58,8 @@ export interface NodeSettings {
   readonly allowedOrigins?: readonly string[];
   /** Addresses and ranges that webhooks may call although they are not public. */
   readonly webhookAllow?: readonly string[];
+  /** The most connections of all webhooks of this node. The default follows the limit on open files. */
+  readonly webhookConnections?: number | undefined;
   /** Calls per second that one user may make. Default: no limit. */
   readonly rateLimit?: number | undefined;
   /** How many of the busiest queues and subscriptions have metrics of their own; 0: no queue has any. Default 300. */
@@ -147,7 +150,7 @@ type NodeParts = Awaited<ReturnType<typeof assembleNode>>;
 /** Creates the parts of a node and connects them. The store is not opened yet. */
 async function assembleNode(settings: NodeSettings, storage: StorageAdapter | undefined) {
   const clock = new NodeClock();
-  const log = pino({ level: settings.logLevel, base: { node: settings.node } }, pino.destination(2));
+  const log = createLog(settings.node, settings.logLevel);
   const plugins = await loadPlugins(settings.plugins ?? []);
   const listeners = settings.listen.map((address) => findListener(address, plugins));
   const files = readFiles(settings);
@@ -327,7 +330,14 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   // Local commands find the node by this file. The cluster id stays when the address changes.
   await writeNodeFile(data, 'node.json', JSON.stringify(note));
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
-  const webhooks = new Webhooks({ runtime, router, guard: webhookGuard, clock, log });
+  const webhooks = new Webhooks({
+    runtime,
+    router,
+    guard: webhookGuard,
+    clock,
+    log,
+    connectionsMax: settings.webhookConnections,
+  });
   metrics.webhooks = webhooks;
   log.info({ addresses }, 'serving');
 

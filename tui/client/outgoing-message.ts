@@ -8,6 +8,7 @@ import {
   type OptionSpec,
   topicMessageOptions,
 } from '../../proto/options.ts';
+import { hasImpossibleDay } from '../../proto/typed-time.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
 
@@ -146,6 +147,8 @@ function integer(value: unknown, name: string, min: number, max: number): string
 function encodeInstant(value: unknown): string {
   const instant = value instanceof Date ? value : new Date(typeof value === 'string' ? value : Number.NaN);
   if (Number.isNaN(instant.getTime())) throw wrongField('/deliverAt', 'is neither a Date nor RFC 3339 text');
+  if (typeof value === 'string' && hasImpossibleDay(value))
+    throw wrongField('/deliverAt', 'is a day that does not exist');
   return JSON.stringify(instant.toISOString());
 }
 

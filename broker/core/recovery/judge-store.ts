@@ -70,16 +70,16 @@ export function judgeStore(store: JudgedStore, view: CoordinatorView): 'join' | 
   return verdict === 'join' && isStopped ? 'recovering' : verdict;
 }
 
-function judgeWithoutCluster({ note, logs }: JudgedStore, { announcements }: CoordinatorView): 'join' | WaitReason {
-  if (note.place !== undefined && logs.length > 0) return 'missing';
+function judgeWithoutCluster({ note }: JudgedStore, { announcements }: CoordinatorView): 'join' | WaitReason {
+  if (note.place !== undefined) return 'missing';
   return announcements.some(({ reason }) => reason === 'missing') ? 'othersWait' : 'join';
 }
 
 function judgeRecords(store: JudgedStore, view: CoordinatorView): 'join' | 'adopt' | WaitReason {
   const { note, logs, clusterId } = store;
   const { cluster, history } = view;
-  if (logs.length === 0) return 'join';
   if (clusterId !== undefined && clusterId !== cluster?.id) return 'foreign';
+  if (logs.length === 0) return 'join';
   if (note.history.id !== history.id) {
     if (history.stores.some(({ token }) => token === note.token)) return 'adopt';
     return note.history.recoveries > history.recoveries ? 'older' : 'leftOut';

@@ -103,7 +103,7 @@ export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: C
   for (;;) {
     const cluster = await new Promise<ClusterRecord | undefined>((resolve) => coordinator.readCluster(resolve));
     if (cluster !== undefined) return cluster;
-    if (store.replicas.length > 0 && store.note.place !== undefined) throw new RecordsDistrusted();
+    if (store.note.place !== undefined) throw new RecordsDistrusted();
     if (store.replicas.length > 0 && store.cluster !== undefined) {
       const adopted = { ...birth(), id: store.cluster.id, partitions: store.cluster.partitions };
       const identity = { storageId: store.storageId, partitions: store.replicas };

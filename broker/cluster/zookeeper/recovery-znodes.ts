@@ -64,16 +64,17 @@ export class RecoveryZnodes {
     report: StoreReport | undefined,
   ): Promise<ProposalOutcome> {
     const path = `${this.#paths.announcements}/${this.#node}`;
-    const old = [...((await session.exists(path)) ? [path] : []), ...(await this.#reportParts(session, this.#node))];
-    const steps = [old.map((path): ZnodeChange => ({ type: 'remove', path }))];
+    const removal = (path: string): ZnodeChange => ({ type: 'remove', path });
+    const steps = [(await this.#reportParts(session, this.#node)).map(removal)];
     const packed = report === undefined ? nothing : gzipSync(JSON.stringify(report));
     for (let part = 0; part * reportPartBytes < packed.length; part++) {
       const data = packed.subarray(part * reportPartBytes, (part + 1) * reportPartBytes);
       steps.push([{ type: 'create', path: `${this.#paths.reports}/${this.#node}.${part}`, data, isEphemeral: true }]);
     }
-    // The announcement comes last: it says that the report is complete.
-    if (announcement !== undefined)
-      steps.push([{ type: 'create', path, data: encode(announcement), isEphemeral: true }]);
+    // The announcement is replaced last and in one step: it says that the report is complete, and must never be absent.
+    const last = (await session.exists(path)) ? [removal(path)] : [];
+    if (announcement !== undefined) last.push({ type: 'create', path, data: encode(announcement), isEphemeral: true });
+    steps.push(last);
     for (const step of steps) if (step.length > 0 && (await session.change(step)) !== 'done') return 'refused';
     return 'done';
   }

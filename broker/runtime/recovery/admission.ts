@@ -3,6 +3,7 @@ import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes }
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
 import {
+  type Announcement,
   type CoordinatorView,
   type JudgedStore,
   judgeStore,
@@ -94,6 +95,7 @@ export class Admission {
     if (node !== name && storageId === store.storageId) throw storeOfAnotherNode(node);
     for (;;) {
       const view = await this.#inspect();
+      this.#dropOvertakenNote(view);
       const verdict = judgeStore(this.#judged(), view);
       if (verdict === 'join') {
         calls.guard(() => {
@@ -200,6 +202,15 @@ export class Admission {
     return { storageId, clusterId: cluster?.id, note: { ...note, records: this.#records() }, logs: [...logs.values()] };
   }
 
+  /** Forgets the note's records if an older release, which keeps no note, has since joined these with this store. */
+  #dropOvertakenNote({ stores, history }: CoordinatorView): void {
+    const { name, identity } = this.#tools;
+    const { note } = this.#store;
+    const { boot = '', bootSequence = 0 } = stores.get(name) ?? {};
+    const isOvertaken = note.place && identity.boots.includes(boot) && bootSequence > note.bootSequence;
+    if (isOvertaken) this.#store.note = { ...note, history, stamp: 0, records: {} };
+  }
+
   /** Refuses a clone of a running node. Its registration would replace that of the original, which would then stop. */
   async #refuseTwin({ cluster, history, nodes }: CoordinatorView): Promise<void> {
     const { name, address, network } = this.#tools;
@@ -256,12 +267,12 @@ export class Admission {
       throw new StorageError('in_use', `The store belongs to cluster ${cluster?.id}, and this is ${view.cluster?.id}.`);
     }
     const sentence = waitText(reason, place, note.place);
-    if (sentence !== this.waiting) {
+    await this.#announce(view, reason, () => {
+      if (sentence === this.waiting) return;
       this.waiting = sentence;
       events.note('node_waits', { reason: sentence });
       onWaiting?.(sentence);
-    }
-    await this.#announce(view, reason);
+    });
   }
 
   /** Checks the records again after a recovery has begun or ended, and reports the copies that a revival asks for. */
@@ -277,19 +288,18 @@ export class Admission {
     await this.#announce(view, undefined);
   }
 
-  /** Tells `cluster recover` that this node is there, and gives it the report that it asks for. */
-  async #announce({ request, announcements }: CoordinatorView, reason: WaitReason | undefined): Promise<void> {
+  /** Tells `cluster recover` that this node is there, calls `announced`, and then gives the report that it asks for. */
+  async #announce(view: CoordinatorView, reason: WaitReason | undefined, announced = () => {}): Promise<void> {
     const { name: node, calls } = this.#tools;
-    const publish = (...content: [Parameters<RecoveryCalls['announce']>[0], StoreReport?]) =>
-      new Promise((resolve) => calls.announce(content[0], content[1], resolve));
+    const { request, announcements } = view;
+    const publish = (announcement: Announcement | undefined, report?: StoreReport) =>
+      new Promise((resolve) => calls.announce(announcement, report, resolve));
     const known = announcements.find((one) => one.node === node);
-    if (reason === undefined && request === undefined) {
-      if (known !== undefined) await publish(undefined);
-      return;
-    }
-    if (known !== undefined && known.reason === reason && known.answered === request?.id) return;
-    await publish({ node, reason });
-    if (request === undefined) return;
+    const isNeeded = reason !== undefined || request !== undefined;
+    const isCurrent = known ? isNeeded && known.reason === reason && known.answered === request?.id : !isNeeded;
+    if (!isCurrent) await publish(isNeeded ? { node, reason } : undefined);
+    announced();
+    if (isCurrent || request === undefined) return;
     const report = reason === undefined ? await this.#reportRunning(request.partitions ?? []) : await this.#reportAll();
     await publish({ node, reason, answered: request.id }, report);
   }

@@ -36,6 +36,8 @@ export type ServerMode = 'standalone' | 'leader' | 'follower';
 export class ZooKeeperServer {
   readonly id: number;
   readonly clientPort: number;
+  /** The folder with the server's snapshots and transaction logs. It may be replaced while the server is down. */
+  readonly data: string;
   readonly #host: string;
   readonly #command: readonly string[];
   readonly #config: string;
@@ -48,6 +50,7 @@ export class ZooKeeperServer {
     this.#command = command;
     this.clientPort = clientPort;
     const data = join(folder, 'data');
+    this.data = join(data, 'version-2');
     mkdirSync(data, { recursive: true });
     writeFileSync(join(data, 'myid'), `${id}\n`);
     this.#config = join(folder, 'zoo.cfg');

@@ -1,0 +1,75 @@
+import * as assert from 'uvu/assert';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { type Operator, withOperator } from './with-operator.ts';
+
+const noCluster = /ZooKeeper has no cluster at zookeeper:\/\/\S+\/chasqui, and this store is a member/;
+
+/** Tests the mishaps with ZooKeeper one after another, on one cluster of `count` nodes. */
+export function testLostRecords(count: number): void {
+  const test = testUnless(missingPackage(...zookeeperPackages));
+  test(`${count} nodes keep every confirmed message when ZooKeeper is emptied, or its path is mistyped`, () =>
+    withOperator(async (operator) => {
+      await operator.found(count);
+      await operator.send(50);
+      await emptiedWhileInSync(operator);
+      await emptiedWhileOneIsBehind(operator, 'SIGTERM');
+      await emptiedWhileOneIsBehind(operator, 'SIGKILL');
+      await mistypedPath(operator);
+    }));
+  test.run();
+}
+
+async function emptiedWhileInSync(operator: Operator): Promise<void> {
+  await operator.replaceZooKeeperData();
+  for (const node of operator.nodes.values()) await node.waits(noCluster);
+  await recoverAll(operator);
+}
+
+/** The node that lacks the later messages starts first, and is offered new ones. */
+async function emptiedWhileOneIsBehind(operator: Operator, signal: NodeJS.Signals): Promise<void> {
+  const others = operator.names.slice(1);
+  await operator.stop(['n1'], signal);
+  await operator.send(50);
+  await operator.stop(others, signal);
+  await operator.replaceZooKeeperData();
+  await (await operator.launch('n1', '--expect-nodes', '1')).waits(noCluster);
+  await expectRefusal(operator, 'n1');
+  for (const name of others) await operator.launch(name);
+  for (const name of others) await operator.node(name).waits(noCluster);
+  await recoverAll(operator);
+}
+
+async function mistypedPath(operator: Operator): Promise<void> {
+  const typo = operator.ensemble.url('/chasqi');
+  await operator.stop(['n1']);
+  await operator.send(25);
+  const reason = await (await operator.launch('n1', '--coordinator', typo)).waits(/no cluster at \S+\/chasqi,/);
+  assert.match(reason, `which it joined at ${operator.ensemble.url('/chasqui')}. Correct --coordinator`);
+  await expectRefusal(operator, 'n1');
+  const refused = await operator.recover('--coordinator', typo, '--wait', '0s');
+  assert.is(refused.exitCode, 6, refused.errors);
+  assert.match(refused.errors, `The cluster is running at ${operator.ensemble.url('/chasqui')}. Start n1 with`);
+  await operator.stop(['n1']);
+  await operator.start(['n1']);
+  await operator.inSync();
+  assert.equal((await operator.recover()).rows, [{ recovered: false }]);
+  // Other copies take over, and must hold the same messages.
+  await operator.stop(['n2']);
+  await operator.expectAll();
+}
+
+async function expectRefusal(operator: Operator, name: string): Promise<void> {
+  const { address } = operator.node(name);
+  const headers = { authorization: `Bearer ${operator.token}`, 'content-type': 'application/json' };
+  const body = JSON.stringify({ messages: [{ payload: 'never confirmed' }] });
+  assert.is((await fetch(`${address}/v1/queues/q0/messages`, { method: 'POST', headers, body })).status, 503);
+  assert.is((await fetch(`${address}/healthz`)).status, 200);
+}
+
+async function recoverAll(operator: Operator): Promise<void> {
+  await operator.follow('troubleshooting', 'ZooKeeper has lost its data', 'n1');
+  await operator.ready();
+  await operator.inSync();
+  await operator.expectAll();
+}

@@ -1,0 +1,3 @@
+import { testLostRecords } from './lost-records.ts';
+
+testLostRecords(3);

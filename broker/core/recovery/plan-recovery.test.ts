@@ -1,0 +1,253 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { member } from '../replica/test/replica-rig.ts';
+import { lostPartitions, planRecovery, type RecoveryPlan } from './plan-recovery.ts';
+import type { CopyContent, ReportedDefinition, StoreReport } from './store-report.ts';
+import {
+  cluster,
+  contentOf,
+  copyOf,
+  emptyReportOf,
+  everywhere,
+  historyOf,
+  noFacts,
+  olderReleaseReportOf,
+  recordMap,
+  recordOn,
+  reportOf,
+  viewOf,
+} from './test/reports.ts';
+
+const nodes = ['a', 'b', 'c'];
+const plan = (...reports: StoreReport[]) => planRecovery({ id: 'r' }, viewOf(), reports, noFacts);
+const risksOf = ({ partitions }: RecoveryPlan) => partitions.map(({ risk }) => risk);
+const cutsOf = ({ change }: RecoveryPlan) =>
+  Object.fromEntries(change.history.stores.map((one) => [one.token, one.cuts]));
+const epochsOf = ({ change }: RecoveryPlan) => [...change.records.values()].map(({ record }) => record.leaderEpoch);
+const damaged = (partition: number, committed = 0) =>
+  copyOf(partition, 10, { 1: 0 }, { content: undefined, committed });
+const onlyOn = (names: string) => `confirmed messages may be only on ${names}`;
+const allSafe = [undefined, undefined, undefined];
+const queue = (id: number, ...partitions: number[]): ReportedDefinition => ({
+  id,
+  kind: 'queue',
+  name: `q${id}`,
+  partitions,
+});
+const holding = (partition: number, content: Partial<CopyContent>) =>
+  copyOf(partition, 10, { 1: 0 }, { content: contentOf(content) });
+
+test('the newest log of each partition wins, and only the winner starts in sync', () => {
+  const made = plan(
+    reportOf('a', [copyOf(1, 12, { 1: 0, 2: 10 })]),
+    reportOf('b', [copyOf(1, 30), copyOf(2, 11)]),
+    reportOf('c', [copyOf(0, 11)]),
+  );
+  assert.equal(
+    made.partitions.map(({ node }) => node),
+    ['c', 'a', 'b'],
+  );
+  assert.equal([made.answered, made.missing, risksOf(made)], [nodes, [], allSafe]);
+  assert.equal(made.change.records.get(1), {
+    version: 0,
+    record: {
+      ...{ leader: undefined, leaderIncarnation: undefined, leaderEpoch: 1_000_000, inSync: [member('a')] },
+      ...{ replicas: nodes, target: undefined, minInSync: 2, minInSyncWanted: 2, nonce: 'recovery r' },
+    },
+  });
+});
+
+test('equal logs spread their winners over the nodes', () => {
+  assert.equal(
+    plan(...nodes.map((node) => reportOf(node))).partitions.map(({ node }) => node),
+    nodes,
+  );
+});
+
+test('a partition stays on the nodes that held it', () => {
+  const records = everywhere(recordOn(['a', 'b', 'd']));
+  const made = plan(...['a', 'b', 'c', 'd'].map((node) => reportOf(node, [], { records })));
+  assert.equal(made.change.records.get(1)!.record.replicas, ['b', 'd', 'a']);
+});
+
+test('a partition is safe only while fewer nodes are missing than its minInSync', () => {
+  assert.equal(risksOf(plan(reportOf('a'), reportOf('b'))), allSafe);
+  assert.equal(risksOf(plan(reportOf('a'))), new Array(3).fill(onlyOn('b, c')));
+  const records = { ...everywhere(recordOn(nodes)), 2: recordOn(nodes, { minInSync: 1 }) };
+  const made = plan(reportOf('a', [], { records }), reportOf('b', [], { records }));
+  assert.equal(risksOf(made), [undefined, undefined, onlyOn('c')]);
+});
+
+test('a wiped, restored or replaced store counts as missing', () => {
+  const restored = { ...reportOf('b'), storageId: 'b-new' };
+  const replaced = { ...reportOf('b', [], { storageId: 'b-new' }), storageId: 'b-new' };
+  for (const b of [emptyReportOf('b'), restored, replaced]) {
+    assert.equal(risksOf(plan(reportOf('a'), b, reportOf('c'))), allSafe);
+    assert.equal(risksOf(plan(reportOf('a'), b)), new Array(3).fill(onlyOn('b, c')));
+  }
+});
+
+test('a damaged or doubtful copy counts as missing only in its own partition', () => {
+  for (const b of [reportOf('b', [damaged(1)]), reportOf('b', [], { doubtful: [1] })]) {
+    assert.equal(risksOf(plan(reportOf('a'), b)), [undefined, onlyOn('b, c'), undefined]);
+  }
+});
+
+test('a restored store wins if it has the newest log', () => {
+  const made = plan(reportOf('a'), reportOf('b'), { ...reportOf('c', [copyOf(1, 11)]), storageId: 'c-new' });
+  assert.equal(made.change.records.get(1)!.record.inSync, [{ node: 'c', storageId: 'c-new' }]);
+});
+
+test('a partition is not safe when two copies have committed different entries', () => {
+  const made = plan(
+    reportOf('a', [copyOf(1, 20, { 1: 0 }, { committed: 20 })]),
+    reportOf('b', [copyOf(1, 15, { 1: 0, 2: 10 })]),
+    reportOf('c'),
+  );
+  assert.equal(risksOf(made), [undefined, 'no intact copy has all messages that the others have confirmed', undefined]);
+});
+
+test('a partition is not safe when only a damaged copy has its committed entries', () => {
+  const made = plan(reportOf('a', [damaged(1, 10)]), reportOf('b', [copyOf(1, 9)]), reportOf('c', [copyOf(1, 9)]));
+  assert.is(risksOf(made)[1], 'no intact copy has all messages that the others have confirmed');
+});
+
+test('the new epochs are above those of every log, every note and the coordinator', () => {
+  const accepted = reportOf('a', [copyOf(2, 10, { 1: 0 }, { currentEpoch: 1_000_000 })]);
+  assert.equal(epochsOf(plan(accepted)), new Array(3).fill(2_000_000));
+  const noted = reportOf('a', [], { records: { 1: recordOn(nodes, { leaderEpoch: 2_000_003 }) } });
+  assert.equal(epochsOf(plan(noted)), new Array(3).fill(3_000_000));
+  const view = viewOf({ cluster, records: recordMap({ 1: recordOn(nodes, { leaderEpoch: 3_999_999 }, 7) }) });
+  const made = planRecovery({ id: 'r' }, view, [reportOf('a', [], { history: historyOf('h1') })], noFacts);
+  assert.equal(epochsOf(made), new Array(3).fill(4_000_000));
+  assert.equal(
+    [...made.change.records.values()].map(({ version }) => version),
+    [0, 7, 0],
+  );
+});
+
+test('a recovery begins a new history that counts one more recovery', () => {
+  const { history } = plan(reportOf('a', [], { history: historyOf('h2', { recoveries: 2 }) })).change;
+  assert.equal([history.id, history.recoveries, history.revivals], ['r', 3, []]);
+});
+
+test("a copy is cut where it differs from the winner's, a damaged one wholly, and a shorter one not at all", () => {
+  const made = plan(
+    reportOf('a', [copyOf(1, 12, { 1: 0, 2: 8 })]),
+    reportOf('b', [damaged(2)]),
+    reportOf('c', [copyOf(1, 5)]),
+  );
+  assert.equal(cutsOf(made), {
+    'a-token': [],
+    'b-token': [
+      [1, 8],
+      [2, 0],
+    ],
+    'c-token': [],
+  });
+});
+
+test('a partition whose copies are all damaged starts empty, and is not safe', () => {
+  const made = plan(...nodes.map((node) => reportOf(node, [damaged(1)])));
+  assert.equal([made.partitions[1]!.isEmpty, made.partitions[1]!.risk], [true, onlyOn('a, b, c')]);
+  assert.equal(Object.values(cutsOf(made)), new Array(3).fill([[1, 0]]));
+});
+
+test('the catalog never starts empty', () => {
+  for (const catalog of [damaged(0), copyOf(0, 0, {})]) {
+    assert.throws(
+      () => plan(...nodes.map((node) => reportOf(node, [catalog]))),
+      /No node has an intact copy of the catalog/,
+    );
+  }
+});
+
+test('the plan names the definitions in each partition', () => {
+  const made = plan(reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 1, 2)] })]));
+  assert.equal(
+    made.partitions.map(({ definitions }) => definitions.map(({ name }) => name)),
+    [[], ['q3', 'q4'], ['q4']],
+  );
+});
+
+test('the winning catalog is extended only if a partition has seen an offset beyond it', () => {
+  const extensionsAt = (catalogSeen: number) => {
+    const made = plan(reportOf('a', [copyOf(0, 9), holding(2, { catalogSeen })]), reportOf('b', [copyOf(2, 9)]));
+    return made.change.history.stores.map(({ catalog }) => catalog);
+  };
+  assert.equal(extensionsAt(9), [undefined, undefined]);
+  assert.equal(extensionsAt(10), [undefined, { end: 12, leaderEpoch: 1_000_000, removals: [] }]);
+});
+
+test('an older catalog loses the definitions that a newer partition has deleted, the newest first', () => {
+  const topic = { id: 3, kind: 'topic', name: 't', partitions: [1] };
+  const reader = { id: 4, kind: 'subscription', name: 's', partitions: [1] };
+  const catalog = holding(0, { definitions: [topic, reader, queue(5, 1), queue(9, 2)] });
+  const newer = holding(1, { definitions: [queue(5)], catalogApplied: 20, catalogSeen: 20 });
+  const older = holding(2, { catalogApplied: 8, catalogSeen: 8 });
+  assert.equal(plan(reportOf('a', [catalog, newer, older])).change.history.stores[0]!.catalog!.removals, [
+    { kind: 'subscription', id: 4 },
+    { kind: 'topic', id: 3 },
+  ]);
+});
+
+test('the plan lists each definition that is newer than the catalog once', () => {
+  const one = holding(1, { definitions: [queue(9), queue(10), queue(14)], catalogSeen: 14 });
+  const two = holding(2, { definitions: [queue(14)], catalogSeen: 14 });
+  assert.equal(
+    plan(reportOf('a', [one, two])).lacking.map(({ name }) => name),
+    ['q10', 'q14'],
+  );
+});
+
+test("stores of an older release are judged by the operator's nodes and minInSync", () => {
+  const reports = [olderReleaseReportOf('a'), olderReleaseReportOf('b')];
+  assert.throws(() => plan(...reports), /--nodes/);
+  const risksWith = (minInSync: number) =>
+    risksOf(planRecovery({ id: 'r' }, viewOf(), reports, { nodes, copies: 3, minInSync }));
+  assert.equal(risksWith(2), allSafe);
+  assert.equal(risksWith(1), new Array(3).fill(onlyOn('c')));
+});
+
+/** A running cluster in which partition 1 was in sync only on the node d, which is gone. */
+const running = viewOf({
+  cluster,
+  records: recordMap({ ...everywhere(recordOn(nodes)), 1: recordOn(['d', 'a', 'b'], { inSync: [member('d')] }, 4) }),
+  nodes: new Map(nodes.map((node) => [node, { storageId: `${node}-store`, address: node }])),
+});
+const revive = (...reports: StoreReport[]) => planRecovery({ id: 'r', partitions: [1] }, running, reports, noFacts);
+
+test('a partition is lost when none of its in-sync stores is registered', () => {
+  assert.equal(lostPartitions(running), [1]);
+  const withStore = (storageId: string) => ({
+    ...running,
+    nodes: new Map([...running.nodes, ['d', { storageId, address: 'd' }]]),
+  });
+  assert.equal(lostPartitions(withStore('d-new')), [1]);
+  assert.equal(lostPartitions(withStore('d-store')), []);
+});
+
+test('a revival continues one partition from its best copy within the same history, and is never safe', () => {
+  const made = revive(
+    reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 2)] }), copyOf(1, 12)]),
+    reportOf('b'),
+  );
+  assert.equal(made.partitions, [
+    { partition: 1, node: 'a', isEmpty: false, risk: 'all its in-sync copies are lost', definitions: [queue(3, 1)] },
+  ]);
+  assert.equal(
+    [...made.change.records].map(([partition, { version }]) => [partition, version]),
+    [[1, 4]],
+  );
+  const logs = [{ partition: 1, lastEpoch: 1, end: 12 }];
+  const revivals = [{ id: 'r', leaderEpoch: 1_000_000, stores: ['a-store', 'b-store'], logs }];
+  assert.equal(made.change.history, { ...running.history, revivals });
+});
+
+test('a partition without an intact copy is revived empty, on a node that has no copy of it', () => {
+  const { node, isEmpty } = revive(reportOf('a', [copyOf(1, 0, {})]), reportOf('b', [damaged(1)])).partitions[0]!;
+  assert.equal([node, isEmpty], ['a', true]);
+  assert.throws(() => revive(reportOf('b', [damaged(1)])), /Every copy of partition 1 is damaged/);
+});
+
+test.run();

@@ -1,0 +1,77 @@
+import type { PartitionRecord, VersionedRecord } from '../../replica/partition-record.ts';
+import { member, record } from '../../replica/test/replica-rig.ts';
+import { type ClusterRecord, firstHistory, type History } from '../cluster-history.ts';
+import type { CoordinatorView } from '../judge-store.ts';
+import { blankNote, type MemberNote } from '../member-note.ts';
+import type { CopyContent, CopyReport, StoreReport } from '../store-report.ts';
+import type { OperatorFacts } from '../survey-stores.ts';
+
+export const cluster: ClusterRecord = { id: 'c1', partitions: 2, copies: 3, minInSync: 2 };
+export const noFacts: OperatorFacts = { nodes: [], copies: 3, minInSync: 2 };
+
+export const historyOf = (id: string, changes: Partial<History> = {}): History => ({
+  ...firstHistory,
+  id,
+  recoveries: 1,
+  ...changes,
+});
+
+/** A record of epoch 1 whose replicas are all in sync. The first one leads. */
+export function recordOn(nodes: string[], changes: Partial<PartitionRecord> = {}, version = 1): VersionedRecord {
+  return { version, record: record({ leader: nodes[0], replicas: nodes, inSync: nodes.map(member), ...changes }) };
+}
+
+/** The same record for the catalog and both data partitions, as a note stores them. */
+export const everywhere = (versioned: VersionedRecord) => ({ 0: versioned, 1: versioned, 2: versioned });
+
+export const recordMap = (records: MemberNote['records']) =>
+  new Map(Object.entries(records).map(([partition, versioned]) => [Number(partition), versioned]));
+
+/** The view of a coordinator that has no data, apart from `changes`. */
+export const viewOf = (changes: Partial<CoordinatorView> = {}): CoordinatorView => ({
+  ...{ cluster: undefined, history: firstHistory, records: new Map(), nodes: new Map(), stores: new Map() },
+  ...{ stamps: new Map(), request: undefined, announcements: [] },
+  ...changes,
+});
+
+export const contentOf = (changes: Partial<CopyContent> = {}): CopyContent => ({
+  ...{ definitions: [], catalogApplied: 0, catalogSeen: 0 },
+  ...changes,
+});
+
+/** An intact copy. `starts` maps each leader epoch to its first offset. */
+export function copyOf(
+  partition: number,
+  end: number,
+  starts: Readonly<Record<number, number>> = { 1: 0 },
+  changes: Partial<CopyReport> = {},
+): CopyReport {
+  const epochs = Object.entries(starts).map(([epoch, startOffset]) => ({ leaderEpoch: Number(epoch), startOffset }));
+  const lastEpoch = epochs.at(-1)?.leaderEpoch ?? 0;
+  return { partition, end, epochs, lastEpoch, currentEpoch: lastEpoch, committed: 0, content: contentOf(), ...changes };
+}
+
+/** The note of a member of a cluster of the nodes a, b and c. */
+export const noteOf = (node: string, changes: Partial<MemberNote> = {}): MemberNote => ({
+  ...blankNote,
+  ...{ place: 'zookeeper://zk/chasqui', cluster, node, storageId: `${node}-store`, bootSequence: 1 },
+  ...{ records: everywhere(recordOn(['a', 'b', 'c'])), token: `${node}-token` },
+  ...changes,
+});
+
+/** The report of a member. Each partition that `copies` does not name has 10 entries of epoch 1. */
+export function reportOf(node: string, copies: CopyReport[] = [], note: Partial<MemberNote> = {}): StoreReport {
+  const all = [0, 1, 2].map(
+    (partition) => copies.find((copy) => copy.partition === partition) ?? copyOf(partition, 10),
+  );
+  return { node, storageId: `${node}-store`, note: noteOf(node, note), cluster, copies: all };
+}
+
+export function emptyReportOf(node: string): StoreReport {
+  return { node, storageId: `${node}-new`, note: blankNote, cluster: undefined, copies: [] };
+}
+
+/** The report of a store of an older release, which wrote no note. */
+export function olderReleaseReportOf(node: string): StoreReport {
+  return { ...reportOf(node), note: { ...blankNote, place: '', token: `${node}-token` } };
+}

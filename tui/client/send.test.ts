@@ -304,6 +304,7 @@ test('a field that is wrong is refused before anything is sent', async () => {
         [{ payload: 1, ttlMs: 0 }, '/ttlMs'],
         [{ payload: 1, dedupId: 'x'.repeat(129) }, '/dedupId'],
         [{ payload: 1, deliverAt: 'soon' }, '/deliverAt'],
+        [{ payload: 1, deliverAt: '2026-02-31T00:00:00Z' }, '/deliverAt'],
         [{ payload: 1, headers: { a: 1 } }, '/headers/a'],
         [{ payload: 1, key: 'ä'.repeat(129) }, '/key'],
       ];

@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Garbage } from '../group/garbage.ts';
 import { decodeGroupState, encodeGroupState } from '../group/group-state.ts';
+import { recoveryEpochAbove } from '../recovery/cluster-history.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
@@ -66,6 +67,26 @@ test('the next leader accepts an earlier token for every action', () => {
     else if (name !== 'nack') assert.equal(leader.receive(9), [], name);
     assert.is(leader.group.acked, name === 'ack' ? 2 : 0);
   }
+});
+
+test('a token from before a recovery is stale, and its message is delivered again', () => {
+  for (const [name, action] of Object.entries(actions)) {
+    const leader = new OneQueueLeader();
+    const grants = leader.lease(1);
+    leader.partition.log.leaderEpoch = recoveryEpochAbove(leader.partition.log.leaderEpoch);
+    leader.restart();
+    assert.equal(saidBy(leader.settle(grants, action)), ['stale_lease'], name);
+    assert.equal(offsetsOf(leader.receive(1)), offsetsOf(grants), name);
+  }
+});
+
+test('a token from after a recovery survives an ordinary change of leader', () => {
+  const leader = new OneQueueLeader();
+  leader.partition.log.leaderEpoch = recoveryEpochAbove(leader.partition.log.leaderEpoch);
+  leader.restart();
+  const grants = leader.lease(1);
+  leader.failOver();
+  assert.equal(saidBy(leader.settle(grants, actions.ack)), ['acked']);
 });
 
 test('a lease extended at the next leader stays exclusive until its new deadline', () => {

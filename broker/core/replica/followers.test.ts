@@ -36,6 +36,16 @@ test('a follower that was told to take a snapshot may come back empty', () => {
   assert.equal(sent(rig.hear('b', helloFrom('b'))), [['b', 'tooFarBehind']]);
 });
 
+test('a leader tells a follower that needs a snapshot where their logs differ', () => {
+  const rig = leadingRig();
+  rig.machine.log.floor = 1;
+  const answerTo = (hello: Parameters<typeof helloFrom>[1]) =>
+    of(rig.hear('c', helloFrom('c', hello)), 'send')[0]!.message;
+  const answer = { type: 'tooFarBehind', attempt: 'c-1:1', leaderEpoch: 1 };
+  assert.equal(answerTo({}), { ...answer, differsFrom: 0 });
+  assert.equal(answerTo({ end: 3, starts: [{ leaderEpoch: 0, startOffset: 0 }] }), { ...answer, differsFrom: 1 });
+});
+
 test('after a late hello of a dead process, the live process is made to say hello again', () => {
   const rig = leadingRig();
   const beats = () => sent(rig.pass(400)).filter(([to]) => to === 'b').length;

@@ -63,6 +63,37 @@ test('a follower stops rather than truncate committed entries', () => {
   );
 });
 
+/** Restarts a follower with 5 entries, of which its last process knew 4 to be committed, and answers its hello. */
+function afterRestart(answer: { type: 'matched'; end: number } | { type: 'tooFarBehind'; differsFrom: number }) {
+  const rig = new ReplicaRig('b', {
+    ...emptyLog,
+    end: 5,
+    leaderEpoch: 1,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+  });
+  rig.machine.log.committedBefore = 4;
+  const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
+  rig.disk();
+  return rig.hear('c', { ...answer, attempt, leaderEpoch: 2 });
+}
+
+const refusedCut = {
+  type: 'quarantine',
+  reason: "the leader's log differs from offset 3 on, but this copy is committed up to 4",
+};
+
+test('a restarted follower keeps the entries that its last process knew to be committed', () => {
+  assert.equal(afterRestart({ type: 'matched', end: 3 }), [refusedCut]);
+  assert.equal(afterRestart({ type: 'matched', end: 4 }), [{ type: 'write', write: { type: 'truncate', end: 4 } }]);
+});
+
+test('a follower refuses a snapshot only if the leader differs from its committed entries', () => {
+  assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom: 4 }), [refusedCut]);
+  for (const differsFrom of [0, 5]) {
+    assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom }), [{ type: 'install', from: 'c' }]);
+  }
+});
+
 test('a follower with uncommitted entries soon notices that its leader sends nothing', () => {
   const { restingMs, suspectMs } = replicaSettings;
   const append = { leaderEpoch: 1, base: 1, previousEpoch: 1, batches: [batch(1)], highWatermark: 1 };

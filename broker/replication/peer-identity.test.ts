@@ -1,0 +1,40 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type Caller, checkWelcome, identify, introduce, type PeerIdentity, PeerRefusal } from './peer-identity.ts';
+
+function peer(node: string, history: string): PeerIdentity {
+  return { node, address: `${node}:7001`, clusterId: () => 'c1', historyId: () => history, isSecure: false };
+}
+
+const isOtherHistory = (error: unknown) =>
+  error instanceof PeerRefusal &&
+  !error.isTemporary &&
+  error.message === 'Nodes a and b differ by a recovery of their cluster.';
+
+test('nodes of one history accept each other', () => {
+  for (const history of ['', 'h1']) {
+    const metadata = introduce(peer('a', history), 'b');
+    assert.equal(identify({ metadata } as Caller, peer('b', history)), { from: 'a', address: 'a:7001' });
+    assert.not.throws(() => checkWelcome(metadata, peer('b', history), 'a'));
+  }
+});
+
+test('a node refuses calls and handshake answers from another history of its cluster', () => {
+  for (const [theirs, mine] of [
+    ['h1', 'h2'],
+    ['', 'h1'],
+    ['h1', ''],
+  ] as const) {
+    const metadata = introduce(peer('a', theirs), 'b');
+    assert.throws(() => identify({ metadata } as Caller, peer('b', mine)), isOtherHistory);
+    assert.throws(() => checkWelcome(metadata, peer('b', mine), 'a'), isOtherHistory);
+  }
+});
+
+test('a node of an older release, which names no history, is accepted', () => {
+  const metadata = introduce(peer('a', ''), 'b');
+  metadata.remove('chasqui-history');
+  assert.is(identify({ metadata } as Caller, peer('b', 'h1')).from, 'a');
+});
+
+test.run();

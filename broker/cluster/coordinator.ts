@@ -159,8 +159,8 @@ export interface RecoveryCalls {
   /** Reads the reports that answer a request, and retries until it gets an answer. */
   readReports(request: RecoveryRequest, answer: (reports: readonly StoreReport[]) => void): void;
   /**
-   * Atomically writes a recovery and ends its request. It is refused if the request is gone or a record has changed. A
-   * recovery of the whole cluster also ends all registrations, and locks out releases that do not check the history.
+   * Atomically writes a recovery and ends its request. It is refused if the request is gone or a record has changed. It
+   * locks out releases that do not check the history. A recovery of the whole cluster also ends all registrations.
    */
   recover(change: RecoveryChange, answer: OnOutcome): void;
 }

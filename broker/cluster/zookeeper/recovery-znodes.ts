@@ -115,8 +115,9 @@ export class RecoveryZnodes {
       ),
       placementChange(paths),
     ];
-    if (request.partitions !== undefined) return session.change(changes);
-    changes.push(await overwrite(paths.cluster, encode(cluster)), ...(await this.#forgetNodes(session)));
+    if (request.partitions === undefined) {
+      changes.push(await overwrite(paths.cluster, encode(cluster)), ...(await this.#forgetNodes(session)));
+    }
     const fence = Number((await session.read(paths.node(levelFence)))?.data.toString() ?? 0);
     changes.push(await overwrite(paths.node(levelFence), Buffer.from(String(Math.max(fence, recoveryFeatureLevel)))));
     return session.change(changes);

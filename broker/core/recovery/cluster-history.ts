@@ -61,6 +61,9 @@ export interface Revival {
 
 export const firstHistory: History = { id: '', recoveries: 0, stores: [], revivals: [] };
 
+/** The history of a member's store that has since run as a single node. No cluster has it. */
+export const aloneHistory: History = { ...firstHistory, id: 'alone' };
+
 /**
  * A recovery continues at the next multiple of this epoch number. That is also above the epochs of the missing stores,
  * and it lets a leader recognise a lease from before the recovery.

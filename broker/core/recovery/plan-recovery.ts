@@ -1,6 +1,6 @@
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { placedOf } from '../controller/wanted-replicas.ts';
-import type { PartitionRecord, VersionedRecord } from '../replica/partition-record.ts';
+import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
 import { commonEnd, hasAllCommitted, rankCopies } from './choose-copy.ts';
 import { type CatalogExtension, type ClusterRecord, type History, recoveryEpochAbove } from './cluster-history.ts';
 import type { CoordinatorView, RecoveryRequest } from './judge-store.ts';
@@ -79,13 +79,13 @@ export function planRecovery(
     partition: choice.partition,
     node: choice.replicas[0]!.node,
     isEmpty: choice.winner === undefined,
-    risk: isWhole ? riskOf(choice, survey) : 'all its in-sync copies are lost',
+    risk: isWhole ? riskOf(choice, survey, view) : 'all its in-sync copies are lost',
     definitions: known.filter(({ partitions }) => partitions?.includes(choice.partition)),
   }));
   const records = new Map(
     choices.map((choice) => {
       const version = view.records.get(choice.partition)?.version ?? 0;
-      return [choice.partition, { version, record: recordOf(choice, cluster, leaderEpoch, request.id) }] as const;
+      return [choice.partition, { version, record: recordOf(choice, survey, leaderEpoch, request.id) }] as const;
     }),
   );
   const history = isWhole
@@ -117,18 +117,26 @@ function choose(partition: number, { stores, records, cluster }: Survey, mayCut:
 }
 
 /** The reason why a partition may lose confirmed messages, or undefined (docs/replication.md, rule 36). */
-function riskOf({ partition, copies, winner }: Choice, { stores, records, cluster, missing }: Survey) {
-  const record = records.get(partition)?.record;
-  const isReplaced = ({ node, storageId }: StoreReport) =>
-    record?.inSync.some((member) => member.node === node && member.storageId !== storageId);
+function riskOf({ partition, copies, winner }: Choice, survey: Survey, view: CoordinatorView): string | undefined {
+  const { stores, records, cluster, missing } = survey;
+  if (winner === undefined && copies.length > 0)
+    return 'every copy is damaged and will be deleted, so keep a copy of the stores';
   const isDamaged = (store: StoreReport) => copies.some((copy) => copy.store === store && copy.content === undefined);
-  const unsound = stores.filter(
-    (store) => isReplaced(store) || isDamaged(store) || store.note.doubtful.includes(partition),
-  );
-  const lost = [...new Set([...missing, ...unsound].map(({ node }) => node))].sort();
-  const disks = record === undefined ? cluster.minInSync : Math.min(record.minInSync, record.inSync.length);
-  if (lost.length >= disks) return `confirmed messages may be only on ${lost.join(', ')}`;
-  const isComplete = winner === undefined ? copies.length === 0 : hasAllCommitted(winner, copies);
+  const unsound = stores.filter((store) => isDamaged(store) || store.note.doubtful.includes(partition));
+  const absent = [...missing, ...unsound].map(({ node }) => node);
+  const lostMembers = (record: PartitionRecord | undefined) =>
+    (record?.inSync ?? [])
+      .filter((member) => absent.includes(member.node) || !isMember(stores, member))
+      .map(({ node }) => node);
+  const onlyOn = (nodes: string[]) => `confirmed messages may be only on ${[...new Set(nodes)].sort().join(', ')}`;
+  const newest = records.get(partition)?.record;
+  const lost = [...new Set([...absent, ...lostMembers(newest)])];
+  if (lost.length >= (newest ? Math.min(newest.minInSync, newest.inSync.length) : cluster.minInSync))
+    return onlyOn(lost);
+  // Nodes that could not tell that the coordinator's records are outdated may have confirmed messages under them.
+  const current = view.records.get(partition)?.record;
+  if (current !== undefined && lostMembers(current).length >= current.minInSync) return onlyOn(lostMembers(current));
+  const isComplete = winner === undefined || hasAllCommitted(winner, copies);
   return isComplete ? undefined : 'no intact copy has all messages that the others have confirmed';
 }
 
@@ -139,12 +147,14 @@ function highestEpoch(view: CoordinatorView, { stores, records }: Survey): numbe
 }
 
 /** Only the winner starts in sync, so nothing is confirmed until enough replicas have caught up with it. */
-function recordOf({ replicas }: Choice, { minInSync }: ClusterRecord, leaderEpoch: number, id: string) {
+function recordOf({ partition, replicas }: Choice, { cluster, records }: Survey, leaderEpoch: number, id: string) {
+  // A partition that has never had enough copies keeps its lower minimum (rule 19).
+  const { minInSync } = records.get(partition)?.record ?? cluster;
   const { node, storageId } = replicas[0]!;
   const record: PartitionRecord = {
     ...{ leader: undefined, leaderIncarnation: undefined, leaderEpoch, inSync: [{ node, storageId }] },
     ...{ replicas: replicas.map(({ node }) => node), target: undefined },
-    ...{ minInSync, minInSyncWanted: minInSync, nonce: `recovery ${id}` },
+    ...{ minInSync, minInSyncWanted: cluster.minInSync, nonce: `recovery ${id}` },
   };
   return record;
 }
@@ -175,19 +185,27 @@ function extensionOf(choices: readonly Choice[], leaderEpoch: number): CatalogEx
   const catalog = choices[0]!.winner!;
   const contents = choices.map(({ winner }) => winner?.content);
   const seen = Math.max(...contents.map((content) => content?.catalogSeen ?? 0));
-  if (seen < catalog.end) return undefined;
+  const lacking = new Set(newerThanCatalog(choices).map(({ id }) => id));
+  if (seen < catalog.end && lacking.size === 0) return undefined;
   const ids = contents.map((content) => new Set(content?.definitions.map(({ id }) => id)));
   const hasDeleted = (partition: number, id: number) =>
     (contents[partition]?.catalogApplied ?? 0) >= catalog.end && !ids[partition]!.has(id);
-  const deleted = catalog.content!.definitions.filter(({ id, partitions = [] }) =>
-    partitions.some((partition) => hasDeleted(partition, id)),
+  const deleted = catalog.content!.definitions.filter(
+    ({ id, partitions = [] }) => lacking.has(id) || partitions.some((partition) => hasDeleted(partition, id)),
   );
   // The newest go first, because the catalog keeps a topic as long as it has subscriptions.
   const removals = deleted.map(({ kind, id }) => ({ kind, id })).sort((a, b) => b.id - a.id);
-  return { end: seen + 2, leaderEpoch, removals };
+  return { end: Math.max(seen + 2, catalog.end + 1), leaderEpoch, removals };
 }
 
-function newerThanCatalog([catalog, ...data]: readonly Choice[]): ReportedDefinition[] {
+/** The definitions in the partitions that the winning catalog lacks, because it ends earlier or differs at their ids. */
+function newerThanCatalog([first, ...data]: readonly Choice[]): ReportedDefinition[] {
+  const catalog = first!.winner!;
+  const known = new Map(catalog.content!.definitions.map((one) => [one.id, one]));
+  // A backup's uncommitted entries may have been replaced later. Then an id below its end can be new too.
+  const certainEnd = catalog.store.storageId === catalog.store.note.storageId ? catalog.end : catalog.committed;
+  const isLacking = ({ id, kind, name }: ReportedDefinition) =>
+    known.has(id) ? known.get(id)!.kind !== kind || known.get(id)!.name !== name : id >= certainEnd;
   const all = data.flatMap(({ winner }) => winner?.content?.definitions ?? []);
-  return [...new Map(all.filter(({ id }) => id >= catalog!.winner!.end).map((one) => [one.id, one])).values()];
+  return [...new Map(all.filter(isLacking).map((one) => [one.id, one])).values()];
 }

@@ -54,10 +54,10 @@ export function surveyStores(view: CoordinatorView, reports: readonly StoreRepor
   }
   const { id, partitions } = stores[0]!.cluster!;
   const { copies, minInSync } = view.cluster ?? stores.find(({ note }) => note.cluster)?.note.cluster ?? given;
-  const missing = [...new Set([...nodesIn(records), ...given.nodes, ...stores.map(({ node }) => node)])]
+  const missing = [...new Set([...nodesIn(records), ...given.nodes, ...ofCluster.map(({ node }) => node)])]
     .sort()
     .flatMap((node) => {
-      const why = whyMissing(node, reports, stores);
+      const why = whyMissing(node, reports, stores, view);
       return why === undefined ? [] : [{ node, why }];
     });
   return { cluster: { id, partitions, copies, minInSync }, history, stores, records, missing };
@@ -100,13 +100,16 @@ function whyMissing(
   name: string,
   reports: readonly StoreReport[],
   stores: readonly StoreReport[],
+  view: CoordinatorView,
 ): MissingNode['why'] | undefined {
   const report = reports.find(({ node }) => node === name);
   if (report === undefined) return 'did not answer';
   if (!stores.includes(report)) return report.copies.length === 0 ? 'is empty' : 'belongs to another history';
   const { storageId, note } = report;
-  // A store of an older release has no note, so nothing speaks against it.
-  if (note.storageId === '') return undefined;
-  const isOlderCopy = stores.some((other) => (other.note.boots[storageId] ?? 0) > note.bootSequence);
-  return storageId !== note.storageId || isOlderCopy ? 'was restored, or has failed' : undefined;
+  const known = view.stores.get(name);
+  const registered = known?.storageId === storageId ? known : undefined;
+  const boots = [registered?.bootSequence ?? 0, ...stores.map((other) => other.note.boots[storageId] ?? 0)];
+  // A store of an older release has no note to compare with.
+  const isReplaced = note.storageId !== '' && (storageId !== note.storageId || Math.max(...boots) > note.bootSequence);
+  return isReplaced || registered?.isPoisoned ? 'was restored, or has failed' : undefined;
 }

@@ -1,7 +1,7 @@
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
-import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
+import { aloneHistory, firstHistory, type History } from '../../core/recovery/cluster-history.ts';
 import {
   type Announcement,
   type CoordinatorView,
@@ -20,7 +20,7 @@ import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 import { reportCopy } from './report-store.ts';
-import { waitText } from './wait-text.ts';
+import { fullText, waitText } from './wait-text.ts';
 
 /** Pause between two looks of a waiting node at the coordinator. */
 const lookMs = 500;
@@ -76,6 +76,7 @@ export class Admission {
   /** The report of the whole store. It is made once, because a waiting node changes nothing. */
   #report: StoreReport | undefined;
   #stampAt = Number.POSITIVE_INFINITY;
+  #stampedAt = 0;
   #commitsAt = 0;
 
   constructor(tools: AdmissionTools) {
@@ -112,11 +113,14 @@ export class Admission {
         await this.#mark(view);
         return;
       }
-      if (verdict === 'adopt') await this.#adopt(view);
-      else {
-        await this.#wait(verdict, view);
-        await new Promise<void>((resolve) => after(lookMs, resolve));
+      const { note } = store;
+      const step = verdict === 'adopt' ? this.#adopt(view) : this.#wait(verdict, view);
+      const isDone = await step.then(() => true, ignoreFullDisk);
+      if (!isDone) {
+        store.note = note;
+        this.#say(fullText);
       }
+      if (verdict !== 'adopt' || !isDone) await new Promise<void>((resolve) => after(lookMs, resolve));
     }
   }
 
@@ -147,7 +151,9 @@ export class Admission {
   /** Stores changed records and commit positions when that is due. `now` is monotonic time. */
   tick(now: number): void {
     if (this.#stage !== 'joined') return;
-    if (now >= this.#stampAt) {
+    // The note grows with the partitions, so the pause between two writes does too: 1 ms for each.
+    if (now >= this.#stampAt && now >= this.#stampedAt + this.#tools.records.size) {
+      this.#stampedAt = now;
       this.#stampAt = Number.POSITIVE_INFINITY;
       const retry = (isStamped: boolean) => {
         if (!isStamped) this.#stampAt = Math.min(this.#stampAt, now + stampMs);
@@ -207,7 +213,9 @@ export class Admission {
     const { name, identity } = this.#tools;
     const { note } = this.#store;
     const { boot = '', bootSequence = 0 } = stores.get(name) ?? {};
-    const isOvertaken = note.place && identity.boots.includes(boot) && bootSequence > note.bootSequence;
+    // This release notes its boot sequence before it registers.
+    const isOvertaken =
+      identity.boots.includes(boot) && bootSequence > note.bootSequence && note.history.id !== aloneHistory.id;
     if (isOvertaken) this.#store.note = { ...note, history, stamp: 0, records: {} };
   }
 
@@ -226,9 +234,9 @@ export class Admission {
 
   /** Notes in the store that it is a member of the cluster in `view`. On a full disk, the next stamp tries again. */
   async #mark({ cluster, history, records, stamps, stores }: CoordinatorView, doubtful?: number[]): Promise<void> {
-    if (cluster === undefined) return;
     const { name: node, place, identity } = this.#tools;
     const store = this.#store;
+    if (cluster === undefined) return store.save({ bootSequence: identity.bootSequence }).catch(ignoreFullDisk);
     const registered = stores.get(node);
     // An older copy must not get a note that looks current. At the second mark, this process is the registered one.
     const isEarlierProcess = registered?.storageId === store.storageId && registered.boot !== identity.boots.at(-1);
@@ -261,18 +269,20 @@ export class Admission {
   }
 
   async #wait(reason: WaitReason, view: CoordinatorView): Promise<void> {
-    const { place, events, onWaiting } = this.#tools;
+    const { place } = this.#tools;
     const { note, cluster } = this.#store;
     if (reason === 'foreign' && note.place === undefined) {
       throw new StorageError('in_use', `The store belongs to cluster ${cluster?.id}, and this is ${view.cluster?.id}.`);
     }
-    const sentence = waitText(reason, place, note.place);
-    await this.#announce(view, reason, () => {
-      if (sentence === this.waiting) return;
-      this.waiting = sentence;
-      events.note('node_waits', { reason: sentence });
-      onWaiting?.(sentence);
-    });
+    const isStillFull = this.waiting === fullText && view.request !== undefined;
+    await this.#announce(view, reason, () => isStillFull || this.#say(waitText(reason, place, note.place)));
+  }
+
+  #say(sentence: string): void {
+    if (sentence === this.waiting) return;
+    this.waiting = sentence;
+    this.#tools.events.note('node_waits', { reason: sentence });
+    this.#tools.onWaiting?.(sentence);
   }
 
   /** Checks the records again after a recovery has begun or ended, and reports the copies that a revival asks for. */
@@ -289,7 +299,11 @@ export class Admission {
   }
 
   /** Tells `cluster recover` that this node is there, calls `announced`, and then gives the report that it asks for. */
-  async #announce(view: CoordinatorView, reason: WaitReason | undefined, announced = () => {}): Promise<void> {
+  async #announce(
+    view: CoordinatorView,
+    reason: WaitReason | undefined,
+    announced: () => unknown = () => {},
+  ): Promise<void> {
     const { name: node, calls } = this.#tools;
     const { request, announcements } = view;
     const publish = (announcement: Announcement | undefined, report?: StoreReport) =>

@@ -4,6 +4,8 @@ const keepAside =
   'Its data is kept whole. To join empty, stop the node, run chasqui storage set-aside, and start the node again.';
 const recover = 'If it is gone for good, start all nodes and run chasqui cluster recover.';
 
+export const fullText = 'The disk is full, so this store cannot take part in the recovery. Free some space.';
+
 /** The one line that tells the operator why a node waits at the coordinator `place`, and what to do. */
 export function waitText(reason: WaitReason, place: string, joinedAt: string | undefined): string {
   const member = `a member of one${joinedAt && joinedAt !== place ? `, which it joined at ${joinedAt}` : ''}`;

@@ -86,6 +86,8 @@ function planRow({ answered, missing, partitions, lacking, change }: RecoveryPla
       return { partition, node, empty: isEmpty, safe: risk === undefined, risk, holds: named(definitions) };
     }),
     lacking: named(lacking),
+    /** The number of nodes that must be added before sends are confirmed. */
+    nodesNeeded: Math.max(0, ...[...change.records.values()].map(({ record }) => record.minInSync - answered.length)),
     safe: isSafe,
     code: isSafe ? undefined : crc32(loss).toString(16).padStart(8, '0'),
   };
@@ -98,7 +100,7 @@ function rowText(row: Row): string {
     : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync copy on a registered node.';
 }
 
-function planText({ scope, answered, missing, partitions, lacking, safe }: Plan): string {
+function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, safe }: Plan): string {
   const atRisk = partitions.filter((one) => !one.safe);
   const lines = atRisk.flatMap(({ partition, node, empty, risk, holds }) => [
     `Partition ${partition} ${empty ? 'starts empty' : `continues from ${node}`}: ${risk}.`,
@@ -106,6 +108,8 @@ function planText({ scope, answered, missing, partitions, lacking, safe }: Plan)
   ]);
   if (lacking.length > 0)
     lines.push('Newer than the catalog, and deleted with their messages:', `  ${namesText(lacking)}`);
+  if (nodesNeeded > 0)
+    lines.push(`Nothing is served until you add ${countText(nodesNeeded, 'node')}. Empty ones will do.`);
   return [
     details([
       [

@@ -57,7 +57,13 @@ test('an invalid URL is refused with the reason', () => {
 
 test('a name that would escape its parent znode is refused', () => {
   const paths = znodePaths('/a/b');
-  assert.equal(paths.folders, ['/a', '/a/b', '/a/b/nodes', '/a/b/p']);
+  assert.equal(paths.folders, [
+    '/a',
+    '/a/b',
+    '/a/b/nodes',
+    '/a/b/p',
+    ...['stamps', 'recovery', 'waiting', 'reports'].map((name) => `/a/b/${name}`),
+  ]);
   assert.is(paths.incarnation('n1', 's-1-1'), '/a/b/nodes/n1/s-1-1');
   for (const name of ['', '.', '..', 'a/b', 'a\0', 'ä', 'x'.repeat(201)]) assert.throws(() => paths.node(name));
   assert.throws(() => paths.partition(-1));

@@ -3,11 +3,11 @@ import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { type Operator, withOperator } from './with-operator.ts';
 
+const test = testUnless(missingPackage(...zookeeperPackages));
+
 const noCluster = /ZooKeeper has no cluster at zookeeper:\/\/\S+\/chasqui, and this store is a member/;
 
-/** Tests the mishaps with ZooKeeper one after another, on one cluster of `count` nodes. */
-export function testLostRecords(count: number): void {
-  const test = testUnless(missingPackage(...zookeeperPackages));
+for (const count of [3, 4]) {
   test(`${count} nodes keep every confirmed message when ZooKeeper is emptied, or its path is mistyped`, () =>
     withOperator(async (operator) => {
       await operator.found(count);
@@ -17,7 +17,6 @@ export function testLostRecords(count: number): void {
       await emptiedWhileOneIsBehind(operator, 'SIGKILL');
       await mistypedPath(operator);
     }));
-  test.run();
 }
 
 async function emptiedWhileInSync(operator: Operator): Promise<void> {
@@ -73,3 +72,5 @@ async function recoverAll(operator: Operator): Promise<void> {
   await operator.inSync();
   await operator.expectAll();
 }
+
+test.run();

@@ -1,3 +1,0 @@
-import { testLostRecords } from './lost-records.ts';
-
-testLostRecords(3);

@@ -452,15 +452,15 @@ export class NodeRuntime {
 
   /**
    * Prepares for exit after a fatal error. A store that lost data is marked as failed at the coordinator. A store that
-   * contradicts the cluster saves all that this process knows, so that the next one judges alike (rules 4 and 12).
+   * contradicts the cluster saves its records and commit positions, so that the next process judges alike (rules 4 and 12).
    */
   #recordFailure(error: unknown): Promise<void> {
     const { membership } = this;
     const isQuarantine = error instanceof ReplicaTrouble && error.kind === 'quarantine';
     if (!membership.isAlone && isLossOfStore(error)) this.#failureRecorded ??= membership.poison();
     else if (isQuarantine || error instanceof RecordsDistrusted) {
-      const saved = [membership.admission?.flush(), this.#maintenance.checkpointAll()];
-      this.#failureRecorded ??= Promise.allSettled(saved).then(() => {});
+      // No checkpoint: it would wait for a running snapshot, and hold up a recovery.
+      this.#failureRecorded ??= membership.admission?.flush().catch(() => {});
     }
     return this.#failureRecorded ?? Promise.resolve();
   }

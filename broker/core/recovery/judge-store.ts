@@ -79,8 +79,8 @@ function judgeRecords(store: JudgedStore, view: CoordinatorView): 'join' | 'adop
   const { note, logs, clusterId } = store;
   const { cluster, history } = view;
   if (clusterId !== undefined && clusterId !== cluster?.id) return 'foreign';
-  if (logs.length === 0) return 'join';
   if (note.history.id !== history.id) {
+    if (logs.length === 0) return 'join';
     if (history.stores.some(({ token }) => token === note.token)) return 'adopt';
     return note.history.recoveries > history.recoveries ? 'older' : 'leftOut';
   }

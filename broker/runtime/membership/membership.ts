@@ -20,7 +20,7 @@ import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-watch.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import { Admission } from '../recovery/admission.ts';
+import { Admission, RecordsDistrusted } from '../recovery/admission.ts';
 import { MemberStore } from '../recovery/member-store.ts';
 import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
@@ -171,7 +171,6 @@ export class Membership {
     [this.#store, this.admission] = [store, admission];
     await admission.enter();
     await this.#register(identity, store.storageId, () => store.renew());
-    admission.isRegistered = true;
     const entry = { ...this.#options, store, admission, coordinator, liveNodes: () => this.#nodes.size };
     const record = await enterCluster({ ...entry, news: this.#nextEvent }, cluster);
     const isStamped = await admission.joined();
@@ -469,7 +468,10 @@ export class Membership {
         hosted.tell({ type: 'registered', incarnation: event.incarnation });
         break;
       case 'superseded':
-        onFailure(new StorageError('in_use', event.reason));
+        // Before the store is stamped, a coordinator that has lost the registration looks like another process.
+        onFailure(
+          this.admission?.isStamped === false ? new RecordsDistrusted() : new StorageError('in_use', event.reason),
+        );
         break;
       case 'placement':
         if (this.#cluster !== undefined) this.hostPlaced().catch(onFailure);

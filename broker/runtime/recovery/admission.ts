@@ -12,7 +12,7 @@ import {
 import { type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import { type RegisteredStore, reasonForNewStorageId } from '../../core/replica/store-identity.ts';
+import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
 import { Coalesced } from '../coalesced.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
@@ -66,8 +66,8 @@ export interface AdmissionTools extends ClusterPlace {
 export class Admission {
   /** The reason why the node waits, for the operator. Undefined once it is admitted. */
   waiting: string | undefined;
-  /** Whether this process has registered with the coordinator. */
-  isRegistered = false;
+  /** Whether the store has a stamp from after this process registered. */
+  isStamped = false;
   readonly #tools: AdmissionTools;
   readonly #store: MemberStore;
   readonly #looking = new Coalesced(() => this.#lookWhileRunning());
@@ -90,7 +90,7 @@ export class Admission {
 
   /** Waits until the store may use the coordinator's records. Rejects with `StorageError`. */
   async enter(): Promise<void> {
-    const { name, identity, calls, after } = this.#tools;
+    const { name, calls, after } = this.#tools;
     const store = this.#store;
     const { node, storageId } = store.note;
     if (node !== name && storageId === store.storageId) throw storeOfAnotherNode(node);
@@ -101,11 +101,7 @@ export class Admission {
       if (verdict === 'join') {
         calls.guard(() => {
           const judged = this.#judged();
-          const { isRegistered } = this;
-          // An empty store fits any records. Its node must still register anew if they have forgotten it.
-          const isKnown = (known?: RegisteredStore) =>
-            known !== undefined && (known.storageId !== store.storageId || known.bootSequence >= identity.bootSequence);
-          return (later) => judgeStore(judged, later) === 'join' && (!isRegistered || isKnown(later.stores.get(name)));
+          return (later) => judgeStore(judged, later) === 'join';
         });
         this.#stage = 'admitted';
         this.waiting = undefined;
@@ -353,10 +349,9 @@ export class Admission {
     const stamp = await withinTime<number | undefined>(after, stampMs, (answer) => calls.stamp(answer));
     if (this.#stage !== 'joined') return false;
     const saved = this.#store.save({ ...this.#knowledge(), stamp: stamp ?? this.#store.note.stamp });
-    return saved.then(
-      () => stamp !== undefined,
-      (error) => ignoreFullDisk(error) ?? false,
-    );
+    const isStamped = (await saved.then(() => stamp !== undefined, ignoreFullDisk)) ?? false;
+    this.isStamped ||= isStamped;
+    return isStamped;
   }
 
   async #saveCommits(): Promise<void> {

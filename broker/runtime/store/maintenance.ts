@@ -141,10 +141,6 @@ export class Maintenance {
    */
   finish(): Promise<void> {
     this.#finishBy = this.#clock.steady() + finishMs;
-    return this.checkpointAll();
-  }
-
-  checkpointAll(): Promise<void> {
     return this.#exclusive(() => this.#round(true));
   }
 

@@ -343,10 +343,10 @@ export class Simulation {
     }
   }
 
-  #failed({ name, disk }: SimulatedNode, error: Error): void {
+  #failed({ name, disk, path }: SimulatedNode, error: Error): void {
     this.note(`${name} gives up: ${causeOf(error)}`);
     const isExpected = this.mayQuarantine && error instanceof ReplicaTrouble && error.kind === 'quarantine';
-    const isDistrust = error instanceof RecordsDistrusted && this.disaster?.isUnderWay;
+    const isDistrust = error instanceof RecordsDistrusted && (this.disaster?.isUnderWay || path === otherPath);
     if (!isExpected && !isDistrust && !isExplained(error, disk)) {
       this.ledger.insist('broken invariant', `${name}: ${error.stack ?? error.message}`);
     }

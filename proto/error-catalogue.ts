@@ -137,7 +137,7 @@ export const errorCatalogue = {
   ),
   storage_full: kind(503, 9, 'The disk of the node is full; messages can still be received and settled.', true),
   storage_failed: kind(503, 9, 'The storage of the node failed and it is stopping.', true),
-  shutting_down: kind(503, 9, 'The node is shutting down; use another or try again.', true),
+  shutting_down: kind(503, 9, 'The node is shutting down or not ready; use another or try again.', true),
   unreachable: kind(503, 7, 'No node could be reached.', true),
   timed_out: kind(504, 8, 'The answer did not come in time.', true),
 } as const satisfies Record<string, ErrorKind>;

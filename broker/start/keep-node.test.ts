@@ -1,7 +1,7 @@
-import { setImmediate } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Router } from '../router/router.ts';
+import { settled } from '../runtime/test/runner-rig.ts';
 import { keepNode, type RunningNode } from './keep-node.ts';
 
 class Curable extends Error {}
@@ -76,7 +76,7 @@ test('after a curable failure the node is closed, and its next run takes over', 
   const error = new Curable();
   second.serve();
   first.failure.resolve(error);
-  await setImmediate();
+  await settled();
   assert.is(starts[1]!.after, error);
   assert.is(starts[1]!.openRuns, 0);
   assert.is(node.router, second.router);
@@ -91,7 +91,7 @@ test('the next run listens on the ports that the system chose for the first', as
   const actual = ['http://127.0.0.1:7000', 'http://127.0.0.1:4001', 'mqtt://127.0.0.1:4002'];
   const { first, starts } = await running(listen, actual);
   first.failure.resolve(new Curable());
-  await setImmediate();
+  await settled();
   assert.equal(starts[1]!.listen, ['http://127.0.0.1:7000', 'mqtt://127.0.0.1:4002', 'http://127.0.0.1:4001/']);
 });
 
@@ -109,7 +109,7 @@ test('the node fails when its next run cannot start', async () => {
   const { node, first, second } = await running();
   const refusal = new Error('the port is taken');
   first.failure.resolve(new Curable());
-  await setImmediate();
+  await settled();
   second.started.reject(refusal);
   assert.is(await node.failed, refusal);
 });
@@ -117,9 +117,9 @@ test('the node fails when its next run cannot start', async () => {
 test('closing a node whose next run still waits ends that run, and is no failure', async () => {
   const { node, first, starts } = await running();
   first.failure.resolve(new Curable());
-  await setImmediate();
+  await settled();
   await node.close();
-  assert.is(await Promise.race([node.failed, setImmediate('no failure')]), 'no failure');
+  assert.is(await Promise.race([node.failed, settled().then(() => 'no failure')]), 'no failure');
   assert.is(starts.length, 2);
 });
 

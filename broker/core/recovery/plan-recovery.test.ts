@@ -149,7 +149,10 @@ test("a copy is cut where it differs from the winner's, a damaged one wholly, an
 
 test('a partition whose copies are all damaged starts empty, and is not safe', () => {
   const made = plan(...nodes.map((node) => reportOf(node, [damaged(1)])));
-  assert.equal([made.partitions[1]!.isEmpty, made.partitions[1]!.risk], [true, onlyOn('a, b, c')]);
+  assert.equal(
+    [made.partitions[1]!.isEmpty, made.partitions[1]!.risk],
+    [true, 'every copy is damaged and will be deleted, so keep a copy of the stores'],
+  );
   assert.equal(Object.values(cutsOf(made)), new Array(3).fill([[1, 0]]));
 });
 

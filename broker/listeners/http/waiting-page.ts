@@ -20,8 +20,7 @@ export async function openWaitingPage(
       response.writeHead(status, { 'content-type': type, connection: 'close' }).end(JSON.stringify(body));
     // Clients of every release try another node after this code.
     const code = 'shutting_down';
-    const { status } = errorCatalogue[code];
-    const title = 'The node waits for its cluster; use another or try again.';
+    const { status, sentence: title } = errorCatalogue[code];
     if (path === '/healthz') send(200, 'application/json', { status: 'ok' });
     else if (path === '/readyz') send(status, 'application/json', { status: 'unavailable', reason: reason() });
     else send(status, 'application/problem+json', { type: 'about:blank', title, status, code, detail: reason() });

@@ -29,6 +29,8 @@ interface StartOptions {
   readonly signal: AbortSignal;
   /** Called as soon as the process exists, even if it then fails to start. */
   readonly spawned?: (pid: number) => void;
+  /** Called every second while the node waits for its cluster's records, with the reason. */
+  readonly waits?: (reason: string) => void;
 }
 
 /** Time between SIGTERM and SIGKILL. A clean stop takes less. */
@@ -39,7 +41,10 @@ export const stopMs = 15_000;
  * It gets its own process group, so Ctrl-C at the terminal does not reach it.
  * @throws CommandError `node_failed` with the node's error, or the reason of the signal
  */
-export async function startChild(settings: ServeSettings, { signal, spawned }: StartOptions): Promise<ChildNode> {
+export async function startChild(
+  settings: ServeSettings,
+  { signal, spawned, waits }: StartOptions,
+): Promise<ChildNode> {
   const log = new NodeLog(settings.data);
   const program = join(import.meta.dirname, '..', '..', `main${extname(import.meta.filename)}`);
   const child = spawn(process.execPath, [program, ...serveArguments(settings), '--stop-with-parent'], {
@@ -64,8 +69,9 @@ export async function startChild(settings: ServeSettings, { signal, spawned }: S
     child.disconnect();
     child.unref();
   };
-  const serving = once(child, 'message', { signal });
-  const first = await Promise.race([serving, ended]).catch(async (error: unknown) => {
+  const looking = waits && setInterval(() => tellWaiting(log, waits), 1_000);
+  const serving = Promise.race([once(child, 'message', { signal }), ended]).finally(() => clearInterval(looking));
+  const first = await serving.catch(async (error: unknown) => {
     await stop();
     throw signal.aborted ? signal.reason : error;
   });
@@ -77,6 +83,11 @@ export async function startChild(settings: ServeSettings, { signal, spawned }: S
     return hasEnded() ? exitReason(log, child.signalCode) : undefined;
   };
   return { address: addresses[0]!, addresses, pid: child.pid!, ended, stop, release, endReason, wasStopped };
+}
+
+function tellWaiting(log: NodeLog, waits: (reason: string) => void): void {
+  const [, reason] = /"event":"node_waits","reason":("(?:[^"\\]|\\.)*")/.exec(log.tail().reverse().join()) ?? [];
+  if (reason !== undefined) waits(JSON.parse(reason));
 }
 
 /** Finds the reason for a node's exit in its log. A killed node logs none, so the signal is named instead. */

@@ -3,6 +3,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
+import { shellLine } from '../../print/shell-line.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { rememberAddress, usualAddress, withRestAddress } from '../plan-node.ts';
 import { startChild } from '../start-child.ts';
@@ -45,7 +46,7 @@ export async function startCluster(options: StartOptions): Promise<LocalCluster>
     const coordinator = plan.coordinator ?? `zookeeper://${zookeeper!.address}/chasqui`;
     const settings = plan.names.map((name) => plan.settings(name, coordinator, secret));
     context.note(`waiting for ${plan.names.join(', ')}, which begin when all are there`);
-    const members = await startNodes(settings, options);
+    const members = await startNodes(settings, secret, options);
     const serving = describe(coordinator, members, zookeeper);
     await options.claim.serves(serving);
     const kept = zookeeper && keepZooKeeper(zookeeper, startingAgain(zookeeper, options));
@@ -94,10 +95,25 @@ function startingAgain(
  * Starts all nodes in parallel, because the first nodes of a cluster wait for each other. If one fails, all are
  * stopped.
  */
-async function startNodes(all: readonly ServeSettings[], { claim, context }: StartOptions): Promise<Member[]> {
+async function startNodes(
+  all: readonly ServeSettings[],
+  secret: Secret,
+  { claim, context }: StartOptions,
+): Promise<Member[]> {
   const givingUp = new AbortController();
   const late = setTimeout(() => givingUp.abort(tooLate(all)), startMs);
   const signal = AbortSignal.any([context.signal, givingUp.signal]);
+  const said = new Set<string>();
+  const waits = (reason: string) => {
+    // The operator needs time to act.
+    clearTimeout(late);
+    const secretOption = 'file' in secret ? ['--cluster-secret-file', secret.file] : [];
+    const recover = ['chasqui', 'cluster', 'recover', '--coordinator', all[0]!.cluster!.coordinator, ...secretOption];
+    for (const line of [reason, `to recover, in another terminal: ${shellLine(recover)}`]) {
+      if (!said.has(line)) context.note(line);
+      said.add(line);
+    }
+  };
   const starts = all.map(async (settings): Promise<Member> => {
     const spawned = (pid: number) => void claim.add(settings.node, pid).catch((error) => givingUp.abort(error));
     try {
@@ -105,6 +121,7 @@ async function startNodes(all: readonly ServeSettings[], { claim, context }: Sta
       const node = await startChild(usual === undefined ? settings : withRestAddress(settings, usual), {
         signal,
         spawned,
+        waits,
       });
       await rememberAddress(settings.data, node.address);
       context.note(`${settings.node} serves at ${node.addresses.join(', ')}`);

@@ -42,7 +42,7 @@ export interface GrpcPeerOptions {
 }
 
 /** How long a starting node waits for an answer of the process that is still registered under its name. */
-const twinMs = 2_000;
+const twinMs = 5_000;
 
 /**
  * The network between cluster nodes, over gRPC. Two nodes share one two-way replication stream, opened by the node
@@ -153,7 +153,9 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   async hasTwinAt(address: string, clusterId: string, historyId: string): Promise<boolean> {
     const identity = { ...this.#tools.identity, clusterId: () => clusterId, historyId: () => historyId };
-    const calls = new OutgoingCalls({ node: identity.node, address }, { ...this.#tools, identity }, () => {});
+    // A dead process refuses the connection at once. A busy one gets the whole time.
+    const settings = { ...this.#tools.settings, connectMs: twinMs };
+    const calls = new OutgoingCalls({ node: identity.node, address }, { ...this.#tools, identity, settings }, () => {});
     const asked = calls.call({ type: 'describe' }, undefined).then(Boolean, () => false);
     const isThere = await withinTime<boolean>(this.#tools.after, twinMs, (answer) => asked.then(answer));
     calls.close();

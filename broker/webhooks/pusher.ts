@@ -116,7 +116,7 @@ export class Pusher {
     if (max === 0) return this.#pause(Math.max(pauseMs, 0) || retryMs);
     // An idle webhook holds no slot. Otherwise many idle ones would use up the pool.
     if (!this.#takesSlotsFirst) return this.#receive(actor, record, [], { max, waitMs: limits.waitMsMax });
-    // With a rate, the next message may be due later. Giving it back for lack of a slot would waste its turn.
+    // A rate may make the next message due later. Giving it back for lack of a slot would waste its turn.
     const hasRate = Boolean(record.options.rate);
     const slots = await pool.take(this.#holder, hasRate ? 1 : max, this.#wait.signal);
     if (slots.length === 0) return;

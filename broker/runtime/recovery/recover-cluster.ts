@@ -119,7 +119,7 @@ async function refuseLiveCluster(reports: readonly StoreReport[], options: Recov
   for (const place of places) {
     const view = await options.inspectAt(place);
     if (view === undefined) options.say(`The stores last joined at ${place}, which cannot be read.`);
-    // With this request, it is the same path under another address.
+    // A coordinator that shows this request is the same one under another address.
     if (view?.cluster === undefined || view.request?.id === options.id) continue;
     const stores = reports.filter(({ note, cluster }) => note.place === place && cluster?.id === view.cluster?.id);
     const fits = ({ storageId, note, cluster, copies: logs }: StoreReport) =>

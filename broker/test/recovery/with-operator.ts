@@ -11,7 +11,7 @@ import { withShell } from '../readme/with-shell.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { waitUntil } from '../rig/wait-until.ts';
+import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../rig/with-zookeeper.ts';
 
 const program = resolve('dist/tui/main.js');
@@ -143,7 +143,7 @@ export class Operator {
 
   client(): Promise<Chasqui> {
     const nodes = [...this.nodes.values()].filter(({ runs }) => runs).map(({ address }) => address);
-    return connect({ nodes, token: this.token });
+    return connect({ nodes, token: this.token, timeoutMs: patienceMs });
   }
 
   /** Waits until every partition has a leader and all its copies. */

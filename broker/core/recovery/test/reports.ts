@@ -21,7 +21,7 @@ export function recordOn(nodes: string[], changes: Partial<PartitionRecord> = {}
   return { version, record: record({ leader: nodes[0], replicas: nodes, inSync: nodes.map(member), ...changes }) };
 }
 
-/** The same record for the catalog and both data partitions, as a note stores them. */
+/** Gives the catalog and both data partitions the same record, in the form that a note stores. */
 export const everywhere = (versioned: VersionedRecord) => ({ 0: versioned, 1: versioned, 2: versioned });
 
 export const recordMap = (records: MemberNote['records']) =>

@@ -1,8 +1,10 @@
 // The calls that collect their answer from several nodes.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
+import type { SimulatedNode } from './simulated-node.ts';
 import { Simulation } from './simulation.ts';
 
 /** Three simulated nodes. Each has the only copy of one partition, and n1 also has the catalog. */
@@ -27,6 +29,9 @@ function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): 
     const cluster = new Cluster(1, { cluster: true, change });
     for (const node of cluster.nodes.values()) node.start();
     await cluster.pass('the cluster is created', () => cluster.isServing());
+    // Below the level of MQTT, a node asks no peer for its clients.
+    const hasLevel = ({ runtime }: SimulatedNode) => runtime!.featureLevel.current >= mqttFeatureLevel;
+    await cluster.pass('the feature level has risen', () => [...cluster.nodes.values()].every(hasLevel));
     await body(cluster);
   });
 }

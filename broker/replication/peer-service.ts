@@ -48,13 +48,13 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 /** HTTP/2 flow-control window. The default of 64 KiB per round trip is too slow between distant nodes. */
 export const windowBytes = 4 * 1024 * 1024;
 
-function commonOptions({ callBytesMax }: PeerSettings): ChannelOptions {
+function commonOptions({ callBytesMax, keepaliveAnswerMs }: PeerSettings): ChannelOptions {
   return {
     'grpc.max_send_message_length': callBytesMax,
     'grpc.max_receive_message_length': callBytesMax,
     // Keepalive is for call and snapshot connections. The stream has faster heartbeats of its own.
     'grpc.keepalive_time_ms': 10_000,
-    'grpc.keepalive_timeout_ms': 5_000,
+    'grpc.keepalive_timeout_ms': keepaliveAnswerMs,
     'grpc.enable_channelz': 0,
   };
 }

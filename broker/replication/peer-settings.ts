@@ -7,6 +7,8 @@ export const peerSettings = {
   heartbeatMs: 300,
   /** A peer counts as down after this many missed heartbeats. */
   missedHeartbeatsMax: 5,
+  /** A connection is closed if gRPC's keepalive ping gets no answer within this time. */
+  keepaliveAnswerMs: 5_000,
   /** Timeout for connecting to another node, and for the handshake of a replication stream. */
   connectMs: 1_500,
   /** First pause before reconnecting to a peer. It doubles up to `retryMsMax`; jitter takes up to half of it off. */

@@ -6,7 +6,7 @@ import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.
 import { installCommands, installMissingPackages, missingPackages, systemPackages } from './install-system-packages.ts';
 import { withTemporaryFolder } from './rig/temporary-folder.ts';
 
-const terminalTest = 'tui/terminal.serial.test.ts';
+const terminalTest = 'tui/test/terminal.long.test.ts';
 
 /** Runs `body` with an empty PATH and an apt-get that only records its arguments. */
 async function withBareMachine(
@@ -54,7 +54,7 @@ test('the packages that the selected files need are installed after one update, 
 
 test('a ZooKeeper test also installs Java', () =>
   withBareMachine(({ asked, install }) => {
-    install(['broker/cluster/zookeeper/zookeeper-session.serial.test.ts']);
+    install(['broker/cluster/zookeeper/zookeeper-session.long.test.ts']);
     assert.match(asked.at(-1)!, /default-jre-headless/);
   }));
 
@@ -66,13 +66,15 @@ test('a package that Debian lacks is installed from conda-forge into its own fol
   ]);
 });
 
-test('nothing is installed unasked: one line says what is skipped, and how to get it', () =>
+test('nothing is installed unasked: the missing programs are listed, with one command that installs them', () =>
   withBareMachine(({ asked, said, install }) => {
     install(['proto/partition-hash.test.ts']);
     assert.equal(said, []);
     install([terminalTest], false);
     assert.equal(said, [
-      'Tests that need tmux are skipped. As root on Debian, CHASQUI_INSTALL=yes npm test installs them.',
+      'These programs are missing, so the tests that need them are skipped:',
+      '  tmux                   the terminal tests type into it',
+      'As root on Debian, this command installs them first: CHASQUI_INSTALL=yes npm run test:full',
     ]);
     assert.equal(asked, []);
   }));

@@ -20,8 +20,9 @@ interface SystemPackage {
 }
 
 /** These tests compile a library that simulates power cuts. */
-const powerTests = /power.*\.(?:long|serial)\.test\.ts$/;
-const zookeeperTests = /(?:zookeeper|cluster|failover)[^/]*\.(?:long|serial)\.test\.ts$/;
+const powerTests = /power.*\.long\.test\.ts$/;
+const zookeeperTests =
+  /zookeeper|cluster|failover|upgrade|overview|replace-key|rolling|forwarded|forgotten|refused-starts/;
 const mariadbTests = /(?:mariadb|database|cluster-faults|bench\/stores)[^/]*\.test\.ts$/;
 const mysqlTests = /(?:dialects\/mysql|integration\/databases)[^/]*\.test\.ts$/;
 const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
@@ -36,13 +37,13 @@ export const systemPackages: readonly SystemPackage[] = [
   {
     package: 'tmux',
     brings: { command: 'tmux' },
-    neededBy: /^(?:tui|broker\/test\/release)\/[^/]*\.(?:long|serial)\.test\.tsx?$/,
+    neededBy: /^(?:tui\/test|broker\/test\/release)\/|keep-cluster/,
     why: 'the terminal tests type into it',
   },
   ...['zsh', 'fish'].map((shell) => ({
     package: shell,
     brings: { command: shell },
-    neededBy: /completion\.(?:long|serial)\.test\.ts$/,
+    neededBy: /completion\.long\.test\.ts$/,
     why: 'commands are completed in it',
   })),
   {
@@ -140,6 +141,12 @@ export const systemPackages: readonly SystemPackage[] = [
     why: 'the compiler needs its headers',
   },
   {
+    package: 'systemd',
+    brings: { command: 'systemd-analyze' },
+    neededBy: /deploy\/systemd/,
+    why: 'it checks the unit file',
+  },
+  {
     package: 'e2fsprogs',
     brings: { command: 'mkfs.ext4' },
     neededBy: /read-only-disk\.long\.test\.ts$/,
@@ -194,15 +201,16 @@ function run([program, ...args]: readonly string[]): boolean {
 }
 
 /**
- * Installs the programs that these test files need, if `mayInstall` allows it. Otherwise one line says which tests are skipped and how
- * to get them.
+ * Installs the programs that these test files need, if `mayInstall` allows it. Otherwise it lists them, with the command that
+ * installs them.
  */
 export function installMissingPackages(sources: readonly string[], machine = thisMachine): void {
   const missing = missingPackages(sources);
   if (missing.length === 0) return;
   if (!machine.canInstall) {
-    const names = missing.map((entry) => entry.package).join(', ');
-    machine.say(`Tests that need ${names} are skipped. As root on Debian, CHASQUI_INSTALL=yes npm test installs them.`);
+    machine.say('These programs are missing, so the tests that need them are skipped:');
+    for (const { package: name, why } of missing) machine.say(`  ${name.padEnd(22)} ${why}`);
+    machine.say('As root on Debian, this command installs them first: CHASQUI_INSTALL=yes npm run test:full');
     return;
   }
   for (const { package: name, why, installer } of missing) {

@@ -1,6 +1,16 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { test } from 'uvu';
@@ -13,7 +23,7 @@ interface Repository {
   /** Adds `proto/NAME` and its compiled file. */
   add(name: string, program: string): void;
   addSourceOnly(name: string): void;
-  run(args?: string[], env?: Record<string, string>): { lines: string[]; status: number | null; stderr: string };
+  run(args?: string[], env?: Record<string, string>): { lines: string[]; status: number | null };
 }
 
 const runner = resolve('dist/broker/test/run-tests.js');
@@ -38,12 +48,14 @@ async function withRepository(body: (repository: Repository) => void | Promise<v
       },
       run(args = [], env = {}) {
         const environment = { ...process.env, CI: '', CHASQUI_INSTALL: 'no', ...env };
-        const ended = spawnSync(process.execPath, [runner, ...args], {
+        const output = openSync(join(folder, 'output'), 'w');
+        const { status } = spawnSync(process.execPath, [runner, ...args], {
           cwd: folder,
           env: environment,
-          encoding: 'utf8',
+          stdio: ['ignore', output, 'ignore'],
         });
-        return { lines: ended.stdout.trimEnd().split('\n'), status: ended.status, stderr: ended.stderr };
+        closeSync(output);
+        return { lines: readFileSync(join(folder, 'output'), 'utf8').trimEnd().split('\n'), status };
       },
     });
   } finally {
@@ -53,6 +65,9 @@ async function withRepository(body: (repository: Repository) => void | Promise<v
 
 const passing = `test('a', () => {});`;
 const failing = `test('a', () => { throw new Error('broken on purpose'); });`;
+const waitingFor = (condition: string) => `import fs from 'node:fs';
+  import { waitUntil } from '${import.meta.resolve('./rig/wait-until.js')}';
+  test('a', () => waitUntil('it is time', () => ${condition}));`;
 const skipping = `console.log('SKIPPED 2 (tmux is not installed)');`;
 
 test('a green run ends with the totals alone on a line and exit code 0', () =>
@@ -77,7 +92,8 @@ test('a failed file shows its whole output and turns the run red', () =>
 test('failures are repeated at the end of the output', () =>
   withRepository(({ add, run }) => {
     add('a.test.ts', failing);
-    add('b.serial.test.ts', passing);
+    // The second file ends only after the first has been reported.
+    add('b.test.ts', waitingFor(`fs.readFileSync('output', 'utf8').includes('FAIL')`));
     const { lines } = run();
     const passed = lines.findIndex((line) => line.startsWith('ok '));
     assert.ok(lines.slice(0, passed).some((line) => line.includes('broken on purpose')));
@@ -110,39 +126,56 @@ test('skips are counted, with each reason once, and are failures where CI=true',
     assert.is(inCi.status, 1);
   }));
 
-test('path fragments and options narrow the run; a fragment that matches nothing is an error', () =>
+test('long files run only on request: with an option, or by a fragment of their path', () =>
   withRepository(({ add, run }) => {
     add('storage.test.ts', passing);
-    add('other.test.ts', passing + passing);
-    add('slow.serial.test.ts', passing + passing);
-    add('slow.long.test.ts', passing + passing);
-    assert.is(run().lines.at(-1), '7 passed, 0 failed, 0 skipped');
-    assert.is(run(['storage']).lines.at(-1), '1 passed, 0 failed, 0 skipped');
-    assert.is(run(['storage', 'slow']).lines.at(-1), '5 passed, 0 failed, 0 skipped');
-    assert.is(run(['--long-only']).lines.at(-1), '4 passed, 0 failed, 0 skipped');
-    assert.is(run(['--no-long']).lines.at(-1), '3 passed, 0 failed, 0 skipped');
+    add('other.test.ts', passing.repeat(2));
+    add('storage.long.test.ts', passing.repeat(4));
+    const passed = (...args: string[]) => Number.parseInt(run(args).lines.at(-1)!, 10);
+    assert.is(passed(), 3);
+    assert.is(passed('--full'), 7);
+    assert.is(passed('--full', '--long-only'), 4);
+    assert.is(passed('storage'), 5);
+    assert.is(passed('other', 'storage', '--no-long'), 3);
+  }));
+
+test('a fragment that matches nothing is an error, and so is an unknown option', () =>
+  withRepository(({ add, run }) => {
+    add('a.test.ts', passing);
     assert.is(run(['nowhere']).status, 2);
     assert.is(run(['--no-logn']).status, 2);
   }));
 
-test('serial files run alone, after the others', () =>
-  withRepository(({ add, run }) => {
-    const log = (name: string) => `import fs from 'node:fs';
-      test('a', () => {
-        fs.appendFileSync('order', '<${name}');
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100); // Long enough for another file to show itself.
-        fs.appendFileSync('order', '${name}>');
-      });`;
-    add('a.serial.test.ts', log('s'));
-    add('b.serial.test.ts', log('t'));
-    add('c.test.ts', log('o'));
-    add('z.test.ts', passing);
-    assert.is(run().status, 0);
-    add(
-      'read.test.ts',
-      `import fs from 'node:fs'; test('a', () => { throw new Error(fs.readFileSync('order', 'utf8')); });`,
-    );
-    assert.ok(run(['read']).lines.some((line) => line.includes('<oo><ss><tt>')));
+test('the file that was slowest starts first', () =>
+  withRepository(({ add, folder, run }) => {
+    // In the order of their names, the waiting files would fill the pool for ever.
+    for (const name of 'abcdefgh') add(`${name}.test.ts`, waitingFor(`fs.existsSync('started')`));
+    add('z.test.ts', `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`);
+    const durations = join(folder, 'broker/test/runner/durations.json');
+    mkdirSync(dirname(durations), { recursive: true });
+    writeFileSync(durations, JSON.stringify({ 'proto/z.test.ts': 60, 'proto/gone.test.ts': 90 }));
+    assert.is(run(['--save-durations']).status, 0);
+    assert.not.match(readFileSync(durations, 'utf8'), 'gone');
+  }));
+
+test('with --watch a changed source is built and tested again, and a failed build runs nothing', () =>
+  withRepository(async ({ add, folder }) => {
+    add('a.test.ts', failing);
+    mkdirSync(join(folder, '.ci'));
+    const setBuild = (program: string) => writeFileSync(join(folder, '.ci/build.cjs'), program);
+    const run = spawn(process.execPath, [runner, '--watch'], { cwd: folder });
+    let output = '';
+    run.stdout.on('data', (text) => (output += text));
+    const printed = (what: RegExp) => waitUntil(`it prints ${what}`, () => what.test(output), { seen: () => output });
+    await printed(/0 passed, 1 failed.*\n.*waiting for changes/);
+    setBuild(`console.log('type error'); process.exit(1);`);
+    add('a.test.ts', passing);
+    await printed(/type error\n.*waiting for changes/);
+    setBuild('');
+    add('b.test.ts', passing);
+    await printed(/2 passed, 0 failed/);
+    run.kill('SIGINT');
+    assert.equal(await once(run, 'exit'), [130, null]);
   }));
 
 test('a signal ends the run, its test files and what they started', () =>

@@ -1,12 +1,14 @@
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { installMissingPackages } from './install-system-packages.ts';
 import { withTemporaryFolder } from './rig/temporary-folder.ts';
-import { listTestFiles, type TestFile, type TestKind } from './runner/list-test-files.ts';
-import { parseArguments, selectFiles, usage } from './runner/parse-arguments.ts';
+import { patienceMs } from './rig/wait-until.ts';
+import { saveDurations, slowestFirst } from './runner/durations.ts';
+import { listTestFiles, type TestFile } from './runner/list-test-files.ts';
+import { parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
 import { runPool } from './runner/run-pool.ts';
 import { runTestFile } from './runner/run-test-file.ts';
 import {
-  describeDuration,
   describeFailures,
   describeResult,
   describeSkips,
@@ -14,27 +16,39 @@ import {
   type NamedResult,
   sumUp,
 } from './runner/test-report.ts';
+import { runOnEachChange } from './runner/watch-sources.ts';
 
-/** A file that runs for longer counts as hung. The limit is far above the usual time, for busy machines. */
-const limitMs = 1_200_000;
-const budgetSeconds = 720;
+/** A file that runs for longer counts as hung. The limits are far above the usual times, for busy machines. */
+const limitMsOf = ({ isLong }: TestFile) => (isLong ? 1_800_000 : 6 * patienceMs);
+
+const runsCluster = ({ source }: TestFile) => readFileSync(source, 'utf8').includes('zookeeperPackages');
 
 async function runFiles(files: readonly TestFile[], compileCache: string, signal: AbortSignal): Promise<NamedResult[]> {
-  const startedAt = performance.now();
   const results: NamedResult[] = [];
-  const run = async ({ source, program }: TestFile) => {
+  const run = async (file: TestFile) => {
     if (signal.aborted) return;
-    const result = { source, ...(await runTestFile(program, { limitMs, compileCache, signal })) };
+    const options = { limitMs: limitMsOf(file), compileCache, signal };
+    const result = { source: file.source, ...(await runTestFile(file.program, options)) };
     results.push(result);
     if (!signal.aborted) console.log(describeResult(result));
   };
-  const jobs = (kind: TestKind) => files.filter((file) => file.kind === kind).map((file) => () => run(file));
-  // Long files start first, so that the short ones keep the cores busy until the end.
+  const jobs = slowestFirst(files).map((file) => ({ isCluster: runsCluster(file), run: () => run(file) }));
+  // Two files for each core, because most files spend half their time waiting for a disk or a process.
   const cores = Math.min(availableParallelism(), 4);
-  await runPool([...jobs('long'), ...jobs('ordinary')], { min: cores + 1, max: cores + 6 });
-  for (const job of jobs('serial')) await job();
-  console.log(describeDuration((performance.now() - startedAt) / 1000, budgetSeconds));
+  await runPool(jobs, { jobs: 2 * cores, clusters: cores });
   return results;
+}
+
+async function runAndReport(request: Request, compileCache: string, signal: AbortSignal): Promise<void> {
+  const startedAt = performance.now();
+  const results = await runFiles(selectFiles(listTestFiles('.'), request), compileCache, signal);
+  if (signal.aborted) return;
+  if (request.saveDurations) saveDurations(results);
+  const totals = sumUp(results, { skipIsFailure: process.env.CI === 'true' });
+  for (const line of [...describeFailures(results), ...describeSkips(results)]) console.log(line);
+  console.log(`--    took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  console.log(describeTotals(totals));
+  process.exitCode = totals.failed > 0 ? 1 : 0;
 }
 
 /** Returns a signal that aborts on Ctrl-C or a kill. The terminal does not reach the children: each has its own process group. */
@@ -54,28 +68,19 @@ function abortOnSignals(): AbortSignal {
 }
 
 async function main(): Promise<void> {
-  const selection = parseArguments(process.argv.slice(2));
-  if (selection === undefined) {
-    console.error(`usage: ${usage}`);
-    process.exitCode = 2;
-    return;
-  }
-  const files = selectFiles(listTestFiles('.'), selection);
+  const request = parseArguments();
+  const files = selectFiles(listTestFiles('.'), request);
   if (files.length === 0) {
     console.error('No test file matches.');
     process.exitCode = 2;
     return;
   }
-  installMissingPackages(files.map((file) => file.source));
+  installMissingPackages(files.filter(({ isLong }) => isLong).map(({ source }) => source));
   const signal = abortOnSignals();
-  const results = await withTemporaryFolder((folder) =>
-    runFiles(files, process.env.NODE_COMPILE_CACHE ?? folder, signal),
-  );
-  if (signal.aborted) return;
-  const totals = sumUp(results, { skipIsFailure: process.env.CI === 'true' });
-  for (const line of [...describeFailures(results), ...describeSkips(results)]) console.log(line);
-  if (totals.failed > 0) process.exitCode = 1;
-  console.log(describeTotals(totals));
+  await withTemporaryFolder((folder) => {
+    const run = (until: AbortSignal) => runAndReport(request, process.env.NODE_COMPILE_CACHE ?? folder, until);
+    return request.watch ? runOnEachChange(run, signal) : run(signal);
+  });
 }
 
 await main();

@@ -122,6 +122,7 @@ test('a source that breaks a rule of the house is found', () => {
     { path: 'tui/x.test.ts', text: 'await new Promise((done) => setTimeout(done, 10));\ntest.run();' },
     { path: 'tui/x.test.ts', text: `import { setTimeout as pause } from 'node:timers/promises';\ntest.run();` },
     { path: 'tui/x.test.ts', text: `test.only('a', () => {});\ntest.run();` },
+    { path: 'tui/x.test.ts', text: `const test = testUnless(missingPackage('tmux'));\ntest.run();` },
     { path: 'tui/x.test.ts', text: `test.before(() => {});\ntest.run();` },
     { path: 'tui/x.test.ts', text: `test('a', () => {});` },
     { path: 'tui/x.ts', text: '// see /home/someone/notes' },

@@ -85,7 +85,8 @@ function terminalOn(tmux: (...args: readonly string[]) => Promise<string>): Tmux
     wipe: async () => void (await tmux('send-keys', '-R', '-t', 'main')),
     screen,
     styled: () => tmux('capture-pane', '-p', '-e', '-t', 'main'),
-    until: (what, deadlineMs = Number(process.env.SCREEN_PATIENCE_MS ?? 300_000)) => until(screen, what, deadlineMs),
+    until: (what, deadlineMs = Number(process.env.CHASQUI_TEST_PATIENCE_MS ?? 30_000)) =>
+      until(screen, what, deadlineMs),
     format: async (format) => (await tmux('display-message', '-p', '-t', 'main', format)).trim(),
   };
 }

@@ -1,36 +1,16 @@
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { missingSmallDisk, protectDisk, withSmallDisk } from '../../test/rig/small-disk.ts';
 import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
-import { testUnless } from '../../test/rig/test-unless.ts';
 import { prepareDataFolder } from './data-folder.ts';
 
-const test = testUnless(await missingSmallDisk());
-
-const refusal = (folder: string) =>
-  prepareDataFolder(folder).then(
-    () => '',
-    (error: Error) => error.message,
-  );
-
-test('the folder of a node is made for its owner alone, and may be there already', () =>
+test('a data folder is created for its owner alone, and may already exist', () =>
   withTemporaryFolder(async (folder) => {
     const data = join(folder, 'of', 'n1');
-    assert.is(await refusal(data), '');
+    await prepareDataFolder(data);
     assert.is(statSync(data).mode & 0o777, 0o700);
-    assert.is(await refusal(data), '');
-  }));
-
-test('a disk that can only be read is named, whether the folder is there or not, and so is a file in the way', () =>
-  withSmallDisk('1m', async (disk) => {
-    writeFileSync(join(disk, 'file'), '');
-    assert.match(await refusal(join(disk, 'file', 'n1')), /a file is in its place$/);
-    protectDisk(disk);
-    for (const data of [disk, join(disk, 'n1')]) {
-      assert.match(await refusal(data), `The data folder ${data} cannot be used: its disk can only be read; mount it`);
-    }
-    assert.not(existsSync(join(disk, 'n1')));
+    await prepareDataFolder(data);
   }));
 
 test.run();

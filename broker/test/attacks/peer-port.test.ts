@@ -10,12 +10,17 @@ import { peerSettings } from '../../replication/peer-settings.ts';
 import { type RawPeer, withRawPeer } from '../../replication/test/raw-peer.ts';
 import { introduceAll, startPeer, stopPeer, withPeers } from '../../replication/test/with-peers.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
-import { waitUntil } from '../rig/wait-until.ts';
+import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { noneAccepted } from './none-accepted.ts';
 import { rawExchange } from './raw-exchange.ts';
 
 /** Generous timeouts, so that a busy machine does not look like a node that the attack has stopped. */
-const patient = { heartbeatMs: 1_000, missedHeartbeatsMax: 40, connectMs: 30_000 };
+const patient = {
+  heartbeatMs: 1_000,
+  missedHeartbeatsMax: patienceMs / 1_000,
+  keepaliveAnswerMs: patienceMs,
+  connectMs: patienceMs,
+};
 const newestEpoch = encodeMessage(1, { type: 'fenced', leaderEpoch: Number.MAX_SAFE_INTEGER });
 const claimed = { node: 'a', address: '127.0.0.1:9' };
 

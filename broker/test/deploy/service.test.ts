@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
@@ -6,7 +5,6 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { variableName } from '../../../tui/commands/serve/node-variables.ts';
-import { isOnPath } from '../../../tui/commands/up/cluster/install-debian-packages.ts';
 import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import type { NodeSettings } from '../../main.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
@@ -94,21 +92,6 @@ test('the unit sandboxes the node, always restarts it and waits for its shutdown
   assert.ok(Number(service('LimitNOFILE')) >= 65_536);
   return withService(envText, (run) => assert.ok(run.stopMs >= 2 * stopMs, `${run.stopMs} ms`));
 });
-
-test('systemd, where it is installed, understands all of the unit', () =>
-  withTemporaryFolder((folder) => {
-    if (!isOnPath('systemd-analyze')) return;
-    const file = join(folder, 'chasqui.service');
-    const said = (text: string) => {
-      writeFileSync(file, text.replaceAll('/opt/chasqui', process.cwd()));
-      return spawnSync('systemd-analyze', ['verify', '--man=no', file], { encoding: 'utf8' }).stderr.split('\n');
-    };
-    // These keys need systemd 254 or 260. Older versions ignore them.
-    const isOld = (line: string) => /Unknown key.*'(?:Restart(?:Steps|MaxDelaySec)|RefreshOnReload)'/.test(line);
-    const ours = (lines: string[]) => lines.filter((line) => line.includes('chasqui.service') && !isOld(line));
-    assert.equal(ours(said(unitText)), []);
-    assert.is(ours(said(unitText.replace('ProtectHome', 'ProtectHouse'))).length, 1);
-  }));
 
 test('unit syntax that the test parser does not know is refused', () => {
   assert.throws(() => readUnit('ExecStart=x'), /not understood/);

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { userPaths } from '../../../proto/http/paths.ts';
+import { askPatiently } from './ask-patiently.ts';
 
 const credentials = { username: 'ana', password: 'correct horse battery' };
 
@@ -20,10 +21,8 @@ function tokenOf(answer: unknown): string {
   return (answer as { accessToken: string }).accessToken;
 }
 
-async function ask(address: string, path: string, body: unknown): Promise<unknown> {
-  const headers = { 'content-type': 'application/json' };
-  const response = await fetch(`${address}${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
-  const text = await response.text();
-  if (!response.ok) throw new Error(`POST ${path} answered ${response.status}: ${text}`);
-  return JSON.parse(text);
+async function ask(address: string, path: string, request: unknown): Promise<unknown> {
+  const { status, body } = await askPatiently('POST', `${address}${path}`, request);
+  if (status >= 300) throw new Error(`POST ${path} answered ${status}: ${JSON.stringify(body)}`);
+  return body;
 }

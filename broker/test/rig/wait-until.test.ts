@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from './wait-until.ts';
@@ -30,6 +31,19 @@ test('waitUntil fails at the deadline and names the condition and its last error
     assert.is((error as Error).message, 'gave up after 20 ms waiting until the node answers: refused');
     assert.is(((error as Error).cause as Error).message, 'refused');
   }
+});
+
+test('a wait that fails without an error shows its condition and the last state', async () => {
+  const queue = { ready: 2 };
+  const options = { deadlineMs: 0, seen: () => queue };
+  const message = await waitUntil('it is empty', () => queue.ready === 0, options).catch((error) => error.message);
+  assert.match(message, 'until it is empty: still false: () => queue.ready === 0\nlast seen: { ready: 2 }');
+});
+
+test('outside CI a wait gives up after 30 s', () => {
+  const program = `console.log((await import('${import.meta.resolve('./wait-until.js')}')).patienceMs)`;
+  const patienceWith = (env: NodeJS.ProcessEnv) => Number(execFileSync(process.execPath, ['-e', program], { env }));
+  assert.equal([patienceWith({}), patienceWith({ CI: 'true' })], [30_000, 300_000]);
 });
 
 test.run();

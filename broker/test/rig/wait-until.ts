@@ -1,11 +1,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { inspect } from 'node:util';
 
-/** The default timeout in tests. It is long enough for a busy machine, and a passing test never waits for it. */
-export const patienceMs = 300_000;
+/**
+ * How long a test waits for anything. A passing test never waits for it. CI may be very busy, and nobody waits for its
+ * failures. `CHASQUI_TEST_PATIENCE_MS` sets another time.
+ */
+export const patienceMs = Number(
+  process.env.CHASQUI_TEST_PATIENCE_MS ?? (process.env.CI === 'true' ? 300_000 : 30_000),
+);
+
+/** How long a test waits for work that takes many seconds even on a quiet machine, such as an installation. */
+export const longPatienceMs = Math.max(300_000, 2 * patienceMs);
 
 interface WaitOptions {
   readonly deadlineMs?: number;
   readonly everyMs?: number;
+  /** Describes the state that the condition checks, for the failure. */
+  readonly seen?: () => unknown;
 }
 
 /** The pause between two checks. It grows during a long wait, because checks take CPU from the process under test. */
@@ -13,18 +24,20 @@ const defaultPauseMs = (waitedMs: number) => Math.min(20 + waitedMs / 20, 100);
 
 /**
  * Calls `condition` until it returns something other than `undefined` or `false`, and resolves with that. A condition that throws is called
- * again: the server may not be up yet. Fails at the deadline, with `what` and the last error.
+ * again: the server may not be up yet. Fails at the deadline, with `what` and the last thing it saw.
  */
 export async function waitUntil<T>(
   what: string,
   condition: () => T | Promise<T>,
   options: WaitOptions = {},
 ): Promise<Exclude<T, undefined | false>> {
-  const { deadlineMs = patienceMs, everyMs } = options;
+  const { deadlineMs = patienceMs, everyMs, seen } = options;
   const startedAt = performance.now();
   const deadline = startedAt + deadlineMs;
   let cause: unknown;
-  while (performance.now() < deadline) {
+  for (;;) {
+    // A check that began before the deadline does not count as the last: this process may have been stalled meanwhile.
+    const isLast = performance.now() >= deadline;
     try {
       const value = await condition();
       cause = undefined;
@@ -32,8 +45,11 @@ export async function waitUntil<T>(
     } catch (error) {
       cause = error;
     }
+    if (isLast) break;
     await pause(everyMs ?? defaultPauseMs(performance.now() - startedAt));
   }
-  const why = cause instanceof Error ? `: ${cause.message}` : '';
-  throw new Error(`gave up after ${deadlineMs} ms waiting until ${what}${why}`, { cause });
+  const why = cause instanceof Error ? cause.message : `still false: ${condition}`;
+  const state =
+    seen === undefined ? '' : `\nlast seen: ${inspect(await Promise.resolve().then(seen).catch(String), { depth: 6 })}`;
+  throw new Error(`gave up after ${deadlineMs} ms waiting until ${what}: ${why}${state}`, { cause });
 }

@@ -2,20 +2,13 @@ import { join } from 'node:path';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import type { NodeSettings } from '../../main.ts';
+import { type Answer, askPatiently } from './ask-patiently.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { registerUser } from './test-users.ts';
 import { waitUntil } from './wait-until.ts';
 import { testNodeSettings } from './with-node.ts';
 import { NodeProcess } from './with-node-process.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from './with-zookeeper.ts';
-
-const callMs = 20_000;
-
-export interface Answer {
-  readonly status: number;
-  // biome-ignore lint/suspicious/noExplicitAny: tests look into answers of every shape
-  readonly body: any;
-}
 
 /** Real nodes of one cluster, each a process of its own, over a real ZooKeeper. */
 export class ClusterRig {
@@ -52,15 +45,8 @@ export class ClusterRig {
   }
 
   /** Resolves with the response, whatever its status. */
-  async call(node: string, method: string, path: string, body?: object): Promise<Answer> {
-    const response = await fetch(`${this.nodes.get(node)!.address}${path}`, {
-      method,
-      headers: { authorization: `Bearer ${this.token}`, 'content-type': 'application/json' },
-      signal: AbortSignal.timeout(callMs),
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    });
-    const text = await response.text();
-    return { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
+  call(node: string, method: string, path: string, body?: object): Promise<Answer> {
+    return askPatiently(method, `${this.nodes.get(node)!.address}${path}`, body, this.token);
   }
 
   async map(node: string): Promise<Cluster> {
@@ -68,11 +54,12 @@ export class ClusterRig {
   }
 
   /** Waits until this node reports a leader and all replicas for every partition. */
-  async settled(node: string): Promise<Cluster> {
-    return waitUntil('all copies are in sync', async () => {
+  settled(node: string): Promise<Cluster> {
+    const inSync = async () => {
       const map = await this.map(node);
-      return map.underReplicated === 0 ? map : undefined;
-    });
+      return map.underReplicated === 0 && map;
+    };
+    return waitUntil('all copies are in sync', inSync, { seen: () => this.map(node) });
   }
 
   async end(): Promise<void> {

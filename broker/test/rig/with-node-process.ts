@@ -68,7 +68,9 @@ export class NodeProcess {
         this.#output += text;
       });
     }
-    const address = await waitUntil('the node serves', () => (this.runs ? this.#readyAddress() : 'ended'));
+    const address = await waitUntil('the node serves', () => (this.runs ? this.#readyAddress() : 'ended'), {
+      seen: () => this.#output,
+    });
     if (address === 'ended') throw new Error(`the node ended at its start:\n${this.#output}`);
     this.#settings = { ...this.#settings, listen: [address] };
   }

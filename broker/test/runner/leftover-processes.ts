@@ -8,6 +8,7 @@ export const testRunMark = 'CHASQUI_TEST_RUN';
 export const runnerVariables = {
   [testRunMark]: process.env[testRunMark],
   NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+  CHASQUI_TEST_PATIENCE_MS: process.env.CHASQUI_TEST_PATIENCE_MS,
 };
 
 /**

@@ -4,14 +4,9 @@ export interface TestFile {
   /** The path relative to the repository, with `/` as separator. */
   readonly source: string;
   readonly program: string;
-  readonly kind: TestKind;
+  /** Whether the file is named `*.long.test.ts`: it needs more than Node, or much time. A plain `npm test` leaves it out. */
+  readonly isLong: boolean;
 }
-
-/**
- * `long` files start processes or run many seeds, and may take minutes. `serial` files measure speed, so each runs
- * alone.
- */
-export type TestKind = 'ordinary' | 'long' | 'serial';
 
 export const sourceFolders = ['tui', 'broker', 'storage-adapters', 'proto', 'migrations', 'examples'] as const;
 
@@ -24,11 +19,6 @@ export function listTestFiles(root: string): TestFile[] {
     .map((source) => ({
       source,
       program: `dist/${source.replace(/\.tsx?$/, '.js')}`,
-      kind: kindOf(source),
+      isLong: /\.long\.test\.tsx?$/.test(source),
     }));
-}
-
-function kindOf(source: string): TestKind {
-  const [, kind = 'ordinary'] = /\.(long|serial)\.test\.tsx?$/.exec(source) ?? [];
-  return kind as TestKind;
 }

@@ -1,30 +1,36 @@
+import { Command, Option } from 'commander';
 import type { TestFile } from './list-test-files.ts';
 
-export interface Selection {
-  /** A file runs if its path contains one of these fragments. An empty list selects all files. */
+export interface Request {
+  /** A file runs if its path contains one of these fragments. */
   readonly fragments: readonly string[];
-  readonly ordinary: boolean;
-  /** Whether long and serial files run. */
+  readonly full?: true;
+  readonly longOnly?: true;
+  /** False with `--no-long`. */
   readonly long: boolean;
+  readonly watch?: true;
+  readonly saveDurations?: true;
 }
 
-export const usage = 'npm test -- [PATH-FRAGMENT …] [--long-only | --no-long]';
-
-/** Returns undefined for invalid arguments. */
-export function parseArguments(args: readonly string[]): Selection | undefined {
-  const options = args.filter((arg) => arg.startsWith('-'));
-  if (options.some((option) => option !== '--long-only' && option !== '--no-long')) return undefined;
-  const selection = {
-    fragments: args.filter((arg) => !arg.startsWith('-')),
-    ordinary: !options.includes('--long-only'),
-    long: !options.includes('--no-long'),
-  };
-  return selection.ordinary || selection.long ? selection : undefined;
+/** Exits with 2 for invalid arguments. */
+export function parseArguments(): Request {
+  const command = new Command('npm test --')
+    .description('Runs the quick test files, or all files whose paths contain one of the fragments.')
+    .argument('[path-fragment...]')
+    .option('--full', 'add the long files, which need system packages or much time')
+    .option('--long-only', 'run only long files')
+    .addOption(new Option('--no-long', 'leave out long files, even if a fragment matches').conflicts('longOnly'))
+    .option('--watch', 'build and run again whenever a source file changes')
+    .option('--save-durations', 'record which files are slow, so that later runs start them first')
+    .showHelpAfterError()
+    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
+    .parse();
+  return { ...command.opts<Omit<Request, 'fragments'>>(), fragments: command.args };
 }
 
-export function selectFiles(files: readonly TestFile[], selection: Selection): TestFile[] {
-  const { fragments } = selection;
+export function selectFiles(files: readonly TestFile[], { fragments, full, longOnly, long }: Request): TestFile[] {
+  const withLong = long && (full || longOnly || fragments.length > 0);
   return files
-    .filter((file) => (file.kind === 'ordinary' ? selection.ordinary : selection.long))
-    .filter((file) => fragments.length === 0 || fragments.some((fragment) => file.source.includes(fragment)));
+    .filter(({ isLong }) => (isLong ? withLong : !longOnly))
+    .filter(({ source }) => fragments.length === 0 || fragments.some((fragment) => source.includes(fragment)));
 }

@@ -1,31 +1,30 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runPool } from './run-pool.ts';
+import { type PoolSize, runPool } from './run-pool.ts';
 
-/** Runs six jobs that end at the third sample of the idle cores. Returns how many had started by then. */
-async function startedAtOnce(idleCores: number): Promise<number> {
-  const sampled = Promise.withResolvers<number>();
-  let started = 0;
-  let samples = 0;
-  const job = async () => {
-    started += 1;
-    await sampled.promise;
-  };
-  await runPool(Array(6).fill(job), { min: 2, max: 3 }, () => {
-    samples += 1;
-    if (samples === 3) sampled.resolve(started);
-    return idleCores;
-  });
-  assert.is(started, 6);
-  return sampled.promise;
+/** Runs one job for each letter; capitals are clusters. Returns the jobs that ran at each start. */
+async function runningAtEachStart(names: string, size: PoolSize): Promise<string[]> {
+  const running = new Set<string>();
+  const seen: string[] = [];
+  const jobs = [...names].map((name) => ({
+    isCluster: name < 'a',
+    async run() {
+      running.add(name);
+      seen.push([...running].join(''));
+      await new Promise(setImmediate);
+      running.delete(name);
+    },
+  }));
+  await runPool(jobs, size);
+  return seen;
 }
 
-test('a busy machine runs the minimum number of jobs at once', async () => {
-  assert.is(await startedAtOnce(0.1), 2);
+test('a fixed number of jobs runs at once, in their order', async () => {
+  assert.equal(await runningAtEachStart('abcd', { jobs: 2, clusters: 1 }), ['a', 'ab', 'bc', 'cd']);
 });
 
-test('idle cores start more jobs, up to the maximum', async () => {
-  assert.is(await startedAtOnce(1), 3);
+test('a cluster waits for its turn, and later jobs pass it', async () => {
+  assert.equal(await runningAtEachStart('ABCd', { jobs: 3, clusters: 1 }), ['A', 'Ad', 'dB', 'C']);
 });
 
 test.run();

@@ -1,51 +1,29 @@
-import { cpus } from 'node:os';
+export interface Job {
+  /** Whether the job runs a real cluster. Its nodes have real timeouts, so only a few clusters share the machine. */
+  readonly isCluster: boolean;
+  run(): Promise<void>;
+}
 
+/** How many jobs run at once. The numbers are fixed, so that every run puts the same load on the machine. */
 export interface PoolSize {
-  /** Number of jobs that run at once, however busy the machine is. */
-  readonly min: number;
-  readonly max: number;
+  readonly jobs: number;
+  readonly clusters: number;
 }
 
-const sampleMs = 200;
-/** Another job starts when at least this many cores were idle during the last sample. */
-const idleCoresMin = 0.2;
-
-/** Returns a function that reports how many cores were idle, on average, since its previous call. */
-function idleCoreMeter(): () => number {
-  const sample = () => ({ at: performance.now(), idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0) });
-  let last = sample();
-  return () => {
-    const before = last;
-    last = sample();
-    return (last.idleMs - before.idleMs) / (last.at - before.at);
-  };
-}
-
-/**
- * Starts the jobs in order. Runs more than `min` at once only while cores are idle: some test files compute and others wait for
- * timeouts, so a fixed number would either waste the machine or overload it.
- */
-export function runPool(
-  jobs: readonly (() => Promise<void>)[],
-  { min, max }: PoolSize,
-  idleCores = idleCoreMeter(),
-): Promise<void> {
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
+/** Starts the jobs in order. A cluster that must wait for its turn lets later jobs pass. */
+export async function runPool(jobs: readonly Job[], size: PoolSize): Promise<void> {
   const waiting = [...jobs];
-  let running = 0;
-  const fillTo = (count: number) => {
-    for (const job of waiting.splice(0, Math.max(0, count - running))) {
-      running += 1;
-      job().then(() => {
-        running -= 1;
-        fillTo(min);
-      }, reject);
+  let clusters = 0;
+  // A lane ends when only clusters wait. The lanes that run clusters then take those.
+  const runLane = async () => {
+    for (;;) {
+      const index = waiting.findIndex(({ isCluster }) => !isCluster || clusters < size.clusters);
+      if (index < 0) return;
+      const job = waiting.splice(index, 1)[0]!;
+      clusters += Number(job.isCluster);
+      await job.run();
+      clusters -= Number(job.isCluster);
     }
-    if (running === 0) resolve();
   };
-  const sampler = setInterval(() => {
-    if (idleCores() >= idleCoresMin) fillTo(Math.min(running + 1, max));
-  }, sampleMs);
-  fillTo(min);
-  return promise.finally(() => clearInterval(sampler));
+  await Promise.all(Array.from({ length: size.jobs }, runLane));
 }

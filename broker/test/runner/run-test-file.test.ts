@@ -5,11 +5,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../rig/process-is-alive.ts';
 import { patienceMs } from '../rig/wait-until.ts';
-import { type FileResult, runTestFile } from './run-test-file.ts';
+import { type FileResult, type RunOptions, runTestFile } from './run-test-file.ts';
 
 interface Fixture {
   readonly folder: string;
-  run(source: string, limitMs?: number): Promise<FileResult>;
+  run(source: string, limits?: Partial<RunOptions>): Promise<FileResult>;
 }
 
 async function withFixtures(body: (fixture: Fixture) => Promise<void>): Promise<void> {
@@ -19,10 +19,10 @@ async function withFixtures(body: (fixture: Fixture) => Promise<void>): Promise<
   try {
     await body({
       folder,
-      run(source, limitMs = patienceMs) {
+      run(source, limits) {
         const program = join(folder, 'fixture.test.js');
         writeFileSync(program, `import { test } from 'uvu';\nimport fs from 'node:fs';\n${source}\n`);
-        return runTestFile(program, { limitMs, graceMs: 300 });
+        return runTestFile(program, { limitMs: patienceMs, ...limits });
       },
     });
   } finally {
@@ -99,8 +99,23 @@ test('a promise that never settles fails the file when nothing keeps it alive', 
 
 test('a promise that never settles behind a timer is killed at the limit', () =>
   withFixtures(async ({ run }) => {
-    const result = await run(`setInterval(() => {}, 1000); test('a', () => new Promise(() => {})); test.run();`, 700);
+    const result = await run(`setInterval(() => {}, 1000); test('a', () => new Promise(() => {})); test.run();`, {
+      limitMs: 700,
+    });
     assert.is(result.failure, 'did not end within 0.7 s');
+    assert.is(result.failed, 1);
+  }));
+
+test('a file that keeps running after a failed test is ended, and shows that failure', () =>
+  withFixtures(async ({ run }) => {
+    const source = `setInterval(() => {}, 1000); test('a', () => { throw new Error('no'); }); test.run();`;
+    assert.is((await run(source, { exitMs: 2 ** 30 })).failure, '1 of 1 failed');
+  }));
+
+test('a file that keeps running after its tests passed is ended, and fails', () =>
+  withFixtures(async ({ run }) => {
+    const result = await run(`setInterval(() => {}, 1000); test('a', () => {}); test.run();`, { exitMs: 0 });
+    assert.match(result.failure!, /^kept running after its last test/);
     assert.is(result.failed, 1);
   }));
 
@@ -129,7 +144,7 @@ test('a hanging child process is killed with its group at the limit', () =>
        test('a', () => new Promise(() => {})); test.run();`;
     // On a busy machine the limit may come before the child has started.
     for (let seconds = 1; !existsSync(pidFile); seconds *= 2) {
-      assert.is((await run(source, seconds * 1_000)).failure, `did not end within ${seconds} s`);
+      assert.is((await run(source, { limitMs: seconds * 1_000 })).failure, `did not end within ${seconds} s`);
     }
     assert.not(processIsAlive(Number(readFileSync(pidFile, 'utf8'))));
   }));
@@ -143,6 +158,7 @@ test('a process left behind fails the file and is killed, also when it hides in 
        child.unref();
        fs.writeFileSync(${JSON.stringify(pidFile)}, String(child.pid));
        test('a', () => {}); test.run();`,
+      { leftoversMs: 0 },
     );
     assert.is(result.failure, 'left 1 process(es) running');
     assert.not(processIsAlive(Number(readFileSync(pidFile, 'utf8'))));

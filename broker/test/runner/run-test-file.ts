@@ -6,6 +6,7 @@ import { SourceMap } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { patienceMs } from '../rig/wait-until.ts';
 import { importsPackage } from './imports-package.ts';
 import { killProcesses, leftoverProcesses, testRunMark } from './leftover-processes.ts';
 import { readUvuSummary, type Skip } from './read-uvu-summary.ts';
@@ -22,8 +23,10 @@ export interface FileResult {
 
 export interface RunOptions {
   readonly limitMs: number;
-  /** How long processes that the file started may take to end after it. */
-  readonly graceMs?: number;
+  /** How long the file may take to exit after all its tests have passed. */
+  readonly exitMs?: number;
+  /** How long the processes that the file started may take to exit after it. */
+  readonly leftoversMs?: number;
   /** Folder in which all Node processes of a run share their compiled code. */
   readonly compileCache?: string;
   readonly signal?: AbortSignal;
@@ -33,11 +36,13 @@ interface Ended {
   readonly output: string;
   readonly exitCode: number | null;
   readonly signalName: NodeJS.Signals | null;
-  readonly timedOut: boolean;
+  /** Why the runner killed the file, if it did. */
+  readonly killedBecause: string | undefined;
   readonly leftovers: number;
 }
 
 const seedProperties = import.meta.resolve('./seed-properties.js');
+const afterFailureMs = 2_000;
 const outputLengthMax = 4 * 1024 * 1024;
 
 /** Runs one compiled test file in a process group, home and temporary folder of its own, and judges how it ended. */
@@ -51,7 +56,7 @@ export async function runTestFile(program: string, options: RunOptions): Promise
   chmodSync(folder, 0o711); // Database servers run as another user, who must reach a folder inside.
   try {
     const ended = await runToItsEnd(program, folder, options);
-    return judge(ended, options.limitMs, (performance.now() - startedAt) / 1000);
+    return judge(ended, (performance.now() - startedAt) / 1000);
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   }
@@ -65,23 +70,41 @@ async function runToItsEnd(program: string, folder: string, options: RunOptions)
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...testEnvironment(folder, mark), NODE_COMPILE_CACHE: options.compileCache },
   });
-  const output = collectOutput(child);
+  const { limitMs, exitMs = patienceMs, leftoversMs = 30_000 } = options;
   const closed = once(child, 'close');
-  let timedOut = false;
   const killAll = () => killProcesses([-child.pid!, ...leftoverProcesses(child.pid!, mark)]);
-  const limit = setTimeout(() => {
-    timedOut = true;
-    killAll();
-  }, options.limitMs);
+  let killedBecause: string | undefined;
+  let limit: NodeJS.Timeout | undefined;
+  const killAfter = (ms: number, reason: string) => {
+    clearTimeout(limit);
+    limit = setTimeout(() => {
+      killedBecause = reason;
+      killAll();
+    }, ms);
+  };
+  killAfter(limitMs, `did not end within ${limitMs / 1000} s`);
+  const output = collectOutput(child);
+  const watchForSummary = (chunk: string) => {
+    const summary = chunk.includes('Duration:') ? readUvuSummary(output()) : undefined;
+    if (summary === undefined) return;
+    const failed = summary.total - summary.passed;
+    // A failed test often leaves a server open. That is no second fault, and not worth a wait.
+    if (failed > 0) killAfter(afterFailureMs, `${failed} of ${summary.total} failed`);
+    else killAfter(exitMs, 'kept running after its last test: is a server, store or timer left open?');
+  };
+  child.stdout!.on('data', watchForSummary);
   options.signal?.addEventListener('abort', killAll);
   try {
     const [exitCode, signalName] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
-    const leftovers = timedOut ? 0 : await waitForLeftovers(child.pid!, mark, options.graceMs ?? 30_000);
+    const ended = { exitCode, signalName, killedBecause };
+    child.stdout!.off('data', watchForSummary);
+    clearTimeout(limit);
+    const leftovers = exitCode === 0 ? await waitForLeftovers(child.pid!, mark, leftoversMs) : 0;
     killAll();
     await Promise.race([closed, pause(1_000, undefined, { ref: false })]); // An escaped process may hold the pipe.
     child.stdout?.destroy();
     child.stderr?.destroy();
-    return { output: output(), exitCode, signalName, timedOut, leftovers };
+    return { ...ended, leftovers, output: output() };
   } finally {
     clearTimeout(limit);
     options.signal?.removeEventListener('abort', killAll);
@@ -114,6 +137,7 @@ function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
     ...Object.fromEntries(inherited),
     HOME: home,
     TMPDIR: temporary,
+    CHASQUI_TEST_PATIENCE_MS: String(patienceMs),
     [testRunMark]: mark,
   };
 }
@@ -128,10 +152,10 @@ function collectOutput(child: ChildProcess): () => string {
   return () => text;
 }
 
-function judge(ended: Ended, limitMs: number, seconds: number): FileResult {
+function judge(ended: Ended, seconds: number): FileResult {
   const summary = readUvuSummary(ended.output);
   const { total, passed, skips } = summary ?? { total: 0, passed: 0, skips: [] };
-  const failure = reasonOfFailure(ended, limitMs, summary !== undefined, total, passed, skips);
+  const failure = reasonOfFailure(ended, summary !== undefined, total, passed, skips);
   const failed = failure === undefined ? 0 : Math.max(1, total - passed);
   return { passed, failed, skips, seconds, output: withSourcePositions(ended.output), failure };
 }
@@ -154,13 +178,12 @@ function withSourcePositions(output: string): string {
 
 function reasonOfFailure(
   ended: Ended,
-  limitMs: number,
   hasSummary: boolean,
   total: number,
   passed: number,
   skips: readonly Skip[],
 ): string | undefined {
-  if (ended.timedOut) return `did not end within ${limitMs / 1000} s`;
+  if (ended.killedBecause !== undefined) return ended.killedBecause;
   if (ended.signalName !== null) return `ended by ${ended.signalName}`;
   if (!hasSummary)
     return `printed no summary (exit code ${ended.exitCode}): is test.run() missing, or a promise never settled?`;

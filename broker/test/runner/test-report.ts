@@ -52,11 +52,6 @@ export function describeSkips(results: readonly FileResult[]): string[] {
   return [...counts].map(([reason, count]) => `skipped ${count}: ${reason}`);
 }
 
-export function describeDuration(seconds: number, budgetSeconds: number): string {
-  const over = seconds > budgetSeconds ? ', OVER BUDGET' : '';
-  return `--    took ${seconds.toFixed(1)} s of ${budgetSeconds} s${over}`;
-}
-
 /** The last line of a run. */
 export function describeTotals({ passed, failed, skipped }: Totals): string {
   return `${passed} passed, ${failed} failed, ${skipped} skipped`;

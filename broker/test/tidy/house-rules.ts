@@ -39,6 +39,11 @@ export const houseRules: readonly HouseRule[] = [
     forbids: /\btest\.(?:only|skip)\(/,
   },
   {
+    name: 'a quick test needs only Node and is never skipped: name the file *.long.test.ts',
+    appliesTo: (path) => isTest(path) && !isOwnChecker(path) && !/\.long\.|test-unless/.test(path),
+    forbids: /\btestUnless\(|\bif \(!isOnPath\(/,
+  },
+  {
     name: 'uvu lets a throw in before pass: set up with withX(async (x) => …)',
     appliesTo: (path) => isTest(path) && !isOwnChecker(path) && !path.startsWith('broker/test/runner/'),
     forbids: /\btest\.before(?:\.each)?\(/,
@@ -60,7 +65,7 @@ export function findBrokenRules(source: Source): string[] {
   const broken = houseRules
     .filter((rule) => rule.appliesTo(path) && rule.forbids.test(rule.inComments ? text : code))
     .map((rule) => `${path}: ${rule.name}`);
-  const stem = basename(path).replace(/(?:\.serial|\.long)?(?:\.test|\.bench)?\.tsx?$/, '');
+  const stem = basename(path).replace(/(?:\.long)?(?:\.test|\.bench)?\.tsx?$/, '');
   if (emptyNames.test(stem)) broken.push(`${path}: the name says nothing of what is inside`);
   if (isTest(path) && !/\.run\(\)/.test(code)) broken.push(`${path}: a test file ends with test.run()`);
   return broken;

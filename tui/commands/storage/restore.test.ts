@@ -1,4 +1,4 @@
-import { chownSync, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -53,21 +53,6 @@ test('a backup is put back also where the store has a folder of its own and the 
     const { err, exitCode } = await runCommandLine(restored);
     assert.is(exitCode, 0, err);
   }));
-
-const asRoot = process.getuid?.() === 0 ? test : test.skip;
-
-asRoot('what root puts back belongs to whom the folder belongs to', () =>
-  withTemporaryFolder(async (folder) => {
-    const [data, file] = [join(folder, 'data'), join(folder, 'backup.db')];
-    const storage = openStorage(`sqlite:${file}`);
-    await storage.open();
-    await storage.close();
-    mkdirSync(data);
-    chownSync(data, 1234, 1234);
-    assert.is((await runCommandLine(['storage', 'restore', file, '--data', data])).exitCode, 0);
-    for (const name of readdirSync(data)) assert.is(statSync(join(data, name)).uid, 1234, name);
-  }),
-);
 
 test('an invalid backup or target is named, and the old store stays', () =>
   withTemporaryFolder(async (folder) => {

@@ -67,7 +67,7 @@ export class TestScreen implements AsyncDisposable {
     return this.until(/./);
   }
 
-  /** Waits until the screen has settled and matches. SCREEN_PATIENCE_MS shortens the wait while you write a test. */
+  /** Waits until the screen has settled and matches. */
   until(pattern: RegExp): Promise<string> {
     const check = (): string => {
       if ((this.session.isSettled || this.quitReason) && pattern.test(this.text)) {
@@ -76,10 +76,7 @@ export class TestScreen implements AsyncDisposable {
       }
       throw new Error(`\n${this.text}`);
     };
-    return waitUntil(`the screen shows ${pattern}`, check, {
-      everyMs: 5,
-      deadlineMs: Number(process.env.SCREEN_PATIENCE_MS ?? 120_000),
-    });
+    return waitUntil(`the screen shows ${pattern}`, check, { everyMs: 5 });
   }
 
   resize(width: number, height: number): Promise<string> {

@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { installMissingPackages } from './install-system-packages.ts';
 import { withTemporaryFolder } from './rig/temporary-folder.ts';
+import { missingPackage } from './rig/test-unless.ts';
 import { patienceMs } from './rig/wait-until.ts';
+import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';
 import { saveDurations, slowestFirst } from './runner/durations.ts';
 import { listTestFiles, type TestFile } from './runner/list-test-files.ts';
 import { parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
@@ -21,7 +23,8 @@ import { runOnEachChange } from './runner/watch-sources.ts';
 /** A file that runs for longer counts as hung. The limits are far above the usual times, for busy machines. */
 const limitMsOf = ({ isLong }: TestFile) => (isLong ? 1_800_000 : 6 * patienceMs);
 
-const runsCluster = ({ source }: TestFile) => readFileSync(source, 'utf8').includes('zookeeperPackages');
+const runsCluster = ({ source, isLong }: TestFile) =>
+  isLong && /\bzookeeperPackages\b/.test(readFileSync(source, 'utf8'));
 
 async function runFiles(files: readonly TestFile[], compileCache: string, signal: AbortSignal): Promise<NamedResult[]> {
   const results: NamedResult[] = [];
@@ -35,7 +38,9 @@ async function runFiles(files: readonly TestFile[], compileCache: string, signal
   const jobs = slowestFirst(files).map((file) => ({ isCluster: runsCluster(file), run: () => run(file) }));
   // Two files for each core, because most files spend half their time waiting for a disk or a process.
   const cores = Math.min(availableParallelism(), 4);
-  await runPool(jobs, { jobs: 2 * cores, clusters: cores });
+  const runAll = () => runPool(jobs, { jobs: 2 * cores, clusters: cores });
+  const isSharing = jobs.filter(({ isCluster }) => isCluster).length > 1 && !missingPackage(...zookeeperPackages);
+  await (isSharing ? shareZooKeeper(runAll) : runAll());
   return results;
 }
 

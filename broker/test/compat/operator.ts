@@ -7,7 +7,7 @@ import { type FaultReport, runClusterFaults } from '../faults/cluster/cluster-fa
 import type { FaultCluster } from '../faults/cluster/fault-cluster.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';
 import type { Fault } from '../faults/cluster/storm.ts';
-import { patienceMs, waitUntil } from '../rig/wait-until.ts';
+import { longPatienceMs, patienceMs, waitUntil } from '../rig/wait-until.ts';
 import type { Call } from './forwarded-calls.ts';
 import type { Release } from './releases.ts';
 
@@ -35,7 +35,7 @@ export async function operateUnderLoad(
     return true;
   };
   const report = await runClusterFaults({
-    ...{ seed: 1, nodes: 3, more: 0, isRoot: false, release, mqtt },
+    ...{ seed: 1, nodes: 3, more: 0, isRoot: false, sharesMachine: true, release, mqtt },
     plan: { faults: [fault] },
     tell: (text) => told.push(text),
   });
@@ -71,7 +71,7 @@ export class Operator {
     node.release = release === 'new' ? undefined : release;
     node.ownOptions = options;
     node.start();
-    await this.#cluster.healthy(patienceMs);
+    await this.#cluster.healthy(longPatienceMs);
   }
 
   /** Starts a release that is too old for the cluster, waits until it ends with `refusal`, and returns to the new one. */

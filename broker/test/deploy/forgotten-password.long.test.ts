@@ -9,7 +9,7 @@ import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';
-import { withZooKeeper, zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { withCoordinator, zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { type Loose, objectIn, Pod, readManifest, readmeCommands, runInShell } from './kubernetes-pod.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
@@ -51,10 +51,10 @@ function patched(command: string): Loose[] {
 }
 
 test('the steps for Kubernetes set the password to that of the secret', () =>
-  withZooKeeper({ tickMs: 500 }, (ensemble) =>
+  withCoordinator((coordinator) =>
     withTemporaryFolder(async (folder) => {
       await using stack = new AsyncDisposableStack();
-      const [ports, coordinator] = [await freePorts(9), ensemble.url('/chasqui')];
+      const ports = await freePorts(9);
       const start = (manifest: Loose[], n: number) =>
         stack.use(new Pod(manifest, n, { folder, ip: '127.0.0.1', ports: ports.slice(n * 3), coordinator }));
       const { install, logIn } = readmeCommands(ports[0]!);

@@ -2,18 +2,18 @@ import * as assert from 'uvu/assert';
 import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { withZooKeeper, zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { withCoordinator, zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { Pod, readManifest, readmeCommands, runInShell } from './kubernetes-pod.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 test('three pods form a cluster, and a pod that comes back with a new address joins it again', () =>
-  withZooKeeper({ tickMs: 500 }, (ensemble) =>
+  withCoordinator((coordinator) =>
     withTemporaryFolder(async (folder) => {
       const manifest = readManifest('cluster.yaml');
       const ports = await freePorts(8);
       const start = (ordinal: number, ip: string) =>
-        new Pod(manifest, ordinal, { folder, ip, ports: ports.splice(0, 2), coordinator: ensemble.url('/chasqui') });
+        new Pod(manifest, ordinal, { folder, ip, ports: ports.splice(0, 2), coordinator });
       const { install, logIn } = readmeCommands(ports[0]!);
       await runInShell(folder, install);
       await using first = start(0, '127.0.0.1');

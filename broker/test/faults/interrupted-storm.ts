@@ -10,7 +10,7 @@ import {
   type TimedSend,
   undisturbed,
 } from '../rig/neighbour.ts';
-import { waitUntil } from '../rig/wait-until.ts';
+import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
 import { payloadOf, StormLedger } from './storm-ledger.ts';
 
@@ -41,7 +41,7 @@ export interface Stormed {
 }
 
 const connectTo = ({ addresses, token }: Omit<Stormed, 'interrupt'>) =>
-  connect({ nodes: [...addresses], token, timeoutMs: 60_000 });
+  connect({ nodes: [...addresses], token, timeoutMs: longPatienceMs });
 
 /** Creates the queues for a crash test, before any fault is injected. */
 export async function prepareStorm(stormed: Omit<Stormed, 'interrupt'>): Promise<void> {
@@ -92,13 +92,14 @@ export async function stormThrough(stormed: Stormed, interruptions: number, seed
     miscounted.push(...(await countAgain(client, queue, ledger)));
   }
   const { confirmedCount, ackedCount } = ledger;
-  const violations = [...ledger.violations(), ...ledger.unsettled(), ...miscounted, ...slowness(figures)];
+  const violations = [...ledger.violations(), ...ledger.unsettled(), ...miscounted];
   return { interruptions, confirmed: confirmedCount, acked: ackedCount, violations, neighbour: figures };
 }
 
-function slowness(neighbour: SendFigures | undefined): string[] {
+/** Returns the violations, and a complaint if sends were slow. Tests ignore speed, because they share the machine. */
+export function complaintsOf({ violations, neighbour }: StormReport): readonly string[] {
   const slow = neighbour === undefined ? 'no send of the neighbour was measured' : slownessOf(neighbour);
-  return slow === undefined ? [] : [slow];
+  return slow === undefined ? violations : [...violations, slow];
 }
 
 /** Formats the send latency of the crash test's low-traffic producer as one line. */
@@ -116,7 +117,7 @@ async function interruptAtRandom(
   for (let one = 0; one < interruptions; one++) {
     const wanted = ledger.confirmedCount + random.between(50, 2_050);
     await waitUntil(`${wanted} messages are confirmed`, () => ledger.confirmedCount >= wanted, {
-      deadlineMs: 60_000,
+      deadlineMs: longPatienceMs,
       everyMs: random.between(1, 10),
     });
     await stormed.interrupt();

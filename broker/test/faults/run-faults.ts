@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { runClusterStorms, type StormOptions } from './cluster/run-cluster-storms.ts';
-import { describeNeighbour } from './interrupted-storm.ts';
+import { complaintsOf, describeNeighbour } from './interrupted-storm.ts';
 import { killAgainAndAgain, killSettings, slowCommitMs } from './kill-nine.ts';
 import { runPowerCuts } from './run-power-cuts.ts';
 
@@ -38,7 +38,8 @@ async function killStandalone(): Promise<boolean> {
   let violated = 0;
   for (const commitDelayMs of [0, slowCommitMs]) {
     const report = await killAgainAndAgain(kills, seed, commitDelayMs);
-    const { confirmed, acked, violations } = report;
+    const { confirmed, acked } = report;
+    const violations = complaintsOf(report);
     const store = commitDelayMs > 0 ? `commits delayed by ${commitDelayMs} ms` : 'commits as fast as the disk';
     console.log(`kill -9: ${kills} kills, ${store}, ${confirmed} confirmed, ${acked} acked, seed ${seed}`);
     console.log(describeNeighbour(report));

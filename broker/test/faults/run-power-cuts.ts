@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { missingPowerCuts } from '../power/synced-disk.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
-import { describeNeighbour, type StormReport } from './interrupted-storm.ts';
+import { complaintsOf, describeNeighbour, type StormReport } from './interrupted-storm.ts';
 import { cutPowerAgainAndAgain, cutPowerOfAll } from './power-cuts.ts';
 
 const cutsPerSeed = 20;
@@ -30,7 +30,8 @@ export async function runPowerCuts(options: { readonly minutes: number; readonly
 }
 
 function show(what: string, seed: number, report: StormReport): number {
-  const { interruptions, confirmed, acked, violations } = report;
+  const { interruptions, confirmed, acked } = report;
+  const violations = complaintsOf(report);
   console.log(`power of ${what} cut ${interruptions} times, ${confirmed} confirmed, ${acked} acked, seed ${seed}`);
   console.log(describeNeighbour(report));
   console.log(`violations: ${violations.length}`);

@@ -4,7 +4,7 @@ import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type ClusterRig, withCluster, withEmptyCluster } from '../rig/with-cluster.ts';
-import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { withZooKeeper, type ZooKeeperEnsemble, zookeeperPackages } from '../rig/with-zookeeper.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
@@ -100,19 +100,23 @@ test('a node that was alone brings its messages along, and they survive its disk
   }));
 
 test('without ZooKeeper messages go on, and the node says what is wrong', () =>
-  withCluster(async (rig) => {
-    await rig.call('n1', 'POST', '/v1/queues', { name: 'orders' });
-    await rig.ensemble.kill();
-    const { address } = rig.nodes.get('n2')!;
-    const warning = await waitUntil('it is noticed', async () => {
-      const response = await fetch(`${address}/readyz`);
-      assert.is(response.status, 200);
-      return ((await response.json()) as { warning?: string }).warning;
-    });
-    assert.match(warning, /^ZooKeeper cannot be reached/);
-    assert.not((await rig.map('n2')).coordinatorReachable);
-    for (const text of numbered(5, 'without')) await send(rig, 'n3', text);
-    assert.equal((await drain(rig, 'n1')).sort(), numbered(5, 'without').sort());
-  }));
+  withZooKeeper({ tickMs: 500 }, (ensemble) =>
+    withCluster((rig) => sendWithout(ensemble, rig), {}, ensemble.url('/chasqui')),
+  ));
+
+async function sendWithout(ensemble: ZooKeeperEnsemble, rig: ClusterRig): Promise<void> {
+  await rig.call('n1', 'POST', '/v1/queues', { name: 'orders' });
+  await ensemble.kill();
+  const { address } = rig.nodes.get('n2')!;
+  const warning = await waitUntil('it is noticed', async () => {
+    const response = await fetch(`${address}/readyz`);
+    assert.is(response.status, 200);
+    return ((await response.json()) as { warning?: string }).warning;
+  });
+  assert.match(warning, /^ZooKeeper cannot be reached/);
+  assert.not((await rig.map('n2')).coordinatorReachable);
+  for (const text of numbered(5, 'without')) await send(rig, 'n3', text);
+  assert.equal((await drain(rig, 'n1')).sort(), numbered(5, 'without').sort());
+}
 
 test.run();

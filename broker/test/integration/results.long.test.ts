@@ -1,8 +1,11 @@
-import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withCluster } from '../rig/with-cluster.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+
+const test = testUnless(missingPackage(...zookeeperPackages));
 
 test('waiting calls and stored results survive the death of their leader', () =>
   withCluster(async (rig) => {

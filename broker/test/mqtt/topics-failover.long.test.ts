@@ -1,12 +1,15 @@
-import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { MqttClient } from '../../../proto/http/clients.ts';
 import { freePorts } from '../rig/free-ports.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withEmptyCluster } from '../rig/with-cluster.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { ana, numbers } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
+
+const test = testUnless(missingPackage(...zookeeperPackages));
 
 const names = ['n1', 'n2', 'n3'];
 const texts = numbers(1_200);

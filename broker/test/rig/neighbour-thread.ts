@@ -2,9 +2,10 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { connect } from '../../../tui/client/client.ts';
 import type { NeighbourPlan, TimedSend } from './neighbour.ts';
+import { longPatienceMs } from './wait-until.ts';
 
 const { nodes, token, queue, everyMs } = workerData as NeighbourPlan;
-const client = await connect({ nodes: [...nodes], token, timeoutMs: 60_000 });
+const client = await connect({ nodes: [...nodes], token, timeoutMs: longPatienceMs });
 const sends: Promise<TimedSend>[] = [];
 const now = () => performance.timeOrigin + performance.now();
 let nextAt = now();

@@ -8,21 +8,21 @@ import { registerUser } from './test-users.ts';
 import { waitUntil } from './wait-until.ts';
 import { testNodeSettings } from './with-node.ts';
 import { NodeProcess } from './with-node-process.ts';
-import { withZooKeeper, type ZooKeeperEnsemble } from './with-zookeeper.ts';
+import { withCoordinator } from './with-zookeeper.ts';
 
 /** Real nodes of one cluster, each a process of its own, over a real ZooKeeper. */
 export class ClusterRig {
-  readonly ensemble: ZooKeeperEnsemble;
   readonly nodes = new Map<string, NodeProcess>();
   /** Access token of an ordinary user. */
   token = '';
   /** Further settings for the nodes that start from now on. */
   settings: Partial<NodeSettings> = {};
   readonly #folder: string;
+  readonly #coordinator: string;
 
-  constructor(folder: string, ensemble: ZooKeeperEnsemble) {
+  constructor(folder: string, coordinator: string) {
     this.#folder = folder;
-    this.ensemble = ensemble;
+    this.#coordinator = coordinator;
   }
 
   /** Starts a node. It listens on `moreUrls` besides its REST address. */
@@ -68,7 +68,7 @@ export class ClusterRig {
 
   #clusterSettings(changes: Partial<ClusterSettings>): ClusterSettings {
     return {
-      coordinator: this.ensemble.url('/chasqui'),
+      coordinator: this.#coordinator,
       peerListen: '127.0.0.1:0',
       peerAdvertise: undefined,
       secret: 'a secret of tests',
@@ -79,27 +79,27 @@ export class ClusterRig {
   }
 }
 
-/** Runs `body` with ZooKeeper only. `body` starts the nodes. */
-export function withEmptyCluster<T>(body: (rig: ClusterRig) => Promise<T>): Promise<T> {
-  return withZooKeeper({ tickMs: 500 }, (ensemble) =>
-    withTemporaryFolder(async (folder) => {
-      const rig = new ClusterRig(folder, ensemble);
-      try {
-        return await body(rig);
-      } catch (error) {
-        for (const [name, { output }] of rig.nodes) if (output !== '') console.error(`${name} said:\n${output}`);
-        throw error;
-      } finally {
-        await rig.end();
-      }
-    }),
-  );
+/** Runs `body` with ZooKeeper only. `body` starts the nodes. A test that harms ZooKeeper passes the URL of its own. */
+export function withEmptyCluster<T>(body: (rig: ClusterRig) => Promise<T>, coordinator?: string): Promise<T> {
+  if (coordinator === undefined) return withCoordinator((url) => withEmptyCluster(body, url));
+  return withTemporaryFolder(async (folder) => {
+    const rig = new ClusterRig(folder, coordinator);
+    try {
+      return await body(rig);
+    } catch (error) {
+      for (const [name, { output }] of rig.nodes) if (output !== '') console.error(`${name} said:\n${output}`);
+      throw error;
+    } finally {
+      await rig.end();
+    }
+  });
 }
 
 /** Runs `body` with three serving nodes and a logged-in user. */
 export function withCluster<T>(
   body: (rig: ClusterRig) => Promise<T>,
   settings: Partial<NodeSettings> = {},
+  coordinator?: string,
 ): Promise<T> {
   return withEmptyCluster(async (rig) => {
     rig.settings = settings;
@@ -107,5 +107,5 @@ export function withCluster<T>(
     rig.token = await registerUser(rig.nodes.get('n1')!.address);
     await rig.settled('n1');
     return body(rig);
-  });
+  }, coordinator);
 }

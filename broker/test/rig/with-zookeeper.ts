@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
 import type { NetworkNamespaces } from './network-namespaces.ts';
@@ -64,6 +65,24 @@ export async function withZooKeeper<T>(
       await ensemble.kill();
     }
   });
+}
+
+/** The environment variable with the URL of the ZooKeeper that all files of a test run share. */
+const sharedVariable = 'CHASQUI_TEST_ZOOKEEPER';
+
+/** Runs `body` while the processes that it starts share one ZooKeeper. */
+export function shareZooKeeper<T>(body: () => Promise<T>): Promise<T> {
+  return withZooKeeper({ tickMs: 500 }, (ensemble) => {
+    process.env[sharedVariable] = ensemble.url();
+    return body().finally(() => delete process.env[sharedVariable]);
+  });
+}
+
+/** Runs `body` with an unused URL for `--coordinator`. It is for tests that leave ZooKeeper itself alone. */
+export function withCoordinator<T>(body: (url: string) => Promise<T>): Promise<T> {
+  const shared = process.env[sharedVariable];
+  if (shared !== undefined) return body(`${shared}/chasqui-${randomUUID()}`);
+  return withZooKeeper({ tickMs: 500 }, (ensemble) => body(ensemble.url('/chasqui')));
 }
 
 /** Runs `body` with an ensemble that may be shared. */

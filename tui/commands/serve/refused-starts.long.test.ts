@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { withZooKeeper, zookeeperPackages } from '../../../broker/test/rig/with-zookeeper.ts';
+import { withCoordinator, zookeeperPackages } from '../../../broker/test/rig/with-zookeeper.ts';
 import { type Spawned, spawnChasqui } from '../test/spawn-chasqui.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
@@ -26,12 +26,12 @@ interface Place {
 
 /** Provides a folder and a ZooKeeper for starting one-node clusters. */
 function withPlace(body: (place: Place) => Promise<void>): Promise<void> {
-  return withZooKeeper({ tickMs: 500 }, (ensemble) =>
+  return withCoordinator((coordinator) =>
     withTemporaryFolder(async (folder) => {
       const spawned: Spawned[] = [];
       const serve = ({ data, cluster, options = [], env = {} }: Start) => {
         const place = [`--data=${join(folder, data)}`, '--listen=http://127.0.0.1:0', '--log-level=silent'];
-        const among = [`--coordinator=${ensemble.url(`/${cluster}`)}`, '--peer-listen=127.0.0.1:0', '--expect-nodes=1'];
+        const among = [`--coordinator=${coordinator}-${cluster}`, '--peer-listen=127.0.0.1:0', '--expect-nodes=1'];
         const args = ['serve', ...place, ...(cluster === undefined ? [] : among), ...options];
         const process = spawnChasqui(args, { env: { CHASQUI_NODE_CLUSTER_SECRET: 'a secret of tests', ...env } });
         spawned.push(process);

@@ -57,8 +57,15 @@ export class ClusterClient {
 
   /** Registers and logs in the test user, then waits for an admin session. */
   async register(): Promise<void> {
-    await this.#post(userPaths.users, credentials);
-    await this.#logIn();
+    await waitUntil(
+      'the test user is logged in',
+      async () => {
+        // An earlier try may have registered the user without an answer.
+        await this.#post(userPaths.users, credentials).catch(() => {});
+        return this.#logIn().then(() => true);
+      },
+      { everyMs: 1_000 },
+    );
     await waitUntil('a node keeps a session of its admin', () => this.#adminToken());
   }
 
@@ -85,19 +92,16 @@ export class ClusterClient {
     }
   }
 
-  /** Tries the request on each node until one succeeds. Rejects if all fail. */
-  async insist(ask: Ask): Promise<Answer> {
-    const failures: string[] = [];
-    for (const node of this.#nodes()) {
-      try {
-        const answer = await this.ask(node, ask);
-        if (answer.status < 300) return answer;
-        failures.push(`${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`);
-      } catch (error) {
-        failures.push(`${node.name}: ${(error as Error).message}`);
-      }
-    }
-    throw new Error(`${ask.method} ${ask.path}: ${failures.join('; ')}`);
+  /** Tries the request on one node after another until it succeeds. Rejects with the last failure. */
+  insist(ask: Ask): Promise<Answer> {
+    let tries = 0;
+    return waitUntil(`${ask.method} ${ask.path} succeeds`, async () => {
+      const node = this.#nodes()[tries++ % this.#nodes().length]!;
+      const answer = await this.ask(node, ask);
+      // An earlier try may have created the resource without an answer.
+      if (answer.status < 300 || (answer.status === 409 && tries > 1)) return answer;
+      throw new Error(`${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`);
+    });
   }
 
   /** Fetches one node's view of the cluster: nodes, partitions and leaders. */

@@ -2,6 +2,7 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
 import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
+import { longPatienceMs } from '../../rig/wait-until.ts';
 import { Random } from '../../simulation/random.ts';
 import type { Anomaly } from './anomaly.ts';
 import { checkHistory } from './check-history.ts';
@@ -25,6 +26,8 @@ export interface FaultSettings {
   readonly databases?: boolean;
   /** Adds MQTT clients of all QoS levels. */
   readonly mqtt?: boolean;
+  /** Whether other tests use the machine too. The clients then send less, and slowness is no anomaly. */
+  readonly sharesMachine?: boolean;
   /** An older release that the nodes start with. */
   readonly release?: Release;
   /** The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never overlap. */
@@ -42,7 +45,7 @@ export interface FaultReport {
   readonly judgedOrder: number;
   /** The time from the end of the last fault until all replicas were in sync. */
   readonly healedMs: number;
-  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. Not for upgrades. */
+  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. Not on a shared machine. */
   readonly neighbour: SendFigures | undefined;
   /** A line with the counts of the MQTT clients, if there were any. */
   readonly mqtt: string | undefined;
@@ -52,8 +55,11 @@ export interface FaultReport {
 }
 
 const partitions = 6;
-const healedMs = 60_000;
-const decidedMs = 30_000;
+/** The time for all copies to get in sync, the time for the last sends, and the longest pause between two sends. */
+const timings = {
+  ownMachine: { healedMs: 60_000, decidedMs: 30_000, sendPauseMs: 40 },
+  sharedMachine: { healedMs: longPatienceMs, decidedMs: longPatienceMs, sendPauseMs: 160 },
+};
 /** The pause between faults that are injected one at a time. */
 const calmMs = 2_000;
 /** How long random faults are injected before the cluster gets a break to recover. */
@@ -113,10 +119,11 @@ interface Weathered {
 
 async function weather(
   cluster: FaultCluster,
-  { seed, plan, mqtt, release }: FaultSettings,
+  { seed, plan, mqtt, release, sharesMachine }: FaultSettings,
   tell: (text: string) => void,
 ): Promise<Weathered> {
   const random = new Random(seed);
+  const { healedMs, decidedMs, sendPauseMs } = sharesMachine ? timings.sharedMachine : timings.ownMachine;
   await cluster.start();
   const workload = new Workload(cluster.client, partitions, random.fork(), release?.featureLevel !== 1);
   await workload.create();
@@ -135,7 +142,7 @@ async function weather(
   const storm = new Storm(cluster, tell);
   await storm.map.refresh();
   const watching = storm.watch();
-  workload.start();
+  workload.start(sendPauseMs);
   if ('stormMs' in plan) await rage(storm, random, plan);
   else await follow(storm, random, plan.faults);
   storm.end();
@@ -147,7 +154,7 @@ async function weather(
     .catch((error: Error) => healing.push({ kind: 'unhealed' as const, text: error.message }));
   const tookMs = performance.now() - healingAt;
   tell(`healed ${Math.round(tookMs)} ms after the last fault`);
-  const neighbour = release === undefined ? await measureNeighbour(cluster.client) : undefined;
+  const neighbour = sharesMachine ? undefined : await measureNeighbour(cluster.client);
   const slow = neighbour && slownessOf(neighbour);
   if (slow !== undefined) healing.push({ kind: 'slow', text: slow });
   for (const payload of await workload.endSending(decidedMs)) {

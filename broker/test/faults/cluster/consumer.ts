@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { queuePaths, subscriptionPaths } from '../../../../proto/http/paths.ts';
+import { longPatienceMs } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
 import { type Answer, type ClusterClient, now } from './cluster-client.ts';
 import type { Delivery, Group, History, Settlement } from './history.ts';
@@ -26,7 +27,11 @@ export class Consumer {
   #turn: number;
   /** Set while draining the queue: the consumer stops after this long without a message. */
   #patienceMs: number | undefined;
-  #lastCameAt = 0;
+  /** When the last message came, or the last receive failed. */
+  #busyAt = 0;
+  /** When the last receive began that found no message. */
+  #emptyAt = 0;
+  #giveUpAt = Number.POSITIVE_INFINITY;
   #running: Promise<void> | undefined;
 
   constructor(options: ConsumerOptions) {
@@ -40,14 +45,18 @@ export class Consumer {
   }
 
   async drain(patienceMs: number): Promise<void> {
-    this.#lastCameAt = now();
+    this.#busyAt = now();
+    this.#giveUpAt = now() + longPatienceMs;
     this.#patienceMs = patienceMs;
     await this.#running;
   }
 
   async #run(): Promise<void> {
     const { client, random } = this.#options;
-    while (this.#patienceMs === undefined || now() - this.#lastCameAt < this.#patienceMs) {
+    while (
+      this.#patienceMs === undefined ||
+      (this.#emptyAt - this.#busyAt < this.#patienceMs && now() < this.#giveUpAt)
+    ) {
       const node = client.nodeFor(this.#turn);
       if (node === undefined) await pause(pauseMs.nobody);
       else if (await this.#receive(node)) await pause(random.between(1, pauseMs.taken));
@@ -72,13 +81,15 @@ export class Consumer {
     const isCutShort = answer?.body.messages?.length === 0 && node.address === undefined;
     if (answer?.status !== 200 || isCutShort) {
       history.failedReceives.push({ group: group.name, via: node.name, askedAt, endedAt: receivedAt });
+      this.#busyAt = receivedAt;
       return false;
     }
     const deliveries = deliveriesOf(answer, group.name, { via: node.name, askedAt, receivedAt });
     history.deliveries.push(...deliveries);
-    if (deliveries.length > 0) {
-      this.#lastCameAt = receivedAt;
+    if (deliveries.length === 0) this.#emptyAt = askedAt;
+    else {
       await this.#settle(deliveries);
+      this.#busyAt = now();
     }
     return true;
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
 import { missingNetworkNamespaces, NetworkNamespaces } from '../../rig/network-namespaces.ts';
 import { missingSmallDisk, mountDisk, unmountDisk } from '../../rig/small-disk.ts';
-import { waitUntil } from '../../rig/wait-until.ts';
+import { longPatienceMs, waitUntil } from '../../rig/wait-until.ts';
 import { ensembleInNamespaces, startEnsemble, type ZooKeeperEnsemble } from '../../rig/with-zookeeper.ts';
 import { ClusterClient } from './cluster-client.ts';
 import { NodeDatabases } from './node-databases.ts';
@@ -83,7 +83,7 @@ export class FaultCluster {
     for (let index = 0; index < this.#shape.nodes; index++) this.addNode();
     await waitUntil('every node serves', () => this.nodes.every(({ address }) => address !== undefined));
     await this.client.register();
-    await this.healthy(60_000);
+    await this.healthy(longPatienceMs);
   }
 
   addNode(): ServedNode {

@@ -34,7 +34,7 @@ interface Batch {
 
 /** The timeout of a send, after which another node is tried. A frozen node never answers. */
 const timeoutMs = 2_500;
-const pauseMs = { sent: 40, failed: 60, nobody: 100 };
+const pauseMs = { failed: 60, nobody: 100 };
 let producers = 0;
 
 /** An idempotent test producer. It retries each batch unchanged, through any node, until the outcome is known. */
@@ -55,8 +55,8 @@ export class Producer {
     this.#turn = options.random.between(0, 100);
   }
 
-  run(): Promise<void> {
-    this.#running = this.#run();
+  run(sendPauseMs: number): Promise<void> {
+    this.#running = this.#run(sendPauseMs);
     return this.#running;
   }
 
@@ -68,7 +68,7 @@ export class Producer {
     return this.#batch?.messages.map(({ payload }) => payload) ?? [];
   }
 
-  async #run(): Promise<void> {
+  async #run(sendPauseMs: number): Promise<void> {
     const { random } = this.#options;
     while (!this.#deadline?.aborted) {
       if (this.#batch === undefined && this.#isEnding) return;
@@ -76,7 +76,7 @@ export class Producer {
       const isDecided = await this.#send(this.#batch);
       if (isDecided) this.#batch = undefined;
       else this.#turn += 1;
-      await pause(isDecided ? random.between(1, pauseMs.sent) : pauseMs.failed);
+      await pause(isDecided ? random.between(1, sendPauseMs) : pauseMs.failed);
     }
   }
 

@@ -1,5 +1,6 @@
 import { queuePaths, subscriptionPaths, topicPaths } from '../../../../proto/http/paths.ts';
 import { partitionOfQueue, partitionOfTopicMessage } from '../../../../proto/partition-hash.ts';
+import { waitUntil } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
 import type { ClusterClient } from './cluster-client.ts';
 import { Consumer } from './consumer.ts';
@@ -81,8 +82,10 @@ export class Workload {
     }
   }
 
-  start(): void {
-    this.#running = Promise.all([...this.#producers, ...this.#consumers].map((client) => client.run()));
+  /** Starts the clients. A producer pauses for up to `sendPauseMs` after each batch. */
+  start(sendPauseMs: number): void {
+    const sending = this.#producers.map((producer) => producer.run(sendPauseMs));
+    this.#running = Promise.all([...sending, ...this.#consumers.map((consumer) => consumer.run())]);
     this.#results?.start();
   }
 
@@ -112,7 +115,11 @@ export class Workload {
     const { groups } = this.history;
     const asked = groups.flatMap(({ name, kind }) =>
       this.#client.nodes.map(async (node) => {
-        const answer = await this.#client.groupInfo(node, kind, name).catch(() => undefined);
+        const info = async () => {
+          const answer = await this.#client.groupInfo(node, kind, name);
+          return answer.status !== 503 && answer;
+        };
+        const answer = await waitUntil(`${node.name} counts ${name}`, info).catch(() => undefined);
         return { node: node.name, group: name, answer };
       }),
     );

@@ -36,8 +36,18 @@ async function take(group: QueueClient | SubscriptionClient, count: number): Pro
   return taken;
 }
 
+/** Runs `body` with a temporary folder, while the clock runs from `date`. A stored delay would otherwise end one day. */
+function withFolderOn(date: string, body: (folder: string) => Promise<void>): Promise<void> {
+  const { now } = Date;
+  const shiftMs = Date.parse(date) - now();
+  Date.now = () => now() + shiftMs;
+  return withTemporaryFolder(body).finally(() => {
+    Date.now = now;
+  });
+}
+
 test('a data folder of format 1 (commit 1e71801) opens with everything that was in it', () =>
-  withTemporaryFolder(async (data) => {
+  withFolderOn('2027-01-01', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-1.tgz', '-C', data]);
     const node = await startNode(testNodeSettings(data));
     try {

@@ -42,6 +42,8 @@ interface Ended {
 }
 
 const seedProperties = import.meta.resolve('./seed-properties.js');
+/** These options save about a quarter of a short test's CPU time. The other cores are busy with other files. */
+const garbageOptions = ['--single-threaded-gc', '--min-semi-space-size=32'];
 const afterFailureMs = 2_000;
 const outputLengthMax = 4 * 1024 * 1024;
 
@@ -65,7 +67,7 @@ export async function runTestFile(program: string, options: RunOptions): Promise
 async function runToItsEnd(program: string, folder: string, options: RunOptions): Promise<Ended> {
   const mark = randomUUID();
   const preloads = importsPackage(program, 'fast-check') ? ['--import', seedProperties] : [];
-  const child = spawn(process.execPath, [...preloads, program], {
+  const child = spawn(process.execPath, [...garbageOptions, ...preloads, program], {
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...testEnvironment(folder, mark), NODE_COMPILE_CACHE: options.compileCache },

@@ -42,19 +42,60 @@ export function afterOn(clock: Pick<Clock, 'every'>): After {
   };
 }
 
-/** Runs a callback-style operation with a timeout. Resolves with its result, or with undefined after `patienceMs`. */
+/** An `After` on the system's timers, for code that has no node clock. */
+export const systemAfter: After = (delayMs, callback) => {
+  const timer = setTimeout(callback, delayMs);
+  return () => clearTimeout(timer);
+};
+
+/**
+ * Waits for `work`. Resolves with undefined once `timeoutMs` have passed or `signal` aborts. The work itself goes on,
+ * and its late result or error is ignored.
+ *
+ * `work` is a promise, or a function that passes its result to `answer`. Such a function may return a function that
+ * unsubscribes, which is called once when the wait ends.
+ */
 export function withinTime<T>(
   after: After,
-  patienceMs: number,
-  begin: (answer: (value: T) => void) => unknown,
+  timeoutMs: number,
+  work: Promise<T> | ((answer: (value: T) => void) => unknown),
+  signal?: AbortSignal,
 ): Promise<T | undefined> {
-  return new Promise((resolve) => {
-    const stopTimer = after(patienceMs, () => resolve(undefined));
-    begin((value) => {
+  return new Promise((resolve, reject) => {
+    let isOver = false;
+    let unsubscribe: unknown;
+    const cleanUp = () => {
+      if (isOver) return;
+      isOver = true;
       stopTimer();
+      signal?.removeEventListener('abort', giveUp);
+      if (typeof unsubscribe === 'function') unsubscribe();
+    };
+    const answer = (value: T | undefined) => {
+      cleanUp();
       resolve(value);
-    });
+    };
+    const fail = (error: unknown) => {
+      cleanUp();
+      reject(error);
+    };
+    const giveUp = () => answer(undefined);
+    const stopTimer = after(timeoutMs, giveUp);
+    signal?.addEventListener('abort', giveUp);
+    try {
+      unsubscribe = typeof work === 'function' ? work(answer) : work.then(answer, fail);
+    } catch (error) {
+      fail(error);
+    }
+    // The work may have answered before it returned its function.
+    if (isOver && typeof unsubscribe === 'function') unsubscribe();
+    if (signal?.aborted) giveUp();
   });
+}
+
+/** Resolves after `delayMs`, or as soon as `signal` aborts. */
+export function pause(after: After, delayMs: number, signal?: AbortSignal): Promise<void> {
+  return withinTime(after, delayMs, () => {}, signal);
 }
 
 /** Waits for a notification, a timeout or an abort signal, whichever comes first, and then unsubscribes. */

@@ -3,6 +3,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IMessage } from '../../../proto/log-messages.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
+import { Batched } from '../../runtime/batched.ts';
 import type { Directory } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { SendResult } from '../router.ts';
@@ -22,7 +23,7 @@ export interface QueuedMessage {
   finish: ((result: SendResult) => void) | undefined;
 }
 
-const batchMax = { messages: 2_000, bytes: 1024 * 1024 };
+const batchRules = { itemsMax: 2_000, bytesMax: 1024 * 1024, defer: (run: () => void) => setImmediate(run) };
 /** Stands in for a cancelled message in a retried batch. It is not stored, but keeps sequence numbers gapless. */
 const placeholder: IMessage = { stream: 0, address: '-' };
 /** The error codes after which a message was not stored and must be sent again with a new sequence number. */
@@ -38,10 +39,9 @@ const newProducer = (): Producer => ({ id: randomBytes(12).toString('base64url')
 export class PublishQueue {
   readonly #directory: Directory;
   readonly #port: PartitionPort;
-  #waiting: QueuedMessage[] = [];
+  readonly #batches = new Batched<QueuedMessage, never>((batch) => this.#publish(batch), batchRules);
   #producer = newProducer();
   #sequence = 0;
-  #isRunning = false;
 
   constructor(directory: Directory, port: PartitionPort) {
     this.#directory = directory;
@@ -49,33 +49,18 @@ export class PublishQueue {
   }
 
   add(queued: QueuedMessage): void {
-    this.#waiting.push(queued);
-    if (this.#isRunning) return;
-    this.#isRunning = true;
-    setImmediate(() => this.#run());
+    this.#batches.push(queued, messageSize(queued.message));
   }
 
-  async #run(): Promise<void> {
-    while (this.#waiting.length > 0) {
-      const batch = this.#takeBatch();
-      for (let failures = 1; !(await this.#attempt(batch)); failures++) await this.#recover(batch, failures);
-      this.#sequence += batch.length;
-      const unnumbered = batch.filter(({ finish }) => finish !== undefined);
-      if (unnumbered.length === 0) continue;
-      this.#waiting = unnumbered.concat(this.#waiting);
-      this.#producer = newProducer();
-      this.#sequence = 0;
-    }
-    this.#isRunning = false;
-  }
-
-  #takeBatch(): QueuedMessage[] {
-    let bytes = 0;
-    const end = this.#waiting.findIndex(({ message }, index) => {
-      bytes += messageSize(message);
-      return index > 0 && (index === batchMax.messages || bytes > batchMax.bytes);
-    });
-    return this.#waiting.splice(0, end < 0 ? this.#waiting.length : end);
+  /** Publishes a batch. Messages whose sequence numbers are refused are sent again by a new producer. */
+  async #publish(batch: readonly QueuedMessage[]): Promise<[]> {
+    for (let failures = 1; !(await this.#attempt(batch)); failures++) await this.#recover(batch, failures);
+    this.#sequence += batch.length;
+    const unnumbered = batch.filter(({ finish }) => finish !== undefined);
+    if (unnumbered.length === 0) return [];
+    this.#producer = newProducer();
+    this.#sequence = 0;
+    return this.#publish(unnumbered);
   }
 
   /** Sends a batch and passes on the final results. Returns false if it must be sent again with the same numbers. */
@@ -119,8 +104,7 @@ export class PublishQueue {
 
   /** Refuses the matching messages, both in the batch and behind it. */
   #refuseSome(batch: readonly QueuedMessage[], matches: (queued: QueuedMessage) => boolean, refused: Refused): void {
-    refuseAll([...batch, ...this.#waiting].filter(matches), refused);
-    this.#waiting = this.#waiting.filter(({ finish }) => finish !== undefined);
+    refuseAll([...batch.filter(matches), ...this.#batches.remove(matches)], refused);
   }
 }
 

@@ -211,7 +211,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
 /** Records a store failure for the next start. It has a timeout, because the disk may hang. */
 function recordFailure(guard: StoreGuard | undefined, clock: NodeClock, error: unknown): Promise<unknown> {
   if (guard === undefined) return Promise.resolve();
-  return withinTime<void>(afterOn(clock), recordFailureTimeoutMs, (answer) => guard.failed(error).then(answer));
+  return withinTime(afterOn(clock), recordFailureTimeoutMs, guard.failed(error));
 }
 
 interface Tools {

@@ -7,8 +7,9 @@ test('the pause doubles each time, up to its limit', () => {
   assert.equal(pauses, [100, 200, 400, 500, 500]);
 });
 
-test('the pause stays at its limit when the doubling overflows', () => {
+test('the pause stays at its limit however often it doubles', () => {
   assert.is(backoffMs(100, 5_000, 500), 500);
+  assert.is(backoffMs(0, 5_000, 0), 0);
 });
 
 test.run();

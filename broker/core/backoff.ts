@@ -1,4 +1,5 @@
-/** The pause before a retry: `firstMs`, doubled `times` times, but at most `maxMs`. `firstMs` must be above 0. */
+/** The pause before a retry: `firstMs`, doubled `times` times, but at most `maxMs`. */
 export function backoffMs(firstMs: number, times: number, maxMs: number): number {
-  return Math.min(firstMs * 2 ** times, maxMs);
+  // Without a limit the factor would overflow, and 0 times infinity is not a number.
+  return Math.min(firstMs * 2 ** Math.min(times, 64), maxMs);
 }

@@ -6,7 +6,7 @@ import type { CoordinatorView } from '../core/recovery/judge-store.ts';
 import type { RecoveryPlan } from '../core/recovery/plan-recovery.ts';
 import { RecoveryRefusal } from '../core/recovery/survey-stores.ts';
 import { carryOut, prepareRecovery, type RecoveryOptions } from '../runtime/recovery/recover-cluster.ts';
-import { afterOn, machineClock } from '../runtime/time/clock.ts';
+import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 
 export type { RecoveryPlan };
 
@@ -28,14 +28,9 @@ export function openOperatorSession(place: string, secret: string, signal: Abort
   const coordinator = new ZooKeeperCoordinator(options);
   coordinator.open(() => {});
   const calls = coordinator.recovery;
-  const after = afterOn(machineClock);
   const unlessEnded = <T>(work: Promise<T>) => Promise.race([work, ended.promise]);
   const inspect = () => unlessEnded(new Promise<CoordinatorView>((resolve) => calls.inspect(resolve)));
-  const inspectWithin = async (ms: number) => {
-    const late = Promise.withResolvers<undefined>();
-    const stopTimer = after(ms, () => late.resolve(undefined));
-    return Promise.race([inspect(), late.promise]).finally(stopTimer);
-  };
+  const inspectWithin = (ms: number) => withinTime(systemAfter, ms, inspect());
   const inspectAt = async (other: string): Promise<CoordinatorView | undefined> => {
     using session = openOperatorSession(other, secret, signal);
     return await session.inspectWithin(elsewhereMs).catch(() => undefined);
@@ -48,7 +43,7 @@ export function openOperatorSession(place: string, secret: string, signal: Abort
       if ((await inspectWithin(answerMs)) === undefined) {
         throw new RecoveryRefusal(`ZooKeeper does not answer at ${place}. Start it, or correct --coordinator.`);
       }
-      return unlessEnded(prepareRecovery({ ...given, id: randomUUID(), place, calls, after, inspectAt }));
+      return unlessEnded(prepareRecovery({ ...given, id: randomUUID(), place, calls, after: systemAfter, inspectAt }));
     },
     carryOut: (plan: RecoveryPlan) => unlessEnded(carryOut(plan, calls)),
     [Symbol.dispose]() {

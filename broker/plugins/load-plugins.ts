@@ -9,6 +9,7 @@ import { KnownUser } from '../auth/known-user.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { OpenListener } from '../listeners/listener.ts';
 import { type Credentials, contractVersion, type Plugin } from '../plugin.ts';
+import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 import { type NodeContext, openSession } from './session.ts';
 
 /** The time that a plugin gets to load, to start listening, or to close its store. */
@@ -152,15 +153,14 @@ function guardStore(file: string, create: () => StorageAdapter): StorageAdapter 
 
 /** Runs plugin code with a deadline. Every error names the plugin and the `problem`. */
 async function callPlugin<T>(file: string, problem: string, ms: number, call: () => Promise<T>): Promise<T> {
-  const timeout = Promise.withResolvers<never>();
-  const timer = setTimeout(timeout.reject, ms, `no answer within ${ms / 1000} s.`);
   try {
-    return await Promise.race([call(), timeout.promise]);
+    // The list tells a result of undefined from a timeout.
+    const results = await withinTime(systemAfter, ms, Promise.all([call()]));
+    if (results !== undefined) return results[0];
   } catch (error) {
     throw blame(file, problem, error);
-  } finally {
-    clearTimeout(timer);
   }
+  throw blame(file, problem, `no answer within ${ms / 1000} s.`);
 }
 
 /** Adds the plugin's file to an error. A `StorageError` keeps its code. It is known by name, because a bundle has its own class. */

@@ -157,7 +157,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const settings = { ...this.#tools.settings, connectMs: twinMs };
     const calls = new OutgoingCalls({ node: identity.node, address }, { ...this.#tools, identity, settings }, () => {});
     const asked = calls.call({ type: 'describe' }, undefined).then(Boolean, () => false);
-    const isThere = await withinTime<boolean>(this.#tools.after, twinMs, (answer) => asked.then(answer));
+    const isThere = await withinTime(this.#tools.after, twinMs, asked);
     calls.close();
     return isThere ?? false;
   }

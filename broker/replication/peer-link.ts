@@ -1,5 +1,6 @@
 import { Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import type { PeerVitals } from '../cluster/peer-network.ts';
+import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { fetchSnapshot, type LinkTools, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
@@ -101,8 +102,7 @@ export class PeerLink {
     this.#failures = hasLasted ? 0 : this.#failures + 1;
     this.#openedAt = undefined;
     const most = why instanceof PeerRefusal && why.isTemporary ? soonMsMax : retryMsMax;
-    // Capping the exponent avoids an overflow.
-    this.#retry(Math.min(retryMsMin * 2 ** Math.min(this.#failures, 20), most));
+    this.#retry(backoffMs(retryMsMin, this.#failures, most));
   };
 
   #retry(delayMs: number): void {

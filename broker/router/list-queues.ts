@@ -3,7 +3,7 @@ import { isShownTo, withTopicPrivacy } from '../core/catalog/allowed.ts';
 import type { GroupRecord, QueueRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { QueryOf, RankedPart, RankedQueue, Ranking, RankPlace } from '../runtime/queries/partition-query.ts';
 import { isBefore, Nearest, type RankWindow } from '../runtime/queries/rank-queues.ts';
-import { waitFor } from '../runtime/time/clock.ts';
+import { withinTime } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor, parseNumberCursor } from './cursor.ts';
 import type { Directory } from './directory.ts';
 import { pageOfNames } from './page-of-names.ts';
@@ -148,7 +148,7 @@ export async function statistics(
   const { runtime } = directory;
   const seen = query.cursor === undefined ? undefined : parseNumberCursor('v', query.cursor);
   if (seen === runtime.version && query.waitMs > 0) {
-    await waitFor(runtime.after, query.waitMs, signal, (callback) => runtime.onChange(callback));
+    await withinTime<void>(runtime.after, query.waitMs, (changed) => runtime.onChange(changed), signal);
   }
   // Take the version before asking the partitions, so that the next call sees any change made meanwhile.
   const { now, version } = runtime;

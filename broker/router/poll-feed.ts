@@ -4,7 +4,7 @@ import { allowed, mayReadAll } from '../core/catalog/allowed.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { Feed, FeedEntry, FeedSubject } from '../runtime/feed/feed.ts';
 import type { FeedHub } from '../runtime/feed/feed-hub.ts';
-import { waitFor } from '../runtime/time/clock.ts';
+import { withinTime } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import type { Directory } from './directory.ts';
 import { storedMessage } from './read-messages.ts';
@@ -57,7 +57,7 @@ export async function pollFeed(
   // A gap is reported without waiting.
   if (feed.end === position && !feed.hasEnded && !gap && query.waitMs > 0) {
     mayWait(feed);
-    await waitFor(after, query.waitMs, signal, (callback) => feed.onMore(callback));
+    await withinTime<void>(after, query.waitMs, (callback) => feed.onMore(callback), signal);
     if (feeds.find(feed.id) !== undefined) feeds.touch(feed);
   }
   // The client is gone or its session has ended: the cursor does not advance.

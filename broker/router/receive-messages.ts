@@ -69,6 +69,7 @@ async function takeReady(target: Target, consumer: Consumer, call: ReceiveCall, 
 async function waitEverywhere(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
   // `AbortSignal.any` would leak: a combined signal keeps its listeners and their closures in memory.
   const enough = new AbortController();
+  const cancelled = new Promise((resolve) => enough.signal.addEventListener('abort', resolve));
   const cancelAll = () => enough.abort();
   call.signal.addEventListener('abort', cancelAll, { once: true });
   if (call.signal.aborted) cancelAll();
@@ -85,33 +86,18 @@ async function waitEverywhere(target: Target, consumer: Consumer, call: ReceiveC
     }
     if (granted.length > 0 || refusals.length > 0) cancelAll();
   });
-  await awaitReplies(waits, enough.signal, call.after);
+  const replies = Promise.all(waits);
+  await Promise.race([replies, cancelled]);
+  await withinTime(call.after, graceMs, replies);
   call.signal.removeEventListener('abort', cancelAll);
   isOver = true;
   if (refusals.length > 0 && granted.length === 0) throw refusals[0];
   return granted;
 }
 
-/** Waits for all partitions to answer a receive request, but only for a short grace period once `cancelled` aborts. */
-async function awaitReplies(waits: readonly Promise<void>[], cancelled: AbortSignal, after: After): Promise<void> {
-  let stopTimer = () => {};
-  const grace = new Promise<void>((resolve) => {
-    const begin = () => {
-      stopTimer = after(graceMs, resolve);
-    };
-    if (cancelled.aborted) begin();
-    else cancelled.addEventListener('abort', begin, { once: true });
-  });
-  await Promise.race([Promise.all(waits), grace]);
-  stopTimer();
-}
-
 /** Waits briefly for messages leased from a partition. On timeout, returns undefined and releases them on arrival. */
 async function withinGrace(answer: Promise<Granted[] | undefined>, { after, giveBack }: ReceiveCall) {
-  const isInTime = await withinTime<true>(after, graceMs, (hear) =>
-    Promise.allSettled([answer]).then(() => hear(true)),
-  );
-  if (isInTime) return answer;
+  if (await withinTime(after, graceMs, Promise.allSettled([answer]))) return answer;
   answer.then((granted) => granted && giveBack(granted)).catch(() => undefined);
   return undefined;
 }

@@ -12,6 +12,7 @@ import type { SipKey } from '../core/dispatch/sip-hash.ts';
 import type { GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
 import type { SettleAction, SettleItem } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
+import { pause } from '../runtime/time/clock.ts';
 import type { Directory, Target } from './directory.ts';
 import { type GroupPatch, toGroupOptions } from './group-options.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
@@ -150,7 +151,7 @@ export class RoutedGroups implements api.GroupCalls {
       // Rights are not checked, because the actor may have lost them.
       const results = await this.#settle(actor, target, actions).catch((error) => leases.map(() => ({ error })));
       leases = leases.filter((_, at) => 'error' in results[at]! && results[at].error.code === 'partition_unavailable');
-      if (leases.length > 0) await new Promise<void>((resolve) => runtime.after(releaseRetryMs, resolve));
+      if (leases.length > 0) await pause(runtime.after, releaseRetryMs);
     }
   }
 

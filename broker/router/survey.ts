@@ -9,6 +9,7 @@ import type {
   TrafficPart,
   TrafficSpan,
 } from '../runtime/queries/partition-query.ts';
+import { withinTime } from '../runtime/time/clock.ts';
 import type { Directory } from './directory.ts';
 import type { PartitionPort } from './partition-ports.ts';
 import type { GroupView } from './router.ts';
@@ -51,9 +52,7 @@ export class Survey {
         return undefined;
       },
     );
-    const timeout = Promise.withResolvers<undefined>();
-    const cancel = runtime.after(hasJustFailed ? afterFailure.answerMs : answerMs, () => timeout.resolve(undefined));
-    const answer = await Promise.race([asked, timeout.promise]).finally(cancel);
+    const answer = await withinTime(runtime.after, hasJustFailed ? afterFailure.answerMs : answerMs, asked);
     if (answer === undefined) this.missing.add(port);
     return answer;
   }

@@ -6,7 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import { Coalesced } from '../runtime/coalesced.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { writeNodeFile } from '../runtime/store/data-folder.ts';
-import type { Clock } from '../runtime/time/clock.ts';
+import { type Clock, pause } from '../runtime/time/clock.ts';
 
 const retryMs = 200;
 const temporaryErrors: ReadonlySet<ErrorCode> = new Set([
@@ -50,7 +50,7 @@ async function retryUntilCommitted<T>(runtime: NodeRuntime, work: () => Promise<
       const isTemporary = error instanceof BrokerError && temporaryErrors.has(error.code);
       if (runtime.membership.isAlone || runtime.hasFailed || !isTemporary) throw error;
     }
-    await new Promise<void>((resolve) => runtime.after(retryMs, resolve));
+    await pause(runtime.after, retryMs);
   }
 }
 

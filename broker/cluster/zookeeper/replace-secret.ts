@@ -1,3 +1,4 @@
+import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
 import { ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
 import { znodePaths } from './znode-paths.ts';
@@ -11,12 +12,12 @@ const timeoutMs = 10_000;
  */
 export async function replaceSecret({ servers, path }: ZooKeeperPlace, oldSecret: string, secret: string) {
   const paths = znodePaths(path);
-  const reached = Promise.withResolvers<void>();
-  const hear = () => reached.resolve();
+  const reached = Promise.withResolvers<true>();
+  const hear = () => reached.resolve(true);
   const session = new ZooKeeperSession({ servers, secret, oldSecret, timeoutMs, heartbeatPath: path, hear });
-  const timer = setTimeout(() => reached.reject(new ZooKeeperUnreachable('ZooKeeper does not answer')), timeoutMs);
   try {
-    await reached.promise;
+    const isReached = await withinTime(systemAfter, timeoutMs, reached.promise);
+    if (!isReached) throw new ZooKeeperUnreachable('ZooKeeper does not answer');
     await session.catchUp();
     if (!(await session.exists(paths.cluster))) throw new ZooKeeperRefusal(`there is no cluster at ${path}`);
     const all = await subtree(session, path);
@@ -30,7 +31,6 @@ export async function replaceSecret({ servers, path }: ZooKeeperPlace, oldSecret
     for (const znode of all) await session.protect(znode);
     return all.length;
   } finally {
-    clearTimeout(timer);
     session.close();
   }
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '../backoff.ts';
 import { isCutOff } from './suspicion.ts';
 
 /** A controller that is unreachable for this long may be replaced. Each attempt in a row doubles the wait. */
@@ -30,7 +31,7 @@ export class ControllerWatch {
     if (lostAt === undefined || isCutOff(others, this.#lost)) return false;
     // Without backoff, the halves of a split network would take turns.
     if (now - this.#triedAt > 2 * patienceMsMax) this.#triesInARow = 0;
-    const pauseMs = Math.min(patienceMs * 2 ** this.#triesInARow, patienceMsMax);
+    const pauseMs = backoffMs(patienceMs, this.#triesInARow, patienceMsMax);
     if (now - Math.max(lostAt, this.#triedAt) < pauseMs) return false;
     this.#triedAt = now;
     this.#triesInARow += 1;

@@ -1,3 +1,4 @@
+import { backoffMs } from '../backoff.ts';
 import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { ControllerView, Decision, DecisionReason } from './controller-view.ts';
@@ -161,7 +162,7 @@ function preferredElections(view: ControllerView, now: number): Decision[] {
 /** Whether partition `id` has kept its leader long enough to move to the preferred one. The wait has a backoff. */
 function isSettled({ leadership: histories, settings: { preferAfterMs } }: ControllerView, id: number, now: number) {
   const history = histories.get(id);
-  return history === undefined || now - history.at >= preferAfterMs * 2 ** Math.min(history.inARow, 8);
+  return history === undefined || now - history.at >= backoffMs(preferAfterMs, history.inARow, 256 * preferAfterMs);
 }
 
 function decisionOf(partition: number, reason: DecisionReason, proposal: Proposal, handsOver?: string): Decision {

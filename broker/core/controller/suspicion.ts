@@ -1,3 +1,4 @@
+import { backoffMs } from '../backoff.ts';
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
 import type { ControllerView, NodeReport } from './controller-view.ts';
 import type { LiveNode, LiveNodes } from './elect-leader.ts';
@@ -34,7 +35,7 @@ function mustNotLead({ reports, settings }: ControllerView, node: string, now: n
 function isCalm({ leadership, settings }: ControllerView, partition: number, now: number): boolean {
   const history = leadership.get(partition);
   if (history === undefined) return true;
-  return now - history.at >= Math.min(settings.suspicionBackoffMs * 2 ** history.inARow, longestBackoffMs);
+  return now - history.at >= backoffMs(settings.suspicionBackoffMs, history.inARow, longestBackoffMs);
 }
 
 function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): [string, NodeReport][] {

@@ -1,5 +1,6 @@
 import type { IRetry } from '../../../proto/log-messages.ts';
 import { hashText } from '../../../proto/partition-hash.ts';
+import { backoffMs } from '../backoff.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
 /**
@@ -10,7 +11,7 @@ export function retryPauseMs(shared: IRetry, own: IRetry | null | undefined, del
   const { retryDelayMs, retryMaxDelayMs, retryJitter } = own?.retryDelayMs ? own : shared;
   if (!retryDelayMs) return 0;
   const { group, offset, attempt } = delivery;
-  const pauseMs = Math.min(retryDelayMs * 2 ** (attempt - 1), retryMaxDelayMs || retryDelayMs);
+  const pauseMs = backoffMs(retryDelayMs, attempt - 1, retryMaxDelayMs || retryDelayMs);
   if (!retryJitter) return pauseMs;
   // A hash spreads retries as well as a random number does, and lets a delivery announce its pause.
   const fraction = hashText(`${group}/${offset}/${attempt}`) / 2 ** 32;

@@ -3,6 +3,7 @@ import { addressOfName } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isAddress } from '../../core/routing/filter.ts';
 import type { ConnectionFacts } from '../../router/client-types.ts';
+import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { ClientCounts } from './client-counts.ts';
 import type { ClientState } from './client-state.ts';
 import type { Connection, ConnectionHandler } from './connection.ts';
@@ -44,13 +45,6 @@ const never = 0xffff_ffff;
 const lastWritesMs = 2_000;
 /** The reason codes that a client may send in DISCONNECT (§3.14.2.1). */
 const disconnectCodes = [0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99];
-
-/** Waits for `work`, but no longer than `ms`. */
-export async function atMost(ms: number, work: Promise<unknown> | undefined): Promise<void> {
-  const timeout = Promise.withResolvers<void>();
-  const timer = setTimeout(timeout.resolve, ms);
-  await Promise.race([work, timeout.promise]).finally(() => clearTimeout(timer));
-}
 
 /** A logged-in MQTT client, from its CONNECT until its session is detached. */
 export class Client implements ClientState, ConnectionHandler {
@@ -246,7 +240,7 @@ export class Client implements ClientState, ConnectionHandler {
     // A client with a persistent session sends its unacknowledged messages again.
     const retryMs = this.session.isPersistent ? lastWritesMs : mqttLimits.afterCloseMs;
     if (error?.reason === 'sessionTakenOver') incoming.giveUp();
-    else void atMost(retryMs, incoming.answered).then(() => incoming.giveUp());
+    else void withinTime(systemAfter, retryMs, incoming.answered).then(() => incoming.giveUp());
   }
 
   async #end(): Promise<void> {
@@ -255,7 +249,8 @@ export class Client implements ClientState, ConnectionHandler {
     this.login.close();
     const session = await this.#attaching?.catch(() => undefined);
     // The will must not overtake the client's last messages.
-    await atMost(lastWritesMs, Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]));
+    const lastWrites = Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]);
+    await withinTime(systemAfter, lastWritesMs, lastWrites);
     if (sendWill) incoming?.giveUp();
     await session?.detach({ sendWill, expiryMs: this.#expirySeconds * 1000 });
   }

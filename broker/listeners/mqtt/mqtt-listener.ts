@@ -4,9 +4,9 @@ import * as https from 'node:https';
 import * as net from 'node:net';
 import * as tls from 'node:tls';
 import { createWebSocketStream, WebSocketServer } from 'ws';
+import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
 import { addressOf, readServerTls, requireTls, toListenAddress, toListenError } from '../server-setup.ts';
-import { atMost } from './client.ts';
 import type { Peer, Transport } from './connection.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import type { MqttService } from './mqtt-service.ts';
@@ -46,7 +46,7 @@ export async function openMqttListener(
     async close(deadlineMs) {
       const closed = new Promise((resolve) => server.close(resolve));
       await service.close(deadlineMs);
-      await atMost(Math.min(goodbyeMs, deadlineMs), closed);
+      await withinTime(systemAfter, Math.min(goodbyeMs, deadlineMs), closed);
       for (const socket of sockets) socket.destroy();
       await closed;
     },

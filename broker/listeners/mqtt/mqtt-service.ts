@@ -3,7 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection as Login } from '../../auth/create-auth.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/client-types.ts';
-import { atMost, Client, type ClientHost } from './client.ts';
+import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
+import { Client, type ClientHost } from './client.ts';
 import { Connection, type Peer } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
 import type { MqttContext } from './mqtt-context.ts';
@@ -115,10 +116,15 @@ export class MqttService implements ClientHost, LocalConnections {
     for (const timer of this.#timers) clearInterval(timer);
     const forever = new Promise(() => {});
     for (const connection of this.#connections) connection.holdUntil(forever);
-    await atMost(deadlineMs / 4, Promise.all([...this.#clients.values()].map(({ incoming }) => incoming?.answered)));
+    const answered = Array.from(this.#clients.values(), ({ incoming }) => incoming?.answered);
+    await withinTime(systemAfter, deadlineMs / 4, Promise.all(answered));
     const stopping = new MqttError('serverShuttingDown', 'The node is stopping.');
     for (const connection of this.#connections) connection.close(stopping);
-    await atMost(deadlineMs / 2, Promise.all([...this.#clients.values()].map(({ ended }) => ended)));
+    await withinTime(
+      systemAfter,
+      deadlineMs / 2,
+      Promise.all(Array.from(this.#clients.values(), ({ ended }) => ended)),
+    );
     this.live.reader.close();
   }
 

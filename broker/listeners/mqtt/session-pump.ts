@@ -4,6 +4,7 @@ import type { SentMessage } from '../../core/session/inbox.ts';
 import type { ClientSession } from '../../router/sessions/client-session.ts';
 import type { SessionMessage } from '../../router/sessions/inbox-port.ts';
 import type { InboxSteps, SessionInbox } from '../../router/sessions/session-inbox.ts';
+import { withinTime } from '../../runtime/time/clock.ts';
 import type { AckStep, Outbox, Source } from './outbox.ts';
 import { type Position, Publication, type Sending } from './publication.ts';
 
@@ -54,7 +55,7 @@ export class SessionPump {
     const sources = this.#addSources();
     if (sources.length === 0) return;
     const restored = session.applyFilters().then(() => Promise.all(sources.map((source) => source.restore())));
-    if (!(await this.#within(restoreMs, restored))) throw new BrokerError('partition_unavailable');
+    if (!(await withinTime(session.clock.after, restoreMs, restored))) throw new BrokerError('partition_unavailable');
   }
 
   /** Begins to send. Call it after the CONNACK. */
@@ -87,21 +88,14 @@ export class SessionPump {
   /** Stops sending, and waits briefly until the last acks and the open packet ids are recorded. Never rejects. */
   async stop(): Promise<void> {
     this.#shared.session.onNewInbox = undefined;
-    await this.#within(stopMs, Promise.all(Array.from(this.#sources.values(), (source) => source.stop())));
+    const stopped = Array.from(this.#sources.values(), (source) => source.stop());
+    await withinTime(this.#shared.session.clock.after, stopMs, Promise.all(stopped));
   }
 
   #addSources(): InboxSource[] {
     const added = this.#shared.session.inboxes.filter((inbox) => !this.#sources.has(inbox));
     for (const inbox of added) this.#sources.set(inbox, new InboxSource(inbox, this.#shared));
     return added.map((inbox) => this.#sources.get(inbox)!);
-  }
-
-  /** Resolves with whether `work` has finished in time. */
-  #within(ms: number, work: Promise<unknown>): Promise<boolean> {
-    return new Promise((resolve, reject) => {
-      const stopTimer = this.#shared.session.clock.after(ms, () => resolve(false));
-      work.then(() => resolve(true), reject).finally(stopTimer);
-    });
   }
 }
 

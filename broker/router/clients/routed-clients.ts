@@ -120,7 +120,7 @@ export class RoutedClients implements ClientCalls {
     const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
     const asking = all.map((node) => {
       const call = membership.calls.ask(node, { type: 'clients', question }).catch(() => undefined);
-      return withinTime<unknown>(after, answerMs, (answer) => call.then(answer)) as Promise<T[] | undefined>;
+      return withinTime<unknown>(after, answerMs, call) as Promise<T[] | undefined>;
     });
     const results = await Promise.all(asking);
     const answers = new Map(results.flatMap((result, index) => (result ? [[all[index]!, result]] : [])));

@@ -159,7 +159,7 @@ export class ClientSession {
       const { incoming } = await this.retrying(() => reads.add(read));
       if (incoming.length > 0) found.set(partition, new Set(incoming));
     });
-    await withinTime(this.clock.after, leftOpenMs, (answer) => Promise.allSettled(asked).then(answer));
+    await withinTime(this.clock.after, leftOpenMs, Promise.allSettled(asked));
     return found;
   }
 

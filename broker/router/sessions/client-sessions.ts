@@ -152,7 +152,7 @@ export class ClientSessions implements SessionHost {
     const left = this.#leaving.get(session) ?? Promise.withResolvers<void>();
     this.#leaving.set(session, left);
     session.end('takenOver', by);
-    await withinTime(this.log.runtime.after, takeOverMs, (answer) => left.promise.then(answer));
+    await withinTime(this.log.runtime.after, takeOverMs, left.promise);
   }
 
   /**
@@ -163,9 +163,7 @@ export class ClientSessions implements SessionHost {
     const { name, membership, sharedCatalog, after } = this.log.runtime;
     const others = [...membership.nodes.keys()].filter((node) => node !== name);
     const calls = others.map((node) => membership.calls.ask(node, { type: 'takeOver', connections }));
-    await withinTime(after, takeOverMs, (answer) =>
-      Promise.allSettled([...calls, sharedCatalog.catchUp()]).then(answer),
-    );
+    await withinTime(after, takeOverMs, Promise.allSettled([...calls, sharedCatalog.catchUp()]));
     return [];
   }
 

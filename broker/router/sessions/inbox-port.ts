@@ -5,6 +5,7 @@ import type { ChangedInbox, InboxChange } from '../../core/partition/partition-i
 import { Batched } from '../../runtime/batched.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { InboxRead } from '../../runtime/queries/partition-query.ts';
+import { pause } from '../../runtime/time/clock.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { storedMessage } from '../read-messages.ts';
 import type { TopicMessage } from '../router.ts';
@@ -83,7 +84,7 @@ export class InboxPort {
       if (reply.type === 'arrivals') {
         this.#polled = Math.max(this.#polled, reply.end);
         for (const session of reply.sessions) this.#watchers.get(session)?.();
-      } else await new Promise<void>((resolve) => this.#runtime.after(pollAgainMs, resolve));
+      } else await pause(this.#runtime.after, pollAgainMs);
     }
     this.#isPolling = false;
   }

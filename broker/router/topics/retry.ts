@@ -1,6 +1,8 @@
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { backoffMs } from '../../core/backoff.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
+import { pause } from '../../runtime/time/clock.ts';
 
 /** Whether an error ends without anybody's help, such as a missing leader. A reached limit may last for ever. */
 export function isTemporary(code: ErrorCode): boolean {
@@ -17,7 +19,7 @@ export function ignoreRefusal(error: unknown): undefined {
 
 /** Waits before a retry: not at all after the first failure in a row, then from 20 ms up to half a second. */
 export async function pauseAfter({ after }: NodeRuntime, failures: number): Promise<void> {
-  if (failures > 1) await new Promise<void>((resolve) => after(Math.min(5 * 2 ** failures, 500), resolve));
+  if (failures > 1) await pause(after, backoffMs(20, failures - 2, 500));
 }
 
 /** Runs `attempt` again after each temporary error, as long as `isWanted` holds and the node serves. */

@@ -96,11 +96,8 @@ export class SharedCatalog {
     const deadline = runtime.steadyNow + copyWaitMs;
     while (runtime.catalog.log.highWatermark < end) {
       if (runtime.steadyNow >= deadline || runtime.notServing !== undefined) throw new BrokerError(otherwise);
-      let stopWatching = () => {};
-      await withinTime<void>(runtime.after, Math.ceil(deadline - runtime.steadyNow), (changed) => {
-        stopWatching = runtime.onChange(changed);
-      });
-      stopWatching();
+      const leftMs = Math.ceil(deadline - runtime.steadyNow);
+      await withinTime<void>(runtime.after, leftMs, (changed) => runtime.onChange(changed));
     }
   }
 }

@@ -37,11 +37,8 @@ export async function queueFigures(
   const led = runtime.queueRunners.filter(({ isServing }) => isServing);
   const { records, hidden } = await chooseGroups(led, runtime, max, query);
   const ids = records.map(({ id }) => id);
-  const oldest = await askAll(led, (runner) =>
-    withinTime(runtime.after, timeoutMs, (answer: (found: readonly OldestMessage[]) => void) =>
-      runtime.query(runner, { type: 'oldest', ids }).then(answer, () => answer([])),
-    ),
-  );
+  const oldestIn = (runner: QueueRunner) => runtime.query(runner, { type: 'oldest', ids }).catch(() => []);
+  const oldest = await askAll(led, (runner) => withinTime(runtime.after, timeoutMs, oldestIn(runner)));
   const parts = await askAll(led, (runner) => runtime.query(runner, { type: 'groups', ids }).catch(() => []));
   const figures = records.flatMap(({ id, kind, name }) => {
     const own = parts.get(id);

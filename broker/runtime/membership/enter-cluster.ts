@@ -11,7 +11,7 @@ import type { EventLog } from '../events/event-log.ts';
 import { type Admission, type ClusterPlace, RecordsDistrusted, storeOfAnotherNode } from '../recovery/admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { replicasOf, StoreNote } from '../store/store-notes.ts';
-import type { After, Clock } from '../time/clock.ts';
+import { type After, type Clock, pause } from '../time/clock.ts';
 import { adoptedRecords } from './stored-cluster.ts';
 
 /** Options of a node that belongs to a cluster. */
@@ -73,7 +73,7 @@ export async function registerNode(
         if (clock.steady() >= deadline) {
           throw new StorageError('in_use', `A node at ${outcome.by.address} is called ${name}, too.`);
         }
-        await new Promise<void>((resolve) => after(takenAgainMs, resolve));
+        await pause(after, takenAgainMs);
     }
   }
 }

@@ -24,7 +24,7 @@ import { Admission, RecordsDistrusted } from '../recovery/admission.ts';
 import { MemberStore } from '../recovery/member-store.ts';
 import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type After, withinTime } from '../time/clock.ts';
+import { type After, pause, withinTime } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
 import {
   type ClusterOptions,
@@ -200,7 +200,7 @@ export class Membership {
     const patience = () => (this.#clockLeads.length > 0 ? otherClocksMs : firstClockMs);
     const haveAllSpoken = () => this.#nodes.has(name) && this.#clockLeads.length >= this.#nodes.size - 1;
     while (!haveAllSpoken() && clock.steady() - begunAt < patience()) {
-      await new Promise<void>((resolve) => after(clocksAgainMs, resolve));
+      await pause(after, clocksAgainMs);
     }
     const reason = reasonAgainstClock(this.#clockLeads);
     if (reason !== undefined) throw new ClockError(reason);

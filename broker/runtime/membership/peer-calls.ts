@@ -61,15 +61,15 @@ export class PeerCalls {
 
   /** Asks a leader to write its leases to the log. Resolves when it has, or after a timeout. */
   async handOver(leader: string, partition: number): Promise<void> {
-    const asked = this.ask(leader, { type: 'handOver', partition });
-    await withinTime(this.#tools.after, handOverMs, (answer) => asked.then(answer, answer));
+    const asked = this.ask(leader, { type: 'handOver', partition }).catch(() => undefined);
+    await withinTime(this.#tools.after, handOverMs, asked);
   }
 
   /** Asks a node for its status, and for its operator events after position `events`. Undefined after a timeout. */
   async describe(node: string, events?: EventPosition): Promise<NodeDescription | undefined> {
     const gone = new AbortController();
     const asked = this.ask(node, { type: 'describe', ...(events && { events }) }, gone.signal).catch(() => undefined);
-    const description = await withinTime<PeerAnswer>(this.#tools.after, describeMs, (answer) => asked.then(answer));
+    const description = await withinTime(this.#tools.after, describeMs, asked);
     gone.abort();
     return description as NodeDescription | undefined;
   }
@@ -81,12 +81,11 @@ export class PeerCalls {
   async #leaderOf(partition: number): Promise<string> {
     const { leaders } = this.#tools;
     if (this.#mayAsk(partition)) return leaders.of(partition)!;
-    let stopListening = () => {};
     await withinTime<void>(this.#tools.after, leaderWaitMs, (hear) => {
-      stopListening = leaders.onChange(partition, () => this.#mayAsk(partition) && hear());
+      const stopListening = leaders.onChange(partition, () => this.#mayAsk(partition) && hear());
       leaders.refresh(partition);
+      return stopListening;
     });
-    stopListening();
     if (!this.#mayAsk(partition)) throw new BrokerError('partition_unavailable');
     return leaders.of(partition)!;
   }

@@ -31,7 +31,7 @@ export async function stepDownEverywhere(node: LeadingNode, { data, all }: Hoste
   for (const runner of data) runner.tellReplica({ type: 'stopping' });
   const led = data.filter(({ leading }) => leading !== undefined);
   const handedOver = Promise.allSettled(led.map((runner) => handOverLeases(node, runner)));
-  await withinTime(node.after, handOverMs, (done) => handedOver.then(done));
+  await withinTime(node.after, handOverMs, handedOver);
   for (const runner of all) runner.refuseMore();
   await waitWhile(node, () => all.some((runner) => runner.owesAnswers), finishRequestsMs);
 }

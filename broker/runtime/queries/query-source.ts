@@ -11,7 +11,7 @@ import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { SearchedMessage } from '../../core/search/parse-search.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import { type After, waitFor } from '../time/clock.ts';
+import { type After, withinTime } from '../time/clock.ts';
 import type { PageLimits, PageOf } from './partition-query.ts';
 
 /** The partition state that queries read. It can change during an await, so read its properties again afterwards. */
@@ -80,7 +80,7 @@ export function querySourceOf(
       return runtime.now;
     },
     cached: (offset) => runner.cached(offset),
-    waitFor: (waitMs, listen) => waitFor(runtime.after, waitMs, signal, listen),
+    waitFor: (waitMs, listen) => withinTime<void>(runtime.after, waitMs, listen, signal),
     onChange: (callback) => runtime.onChange(callback),
     isStillLeader: () => new Promise((resolve) => runner.confirm(resolve)),
   };

@@ -17,7 +17,7 @@ import { Coalesced } from '../coalesced.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type After, withinTime } from '../time/clock.ts';
+import { type After, pause, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 import { reportCopy } from './report-store.ts';
 import { fullText, waitText } from './wait-text.ts';
@@ -116,7 +116,7 @@ export class Admission {
         store.note = note;
         this.#say(fullText);
       }
-      if (verdict !== 'adopt' || !isDone) await new Promise<void>((resolve) => after(lookMs, resolve));
+      if (verdict !== 'adopt' || !isDone) await pause(after, lookMs);
     }
   }
 

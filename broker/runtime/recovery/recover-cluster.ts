@@ -5,7 +5,7 @@ import { newestRecords } from '../../core/recovery/member-note.ts';
 import { lostPartitions, planRecovery, type RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { nodesIn, type OperatorFacts, RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
-import type { After } from '../time/clock.ts';
+import { type After, pause } from '../time/clock.ts';
 
 export interface RecoveryOptions extends OperatorFacts {
   /** A random id for this recovery. */
@@ -83,7 +83,7 @@ async function collectReports(request: RecoveryRequest, options: RecoveryOptions
   let reports: readonly StoreReport[] = [];
   let said = '';
   for (let waitedMs = 0; ; waitedMs += lookMs) {
-    await new Promise<void>((resolve) => after(lookMs, resolve));
+    await pause(after, lookMs);
     const view = await inspect(calls);
     const { announcements } = view;
     if (view.request?.id !== request.id) {

@@ -2,7 +2,7 @@ import { isMember, type VersionedRecord } from '../../core/replica/partition-rec
 import type { EventLog } from '../events/event-log.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import type { After } from '../time/clock.ts';
+import { type After, pause } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 
 interface DoubtTools {
@@ -36,7 +36,7 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
       events.note('log_cut', { partition, entries: end - floor, reason });
       break;
     }
-    await new Promise<void>((resolve) => after(askAgainMs, resolve));
+    await pause(after, askAgainMs);
   }
   // If the disk is full, a later write of the note catches up.
   await store.save({ doubtful: store.note.doubtful.filter((other) => other !== partition) }).catch(ignoreFullDisk);

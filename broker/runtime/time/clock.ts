@@ -98,23 +98,6 @@ export function pause(after: After, delayMs: number, signal?: AbortSignal): Prom
   return withinTime(after, delayMs, () => {}, signal);
 }
 
-/** Waits for a notification, a timeout or an abort signal, whichever comes first, and then unsubscribes. */
-export function waitFor(
-  after: After,
-  waitMs: number,
-  signal: AbortSignal,
-  listen: (callback: () => void) => () => void,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const end = () => {
-      stopTimer();
-      stop();
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const stopTimer = after(waitMs, end);
-    const stop = listen(end);
-    signal.addEventListener('abort', end, { once: true });
-    if (signal.aborted) end();
-  });
-}
+/** `withinTime` with the signal first. */
+export const waitFor = (after: After, waitMs: number, signal: AbortSignal, listen: (end: () => void) => () => void) =>
+  withinTime<void>(after, waitMs, listen, signal);

@@ -65,7 +65,7 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/cluster/zookeeper/'],
-    ours: ['broker/core/', 'broker/cluster/coordinator.ts', 'proto/feature-level.ts'],
+    ours: ['broker/core/', 'broker/cluster/coordinator.ts', 'broker/runtime/time/clock.ts', 'proto/feature-level.ts'],
     packages: ['node-zookeeper-client', 'type:pino'],
     node: true,
   },
@@ -94,6 +94,7 @@ export const rooms: readonly Room[] = [
     at: ['broker/plugins/'],
     ours: [
       'broker/plugin.ts',
+      'broker/runtime/time/clock.ts',
       'broker/listeners/audited-fields.ts',
       'broker/auth/',
       'storage-adapters/',
@@ -124,6 +125,7 @@ export const rooms: readonly Room[] = [
       'broker/router/input-checks.ts',
       'broker/auth/throttle.ts',
       'broker/core/routing/',
+      'broker/runtime/time/clock.ts',
       'type:broker/',
       'proto/',
       ...coreErrors,

@@ -197,7 +197,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     clock,
     maxFeatureLevel: settings.maxFeatureLevel,
     maintenance: settings.maintenance ?? maintenanceDefaults,
-    birth: () => ({ id: randomUUID(), partitions: initialPartitions(settings), leaseSecret: randomBytes(16) }),
+    newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), leaseSecret: randomBytes(16) }),
     onFailure,
   });
   const watchers = [keepTime(clock, runtime.membership, events), reportPluginCrashes(settings.plugins ?? [], log)];
@@ -253,7 +253,7 @@ async function openCoordination(
     cluster: {
       ...{ network, address: network.address, expectNodes, place: cluster.coordinator },
       ...{ forgetFailure: guard?.forgetFailure, onWaiting: waitingPages.show },
-      birth: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),
+      newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),
     },
   };
 }

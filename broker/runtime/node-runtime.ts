@@ -46,7 +46,7 @@ export interface RuntimeOptions extends NodeBasics {
   /** Memory for the newest entries, so that consumers who keep up never read from disk. */
   readonly rowCacheBytes?: number;
   /** Returns the id and settings for a new cluster. An existing cluster keeps its own. */
-  readonly birth: () => ClusterRecord;
+  readonly newCluster: () => ClusterRecord;
   /** Called when the store has failed or an invariant is broken. The node then answers nothing. */
   readonly onFailure: (error: Error) => void;
   /** The log of events for operators. Defaults to a new one. */
@@ -408,7 +408,7 @@ export class NodeRuntime {
     const { isServing, log } = this.catalog;
     if (!isServing || log.fold.cluster !== undefined || this.#isCreatingCluster) return;
     this.#isCreatingCluster = true;
-    const clusterDefined = { ...this.#options.birth(), ...this.membership.clusterIdentity };
+    const clusterDefined = { ...this.#options.newCluster(), ...this.membership.clusterIdentity };
     this.catalog.request({ type: 'append', entry: { clusterDefined } }).then(() => {
       this.#isCreatingCluster = false;
     });

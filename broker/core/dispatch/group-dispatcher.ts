@@ -396,13 +396,13 @@ export class GroupDispatcher {
   }
 
   /** Whether a seek allows delivering this message: no seek is running, or it is requeued and the seek is past it. */
-  #isSought(offset: number): boolean {
+  #seekAllows(offset: number): boolean {
     const { seek, returned } = this.group;
     return seek === undefined || (offset < seek.next && returned.has(offset));
   }
 
   #isFree(offset: number): boolean {
-    if (this.isTaken(offset) || !this.#isSought(offset)) return false;
+    if (this.isTaken(offset) || !this.#seekAllows(offset)) return false;
     return this.group.isWaitingInOrder(offset) || this.group.returned.has(offset);
   }
 

@@ -19,7 +19,7 @@ export interface ClusterOptions extends ClusterPlace {
   /** A new cluster is created when this many nodes have registered. */
   readonly expectNodes: number;
   /** Returns the settings for a new cluster. */
-  readonly birth: () => ClusterRecord;
+  readonly newCluster: () => ClusterRecord;
   /** Settings for when this node is the controller; only tests change them. */
   readonly controller?: ControllerSettings | undefined;
   /** Set if the last process stopped because its store failed. Called once the store has a new id. */
@@ -94,7 +94,10 @@ export interface JoiningNode {
  * Joins the existing cluster, or creates one when enough nodes have registered. The store of a single node creates the
  * cluster from its data at once. A member's store never does (docs/replication.md, rule 31).
  */
-export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: ClusterOptions): Promise<ClusterRecord> {
+export async function enterCluster(
+  entry: JoiningNode,
+  { expectNodes, newCluster }: ClusterOptions,
+): Promise<ClusterRecord> {
   const { name, store, admission, coordinator, events, liveNodes, news } = entry;
   const create = async (cluster: ClusterRecord, records: Map<number, PartitionRecord>, history?: History) => {
     const outcome = await new Promise((resolve) => coordinator.createCluster(cluster, records, resolve, history));
@@ -105,10 +108,10 @@ export async function enterCluster(entry: JoiningNode, { expectNodes, birth }: C
     if (cluster !== undefined) return cluster;
     if (store.note.place !== undefined) throw new RecordsDistrusted();
     if (store.replicas.length > 0 && store.cluster !== undefined) {
-      const adopted = { ...birth(), id: store.cluster.id, partitions: store.cluster.partitions };
+      const adopted = { ...newCluster(), id: store.cluster.id, partitions: store.cluster.partitions };
       const identity = { storageId: store.storageId, partitions: store.replicas };
       await create(adopted, adoptedRecords(adopted, name, identity), await admission.beginHistory());
-    } else if (liveNodes() >= expectNodes) await create(birth(), new Map());
+    } else if (liveNodes() >= expectNodes) await create(newCluster(), new Map());
     else await news();
   }
 }

@@ -173,7 +173,7 @@ async function messageHistory(
   const until = searches[0]?.until ?? 0;
   const begin = Math.max(offset + 1, firstKept(source.log));
   let from = begin;
-  for (let looks = 0; from < until && looks < examinedMax; looks += examinedAtOnce) {
+  for (let examined = 0; from < until && examined < examinedMax; examined += examinedAtOnce) {
     if (searches.every(({ isOver }) => isOver)) break;
     const rows = await source.storage.readStreams(source.partition, from, until, examinedAtOnce);
     const entries = rows.filter(({ stream }) => stream === 0).map((row) => row.offset);

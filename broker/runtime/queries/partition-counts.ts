@@ -169,9 +169,9 @@ export const cachedOldest = (group: DeliveryGroup): number | undefined =>
 /** The publish time of the oldest unsettled message in each of these queues or subscriptions, except empty ones. */
 export async function oldestMessages(source: QuerySource, { ids }: QueryOf<'oldest'>): Promise<Answers['oldest']> {
   const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []).filter(({ live }) => live > 0);
-  const sought = groups.filter((group) => oldestCache.get(group)?.key !== cacheKey(group));
+  const stale = groups.filter((group) => oldestCache.get(group)?.key !== cacheKey(group));
   const found = await Promise.all(
-    sought.map(async (group) => ({ group, key: cacheKey(group), offset: await oldestOffset(source, group) })),
+    stale.map(async (group) => ({ group, key: cacheKey(group), offset: await oldestOffset(source, group) })),
   );
   const offsets = found.flatMap(({ offset }) => offset ?? []);
   const times = new Map<number, number>();

@@ -29,11 +29,9 @@ export async function readTopicPage(source: QuerySource, query: QueryOf<'topicPa
 /** The most messages examined in a search for a topic's latest messages. */
 const examinedMax = 10_000;
 
-/**
- * Messages per batch when a topic is read backwards. A batch must fit one read at any message size, because its last
- * messages are needed first.
- */
+/** The number of messages in one read when a topic is read backwards. */
 const sliceRows = 16;
+/** Read limits that fit a slice of the largest messages. A read that stopped early would miss the newest ones. */
 const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
 
 /**
@@ -44,9 +42,9 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   const isWanted = wantedBy(query, source);
   const found: ReadRow[] = [];
   let below = topicIn(source, topic).nextMatchFrom;
-  let looks = 0;
+  let examined = 0;
   let read = 0;
-  while (found.length < limit && looks < examinedMax && read < readAtOnce.bytes) {
+  while (found.length < limit && examined < examinedMax && read < readAtOnce.bytes) {
     const offsets = await lastMatches(source, topic, below);
     if (offsets.length === 0) break;
     const rows = await source.storage.readOffsets(source.partition, offsets, wholeSlice);
@@ -55,7 +53,7 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
       if (isWanted(row)) found.push(row);
       read += bytes.length;
     }
-    looks += offsets.length;
+    examined += offsets.length;
     below = offsets[0]!;
   }
   return found.slice(0, limit);

@@ -69,7 +69,7 @@ export async function withRuntime<T>(
     about: () => ({ address: '', version: '0', startedAt: 0 }),
     maintenance: { ...maintenanceDefaults, ...options.maintenance },
     ...(options.rowCacheBytes === undefined ? {} : { rowCacheBytes: options.rowCacheBytes }),
-    birth: () => ({ id: 'test', partitions: 3, leaseSecret: new Uint8Array(16).fill(7) }),
+    newCluster: () => ({ id: 'test', partitions: 3, leaseSecret: new Uint8Array(16).fill(7) }),
     onFailure: (error) => failures.push(error),
   });
   await runtime.start();

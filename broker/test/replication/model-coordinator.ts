@@ -76,7 +76,7 @@ export class ModelCoordinator {
     time: VirtualTime,
     random: Random,
     faults: CoordinatorFaults,
-    birth: Partial<Pick<CoordinatorState, 'cluster' | 'records'>>,
+    initial: Partial<Pick<CoordinatorState, 'cluster' | 'records'>>,
     watch: CoordinatorWatch,
   ) {
     this.time = time;
@@ -95,7 +95,7 @@ export class ModelCoordinator {
         controllerEpoch: 0,
         history: firstHistory,
         stamps: new Map(),
-        ...birth,
+        ...initial,
       },
     ];
     this.empty = this.now;

@@ -36,7 +36,7 @@ export class ReplicaCluster {
     this.time = new VirtualTime(0, random.fork());
     this.network = new ModelNetwork(this.time, random.fork(), profile.network);
     const names = Array.from({ length: profile.nodes }, (_, index) => `n${index + 1}`);
-    this.coordinator = new ModelCoordinator(this.time, random.fork(), profile.coordinator, this.#birth(names), {
+    this.coordinator = new ModelCoordinator(this.time, random.fork(), profile.coordinator, this.#initialState(names), {
       changed: (_partition, before, after) => this.#changed(before!, after),
     });
     this.checker = new ReplicaChecker(this.nodes);
@@ -109,9 +109,9 @@ export class ReplicaCluster {
     this.checker.recordIs(after);
   }
 
-  #birth(names: readonly string[]): Pick<CoordinatorState, 'cluster' | 'records'> {
-    const { copies, minInSync, birth } = this.profile;
-    const replicas = names.slice(0, birth === 'alone' ? 1 : copies);
+  #initialState(names: readonly string[]): Pick<CoordinatorState, 'cluster' | 'records'> {
+    const { copies, minInSync, begins } = this.profile;
+    const replicas = names.slice(0, begins === 'alone' ? 1 : copies);
     const inSync = replicas.map((node) => ({ node, storageId: `${node}#0` }));
     const record: PartitionRecord = {
       leader: undefined,
@@ -120,7 +120,7 @@ export class ReplicaCluster {
       inSync,
       replicas,
       target: undefined,
-      minInSync: birth === 'alone' ? 1 : minInSync,
+      minInSync: begins === 'alone' ? 1 : minInSync,
       minInSyncWanted: minInSync,
       nonce: 'birth',
     };

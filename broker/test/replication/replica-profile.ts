@@ -26,7 +26,7 @@ export interface ReplicaProfile {
   readonly copies: number;
   readonly minInSync: number;
   /** How the partition begins: with all its replicas, or `alone` on the first node. */
-  readonly birth: 'whole' | 'alone';
+  readonly begins: 'whole' | 'alone';
   readonly durationMs: number;
   readonly writeEveryMs: number;
   readonly confirmEveryMs: number;
@@ -72,7 +72,7 @@ const calm: ReplicaProfile['faults'] = {
 /** A profile without faults or load. */
 export const calmProfile: ReplicaProfile = {
   ...shapes[0]!,
-  birth: 'whole',
+  begins: 'whole',
   durationMs: 0,
   writeEveryMs: 0,
   confirmEveryMs: 0,
@@ -92,7 +92,7 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
   const swarm = () => random.pick([0, 0, 0.3, 1, 3]);
   return {
     ...random.pick(shapes),
-    birth: random.chance(0.15) ? 'alone' : 'whole',
+    begins: random.chance(0.15) ? 'alone' : 'whole',
     durationMs: random.pick([15_000, 30_000, 60_000]),
     writeEveryMs: random.pick([20, 100, 400]),
     confirmEveryMs: random.pick([30, 200]),
@@ -171,7 +171,7 @@ export const replicaProfiles = {
     nodes: 4,
     copies: 3,
     minInSync: 2,
-    birth: 'alone',
+    begins: 'alone',
   }),
   /** Frequent moves of replicas. */
   moves: (profile: ReplicaProfile): ReplicaProfile => ({
@@ -195,7 +195,7 @@ export const replicaProfiles = {
     nodes: 3,
     copies: profile.copies >= 3 ? 3 : 2,
     minInSync: 2,
-    birth: 'whole',
+    begins: 'whole',
     writeEveryMs: 40,
     faults: { ...calm, 'roll back': 2, prune: 0.3 },
     controller: { ...profile.controller, preferAfterMs: 900_000 },

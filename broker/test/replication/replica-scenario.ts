@@ -85,13 +85,13 @@ export class ReplicaScenario implements ScenarioWorld {
       .join(' ');
   }
 
-  #build([nodes, copies, minInSync]: readonly string[], birth: ReplicaProfile['birth']): void {
+  #build([nodes, copies, minInSync]: readonly string[], begins: ReplicaProfile['begins']): void {
     const profile: ReplicaProfile = {
       ...calmProfile,
       nodes: Number(nodes),
       copies: Number(copies),
       minInSync: Number(minInSync),
-      birth,
+      begins,
       controller: { ...controllerSettings, preferAfterMs: 900_000 },
     };
     this.#cluster = new ReplicaCluster(profile, new Random(1), (text) => this.trace.push(text));

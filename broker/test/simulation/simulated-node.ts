@@ -255,7 +255,7 @@ export class SimulatedNode {
         forgetFailure: this.hasFailed ? async () => void Object.assign(this, { hasFailed: false }) : undefined,
         expectNodes: profile.nodes - profile.latecomers,
         controller,
-        birth: () => ({ id: 'simulated', partitions, copies, minInSync }),
+        newCluster: () => ({ id: 'simulated', partitions, copies, minInSync }),
       },
     };
   }
@@ -280,7 +280,7 @@ export class SimulatedNode {
         sweepOffsets: profile.topics?.sweepOffsets ?? 50,
       },
       rowCacheBytes,
-      birth: () => ({ id: 'simulated', partitions, leaseSecret: new Uint8Array(16).fill(7) }),
+      newCluster: () => ({ id: 'simulated', partitions, leaseSecret: new Uint8Array(16).fill(7) }),
       onFailure,
     });
   }

@@ -77,7 +77,7 @@ export interface ControllerView {
 }
 
 export type DecisionReason =
-  | 'birth'
+  | 'creation'
   | 'election'
   | 'suspicion'
   | 'drain'

@@ -51,7 +51,7 @@ function newPartitions(view: ControllerView): Decision[] {
   const current = new Map([...view.records].map(([id, { record }]) => [id, placedOf(record)]));
   for (const id of missing) current.set(id, []);
   const placed = placeReplicas({ nodes, copies, partitions: current });
-  return missing.map((id) => decisionOf(id, 'birth', firstRecord(view, id, placed.get(id)!)));
+  return missing.map((id) => decisionOf(id, 'creation', firstRecord(view, id, placed.get(id)!)));
 }
 
 function firstRecord({ nodes, cluster, nonce }: ControllerView, partition: number, replicas: string[]): Proposal {

@@ -12,11 +12,12 @@ import { limits } from '../../proto/limits.ts';
 import type { Reason } from '../../proto/verdict.ts';
 import type { Backoff } from './backoff.ts';
 import { ChasquiError } from './chasqui-error.ts';
+import type { ReceiveOptions } from './fetcher.ts';
 import type { SearchOptions } from './group-messages.ts';
 import type { Groups } from './groups.ts';
-import { Inbox, type ReceiveOptions } from './inbox.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import type { PayloadCheck } from './payload-schema.ts';
+import { Prefetcher } from './prefetcher.ts';
 import { ReceiveLoop } from './receive-loop.ts';
 import { ReceivedMessage } from './received-message.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
@@ -92,9 +93,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       const group = await this.#optionsUntil(signal);
       if (group === undefined) return undefined;
       const { leaseMs = group.leaseMs } = options;
-      const inbox = this.#inbox({ ...options, leaseMs }, signal);
+      const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
       // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
-      return { inbox, keeper: new LeaseKeeper(leaseMs), max: group.maxAttempts === 1 ? 1 : max };
+      return { prefetcher, keeper: new LeaseKeeper(leaseMs), max: group.maxAttempts === 1 ? 1 : max };
     };
     const loop = new ReceiveLoop<Payload>(signal, open, () => leaving.delete(leave));
     return loop;
@@ -132,8 +133,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { leaseMs = group.leaseMs } = options;
     // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
     const prefetch = group.maxAttempts === 1 ? 0 : options.prefetch;
-    const inbox = this.#inbox({ ...options, leaseMs }, signal);
-    const work = new Worker(inbox, new LeaseKeeper(leaseMs), handler as Handler, {
+    const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
+    const work = new Worker(prefetcher, new LeaseKeeper(leaseMs), handler as Handler, {
       ...options,
       prefetch,
       signal,
@@ -232,13 +233,13 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     }
   }
 
-  #inbox(options: WorkOptions, signal: AbortSignal): Inbox {
+  #prefetcher(options: WorkOptions, signal: AbortSignal): Prefetcher {
     const { backoff, timeoutMs } = this.#receiving;
     const { messages } = this.#groups;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
     const settler = this.#settlers.of(this.name);
-    return new Inbox(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit });
+    return new Prefetcher(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit });
   }
 }
 

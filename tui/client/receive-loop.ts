@@ -1,11 +1,11 @@
 import { limits } from '../../proto/limits.ts';
-import { type Inbox, releaseAll } from './inbox.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
+import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import type { ReceivedMessage } from './received-message.ts';
 import { after, eitherSignal, unlessAborted } from './timers.ts';
 
 export interface ReceiveLoopParts {
-  readonly inbox: Inbox;
+  readonly prefetcher: Prefetcher;
   readonly keeper: LeaseKeeper;
   /** How many messages are fetched at a time, at most. */
   readonly max: number;
@@ -83,7 +83,7 @@ export class ReceiveLoop<Payload = unknown>
       // A message whose lease was lost may be with another consumer by now.
       if (!this.#parts!.keeper.drop(message)) continue;
       this.#handed.push(message);
-      if (message.attempt > 1) this.#settledAlone = this.#parts!.inbox.settlementOf(message);
+      if (message.attempt > 1) this.#settledAlone = this.#parts!.prefetcher.settlementOf(message);
       return message as ReceivedMessage<Payload>;
     }
     return undefined;
@@ -108,8 +108,8 @@ export class ReceiveLoop<Payload = unknown>
       if (this.#parts === undefined) return await this.leave();
       await this.#leaveAlone();
       this.#forgetOld();
-      const { inbox, keeper, max } = this.#parts;
-      for (const message of await inbox.fetch(1, max)) {
+      const { prefetcher, keeper, max } = this.#parts;
+      for (const message of await prefetcher.fetch(1, max)) {
         keeper.hold(message);
         this.#waiting.push(message);
       }

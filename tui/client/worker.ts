@@ -1,7 +1,8 @@
 import { type Backoff, backoffMs } from './backoff.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { type Inbox, type ReceiveOptions, releaseAll } from './inbox.ts';
+import type { ReceiveOptions } from './fetcher.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
+import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import type { ReceivedMessage } from './received-message.ts';
 import type { AckOptions } from './results.ts';
 import { sleep } from './timers.ts';
@@ -44,7 +45,7 @@ const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
 
 /** Runs a handler on several messages at a time until the signal aborts. */
 export class Worker {
-  readonly #inbox: Inbox;
+  readonly #prefetcher: Prefetcher;
   readonly #keeper: LeaseKeeper;
   readonly #handler: Handler;
   readonly #options: WorkerOptions;
@@ -62,8 +63,8 @@ export class Worker {
   /** Wakes the worker's fetch loop when it has room for another message. */
   #wake: () => void = () => {};
 
-  constructor(inbox: Inbox, keeper: LeaseKeeper, handler: Handler, options: WorkerOptions) {
-    this.#inbox = inbox;
+  constructor(prefetcher: Prefetcher, keeper: LeaseKeeper, handler: Handler, options: WorkerOptions) {
+    this.#prefetcher = prefetcher;
     this.#keeper = keeper;
     this.#handler = handler;
     this.#options = options;
@@ -99,13 +100,13 @@ export class Worker {
     const held = this.#running.size + this.#waiting.length;
     const free = this.#oneByOne ? 1 - held : this.#concurrency - this.#running.size;
     const room = this.#oneByOne ? free : this.#concurrency + (this.#options.prefetch ?? 0) - held;
-    if (this.#inbox.sizeOf(free, room) <= 0) {
+    if (this.#prefetcher.sizeOf(free, room) <= 0) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
       return;
     }
-    const messages = await this.#inbox.fetch(free, room);
+    const messages = await this.#prefetcher.fetch(free, room);
     this.#oneByOne = messages.some(({ alone }) => alone);
     if (this.#oneByOne && messages.length + this.#running.size > 1) {
       await releaseAll(messages);

@@ -1,15 +1,11 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { onOneLine } from '../../../proto/json-format.ts';
-import { limits } from '../../../proto/limits.ts';
-import { type Backoff, backoffMs } from '../../client/backoff.ts';
 import type { Delivery } from '../../client/client.ts';
-import type { GroupMessages } from '../../client/group-messages.ts';
+import { Fetcher } from '../../client/fetcher.ts';
 import { payloadBytes } from '../../client/payload-bytes.ts';
-import { sleep } from '../../client/timers.ts';
-import { type CommandContext, defineCommand } from '../command.ts';
+import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { duration, flag, integer, text } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { durationText } from '../print/units.ts';
 import { plain, text as textView, type View } from '../print/view.ts';
 import { deliveryText } from '../queue/message-view.ts';
@@ -19,6 +15,8 @@ import { OutputAcker } from './output-acker.ts';
 const waitMsDefault = 5_000;
 /** Most messages to fetch at a time. */
 const batchMax = 100;
+/** The command retries during an outage only after a node has answered it. */
+const retrying = { timeoutMs: 0, backoff: { baseMs: 200, maxMs: 5_000 } };
 
 export const receive = (kind: GroupKind) =>
   defineCommand({
@@ -54,14 +52,15 @@ export const receive = (kind: GroupKind) =>
       const count = options.count ?? (follow ? Number.POSITIVE_INFINITY : 1);
       const waitMs = options.timeout ?? (follow ? Number.POSITIVE_INFINITY : waitMsDefault);
       const groups = kind.calls(await context.client());
-      const { messages } = groups;
-      const inbox = new RetryingInbox(messages, name, { ...defined({ leaseMs: lease, consumer }), waitMs, context });
+      const { signal } = context;
+      const onOutage = ({ message }: Error) => context.note(`${message}; trying again`);
+      const fetcher = new Fetcher(name, groups.messages, { ...retrying, leaseMs: lease, consumer, signal, onOutage });
       const acker = await OutputAcker.open(groups, name, { context, ack, lease });
       try {
         let left = count;
         while (left > 0) {
           const size = Math.min(left, acker.size, batchMax);
-          const batch = await inbox.fetch(size);
+          const batch = await nextBatch(fetcher, size, waitMs, signal);
           if (batch.length === 0) break;
           yield* acker.rows(batch, batch.length < size);
           left -= batch.length;
@@ -82,62 +81,15 @@ function rawPayload(delivery: Delivery, asLine: boolean): Uint8Array {
   return Buffer.concat([line, Buffer.from('\n')]);
 }
 
-interface InboxOptions {
-  readonly leaseMs?: number;
-  readonly consumer?: string;
-  /** How long one fetch waits for a message, in ms. May be infinite. */
-  readonly waitMs: number;
-  readonly context: CommandContext;
-}
-
-const backoff: Backoff = { baseMs: 200, maxMs: 5_000 };
-
-/** Fetches messages for the `receive` command. Once a node has answered, it retries during outages. */
-class RetryingInbox {
-  readonly #messages: GroupMessages;
-  readonly #group: string;
-  readonly #options: InboxOptions;
-  #answered = false;
-  #failures = 0;
-
-  constructor(messages: GroupMessages, group: string, options: InboxOptions) {
-    this.#messages = messages;
-    this.#group = group;
-    this.#options = options;
-  }
-
-  /**
-   * Returns up to `max` messages, or none if the command's wait time passes first.
-   * @throws ChasquiError, or the reason of an interrupt
-   */
-  async fetch(max: number): Promise<Delivery[]> {
-    const { waitMs, context, ...request } = this.#options;
-    const deadline = performance.now() + waitMs;
-    for (;;) {
-      const waits = Math.max(0, Math.min(Math.round(deadline - performance.now()), limits.waitMsDefault));
-      try {
-        const batch = await this.#messages.receive(this.#group, { ...request, max, waitMs: waits }, context.call);
-        this.#answered = true;
-        this.#failures = 0;
-        if (batch.length > 0 || performance.now() >= deadline) return batch;
-      } catch (error) {
-        context.signal.throwIfAborted();
-        await this.#pauseAfter(error, deadline);
-      }
-    }
-  }
-
-  async #pauseAfter(error: unknown, deadline: number): Promise<void> {
-    const { context } = this.#options;
-    const {
-      retryable,
-      retryAfterMs = 0,
-      message,
-    } = error as { retryable?: boolean; retryAfterMs?: number; message: string };
-    this.#failures += 1;
-    const delayMs = Math.max(backoffMs(backoff, this.#failures), retryAfterMs);
-    if (retryable !== true || !this.#answered || performance.now() + delayMs >= deadline) throw error;
-    if (this.#failures === 1) context.note(`${message}; trying again`);
-    await sleep(delayMs, context.signal);
+/**
+ * Returns up to `max` messages, or none if `waitMs` pass first.
+ * @throws ChasquiError, or the reason of an interrupt
+ */
+async function nextBatch(fetcher: Fetcher, max: number, waitMs: number, signal: AbortSignal): Promise<Delivery[]> {
+  const until = performance.now() + waitMs;
+  for (;;) {
+    const batch = await fetcher.poll(max, until);
+    if (batch === undefined) signal.throwIfAborted();
+    else if (batch.length > 0 || performance.now() >= until) return batch;
   }
 }

@@ -1,54 +1,36 @@
 import type { Settled } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
+import { Fetcher, type FetcherOptions } from './fetcher.ts';
 import type { GroupMessages } from './group-messages.ts';
 import { ReceivedMessage } from './received-message.ts';
-import { RetryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import type { Settlement, Settler } from './settler.ts';
 
-export interface ReceiveOptions {
-  /** Stops receiving. The loop ends without an error. */
-  readonly signal?: AbortSignal | undefined;
-  /** Lease of each message in ms; default: that of the queue or subscription. */
-  readonly leaseMs?: number | undefined;
-  /** How long one long-poll waits for a message, in ms; default 10 s. */
-  readonly waitMs?: number | undefined;
-  /** The name shown in the list of consumers. Default: the user name. */
-  readonly consumer?: string | undefined;
-  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
-  readonly retryForMs?: number | undefined;
-}
-
-export interface InboxOptions extends Omit<ReceiveOptions, 'signal'>, RetryBudgetOptions {
-  /** Whether the consumer stores results. The inbox then checks that it can, before it fetches a message. */
-  readonly results?: boolean | undefined;
+export interface PrefetcherOptions extends FetcherOptions {
   /** Returns the messages that the program may see, and settles the others. */
   readonly admit?: ((messages: ReceivedMessage[]) => Promise<ReceivedMessage[]>) | undefined;
 }
 
 /**
- * Fetches messages from one queue or subscription, and retries during outages.
+ * Fetches the messages of one consumer, ahead of time if the program is fast.
  *
- * A crash costs an attempt of every leased message, including buffered ones. So the inbox prefetches only while the
+ * A crash costs an attempt of every leased message, including buffered ones. So the prefetcher prefetches only while the
  * program settles quickly, and never together with a message that failed before.
  */
-export class Inbox {
+export class Prefetcher {
   readonly #group: string;
-  readonly #messages: GroupMessages;
+  readonly #fetcher: Fetcher;
   readonly #settler: Settler;
-  readonly #options: InboxOptions;
-  readonly #retries: RetryBudget;
+  readonly #options: PrefetcherOptions;
   readonly #pace = new Pace();
   /** Whether the last response contained redelivered messages. More may follow, so prefetching is off. */
   #sawRedelivery = false;
-  #canStoreResults = false;
   #watched: { readonly lease: string; readonly answered: () => void } | undefined;
 
-  constructor(group: string, messages: GroupMessages, settler: Settler, options: InboxOptions) {
+  constructor(group: string, messages: GroupMessages, settler: Settler, options: PrefetcherOptions) {
     this.#group = group;
-    this.#messages = messages;
+    this.#fetcher = new Fetcher(group, messages, options);
     this.#settler = settler;
     this.#options = options;
-    this.#retries = new RetryBudget(options);
   }
 
   /**
@@ -66,29 +48,12 @@ export class Inbox {
    * @throws ChasquiError
    */
   async fetch(now: number, max: number): Promise<ReceivedMessage[]> {
-    const messages = await this.#receive(this.sizeOf(now, max));
-    if (messages.length === 0) return messages;
+    const deliveries = await this.#fetcher.poll(this.sizeOf(now, max));
+    if (!deliveries?.length) return [];
+    const messages = deliveries.map((delivery) => new ReceivedMessage(this.#group, delivery, this.#settle));
     this.#sawRedelivery = messages.some(({ attempt }) => attempt > 1);
     if (this.#sawRedelivery && messages.length > now) await releaseAll(messages.splice(now));
     return this.#options.admit?.(messages) ?? messages;
-  }
-
-  async #receive(max: number): Promise<ReceivedMessage[]> {
-    const { signal, leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
-    try {
-      if (this.#options.results && !this.#canStoreResults) {
-        await this.#messages.requireResults(this.#group, { signal });
-        this.#canStoreResults = true;
-      }
-      const deliveries = await this.#messages.receive(this.#group, request({ max, waitMs, leaseMs, consumer }), {
-        signal,
-      });
-      this.#retries.answered();
-      return deliveries.map((delivery) => new ReceivedMessage(this.#group, delivery, this.#settle));
-    } catch (error) {
-      if (!signal.aborted) await this.#retries.pauseAfter(error);
-      return [];
-    }
   }
 
   /**
@@ -113,10 +78,6 @@ export class Inbox {
 /** Releases the unsettled messages. Errors are ignored, because the leases expire anyway. */
 export async function releaseAll(messages: Iterable<ReceivedMessage>): Promise<void> {
   await Promise.allSettled([...messages].filter((one) => !one.settled).map((one) => one.release()));
-}
-
-function request<T extends Record<string, unknown>>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }
 
 /** The time window in which a consumer's settled messages are counted, to decide how many to prefetch. */

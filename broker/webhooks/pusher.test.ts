@@ -1,8 +1,10 @@
 // The timeouts of a pusher, on a manual clock.
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pino } from 'pino';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { NodeRouter } from '../router/node-router.ts';
+import { changeLeaderOnce } from '../router/test/change-leader-once.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { AddressGuard } from './address-guard.ts';
@@ -26,7 +28,7 @@ const withOpenRequests = (body: (rig: RuntimeRig, target: Target, webhooks: Webh
       const webhooks = new Webhooks({ runtime, router, guard, clock, log: pino({ enabled: false }) });
       clock.tick(100);
       await target.received(2);
-      await body(rig, target, webhooks);
+      await body({ ...rig, router }, target, webhooks);
     }),
   );
 
@@ -55,5 +57,23 @@ test('a stop lets open requests finish for 4 s, and then releases their messages
     const { ready, dead } = await countsOf(rig);
     assert.equal([ready, dead], [1, 0]);
   }));
+
+for (const [kind, status, state] of [
+  ['ack', 200, 'acked'],
+  ['release', 503, 'ready'],
+] as const) {
+  test(`the ${kind} after an answer of ${status} is retried after a change of leader`, () =>
+    withOpenRequests(async (rig, target, webhooks) => {
+      const refused = changeLeaderOnce(rig.router.queues, kind);
+      target.requests[0]!.response.writeHead(status).end();
+      await refused;
+      await nextTurn();
+      rig.clock.tick(500);
+      await waitUntil(`the message is ${state}`, async () => (await countsOf(rig))[state] === 1);
+      const closed = webhooks.close();
+      rig.clock.tick(4_000);
+      await closed;
+    }));
+}
 
 test.run();

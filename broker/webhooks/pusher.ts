@@ -1,15 +1,15 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
-import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { Symptoms } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed, storedActor } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import { concurrencyOf } from '../core/group/group-options.ts';
-import type { Actor, Delivery, GroupCalls, ReceiveRequest, SettleRequest } from '../router/router.ts';
+import { GroupConsumer } from '../router/group-consumer.ts';
+import type { Actor, Delivery, GroupCalls, ReceiveRequest } from '../router/router.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import { waitFor } from '../runtime/time/clock.ts';
+import { withinTime } from '../runtime/time/clock.ts';
 import { requestHeaders } from './request-headers.ts';
 import type { Holder, Slot, SlotPool } from './slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
@@ -34,7 +34,6 @@ const settleMs = 5_000;
 const finishMs = 4_000;
 /** The pause before a refused call to the broker is repeated. */
 const retryMs = 500;
-const emptySettlement: SettleRequest = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
 /** Pushes one queue or subscription to its webhook. It is an ordinary consumer with the rights of the owner. */
 export class Pusher {
@@ -114,30 +113,31 @@ export class Pusher {
     const max = this.#requestsAllowed();
     const pauseMs = Math.ceil(this.#health.resumeAt - runtime.steadyNow);
     if (max === 0) return this.#pause(Math.max(pauseMs, 0) || retryMs);
+    const source = this.#sourceOf(actor, record);
     // An idle webhook holds no slot. Otherwise many idle ones would use up the pool.
-    if (!this.#takesSlotsFirst) return this.#receive(actor, record, [], { max, waitMs: limits.waitMsMax });
+    if (!this.#takesSlotsFirst) return this.#receive(source, record, [], { max, waitMs: limits.waitMsMax });
     // A rate may make the next message due later. Giving it back for lack of a slot would waste its turn.
     const hasRate = Boolean(record.options.rate);
     const slots = await pool.take(this.#holder, hasRate ? 1 : max, this.#wait.signal);
     if (slots.length === 0) return;
-    return this.#receive(actor, record, slots, { max: slots.length, waitMs: hasRate ? limits.waitMsMax : 0 });
+    return this.#receive(source, record, slots, { max: slots.length, waitMs: hasRate ? limits.waitMsMax : 0 });
   }
 
   /** Receives messages and pushes them, using `slots` first. A message that gets no slot is released at once. */
   async #receive(
-    actor: Actor,
+    source: GroupConsumer,
     record: GroupRecord,
     slots: Slot[],
     asked: Pick<ReceiveRequest, 'max' | 'waitMs'>,
   ): Promise<void> {
-    const { runtime, calls, pool } = this.#tools;
+    const { runtime, pool } = this.#tools;
     const leaseMs = Math.min(record.options.leaseMs + settleMs, limits.leaseMsMax);
     const request = { ...asked, leaseMs, consumer: this.#consumer };
     const askedAt = runtime.steadyNow;
     const left: Delivery[] = [];
     let mustPause: boolean;
     try {
-      left.push(...(await calls.receive(actor, record.name, request, this.#wait.signal)));
+      left.push(...(await source.receive(request, this.#wait.signal)));
       // The target, the definition or the owner's rights may have changed during the wait.
       const isCurrent = runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
       const count =
@@ -147,11 +147,11 @@ export class Pusher {
       const hasBacklog = this.#takesSlotsFirst && left.length === asked.max;
       slots.push(...pool.takeFree(this.#holder, count - slots.length));
       this.#takesSlotsFirst = hasBacklog || slots.length < count;
-      for (const slot of slots.splice(0, count)) void this.#start(actor, left.shift()!, slot, leaseMs - settleMs);
+      for (const slot of slots.splice(0, count)) void this.#start(source, left.shift()!, slot, leaseMs - settleMs);
     } finally {
       for (const slot of slots) pool.giveBack(slot);
     }
-    if (left.length > 0) await this.#settle(actor, { release: left.map(({ lease }) => lease) });
+    await source.release(left);
     if (mustPause) await this.#pause(retryMs);
   }
 
@@ -184,20 +184,20 @@ export class Pusher {
   }
 
   /** Pushes a message in the background. It counts towards the concurrency until it is settled. */
-  async #start(actor: Actor, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
-    const request = this.#push(actor, delivery, slot, timeoutMs).catch((error) => this.#logFault(error));
+  async #start(source: GroupConsumer, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
+    const request = this.#push(source, delivery, slot, timeoutMs).catch((error) => this.#logFault(error));
     this.#openRequests.add(request);
     await request;
     this.#openRequests.delete(request);
     this.#onRequestEnd();
   }
 
-  async #push(actor: Actor, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
+  async #push(source: GroupConsumer, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
     const { runtime, log, requests, onOutOfFiles } = this.#tools;
     const { kind, name, options } = this.#record;
     const health = this.#health;
     const answer = await this.#post(delivery, slot, timeoutMs);
-    if (answer === undefined) return this.#settle(actor, { release: [delivery.lease] });
+    if (answer === undefined) return source.release([delivery]);
     const before = health.outage;
     const settlement = health.judge(delivery, answer, runtime);
     if ('isOutOfFiles' in answer) onOutOfFiles();
@@ -205,7 +205,7 @@ export class Pusher {
     const facts = { [kind]: name, host: new URL(options.webhook!.url).host };
     if (health.outage && !before) log.warn({ ...facts, reason: health.outage.error }, 'a webhook is down');
     if (before && !health.outage) log.info(facts, 'a webhook works again');
-    await this.#settle(actor, settlement);
+    await source.settle(settlement);
   }
 
   /** Sends the request, and then gives its slot back. Undefined if a stop or the pool cancelled it. */
@@ -226,28 +226,19 @@ export class Pusher {
     }
   }
 
-  /** Settles messages, and retries during a leader change. If that fails, their leases expire. */
-  async #settle(actor: Actor, settlement: Partial<SettleRequest>): Promise<void> {
-    const { runtime, calls } = this.#tools;
-    const giveUpAt = runtime.steadyNow + this.#record.options.leaseMs + settleMs;
-    const { signal } = this.#cancel;
-    for (;;) {
-      const codes = await calls.settle(actor, this.#record.name, { ...emptySettlement, ...settlement }).then(
-        (results) => results.flatMap((result) => ('error' in result ? result.error.code : [])),
-        (error) => (error instanceof BrokerError ? [error.code] : Promise.reject(error)),
-      );
-      const isRetryable = codes.some((code) => errorCatalogue[code].retryable);
-      if (!isRetryable || signal.aborted || runtime.steadyNow >= giveUpAt) return;
-      await waitFor(runtime.after, retryMs, signal, () => () => {});
-    }
+  /** Creates the owner's consumer. It retries a settlement for as long as a lease lasts. */
+  #sourceOf(owner: Actor, { name, options }: GroupRecord): GroupConsumer {
+    const { runtime, calls, log } = this.#tools;
+    const time = { steady: () => runtime.steadyNow, after: runtime.after, retryForMs: options.leaseMs + settleMs };
+    return new GroupConsumer(owner, name, { ...time, calls, log, stopping: this.#cancel.signal });
   }
 
   /** Waits until the time is up, a request ends, the definition changes or the pusher stops. */
   #pause(ms: number): Promise<void> {
-    return waitFor(this.#tools.runtime.after, ms, this.#wait.signal, (end) => {
+    const listen = (end: () => void) => {
       this.#onRequestEnd = end;
-      return () => {};
-    });
+    };
+    return withinTime<void>(this.#tools.runtime.after, ms, listen, this.#wait.signal);
   }
 
   #logFault(err: unknown): void {

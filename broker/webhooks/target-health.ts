@@ -1,4 +1,5 @@
 // Decides what an answer means for the message and for the target. docs/webhooks.md has the rules as a table.
+import { backoffMs } from '../core/backoff.ts';
 import type { Delivery, SettleRequest } from '../router/router.ts';
 import type { Answer } from './webhook-client.ts';
 
@@ -16,8 +17,6 @@ const probePauseMs = { first: 1_000, max: 10_000 };
 /** The pause after a failed attempt, if neither the message nor its queue has a retry delay. It doubles each time. */
 const retryPauseMs = { first: 5_000, max: 600_000 };
 const delayMsMax = 3_600_000;
-
-const doubled = ({ first, max }: typeof probePauseMs, times: number) => Math.min(max, first * 2 ** times);
 
 /** The pause that a `Retry-After` header asks for, in ms. 0 if it is missing or invalid. */
 function retryAfterMs(header: string | undefined, now: number): number {
@@ -73,7 +72,10 @@ export class TargetHealth {
       const delayMs = Math.min(delayMsMax, Math.max(0, Math.ceil(at.now - since)) + 2 * probePauseMs.first);
       return { nack: [{ lease, delayMs, error, temporary: true }] };
     }
-    const delayMs = Math.max(askedMs, delivery.retryPauseMs ?? doubled(retryPauseMs, attempt - 1));
+    const delayMs = Math.max(
+      askedMs,
+      delivery.retryPauseMs ?? backoffMs(retryPauseMs.first, attempt - 1, retryPauseMs.max),
+    );
     // Another message has just failed too, so an outage may be starting. This failure uses no attempt, but the next does.
     const isSpared = isFirstFailure && this.#failed.size > 1;
     return { nack: [{ lease, delayMs, error, ...(isSpared && { temporary: true }) }] };
@@ -90,7 +92,7 @@ export class TargetHealth {
   #pause(error: string, askedMs: number, { now, steadyNow }: Moment): number {
     this.outage = { since: this.outage?.since ?? now, error };
     // Requests that fail together cause one pause.
-    const ownMs = steadyNow < this.resumeAt ? 0 : doubled(probePauseMs, this.#pauses++);
+    const ownMs = steadyNow < this.resumeAt ? 0 : backoffMs(probePauseMs.first, this.#pauses++, probePauseMs.max);
     this.resumeAt = Math.max(this.resumeAt, steadyNow + (askedMs || ownMs));
     return this.outage.since;
   }

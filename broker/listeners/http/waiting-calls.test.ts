@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Delivery, ReceiveRequest, Router, SettleRequest } from '../../router/router.ts';
+import { noLeader } from '../../router/test/change-leader-once.ts';
 import { accessToken, alice, type Edge, type RouterScript, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const path = '/v1/queues/orders/receive';
@@ -93,6 +94,21 @@ test('a failed release is logged', () => {
     endSession();
     assert.is((await answer).status, 200);
     assert.match(logged[0]?.[2] ?? '', /stay leased until their lease ends/);
+  });
+});
+
+test('a listener that closes does not retry a release', () => {
+  const { router, began } = waitingRouter([delivery]);
+  let tries = 0;
+  const settle = async () => {
+    tries += 1;
+    return [noLeader()];
+  };
+  return withHttpEdge({ router: { ...router, settle } }, async ({ app, call }) => {
+    const answer = call('POST', path, { json: { waitMs: 60_000 } });
+    await began;
+    await Promise.all([app.close(), answer]);
+    assert.is(tries, 1);
   });
 });
 

@@ -31,7 +31,9 @@ export class WaitingCalls {
   readonly #open = new Set<AbortController>();
   /** The number of open long-polls per user. */
   readonly #counts = new Map<string, number>();
-  #ended = false;
+  readonly #closing = new AbortController();
+  /** Aborts when the listener begins to close. */
+  readonly closing: AbortSignal = this.#closing.signal;
 
   constructor(options: WaitingCallsOptions) {
     this.#options = options;
@@ -39,7 +41,7 @@ export class WaitingCalls {
 
   /** Whether the listener is closing, so that long-polls end at once. */
   get ended(): boolean {
-    return this.#ended;
+    return this.closing.aborted;
   }
 
   /** Registers a long-poll so that it can be ended early. Throws `too_many_requests` if too many are open. */
@@ -55,7 +57,7 @@ export class WaitingCalls {
     const unsubscribe = auth.onSessionEnd(identity.sessionId, () => end('invalid_token'), identity);
     reply.raw.once('close', leave);
     this.#open.add(controller);
-    if (this.#ended) end('shutting_down');
+    if (this.ended) end('shutting_down');
     return {
       signal: controller.signal,
       [Symbol.dispose]: () => {
@@ -85,7 +87,7 @@ export class WaitingCalls {
 
   /** Ends all long-polls at shutdown, and makes later ones end at once. */
   endAll(): void {
-    this.#ended = true;
+    this.#closing.abort();
     for (const controller of this.#open) controller.abort('shutting_down' satisfies ErrorCode);
   }
 }

@@ -17,6 +17,8 @@ export interface ClientState {
   readonly session: ClientSession;
   readonly outbox: Outbox;
   readonly counts: ClientCounts;
+  /** Aborts when the node begins to shut down. */
+  readonly stopping: AbortSignal;
   /** Whether the client accepts reason strings in acks (§3.1.2.11.7). */
   readonly wantsReasons: boolean;
 }

@@ -31,6 +31,7 @@ import { Subscriptions } from './subscriptions.ts';
 export interface ClientHost {
   readonly context: MqttContext;
   readonly live: LiveDelivery;
+  readonly stopping: AbortSignal;
   logProblem(connection: Connection, problem: string, client?: Client): void;
   /** Closes a client whose id was taken by a connection from the address `by`. */
   takeOver(client: Client, by: string): void;
@@ -61,6 +62,7 @@ export class Client implements ClientState, ConnectionHandler {
   readonly actor: ClientState['actor'];
   readonly outbox: Outbox;
   readonly counts: ClientCounts;
+  readonly stopping: AbortSignal;
   readonly wantsReasons: boolean;
   readonly connectedAt: number;
   /** The client's session. `open` sets it before any packet is handled. */
@@ -81,6 +83,7 @@ export class Client implements ClientState, ConnectionHandler {
     const { version, cleanStart, properties } = connect;
     this.id = connect.clientId || `auto-${randomBytes(9).toString('hex')}`;
     this.#host = host;
+    this.stopping = host.stopping;
     this.context = host.context;
     this.connection = connection;
     this.login = login;

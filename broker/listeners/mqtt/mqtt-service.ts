@@ -34,6 +34,8 @@ const keyOf = (user: string, client: string): string => `${user}/${client}`;
 export class MqttService implements ClientHost, LocalConnections {
   readonly context: MqttContext;
   readonly live: LiveDelivery;
+  readonly #stopping = new AbortController();
+  readonly stopping: AbortSignal = this.#stopping.signal;
   readonly #connections = new Set<Connection>();
   /** The clients by user and id, until their sessions are detached. */
   readonly #clients = new Map<string, Client>();
@@ -107,6 +109,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
   /** Stops reading, acknowledges the publishes that have arrived, and disconnects all clients. Idempotent. */
   close(deadlineMs: number): Promise<void> {
+    this.#stopping.abort();
     this.#closing ??= this.#close(deadlineMs);
     return this.#closing;
   }

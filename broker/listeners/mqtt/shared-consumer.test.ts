@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { admin, type MqttNode, testsOnOneNode } from '../../test/mqtt/mqtt-node.ts';
+import { changeLeaderOnce, noLeader } from '../../router/test/change-leader-once.ts';
+import { admin, type MqttNode, testsOnOneNode, withMqttNode } from '../../test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 
 const scenario = testsOnOneNode();
@@ -36,6 +37,66 @@ scenario('an expired message becomes a dead letter on request, and a redrive del
   assert.is(ended.dead, 1);
   await node.router.subscriptions.redrive(admin, 'keeping', undefined);
   assert.equal(await member.payloads(1), ['late']);
+});
+
+/** Connects a member to a new subscription, and lets it take one message without an ack. */
+async function memberWithMessage(node: MqttNode, name: string) {
+  await node.router.topics.create(admin, name, {});
+  await node.router.subscriptions.put(admin, name, { filter: `${name}/job` }, {});
+  const member = await node.connect();
+  await member.subscribe(`$share/${name}/${name}/job`);
+  await member.publish(`${name}/job`, 'work');
+  const { messageId = 0 } = await member.take('publish');
+  return { member, messageId };
+}
+
+scenario("a member's ack is retried after a change of leader", async (node) => {
+  const { subscriptions } = node.router;
+  const { member, messageId } = await memberWithMessage(node, 'acking');
+  const refused = changeLeaderOnce(subscriptions, 'ack');
+  member.send({ cmd: 'puback', messageId });
+  await refused;
+  await waitUntil('the message is acked', async () => (await subscriptions.get(admin, 'acking')).counts.acked === 1);
+});
+
+scenario('the release of an unsent message is retried after a change of leader, and costs no attempt', async (node) => {
+  const { topics, subscriptions } = node.router;
+  await topics.create(admin, 'leaving', {});
+  await subscriptions.put(admin, 'leaving', { filter: 'leaving/job' }, {});
+  const member = await node.connect({ properties: { receiveMaximum: 1 } });
+  await member.subscribe('leaving/other');
+  await member.publish('leaving/other', 'takes the room');
+  await member.take('publish');
+  const { receive } = subscriptions;
+  const taken = new Promise<void>((resolve) => {
+    subscriptions.receive = async (...args) => {
+      const deliveries = await receive.apply(subscriptions, args);
+      if (args[1] === 'leaving' && deliveries.length > 0) resolve();
+      return deliveries;
+    };
+  });
+  await member.subscribe('$share/leaving/leaving/job');
+  const refused = changeLeaderOnce(subscriptions, 'release');
+  await member.publish('leaving/job', 'unsent');
+  await taken;
+  subscriptions.receive = receive;
+  member.socket.destroy();
+  await refused;
+  const request = { max: 1, waitMs: 30_000, leaseMs: undefined, consumer: 'other' };
+  const [delivery] = await subscriptions.receive(admin, 'leaving', request, new AbortController().signal);
+  assert.is(delivery?.attempt, 1);
+});
+
+test('a node that stops does not retry the settlements of its members', async () => {
+  let tries = 0;
+  await withMqttNode({}, async (node) => {
+    await memberWithMessage(node, 'stopping');
+    node.router.subscriptions.settle = async (_actor, _name, { nack }) => {
+      tries += nack.length;
+      return nack.map(noLeader);
+    };
+  });
+  assert.is(tries, 1);
 });
 
 test.run();

@@ -1,7 +1,8 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { limits } from '../../../proto/limits.ts';
-import type { Delivery, SettleRequest } from '../../router/router.ts';
+import { GroupConsumer } from '../../router/group-consumer.ts';
+import type { Delivery } from '../../router/router.ts';
 import type { SharedSubscription } from '../../router/shared-subscriptions.ts';
+import { pause, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import type { Source } from './outbox.ts';
@@ -29,7 +30,9 @@ export class SharedConsumer implements Source {
   readonly #stopped = new AbortController();
   readonly #leave: () => Promise<void>;
   readonly #extending: NodeJS.Timeout;
+  /** The subscription and its consumer. Both are undefined until the first lookup succeeds. */
   #subscription: SharedSubscription | undefined;
+  #source: GroupConsumer | undefined;
   readonly #unsent: Held[] = [];
   /** The sent messages, by packet id. */
   readonly #inFlight = new Map<number, Omit<Held, 'publication'>>();
@@ -55,11 +58,12 @@ export class SharedConsumer implements Source {
   }
 
   pump(): void {
+    if (this.#stopped.signal.aborted) return;
     while (this.#unsent.length > 0 && this.#client.outbox.room > 0) this.#send(this.#unsent.shift()!);
     const held = this.#inFlight.size;
     // A member without messages always asks for one. That shows the other nodes that the subscription is in use.
     const room = Math.min(this.#batchSize, heldMax - held, this.#client.outbox.room || Number(held === 0));
-    if (room > 0 && this.#unsent.length === 0 && !this.#isReceiving && !this.#stopped.signal.aborted) {
+    if (room > 0 && this.#unsent.length === 0 && !this.#isReceiving) {
       this.#receive(room).catch((error) => this.#client.connection.close(error));
     }
   }
@@ -83,31 +87,38 @@ export class SharedConsumer implements Source {
       delayMs: 0,
       error: 'The MQTT client disconnected.',
     }));
-    await this.#settle({ ack: this.#acks.splice(0), release, nack });
+    await this.#source?.settle({ ack: this.#acks.splice(0), release, nack });
     await this.#leave();
   }
 
   async #receive(max: number): Promise<void> {
-    const { id, context, actor, counts } = this.#client;
+    const { id, context, counts } = this.#client;
     const { signal } = this.#stopped;
     this.#isReceiving = true;
     try {
-      if (this.#mustFind) this.#subscription = await context.router.sharedSubscriptions.find(actor, this.#filter);
-      this.#mustFind = false;
-      const { name, consumer } = this.#subscription!;
+      if (this.#mustFind) await this.#find();
       const request = { max, waitMs: limits.waitMsMax, leaseMs, consumer: id.slice(0, limits.consumerLengthMax) };
-      const deliveries = await context.router.subscriptions.receive(consumer, name, request, signal);
+      const deliveries = await this.#source!.receive(request, signal);
       this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, heldMax);
-      if (signal.aborted) await this.#settle({ release: deliveries.map(({ lease }) => lease) });
+      if (signal.aborted) await this.#source!.release(deliveries);
       else for (const delivery of deliveries) this.#take(delivery);
     } catch (error) {
       if (signal.aborted) return;
       this.#mustFind = true;
       counts.noteProblem(`${this.#filter} gets no messages: ${toMqttError(error, context.log).message}`);
-      await pause(retryMs);
+      await pause(systemAfter, retryMs, signal);
     }
     this.#isReceiving = false;
     this.pump();
+  }
+
+  async #find(): Promise<void> {
+    const { context, actor, stopping } = this.#client;
+    const { router, log, steady } = context;
+    this.#subscription = await router.sharedSubscriptions.find(actor, this.#filter);
+    const { consumer, name } = this.#subscription;
+    this.#source = new GroupConsumer(consumer, name, { calls: router.subscriptions, log, steady, stopping });
+    this.#mustFind = false;
   }
 
   #take(delivery: Delivery): void {
@@ -126,7 +137,7 @@ export class SharedConsumer implements Source {
     const verdict = this.#subscription!.judge(publication.topic);
     if (verdict === 'forbidden') {
       this.#mustFind = true;
-      void this.#settle({ release: [lease] });
+      void this.#source!.settle({ release: [lease] });
     }
     if (verdict === 'unwanted') this.#ack(lease);
     if (verdict !== 'wanted') return;
@@ -136,30 +147,20 @@ export class SharedConsumer implements Source {
       outbox.free(packetId);
       const { expiresAt = Number.POSITIVE_INFINITY } = publication.message;
       // The leader ends an expired message as the subscription's `expiredTo` says.
-      if (expiresAt <= context.now()) void this.#settle({ release: [lease] });
-      else void this.#settle({ reject: [{ lease, reason: 'The message is too large for the MQTT client.' }] });
+      if (expiresAt <= context.now()) void this.#source!.settle({ release: [lease] });
+      else void this.#source!.settle({ reject: [{ lease, reason: 'The message is too large for the MQTT client.' }] });
     } else if (packetId === 0) this.#ack(lease);
     else this.#inFlight.set(packetId, { id, lease });
   }
 
   #ack(lease: string): void {
-    if (this.#acks.push(lease) === 1) queueMicrotask(() => this.#settle({ ack: this.#acks.splice(0) }));
+    if (this.#acks.push(lease) === 1) queueMicrotask(() => this.#source!.settle({ ack: this.#acks.splice(0) }));
   }
 
   #extendLeases(): void {
     // An unsent message goes back instead, because another member may have room for it.
     const release = this.#unsent.splice(0).map(({ lease }) => lease);
-    void this.#settle({ release, extend: [...this.#inFlight.values()].map(({ lease }) => ({ lease, leaseMs })) }).then(
-      () => this.pump(),
-    );
-  }
-
-  /** Settles leases. If that fails, they run out and their messages are delivered again, which QoS 1 allows. */
-  async #settle(leases: Partial<SettleRequest>): Promise<void> {
-    if (this.#subscription === undefined || Object.values(leases).every(({ length }) => length === 0)) return;
-    const { name, consumer } = this.#subscription;
-    await this.#client.context.router.subscriptions
-      .settle(consumer, name, leases as SettleRequest)
-      .catch(() => undefined);
+    const extend = [...this.#inFlight.values()].map(({ lease }) => ({ lease, leaseMs }));
+    void this.#source?.settle({ release, extend }).then(() => this.pump());
   }
 }

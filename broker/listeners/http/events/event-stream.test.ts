@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
+import { GroupConsumer } from '../../../router/group-consumer.ts';
 import type { Delivery, GroupCalls } from '../../../router/router.ts';
 import { alice } from '../../../test/rig/with-http-edge.ts';
 import { EventStream } from './event-stream.ts';
@@ -78,8 +79,10 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
       return [];
     },
   };
+  const tools = { calls: calls as GroupCalls, log: {} as never, steady: () => now, stopping: gone.signal };
+  const source = new GroupConsumer(alice, 'q', tools);
   const options = {
-    ...{ path: 'queues/q', group: 'q', calls: calls as GroupCalls, identity: alice, autoAck: false },
+    ...{ path: 'queues/q', group: 'q', source, identity: alice, autoAck: false },
     ...{ max: 10, leaseMs: undefined, consumer: 'alice' },
   };
   const edge = { clock: { now: () => now + setBy, steady: () => now }, log: {} as never };

@@ -1,7 +1,8 @@
 import type { ServerResponse } from 'node:http';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
-import type { Delivery, GroupCalls, SettleRequest } from '../../../router/router.ts';
+import type { GroupConsumer } from '../../../router/group-consumer.ts';
+import type { Delivery } from '../../../router/router.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { deliveryEvent } from '../message-json.ts';
 import { clientGone } from '../waiting-calls.ts';
@@ -11,15 +12,11 @@ import type { SentEvent, SentEvents } from './sent-events.ts';
 /** The node's two clocks: `now` for dates, and the monotonic `steady` for durations. */
 export type EdgeClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;
 
-/** A queue or subscription, and the caller who consumes it. */
-export interface Source {
-  readonly group: string;
-  readonly calls: GroupCalls;
-  readonly identity: Identity;
-}
-
 /** The parameters of one stream that pushes messages to a consumer as server-sent events. */
-export interface StreamOptions extends Source {
+export interface StreamOptions {
+  readonly identity: Identity;
+  readonly group: string;
+  readonly source: GroupConsumer;
   /** The queue or subscription that is consumed, for example `queues/orders`. */
   readonly path: string;
   /** Whether messages are acked automatically after they were written to the consumer's connection. */
@@ -89,8 +86,8 @@ export class EventStream {
 
   /** Leases as many messages as the consumer's in-flight limit allows, waiting at most `waitMs`. */
   receive(waitMs: number): Promise<readonly Delivery[]> {
-    const { calls, identity, group, leaseMs, consumer } = this.options;
-    return calls.receive(identity, group, { max: this.capacity, waitMs, leaseMs, consumer }, this.#signal);
+    const { source, leaseMs, consumer } = this.options;
+    return source.receive({ max: this.capacity, waitMs, leaseMs, consumer }, this.#signal);
   }
 
   /** Streams messages as server-sent events, starting with `first`. An error becomes the final `end` event. */
@@ -130,12 +127,12 @@ export class EventStream {
       if (this.#isOver) return;
       deliveries = await this.receive(limits.waitMsMax);
     }
-    await this.#release(deliveries);
+    await this.options.source.release(deliveries);
   }
 
   async #writeAll(deliveries: readonly Delivery[]): Promise<void> {
     for (const [index, delivery] of deliveries.entries()) {
-      if (!(await this.#isReady())) return this.#release(deliveries.slice(index));
+      if (!(await this.#isReady())) return this.options.source.release(deliveries.slice(index));
       // Skip a message whose lease expired while it waited here. Another consumer may have it now.
       if (leaseEnd(delivery, this.#edge.clock) > this.#edge.clock.steady()) this.#writeMessage(delivery);
     }
@@ -194,15 +191,7 @@ export class EventStream {
   async #ack(events: readonly SentEvent[]): Promise<void> {
     const leases = events.map(({ lease }) => lease);
     for (const lease of leases) this.sent.end(lease);
-    await this.settle({ ack: leases });
-  }
-
-  async #release(messages: readonly { readonly lease: string }[]): Promise<void> {
-    await this.settle({ release: messages.map(({ lease }) => lease) });
-  }
-
-  settle(leases: Leases): Promise<void> {
-    return settleOrLog(this.#edge.log, this.options, leases);
+    await this.options.source.settle({ ack: leases });
   }
 
   async #close(reason: unknown): Promise<void> {
@@ -215,7 +204,7 @@ export class EventStream {
     if (this.options.autoAck && raw.writableFinished) await this.#ack(this.sent.openWhere(isSent));
     const unsent = this.sent.openWhere((event) => !isSent(event));
     for (const { lease } of unsent) this.sent.end(lease);
-    await this.#release(unsent);
+    await this.options.source.release(unsent);
   }
 
   #wake(): void {
@@ -230,16 +219,3 @@ export function leaseEnd({ leaseUntil }: { readonly leaseUntil: number }, { now,
 }
 
 const isSent = ({ sentAt }: SentEvent): boolean => sentAt !== undefined;
-
-type Leases = Partial<Pick<SettleRequest, 'ack' | 'release'>>;
-
-/** Acks or releases leases for a consumer. A failure is only logged: the messages come again when their leases expire. */
-export async function settleOrLog(log: ListenerContext['log'], source: Source, { ack = [], release = [] }: Leases) {
-  const { calls, identity, group } = source;
-  const leases = ack.length + release.length;
-  try {
-    if (leases > 0) await calls.settle(identity, group, { ack, nack: [], reject: [], extend: [], release });
-  } catch (err) {
-    log.warn({ err, group, leases }, 'messages stay leased until their lease ends');
-  }
-}

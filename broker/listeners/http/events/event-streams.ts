@@ -1,5 +1,6 @@
 import { limits } from '../../../../proto/limits.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
+import { leasesOf } from '../../../router/group-consumer.ts';
 import type { SettleRequest, SettleResult } from '../../../router/router.ts';
 import { type EdgeClock, EventStream, leaseEnd, type StreamOptions } from './event-stream.ts';
 import { SentEvents } from './sent-events.ts';
@@ -152,13 +153,5 @@ async function resume(stream: EventStream, id: string, now: number): Promise<voi
   for (const event of seen) event.sentAt ??= now;
   const ack = options.autoAck ? seen.map(({ lease }) => lease) : [];
   for (const lease of ack) sent.end(lease);
-  await stream.settle({ ack, release: unseen });
+  await options.source.settle({ ack, release: unseen });
 }
-
-/** Lists all lease tokens of a request to ack, nack or otherwise settle messages, in the order of its results. */
-export const leasesOf = ({ ack, nack, reject, extend, release, ackWithResult = [] }: SettleRequest): string[] => [
-  ...ack,
-  ...[...nack, ...reject, ...extend].map(({ lease }) => lease),
-  ...release,
-  ...ackWithResult.map(({ lease }) => lease),
-];

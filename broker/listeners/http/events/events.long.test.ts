@@ -2,6 +2,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
+import { changeLeaderOnce } from '../../../router/test/change-leader-once.ts';
 import type { Call } from '../../../test/rig/call-app.ts';
 import { type Follower, followEvents } from '../../../test/rig/follow-events.ts';
 import { refusalOf } from '../../../test/rig/refusal-of.ts';
@@ -331,6 +332,28 @@ test('the number of streams per user is limited, and ended streams do not count'
     assert.is(await refusalOf(follow()), 'limit_reached');
     readers[0]?.vanish();
     await waitUntil('there is room', async () => (await follow()) !== undefined);
+  }));
+
+test('an automatic ack is retried after a change of leader', () =>
+  withServed(async ({ router, follow, send, counts }) => {
+    const refused = changeLeaderOnce(router.queues, 'ack');
+    await send(1);
+    await follow({ query: 'ack=true&max=1&leaseMs=3600000' });
+    await refused;
+    await waitUntil('the message is acked', async () => (await counts()).acked === 1);
+  }));
+
+test('the release of unseen messages is retried after a change of leader, and costs no attempt', () =>
+  withServed(async ({ router, follow, send }) => {
+    const [seen] = await send(1, 2);
+    const query = 'leaseMs=3600000';
+    const first = await follow({ query });
+    await waitUntil('both messages have arrived', () => first.events.length === 2);
+    const refused = changeLeaderOnce(router.queues, 'release');
+    const second = await follow({ query, lastEventId: seen! });
+    await refused;
+    const { data } = await waitUntil('the unseen message comes again', () => second.events[0]);
+    assert.equal([data.payload, data.attempt], [2, 1]);
   }));
 
 test.run();

@@ -6,14 +6,14 @@ import * as schemas from '../../../../proto/http/messages.ts';
 import { ConsumerList, PurgeRequest, PurgeResult, Verdict } from '../../../../proto/http/queues.ts';
 import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
+import type { Identity } from '../../../auth/auth.ts';
+import { GroupConsumer, leasesOf } from '../../../router/group-consumer.ts';
 import { checkSettle } from '../../../router/input-checks.ts';
 import type * as api from '../../../router/router.ts';
 import { apiExamples } from '../api-examples.ts';
 import { MessageId, routesOf } from '../describe-route.ts';
 import { streamHeaders } from '../events/event-format.ts';
 import type { StreamOptions } from '../events/event-stream.ts';
-import { type Source, settleOrLog } from '../events/event-stream.ts';
-import { leasesOf } from '../events/event-streams.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit } from '../list-query.ts';
 import { browsePageJson, deliveriesJson } from '../message-json.ts';
@@ -55,7 +55,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
       errors: ['limit_reached'],
       writes: false,
       handle: (edge, { identity, params, body }, reply) =>
-        receive(edge, reply, { calls: edge.router[tag], identity, group: params.name }, body),
+        receive(edge, reply, identity, consumerOf(edge, tag, identity, params.name), body),
     }),
 
     route(`POST /v1/${tag}/:name/settle`, `settle${Noun}`, {
@@ -87,8 +87,9 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
       options: { exposeHeadRoute: false },
       handle: (edge, { identity, params, query, headers }, reply) => {
         const { ack: autoAck = false, max = limits.streamInFlightDefault, consumer = identity.user } = query;
-        const source = { path: `${tag}/${params.name}`, calls: edge.router[tag], identity, group: params.name };
-        return follow(edge, reply, { ...query, ...source, autoAck, max, consumer }, headers['last-event-id']);
+        const group = params.name;
+        const from = { path: `${tag}/${group}`, identity, group, source: consumerOf(edge, tag, identity, group) };
+        return follow(edge, reply, { ...query, ...from, autoAck, max, consumer }, headers['last-event-id']);
       },
     }),
   ];
@@ -181,18 +182,23 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): Route[] {
   ];
 }
 
+function consumerOf({ router, log, clock, waiting }: HttpEdge, tag: GroupKind['tag'], actor: Identity, group: string) {
+  return new GroupConsumer(actor, group, { calls: router[tag], log, steady: clock.steady, stopping: waiting.closing });
+}
+
 /** Handles a consumer's long-poll: leases messages and returns them as JSON. Releases them if they cannot be sent. */
-async function receive(edge: HttpEdge, reply: FastifyReply, source: Source, body: schemas.ReceiveRequest) {
-  const { calls, identity, group } = source;
+async function receive(
+  edge: HttpEdge,
+  reply: FastifyReply,
+  identity: Identity,
+  source: GroupConsumer,
+  body: schemas.ReceiveRequest,
+) {
   const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = body;
   using call = edge.waiting.begin(reply, identity, waitMs);
-  const deliveries = await calls.receive(identity, group, { max, waitMs, leaseMs, consumer }, call.signal);
-  // Releasing counts no attempt, and spares the next consumer the wait for the lease to expire.
-  const release = () => settleOrLog(edge.log, source, { release: deliveries.map(({ lease }) => lease) });
-  const { aborted } = call.signal;
-  if (aborted) await release();
-  else if (deliveries.length > 0) onUnsent(reply, release);
-  return deliveriesJson(aborted ? [] : deliveries, payloadText);
+  const deliveries = await source.receive({ max, waitMs, leaseMs, consumer }, call.signal);
+  if (deliveries.length > 0) onUnsent(reply, () => source.release(deliveries));
+  return deliveriesJson(deliveries, payloadText);
 }
 
 /** Calls `callback` if the connection closes before the whole HTTP response was flushed. */

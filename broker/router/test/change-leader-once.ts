@@ -1,0 +1,18 @@
+import { leasesOf } from '../group-consumer.ts';
+import type { GroupCalls, SettleResult } from '../router.ts';
+import { refusal } from '../send-messages.ts';
+
+export const noLeader = (): SettleResult => refusal('partition_unavailable');
+
+/** Refuses the next request that settles leases in this way, as a leader does while it hands over its partition. */
+export function changeLeaderOnce(calls: GroupCalls, kind: 'ack' | 'release'): Promise<void> {
+  const { settle } = calls;
+  return new Promise((refused) => {
+    calls.settle = async (actor, name, request) => {
+      if (request[kind].length === 0) return settle.call(calls, actor, name, request);
+      calls.settle = settle;
+      refused();
+      return leasesOf(request).map(noLeader);
+    };
+  });
+}

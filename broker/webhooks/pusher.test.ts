@@ -1,5 +1,4 @@
 // The timeouts of a pusher, on a manual clock.
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pino } from 'pino';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -67,9 +66,10 @@ for (const [kind, status, state] of [
       const refused = changeLeaderOnce(rig.router.queues, kind);
       target.requests[0]!.response.writeHead(status).end();
       await refused;
-      await nextTurn();
-      rig.clock.tick(500);
-      await waitUntil(`the message is ${state}`, async () => (await countsOf(rig))[state] === 1);
+      await waitUntil(`the message is ${state}`, async () => {
+        rig.clock.tick(10);
+        return (await countsOf(rig))[state] === 1;
+      });
       const closed = webhooks.close();
       rig.clock.tick(4_000);
       await closed;

@@ -19,8 +19,8 @@ interface Records {
   readonly subscription: SubscriptionRecord;
   readonly topic: TopicRecord;
 }
-type Kind = keyof Records;
-type RecordOf<K extends Kind> = Records[K];
+export type Kind = keyof Records;
+export type RecordOf<K extends Kind> = Records[K];
 
 const plurals = { queue: 'queues', subscription: 'subscriptions', topic: 'topics' } as const;
 const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_found', 'subscription_not_found'];

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
-import type { ListQueues, QueueView } from './router.ts';
+import type { ListRequest, QueueView } from './router.ts';
 
 const sorts = [
   ...(['name', 'depth', 'bytes', 'ready', 'leased', 'scheduled', 'dead'] as const),
@@ -9,7 +9,7 @@ const sorts = [
 ] as const;
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };
-const wish: ListQueues = { sort: 'name', order: 'asc', limit: 7 };
+const wish: ListRequest = { sort: 'name', order: 'asc', limit: 7 };
 const namesOf = (items: readonly QueueView[]): string[] => items.map(({ name }) => name);
 
 /** Creates thirty queues with up to four messages, in several partitions. Every fifth is private to Ann. */
@@ -26,7 +26,7 @@ async function withQueues(body: (rig: RuntimeRig) => Promise<void>): Promise<voi
   });
 }
 
-async function walk({ router }: RuntimeRig, query: ListQueues, actor = ann): Promise<string[]> {
+async function walk({ router }: RuntimeRig, query: ListRequest, actor = ann): Promise<string[]> {
   const names: string[] = [];
   for (let cursor: string | undefined = ''; cursor !== undefined; ) {
     const page = await router.listQueues(actor, { ...query, ...(cursor === '' ? {} : { cursor }) });
@@ -113,7 +113,7 @@ test('queues are sorted by leased and scheduled messages, consumers and bytes', 
     const waiting = new AbortController().signal;
     for (const consumer of ['one', 'two'])
       await rig.router.queues.receive(ann, 'us.14', { max: 1, waitMs: 0, leaseMs: undefined, consumer }, waiting);
-    const first = async (sort: ListQueues['sort']) =>
+    const first = async (sort: NonNullable<ListRequest['sort']>) =>
       namesOf((await rig.router.listQueues(ann, { ...wish, sort, order: 'desc' })).items)[0];
     assert.equal(
       [await first('bytes'), await first('scheduled'), await first('leased'), await first('consumers')],

@@ -17,7 +17,7 @@ import { type EventSources, gatherEvents } from './gather-events.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
 import { type GroupPatch, toGroupOptions } from './group-options.ts';
 import { checkSend } from './input-checks.ts';
-import { listQueues, statistics } from './list-queues.ts';
+import { listPage } from './listing.ts';
 import { MqttTopics } from './mqtt-topics.ts';
 import { Overview } from './overview.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
@@ -34,8 +34,9 @@ import { RoutedSchedules } from './schedules/routed-schedules.ts';
 import { sendMessages } from './send-messages.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 import { SharedSubscriptions } from './shared-subscriptions.ts';
+import { statistics } from './statistics.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
-import { queueView, queueViews } from './views.ts';
+import { groupView, groupViews } from './views.ts';
 import { mustAllowWebhook } from './webhook-options.ts';
 
 /** The router of one node. It passes each call to the leaders of the partitions involved, on this node or another. */
@@ -82,23 +83,22 @@ export class NodeRouter implements api.Router {
     const groupDefined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
     mustAllowWebhook(directory, actor, groupDefined);
     const record = await directory.create('queue', name, { groupDefined });
-    return (await directory.viewCreated(record, queueViews)) ?? queueView(directory.ports, record, []);
+    return (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, []);
   }
 
   getQueue(actor: Actor, name: string): Promise<api.QueueView> {
-    return this.#directory.view(actor, 'queue', name, (records) => queueViews(this.#directory.ports, records, true));
+    return this.#directory.view(actor, 'queue', name, (records) => groupViews(this.#directory.ports, records, true));
   }
 
-  async listQueues(actor: Actor, query: api.ListQueues): Promise<api.ListPage<api.QueueView>> {
-    this.#directory.mustServe();
-    return listQueues(this.#directory, actor, query);
+  listQueues(actor: Actor, query: api.ListRequest): Promise<api.ListPage<api.QueueView>> {
+    return listPage(this.#directory, actor, 'queue', query);
   }
 
   async updateQueue(actor: Actor, name: string, patch: GroupPatch): Promise<api.QueueView> {
     const record = await this.#directory.alter(actor, 'alter', 'queue', name, (before) =>
       optionsUpdate(this.#directory, actor, before, patch),
     );
-    return (await queueViews(this.#directory.ports, [record]))[0]!;
+    return (await groupViews(this.#directory.ports, [record]))[0]!;
   }
 
   deleteQueue(actor: Actor, name: string, { ifEmpty } = { ifEmpty: false }): Promise<void> {

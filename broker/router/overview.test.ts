@@ -4,7 +4,7 @@ import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adap
 import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import { NodeRouter } from './node-router.ts';
-import type { Actor, GroupOptions, ListOverview, OutgoingMessage } from './router.ts';
+import type { Actor, GroupOptions, ListRequest, OutgoingMessage } from './router.ts';
 import { override } from './test/override.ts';
 
 const ann = { user: 'ann', admin: false };
@@ -27,7 +27,7 @@ function tools({ router }: Pick<RuntimeRig, 'router'>) {
   const take = (name: string, max: number) =>
     router.queues.receive(ann, name, { max, waitMs: 0, leaseMs: 3_600_000, consumer: 'worker-7' }, signal);
   const leases = async (name: string, max: number) => (await take(name, max)).map(({ lease }) => lease);
-  const list = (query: Partial<ListOverview>, kind: 'queue' | 'subscription' | 'topic' = 'queue', actor: Actor = ann) =>
+  const list = (query: Partial<ListRequest>, kind: 'queue' | 'subscription' | 'topic' = 'queue', actor: Actor = ann) =>
     router.overview.list(actor, kind, { limit: 100, ...query });
   return {
     send,

@@ -2,11 +2,12 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Actor } from '../core/catalog/may.ts';
-import type { QueryOf, RankPlace } from '../runtime/queries/partition-query.ts';
+import type { RankPlace } from '../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../runtime/queries/query-source.ts';
 import { rankQueues } from '../runtime/queries/rank-queues.ts';
 import type { Directory } from './directory.ts';
-import { rankedQueues } from './list-queues.ts';
+import { Listing } from './listing.ts';
+import { type Ranker, rankedPage } from './ranked-page.ts';
 
 /** An actor like a logged-in user: a class whose grants come from a getter. */
 class LoggedIn implements Actor {
@@ -18,6 +19,7 @@ class LoggedIn implements Actor {
 }
 
 const byDepth = {
+  type: 'ranking',
   by: 'depth',
   order: 'desc',
   owner: undefined,
@@ -34,15 +36,13 @@ interface Placed {
 }
 
 /** Four partitions with these queues. */
-function directoryWith(queues: readonly Placed[]): Directory {
-  const all = Array.from({ length: 4 }, (_, port) => {
+function rankersWith(queues: readonly Placed[]): Ranker[] {
+  return Array.from({ length: 4 }, (_, port) => {
     const own = queues.filter((queue) => queue.port === port);
     const groups = new Map(own.map(({ id, name, live }) => [id, { id, live, definition: { id, name } }]));
     const source = { log: { fold: { groups } } } as unknown as QuerySource;
-    return { query: async (query: QueryOf<'ranking'>) => rankQueues(source, query) };
+    return async (window) => rankQueues(source, { ...byDepth, ...window });
   });
-  const byName = new Map(queues.map((queue) => [queue.name, queue]));
-  return { ports: { all }, catalog: { queues: byName } } as unknown as Directory;
 }
 
 test('a ranking query for a logged-in user is plain data', async () => {
@@ -53,9 +53,8 @@ test('a ranking query for a logged-in user is plain data', async () => {
       return { before: [], after: [], preceding: 0, total: 0 };
     },
   };
-  const directory = { ports: { all: [port] } } as unknown as Directory;
-  const ranking = { by: 'held', order: 'desc', owner: undefined, prefix: '', match: undefined } as const;
-  await rankedQueues(directory, { ...ranking, shownTo: new LoggedIn() }, { from: 'first', limit: 5 });
+  const directory = { ports: { all: [port] }, records: () => new Map() } as unknown as Directory;
+  await new Listing(directory, new LoggedIn(), 'queue', { sort: 'held', limit: 5 }).page();
   const { shownTo } = asked[0]!;
   assert.is(Object.getPrototypeOf(shownTo), Object.prototype);
   assert.equal(shownTo, { user: 'ann', admin: false, grants: [], scope: undefined });
@@ -70,13 +69,13 @@ test('the queues next to a position are found even if one partition has them all
     fc.asyncProperty(fc.oneof(spread, oneSided), wish, async (portOf, { from, limit, isCentred }) => {
       const queues = portOf.map((port, id) => ({ id, name: `q-${String(id).padStart(3, '0')}`, port, live: id % 3 }));
       const all = queues.toSorted((a, b) => b.live - a.live || a.id - b.id);
-      const { records, start, total } = await rankedQueues(directoryWith(queues), byDepth, { from, limit, isCentred });
+      const { items, start, total } = await rankedPage(rankersWith(queues), { order: 'desc', from, limit, isCentred });
       assert.is(total, 100);
       assert.equal(
-        records.map(({ id }) => id),
+        items.map(({ id }) => id),
         all.slice(start, start + limit).map(({ id }) => id),
       );
-      assert.is(records.length, Math.min(limit, 100 - start));
+      assert.is(items.length, Math.min(limit, 100 - start));
     }),
   );
 });

@@ -1,20 +1,20 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
 import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { allowed, isShownTo, mayReadAll, privateTopicOf, withTopicPrivacy } from '../core/catalog/allowed.ts';
+import { allowed, isShownTo, mayReadAll, privateTopicOf } from '../core/catalog/allowed.ts';
 import type { SubscriptionStart as LoggedStart } from '../core/catalog/catalog-record.ts';
 import { fillOf } from '../core/catalog/definition-changes.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Directory } from './directory.ts';
 import { type GroupPatch, toGroupOptions } from './group-options.ts';
-import { pageOfNames } from './page-of-names.ts';
+import { listPage } from './listing.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import type * as api from './router.ts';
 import type { Actor, SubscriptionStart } from './router.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
-import { subscriptionViews, sumFields } from './views.ts';
+import { groupViews, sumFields } from './views.ts';
 import { mustAllowWebhook } from './webhook-options.ts';
 
 const kind = 'subscription';
@@ -48,22 +48,18 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
 
   get(actor: Actor, name: string): Promise<api.SubscriptionView> {
     const { ports } = this.#directory;
-    return this.#directory.view(actor, kind, name, (records) => subscriptionViews(ports, records, true));
+    return this.#directory.view(actor, kind, name, (records) => groupViews(ports, records, true));
   }
 
-  async list(actor: Actor, query: api.ListGroups): Promise<api.ListPage<api.SubscriptionView>> {
-    this.#directory.mustServe();
-    const { catalog, ports } = this.#directory;
-    const page = pageOfNames(catalog.subscriptions, this.#directory.resolveOwner(query), isShownTo(catalog, actor));
-    const records = page.items.map((record) => withTopicPrivacy(catalog, record));
-    return { ...page, items: await subscriptionViews(ports, records, query.oldest) };
+  list(actor: Actor, query: api.ListRequest): Promise<api.ListPage<api.SubscriptionView>> {
+    return listPage(this.#directory, actor, kind, query);
   }
 
   async update(actor: Actor, name: string, options: GroupPatch): Promise<api.SubscriptionView> {
     const record = await this.#directory.alter(actor, 'alter', kind, name, (before) =>
       optionsUpdate(this.#directory, actor, before, this.#inheritPrivacy(before.filter, options)),
     );
-    return (await subscriptionViews(this.#directory.ports, [record]))[0]!;
+    return (await groupViews(this.#directory.ports, [record]))[0]!;
   }
 
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<api.SeekResult> {
@@ -101,9 +97,10 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
     // The deletion of the topic, or another subscription of this name, may have come first in the log.
     if (record === undefined) this.#mustReadTopic(actor, filter);
     if (record?.id !== id) throw new BrokerError('subscription_exists');
-    // The answer promises every later message, so all partitions must have the definition. Repeating `put` is harmless.
+    // The subscription must get every message that is published after this call returns. So wait until all its
+    // partitions know it. If the wait fails, the caller can safely repeat `put`.
     await directory.propagate(record);
-    return (await subscriptionViews(directory.ports, [record]))[0]!;
+    return (await groupViews(directory.ports, [record]))[0]!;
   }
 
   /** Throws unless the filter's topic exists and the actor may read it. A leading wildcard means all public topics. */

@@ -5,7 +5,7 @@ import { isShownTo } from '../core/catalog/allowed.ts';
 import type { TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Directory } from './directory.ts';
 import { checkFields } from './input-checks.ts';
-import { pageOfNames } from './page-of-names.ts';
+import { listPage } from './listing.ts';
 import { readTopic } from './read-messages.ts';
 import type * as api from './router.ts';
 import type { Actor } from './router.ts';
@@ -38,11 +38,8 @@ export class RoutedTopics implements api.TopicCalls {
     return this.#directory.view(actor, 'topic', name, (records) => topicViews(this.#directory.ports, records));
   }
 
-  async list(actor: Actor, query: api.ListNames): Promise<api.ListPage<api.TopicView>> {
-    this.#directory.mustServe();
-    const { catalog, ports } = this.#directory;
-    const page = pageOfNames(catalog.topics, this.#directory.resolveOwner(query), isShownTo(catalog, actor));
-    return { ...page, items: await topicViews(ports, page.items) };
+  list(actor: Actor, query: api.ListRequest): Promise<api.ListPage<api.TopicView>> {
+    return listPage(this.#directory, actor, 'topic', query);
   }
 
   async update(actor: Actor, name: string, patch: Partial<Omit<api.TopicOptions, 'private'>>): Promise<api.TopicView> {

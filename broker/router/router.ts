@@ -13,7 +13,6 @@ import type {
   ConsumerPart,
   GroupCounts,
   KeyOrder,
-  QueueMeasure,
   StatusInGroup,
 } from '../runtime/queries/partition-query.ts';
 import type { ClientCalls } from './client-types.ts';
@@ -143,20 +142,19 @@ export interface ListNames {
   readonly part?: ListPart;
 }
 
-export interface ListGroups extends ListNames {
-  /**
-   * Adds `oldestAt`, the publish time of the oldest unsettled message, to each listed queue or subscription. This costs
-   * a read for each one whose oldest message has changed.
-   */
+/** Selects a page of queues, subscriptions or topics. */
+export interface ListRequest extends ListNames {
+  readonly search?: string;
+  /** The default is `name`. */
+  readonly sort?: ListSort;
+  /** The default is `asc` for names, and `desc` for other values. */
+  readonly order?: 'asc' | 'desc';
+  /** Adds `oldestAt`. This costs a read for each queue or subscription whose oldest message has changed. */
   readonly oldest?: boolean;
-}
-
-/** The statistics by which clients can sort a queue list. `held` (depth plus dead letters) is for internal use. */
-export type ListMeasure = Exclude<QueueMeasure, 'held'>;
-
-export interface ListQueues extends ListGroups {
-  readonly sort: 'name' | ListMeasure;
-  readonly order: 'asc' | 'desc';
+  /** Adds verdicts and `oldestAt`. */
+  readonly why?: boolean;
+  /** Adds per-second message counts for this many past seconds. */
+  readonly seconds?: number;
 }
 
 export type ConsumerView = ConsumerPart;
@@ -403,7 +401,7 @@ export interface SubscriptionCalls extends GroupCalls {
     options: Partial<GroupOptions>,
   ): Promise<{ readonly isNew: boolean; readonly view: SubscriptionView }>;
   get(actor: Actor, name: string): Promise<SubscriptionView>;
-  list(actor: Actor, query: ListGroups): Promise<ListPage<SubscriptionView>>;
+  list(actor: Actor, query: ListRequest): Promise<ListPage<SubscriptionView>>;
   update(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<SubscriptionView>;
   /**
    * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are delivered again if
@@ -412,14 +410,6 @@ export interface SubscriptionCalls extends GroupCalls {
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult>;
   /** Deletes a subscription and drops its messages. */
   delete(actor: Actor, name: string): Promise<void>;
-}
-
-export interface ListOverview extends ListNames {
-  readonly search?: string;
-  readonly sort?: ListSort;
-  readonly order?: 'asc' | 'desc';
-  /** Adds per-second message counts for this many past seconds to each listed queue, topic or subscription. */
-  readonly seconds?: number;
 }
 
 type Charted = { readonly why?: readonly Reason[]; readonly traffic?: Traffic };
@@ -435,14 +425,14 @@ export type ViewsByKind = {
  */
 export interface OverviewCalls {
   why(actor: Actor, kind: 'queue' | 'subscription', name: string): Promise<readonly Reason[]>;
-  list<K extends keyof ViewsByKind>(actor: Actor, kind: K, query: ListOverview): Promise<ListPage<ViewsByKind[K]>>;
+  list<K extends keyof ViewsByKind>(actor: Actor, kind: K, query: ListRequest): Promise<ListPage<ViewsByKind[K]>>;
   rights(actor: Actor, query: RightsQuery): Promise<Rights>;
 }
 
 export interface TopicCalls {
   create(actor: Actor, name: string, options: CreateTopic): Promise<TopicView>;
   get(actor: Actor, name: string): Promise<TopicView>;
-  list(actor: Actor, query: ListNames): Promise<ListPage<TopicView>>;
+  list(actor: Actor, query: ListRequest): Promise<ListPage<TopicView>>;
   update(actor: Actor, name: string, options: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView>;
   delete(actor: Actor, name: string): Promise<void>;
   /** Drops all messages of a topic, once no subscription is replaying them. Subscriptions keep their backlogs. */
@@ -467,7 +457,7 @@ export interface Router {
 
   createQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
   getQueue(actor: Actor, name: string): Promise<QueueView>;
-  listQueues(actor: Actor, query: ListQueues): Promise<ListPage<QueueView>>;
+  listQueues(actor: Actor, query: ListRequest): Promise<ListPage<QueueView>>;
   updateQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
   deleteQueue(actor: Actor, name: string, options: { readonly ifEmpty: boolean }): Promise<void>;
 

@@ -48,4 +48,32 @@ test('a deletion while partitions are unavailable is not reported as refused', (
     assert.is(await refusalOf(rig.router.topics.get(ann, 'shop')), 'topic_not_found');
   }));
 
+test('while no leader answers, a plain list fails and an overview still has every name', () =>
+  withRuntime(async ({ router, runtime }) => {
+    await router.createQueue(ann, 'orders', {});
+    await router.topics.create(ann, 'shop', {});
+    await router.subscriptions.put(ann, 'all', { filter }, {});
+    const query = () => Promise.reject(new BrokerError('partition_unavailable'));
+    const membership = override(runtime.membership, { isAlone: false });
+    const cutOff = new NodeRouter(override(runtime, { query, membership }), 'memory');
+    const limit = 10;
+    for (const plain of [
+      () => cutOff.listQueues(ann, { limit }),
+      () => cutOff.listQueues(ann, { limit, sort: 'depth' }),
+      () => cutOff.topics.list(ann, { limit }),
+      () => cutOff.subscriptions.list(ann, { limit }),
+    ])
+      assert.is(await refusalOf(plain()), 'partition_unavailable');
+    const pages = [
+      await cutOff.listQueues(ann, { limit, why: true }),
+      await cutOff.listQueues(ann, { limit, sort: 'trouble' }),
+      await cutOff.topics.list(ann, { limit, sort: 'name' }),
+      await cutOff.subscriptions.list(ann, { limit, search: '' }),
+    ];
+    assert.equal(
+      pages.map(({ items }) => items.map(({ name }) => name).join()),
+      ['orders', 'orders', 'shop', 'all'],
+    );
+  }));
+
 test.run();

@@ -1,101 +1,118 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
 
-import type {
-  GroupRecord,
-  SubscriptionStart as LoggedStart,
-  QueueRecord,
-  SubscriptionRecord,
-  TopicRecord,
-} from '../core/catalog/catalog-record.ts';
+import type { Action } from '../../proto/access-table.ts';
+import { verdict } from '../../proto/verdict.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import { allowed } from '../core/catalog/allowed.ts';
+import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
-import type { GroupPart, TopicPart } from '../runtime/queries/partition-query.ts';
-import type { PartitionPort, PartitionPorts } from './partition-ports.ts';
 import type {
-  ConsumerView,
-  GroupOptions,
-  GroupView,
-  QueueView,
-  SubscriptionStart,
-  SubscriptionView,
-  TopicView,
-} from './router.ts';
+  Answers,
+  GroupPart,
+  OldestMessage,
+  QueryOf,
+  TopicPart,
+  TrafficSpan,
+} from '../runtime/queries/partition-query.ts';
+import type { Directory } from './directory.ts';
+import type { PartitionPorts } from './partition-ports.ts';
+import type { Actor, ConsumerView, GroupOptions, SubscriptionStart, TopicView, ViewsByKind } from './router.ts';
+import type { Survey } from './survey.ts';
 import { shownWebhook } from './webhook-options.ts';
 
 /**
- * Returns the settings and statistics of queues. `withOldest` adds the publish time of the oldest message, which may
- * cost a read.
+ * Returns the settings and statistics of queues or subscriptions. `withOldest` adds the publish time of the oldest
+ * message, which may cost a read.
  */
-export function queueViews(
-  ports: PartitionPorts,
-  records: readonly QueueRecord[],
-  withOldest = false,
-): Promise<QueueView[]> {
-  return groupViews(ports, records, withOldest, queueView);
-}
-
-export function subscriptionViews(
-  ports: PartitionPorts,
-  records: readonly SubscriptionRecord[],
-  withOldest = false,
-): Promise<SubscriptionView[]> {
-  return groupViews(ports, records, withOldest, subscriptionView);
-}
-
-export async function topicViews(ports: PartitionPorts, records: readonly TopicRecord[]): Promise<TopicView[]> {
-  const parts = await queryById(ports, records, (port, ids) => port.query({ type: 'topics', ids }));
-  return records.map((record) => topicView(ports, record, parts.get(record.id) ?? []));
-}
-
-async function groupViews<R extends GroupRecord, V extends GroupView>(
+export async function groupViews<R extends GroupRecord>(
   ports: PartitionPorts,
   records: readonly R[],
-  withOldest: boolean,
-  toView: (ports: PartitionPorts, record: R, parts: readonly GroupPart[]) => V,
-): Promise<V[]> {
-  const [parts, oldest] = await Promise.all([
-    queryById(ports, records, (port, ids) => port.query({ type: 'groups', ids })),
-    queryById(ports, withOldest ? records : [], (port, ids) => port.query({ type: 'oldest', ids })),
-  ]);
+  withOldest = false,
+): Promise<ViewsByKind[R['kind']][]> {
+  const [parts, oldest] = await askGroups(ports, records, withOldest);
+  return records.map((record) => groupView(ports, record, parts.get(record.id) ?? [], oldest.get(record.id)));
+}
+
+/** Returns the views of queues or subscriptions with their verdicts and traffic. */
+export async function diagnosedViews(survey: Survey, actor: Actor, records: readonly GroupRecord[]) {
+  const { directory, span } = survey;
+  const [parts, oldest] = await askGroups(directory.ports, records, true, survey, { symptoms: true, span });
   return records.map((record) => {
-    const view = toView(ports, record, parts.get(record.id) ?? []);
-    const times = oldest.get(record.id)?.map(({ publishedAt }) => publishedAt);
-    return times === undefined ? view : { ...view, oldestAt: Math.min(...times) };
+    const own = parts.get(record.id) ?? [];
+    const view = groupView(directory.ports, record, own, oldest.get(record.id));
+    const health = survey.health(record, view, own);
+    const { lastDead } = health.symptoms;
+    // A consumer's error may quote the message.
+    if (lastDead && !isAllowed(directory, actor, 'browse', record))
+      health.symptoms.lastDead = { ...lastDead, error: '' };
+    return { ...view, why: verdict(health), traffic: survey.traffic(own, directory.ports.ofRecord(record).length) };
   });
 }
 
-/** Asks each partition once about the given queues, topics or subscriptions in it, and groups the answers by id. */
-export async function queryById<P extends { readonly id: number }>(
+/** Whether the actor may do this action to a queue, topic or subscription. */
+export function isAllowed(
+  { catalog }: Directory,
+  actor: Actor,
+  action: Action,
+  record: GroupRecord | TopicRecord,
+): boolean {
+  try {
+    allowed(catalog, actor, action, record);
+    return true;
+  } catch (error) {
+    if (error instanceof BrokerError) return false;
+    throw error;
+  }
+}
+
+/** Returns the settings and statistics of topics. With a survey, `span` adds their traffic. */
+export async function topicViews(
   ports: PartitionPorts,
-  records: readonly (GroupRecord | TopicRecord)[],
-  ask: (port: PartitionPort, ids: readonly number[]) => Promise<readonly P[] | undefined>,
-): Promise<ReadonlyMap<number, readonly P[]>> {
-  const pairs = records.flatMap((record) => ports.ofRecord(record).map((port) => ({ port, id: record.id })));
-  const byPort = Map.groupBy(pairs, ({ port }) => port);
-  const idOf = ({ id }: { readonly id: number }) => id;
-  const answers = await Promise.all(Array.from(byPort, ([port, own]) => ask(port, own.map(idOf))));
-  return Map.groupBy(
-    answers.flatMap((answer) => answer ?? []),
-    idOf,
-  );
+  records: readonly TopicRecord[],
+  survey?: Survey,
+  span?: TrafficSpan,
+): Promise<ViewsByKind['topic'][]> {
+  const parts = await queryById(ports, records, { type: 'topics', span }, survey);
+  return records.map((record) => {
+    const own = parts.get(record.id) ?? [];
+    const view = topicView(ports, record, own);
+    const traffic = span && survey?.traffic(own, view.partitions.length);
+    return traffic ? { ...view, traffic: { ...traffic, out: [] } } : view;
+  });
+}
+
+/** Fetches the figures of queues or subscriptions, and with `withOldest` their oldest messages. Both are keyed by id. */
+export function askGroups(
+  ports: PartitionPorts,
+  records: readonly GroupRecord[],
+  withOldest: boolean,
+  survey?: Survey,
+  details?: Omit<QueryOf<'groups'>, 'type' | 'ids'>,
+) {
+  return Promise.all([
+    queryById(ports, records, { type: 'groups', ...details }, survey),
+    queryById(ports, withOldest ? records : [], { type: 'oldest' }, survey),
+  ]);
 }
 
 /**
- * Combines a queue's settings with the statistics from its partition (`parts`). Without them it is marked `pending`.
+ * Asks each partition once about the given records in it, and groups the answers by id. Without a survey, it rejects
+ * if a partition is unavailable.
  */
-export function queueView(ports: PartitionPorts, record: QueueRecord, parts: readonly GroupPart[]): QueueView {
-  return { ...groupView(record, parts, 1), partition: ports.ofQueue(record).partition };
-}
-
-export function subscriptionView(
+async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
   ports: PartitionPorts,
-  record: SubscriptionRecord,
-  parts: readonly GroupPart[],
-): SubscriptionView {
-  const partitions = ports.ofRecord(record).map(({ partition }) => partition);
-  const filling = parts.some((part) => part.filling);
-  const seeking = parts.some((part) => part.seeking);
-  const start = formatStart(record.start);
-  return { ...groupView(record, parts, partitions.length), filter: record.filter, start, filling, seeking, partitions };
+  records: readonly (GroupRecord | TopicRecord)[],
+  query: { readonly type: T; readonly span?: TrafficSpan | undefined },
+  survey: Survey | undefined,
+): Promise<ReadonlyMap<number, readonly Answers[T][number][]>> {
+  const pairs = records.flatMap((record) => ports.ofRecord(record).map((port) => ({ port, id: record.id })));
+  const idOf = ({ id }: { readonly id: number }) => id;
+  const byPort = Map.groupBy(pairs, ({ port }) => port);
+  const asked = Array.from(byPort, async ([port, own]) => {
+    const whole = { ...query, ids: own.map(idOf) } as QueryOf<'groups' | 'topics' | 'oldest'>;
+    return (await (survey ? survey.ask(port, whole) : port.query(whole))) ?? [];
+  });
+  return Map.groupBy((await Promise.all(asked)).flat() as Answers[T][number][], idOf);
 }
 
 export function topicView(ports: PartitionPorts, record: TopicRecord, parts: readonly TopicPart[]): TopicView {
@@ -108,8 +125,15 @@ export function topicView(ports: PartitionPorts, record: TopicRecord, parts: rea
   return { name, id, owner, createdAt, options, ...totals, ...ifSet, partitions, pending };
 }
 
-function groupView(record: GroupRecord, parts: readonly GroupPart[], partitionCount: number): GroupView {
+/** Combines the settings of a queue or subscription with its partitions' figures. It is `pending` if some are missing. */
+export function groupView<R extends GroupRecord>(
+  ports: PartitionPorts,
+  record: R,
+  parts: readonly GroupPart[],
+  oldest?: readonly OldestMessage[],
+): ViewsByKind[R['kind']] {
   const { name, id, owner, createdAt } = record;
+  const partitions = ports.ofRecord(record).map(({ partition }) => partition);
   const options = fromGroupOptions(record.kind, record.options);
   const allCounts = parts.map((part) => part.counts);
   const counts = sumFields(allCounts, countNames);
@@ -117,8 +141,14 @@ function groupView(record: GroupRecord, parts: readonly GroupPart[], partitionCo
   // A consumer that uses several partitions counts once.
   const consumers = new Set(parts.flatMap((part) => part.consumers)).size;
   const { paused } = record.options;
-  const pending = isPending(record, parts, partitionCount);
-  return { name, id, owner, createdAt, options, counts, bytes, rates, consumers, paused, pending };
+  const pending = isPending(record, parts, partitions.length);
+  const age = oldest && { oldestAt: Math.min(...oldest.map(({ publishedAt }) => publishedAt)) };
+  const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, paused, pending };
+  if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
+  const filling = parts.some((part) => part.filling);
+  const seeking = parts.some((part) => part.seeking);
+  const reading = { filter: record.filter, start: formatStart(record.start), filling, seeking };
+  return { ...view, ...reading, partitions: partitions as readonly number[], ...age } as ViewsByKind[R['kind']];
 }
 
 const countNames = ['accepted', 'ready', 'leased', 'scheduled', 'acked', 'dead', 'expired', 'dropped'] as const;

@@ -3,14 +3,14 @@ import { limits } from '../../../proto/limits.ts';
 import { nameMatcher } from '../../../proto/name-matcher.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { invalidField } from '../../router/input-checks.ts';
-import type { ListGroups, ListPage } from '../../router/router.ts';
+import type { ListPage, ListRequest } from '../../router/router.ts';
 import { withInstants } from './instant.ts';
 
 /** Converts the query string of a REST list request into filter and paging options. `owner=me` means the caller. */
 export function toListQuery(
   { owner, around, ...rest }: Omit<ListSubscriptionsQuery, 'sort'>,
   { user }: Identity,
-): ListGroups {
+): ListRequest {
   checkMatch(rest.match);
   const places = { part: rest.part, around, cursor: rest.cursor };
   const [first, second] = Object.entries(places).flatMap(([name, given]) => (given === undefined ? [] : name));
@@ -22,11 +22,6 @@ export function toListQuery(
     ...(owner !== undefined && { owner: owner === 'me' ? user : owner }),
     ...(around !== undefined && { part: { around } }),
   };
-}
-
-/** Whether a list request asks for more than names and counts: a search, a diagnosis (`why`) or traffic history. */
-export function needsOverview({ search, why, seconds }: Omit<ListSubscriptionsQuery, 'sort'>): boolean {
-  return why === true || (search ?? seconds) !== undefined;
 }
 
 /** Throws unless `match` is a valid name pattern. */

@@ -1,7 +1,7 @@
 import * as schemas from '../../../../proto/http/queues.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
-import { needsOverview, toListJson, toListQuery } from '../list-query.ts';
+import { toListJson, toListQuery } from '../list-query.ts';
 
 const route = routesOf('queues');
 
@@ -25,12 +25,7 @@ export const queueRoutes = [
     errors: ['invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, query }) => {
       const { sort = 'name', order = sort === 'name' ? 'asc' : 'desc' } = query;
-      const list = { ...toListQuery(query, identity), order };
-      const page =
-        sort === 'trouble' || sort === 'oldest' || needsOverview(query)
-          ? router.overview.list(identity, 'queue', list)
-          : router.listQueues(identity, { ...list, sort });
-      return toListJson('queues', await page);
+      return toListJson('queues', await router.listQueues(identity, { ...toListQuery(query, identity), sort, order }));
     },
   }),
 

@@ -2,7 +2,7 @@ import * as schemas from '../../../../proto/http/subscriptions.ts';
 import type { SubscriptionView } from '../../../router/router.ts';
 import { routesOf } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
-import { needsOverview, toListJson, toListQuery } from '../list-query.ts';
+import { toListJson, toListQuery } from '../list-query.ts';
 
 const route = routesOf('subscriptions');
 const owner = 'the owner of the subscription or an admin';
@@ -34,14 +34,8 @@ export const subscriptionRoutes = [
     querystring: schemas.ListSubscriptionsQuery,
     answers: { 200: { description: 'A page', schema: schemas.SubscriptionPage } },
     errors: ['invalid_search', 'invalid_cursor'],
-    handle: async ({ router }, { identity, query }) => {
-      const list = toListQuery(query, identity);
-      const page =
-        query.sort || needsOverview(query)
-          ? router.overview.list(identity, 'subscription', list)
-          : router.subscriptions.list(identity, list);
-      return toListJson('subscriptions', await page, toJson);
-    },
+    handle: async ({ router }, { identity, query }) =>
+      toListJson('subscriptions', await router.subscriptions.list(identity, toListQuery(query, identity)), toJson),
   }),
 
   route('GET /v1/subscriptions/:name', 'getSubscription', {

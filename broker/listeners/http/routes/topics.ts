@@ -7,7 +7,7 @@ import { invalidField } from '../../../router/input-checks.ts';
 import type { ReadTopic } from '../../../router/router.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
-import { messageLimit, needsOverview, toListJson, toListQuery } from '../list-query.ts';
+import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
 
 const route = routesOf('topics');
@@ -31,14 +31,8 @@ export const topicRoutes = [
     querystring: schemas.ListNamesQuery,
     answers: { 200: { description: 'A page', schema: schemas.TopicPage } },
     errors: ['invalid_search', 'invalid_cursor'],
-    handle: async ({ router }, { identity, query }) => {
-      const list = toListQuery(query, identity);
-      const page =
-        query.sort || needsOverview(query)
-          ? router.overview.list(identity, 'topic', list)
-          : router.topics.list(identity, list);
-      return toListJson('topics', await page);
-    },
+    handle: async ({ router }, { identity, query }) =>
+      toListJson('topics', await router.topics.list(identity, toListQuery(query, identity))),
   }),
 
   route('GET /v1/topics/:name', 'getTopic', {

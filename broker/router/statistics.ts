@@ -1,0 +1,86 @@
+import { isShownTo, withTopicPrivacy } from '../core/catalog/allowed.ts';
+import type { GroupRecord, QueueRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import { waitFor } from '../runtime/time/clock.ts';
+import { formatCursor, parseNumberCursor } from './cursor.ts';
+import type { Directory } from './directory.ts';
+import { Listing } from './listing.ts';
+import type { Actor, StatsQuery, StatsView } from './router.ts';
+import { Survey } from './survey.ts';
+import { groupViews, sumFields } from './views.ts';
+
+/** Returns message rates and queue depths from memory. Given the previous cursor, it first long-polls for a change. */
+export async function statistics(
+  directory: Directory,
+  actor: Actor,
+  query: StatsQuery,
+  signal: AbortSignal,
+): Promise<StatsView> {
+  const { runtime } = directory;
+  const seen = query.cursor === undefined ? undefined : parseNumberCursor('v', query.cursor);
+  if (seen === runtime.version && query.waitMs > 0) {
+    await waitFor(runtime.after, query.waitMs, signal, (callback) => runtime.onChange(callback));
+  }
+  // Take the version before asking the partitions, so that the next call sees any change made meanwhile.
+  const { now, version } = runtime;
+  const [node, queues] = await Promise.all([
+    nodeTotals(directory, actor, query.seconds),
+    chosenQueues(directory, actor, query),
+  ]);
+  return { cursor: formatCursor('v', version), at: now, node, queues: await groupViews(directory.ports, queues) };
+}
+
+async function chosenQueues(
+  directory: Directory,
+  actor: Actor,
+  { scope, names, limit }: StatsQuery,
+): Promise<readonly QueueRecord[]> {
+  if (scope === 'names') {
+    const named = names.map((name) => directory.catalog.queues.get(name)).filter((record) => record !== undefined);
+    return named.filter(isShownTo(directory.catalog, actor));
+  }
+  return (await new Listing(directory, actor, 'queue', { sort: 'held', limit }).page()).items;
+}
+
+/**
+ * Sums the statistics of all queues, topics and subscriptions that the caller may see. If `seconds` of traffic history
+ * are requested, unavailable partitions are skipped and counted instead of failing the call.
+ */
+async function nodeTotals(directory: Directory, actor: Actor, seconds: number | undefined): Promise<StatsView['node']> {
+  const { catalog, ports } = directory;
+  const survey = new Survey(directory, seconds);
+  const isShown = isShownTo(catalog, actor);
+  const hidden = new Map(ports.all.map((port) => [port, [] as number[]]));
+  const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
+    const records = directory.records(kind);
+    const candidates = actor.scope ? records.sorted() : actor.admin ? [] : privateRecords(directory, kind);
+    const others = candidates.filter((one) => !isShown(one));
+    for (const record of others) for (const port of ports.ofRecord(record)) hidden.get(port)!.push(record.id);
+    return records.size - others.length;
+  };
+  const [queues, topics, subscriptions] = [countShown('queue'), countShown('topic'), countShown('subscription')];
+  const answers = ports.all.map((port) => {
+    const query = { type: 'totals', hidden: hidden.get(port)!, span: survey.span } as const;
+    return seconds === undefined ? port.query(query) : survey.ask(port, query);
+  });
+  const totals = (await Promise.all(answers)).filter((answer) => answer !== undefined);
+  const traffic = survey.traffic(totals, ports.all.length);
+  return {
+    queues,
+    ...sumFields(totals, ['messages', 'dead', 'inPerSecond', 'outPerSecond', 'redeliveredPerSecond']),
+    rssBytes: process.memoryUsage.rss(),
+    ...(seconds !== undefined && { topics, subscriptions, traffic, missingPartitions: survey.missing.size }),
+  };
+}
+
+const privateCache = new WeakMap<object, { readonly version: number; readonly found: (GroupRecord | TopicRecord)[] }>();
+
+/** Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks once a second. */
+function privateRecords(directory: Directory, kind: 'queue' | 'topic' | 'subscription') {
+  const records = directory.records(kind);
+  const { highWatermark: version, fold } = directory.runtime.catalog.log;
+  if (privateCache.get(records)?.version !== version) {
+    const found = records.sorted().filter((record) => withTopicPrivacy(fold, record).options.private);
+    privateCache.set(records, { version, found });
+  }
+  return privateCache.get(records)!.found;
+}

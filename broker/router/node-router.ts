@@ -64,16 +64,19 @@ export class NodeRouter implements api.Router {
     this.#automatic = new AutomaticTopics(this.#directory);
     this.mqttTopics = new MqttTopics(this.#directory, this.#automatic);
     this.sessions = new ClientSessions(this.#directory, this.mqttTopics);
-    runtime.sessions = this.sessions;
     this.clients = new RoutedClients(this.#directory, this.sessions);
-    runtime.clients = this.clients;
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.subscriptions, this.mqttTopics);
     this.topics = new RoutedTopics(this.#directory);
     this.schedules = new RoutedSchedules(this.#directory);
     this.overview = new Overview(this.#directory);
-    runtime.answerFeed = ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal);
+    runtime.addHooks({
+      answerFeed: ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal),
+      answerClients: (question) => this.clients.answer(question),
+      takeOver: (connections) => this.sessions.takenOver(connections),
+      tickSessions: () => this.sessions.tick(),
+    });
   }
 
   async createQueue(actor: Actor, name: string, patch: GroupPatch): Promise<api.QueueView> {

@@ -5,7 +5,6 @@ import {
   type StorageIdentity,
   type StorageStats,
 } from '../../storage-adapters/storage-adapter.ts';
-import type { PeerCall } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterRecord } from '../core/catalog/catalog-fold.ts';
 import { Definitions } from './catalog/definitions.ts';
@@ -19,10 +18,11 @@ import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
 import { partitionFigures, refusingSends } from './figures/node-figures.ts';
-import { answerPeer, type NodeClients, type NodeSessions } from './membership/answer-peer.ts';
+import { answerPeer } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
+import type { NodeHooks } from './node-hooks.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
 import { type CatalogRunner, type QueueRunner, ReplicaTrouble } from './partition/partition-runner.ts';
 import { handOverLeases, stepDownEverywhere } from './partition/stepping-down.ts';
@@ -68,11 +68,7 @@ export class NodeRuntime {
   readonly lostRights = new LostRights(this);
   readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
   readonly feeds: FeedHub;
-  /** Answers another node's read of a live feed. Set by the router, which checks the reader's rights. */
-  answerFeed: (call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal) => Promise<object> = () =>
-    Promise.reject(new BrokerError('shutting_down'));
-  sessions: NodeSessions | undefined;
-  clients: NodeClients | undefined;
+  readonly hooks: Readonly<NodeHooks> = {};
   readonly membership: Membership;
   readonly events: EventLog;
   /** A one-shot timer on the node's clock. */
@@ -154,6 +150,11 @@ export class NodeRuntime {
       await storage.close();
       throw reason;
     }
+  }
+
+  /** Lets the runtime call the router or the webhooks. */
+  addHooks(hooks: NodeHooks): void {
+    Object.assign(this.hooks, hooks);
   }
 
   get name(): string {
@@ -400,7 +401,7 @@ export class NodeRuntime {
     this.#activityWatch.tick(this.#hosted.data, steadyNow, this.now);
     this.#scheduler.tick();
     this.feeds.tick();
-    this.sessions?.tick();
+    this.hooks.tickSessions?.();
   }
 
   /** Writes a new cluster's id and settings to the metadata log, if this node leads that log. */

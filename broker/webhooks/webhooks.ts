@@ -3,7 +3,6 @@ import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import { PartitionPorts } from '../router/partition-ports.ts';
 import type { Router } from '../router/router.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import { webhookSymptoms } from '../runtime/queries/group-health.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import type { AddressGuard } from './address-guard.ts';
 import { Pusher } from './pusher.ts';
@@ -56,6 +55,7 @@ export class Webhooks {
     this.#pool = new SlotPool(node.connectionsMax ?? defaultSlots(), () => node.clock.steady());
     this.#client = new WebhookClient(node.guard, node.runtime.after, this.#pool.max);
     this.#stopTicking = node.clock.every(tickMs, () => this.#tick());
+    node.runtime.addHooks({ webhookSymptoms: (group) => this.#pushers.get(group)?.symptoms });
   }
 
   /** The number of this node's pushers in each state. */
@@ -146,7 +146,6 @@ export class Webhooks {
     const pusher = this.#pushers.get(id) ?? new Pusher(record, tools);
     this.#pushers.set(id, pusher);
     pusher.update(record);
-    webhookSymptoms.set(leader, (group) => this.#pushers.get(group)?.symptoms);
   }
 
   #stop(id: number): void {

@@ -25,4 +25,11 @@ test('forwarded sends are refused while too much waits for the disk, but settlem
   await ask(leader(limits.inFlightBytesMax), send);
 });
 
+test('a node whose router has not started refuses to read a feed, and has no MQTT connections', async () => {
+  const starting = { hooks: {} } as NodeRuntime;
+  const answer = (type: string) => answerPeer(starting, 'n2', { type } as PeerCall, new AbortController().signal);
+  assert.is(await refusalOf(answer('feed')), 'shutting_down');
+  assert.equal([await answer('clients'), await answer('takeOver')], [undefined, undefined]);
+});
+
 test.run();

@@ -1,9 +1,10 @@
-import type { ClientsQuestion, NewConnection, PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
+import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Definitions } from '../catalog/definitions.ts';
 import type { SharedCatalog } from '../catalog/shared-catalog.ts';
 import { countOf } from '../count-of.ts';
 import type { EventLog } from '../events/event-log.ts';
+import type { NodeHooks } from '../node-hooks.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
 import type { PartitionQuery } from '../queries/partition-query.ts';
@@ -12,20 +13,8 @@ import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
 import { packReply, type TravellingReply } from './travelling-reply.ts';
 
-/** The hooks into this node's MQTT sessions: closing connections that were taken over, and running timers. */
-export interface NodeSessions {
-  takenOver(connections: readonly NewConnection[]): Promise<undefined>;
-  tick(): void;
-}
-
-/** Tells other nodes about this node's MQTT connections. The router implements it. */
-export interface NodeClients {
-  answer(question: ClientsQuestion): object;
-}
-
 interface AnsweringNode {
-  readonly clients: NodeClients | undefined;
-  readonly sessions: NodeSessions | undefined;
+  readonly hooks: NodeHooks;
   readonly catalog: CatalogRunner;
   readonly sharedCatalog: SharedCatalog;
   readonly definitions: Definitions;
@@ -35,7 +24,6 @@ interface AnsweringNode {
   readonly inFlightBytes: number;
   runner(partition: number): QueueRunner | undefined;
   query(runner: QueueRunner, query: PartitionQuery, signal: AbortSignal): Promise<PeerAnswer>;
-  answerFeed(call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal): Promise<object>;
   handOver(partition: number): Promise<number>;
 }
 
@@ -58,9 +46,9 @@ export async function answerPeer(
     case 'appendClientEntries':
       return runtime.sharedCatalog.appendAsLeader(call.entries);
     case 'clients':
-      return runtime.clients?.answer(call.question);
+      return runtime.hooks.answerClients?.(call.question);
     case 'takeOver':
-      return runtime.sessions?.takenOver(call.connections);
+      return runtime.hooks.takeOver?.(call.connections);
     case 'catalogEnd':
       return runtime.sharedCatalog.confirmedEnd();
     case 'obey':
@@ -72,7 +60,7 @@ export async function answerPeer(
     case 'describe':
       return { ...runtime.description, ...(call.events && { events: runtime.events.since(call.events) }) };
     case 'feed':
-      return runtime.answerFeed(call, signal);
+      return runtime.hooks.answerFeed?.(call, signal) ?? Promise.reject(new BrokerError('shutting_down'));
     case 'handOver':
       return runtime.handOver(call.partition);
   }

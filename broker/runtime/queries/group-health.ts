@@ -13,9 +13,6 @@ const lastDeadCache = new WeakMap<
 >();
 const errorLengthMax = 100;
 
-/** The symptoms of the webhooks that this node pushes, by partition leader and then by queue or subscription id. */
-export const webhookSymptoms = new WeakMap<object, (group: number) => Symptoms | undefined>();
-
 /** Reads and caches the time and error of each queue's or subscription's newest dead letter, before a health check. */
 export async function loadLastDead(source: QuerySource, groups: Iterable<DeliveryGroup>): Promise<void> {
   const wanted = new Map<number, { group: DeliveryGroup; offset: number; count: number; died: number }>();
@@ -75,13 +72,16 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     const message = formatMessageId(partition, lease.offset);
     symptoms.held = { consumer: lease.consumer, message, since: Math.max(leader.activity.since, lease.grantedAt ?? 0) };
   }
-  return group.definition.webhook ? { ...symptoms, ...webhookSymptoms.get(leader)?.(group.id) } : symptoms;
+  return group.definition.webhook ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) } : symptoms;
 }
 
 /** A health check examines at most this many of the oldest messages that hold back others with the same key. */
 const blockingExamined = 100;
 
-/** Finds the oldest failed message that holds back others with its key, for a health report. First tries are normal. */
+/**
+ * Finds the oldest message that has failed and now blocks later messages with the same key. A message on its first
+ * attempt blocks them too, but that is normal and is not reported.
+ */
 function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'] {
   const order = group.index?.order;
   const hasFailed = (offset: number) => group.attemptsOfLive(offset)! > 0 || group.scheduled.has(offset);

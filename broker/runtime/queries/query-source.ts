@@ -10,6 +10,7 @@ import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { SearchedMessage } from '../../core/search/parse-search.ts';
+import type { NodeHooks } from '../node-hooks.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import { type After, waitFor } from '../time/clock.ts';
 import type { PageLimits, PageOf } from './partition-query.ts';
@@ -22,6 +23,7 @@ export interface QuerySource {
   readonly leader: Pick<QueuePartition, 'activity' | 'dispatcher' | 'rates' | 'totals'> | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'read' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
+  readonly hooks: Pick<NodeHooks, 'webhookSymptoms'>;
   readonly now: number;
   /** The encoded entry at this offset, if it is still in memory. */
   cached(offset: number): Uint8Array | undefined;
@@ -36,7 +38,7 @@ export interface QuerySource {
 /** The offset from which the log's history is complete: no later entry was pruned or left out of a snapshot. */
 export const firstKept = ({ floor, fold }: QuerySource['log']): number => Math.max(floor, fold.trimmed);
 
-interface QueriedNode extends Pick<QuerySource, 'storage' | 'now' | 'onChange'> {
+interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'onChange'> {
   readonly after: After;
 }
 
@@ -76,6 +78,7 @@ export function querySourceOf(
     },
     redelivered: runner.redelivered,
     storage: runtime.storage,
+    hooks: runtime.hooks,
     get now() {
       return runtime.now;
     },

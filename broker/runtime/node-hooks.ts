@@ -1,0 +1,19 @@
+import type { Symptoms } from '../../proto/verdict.ts';
+import type { ClientsQuestion, NewConnection, PeerCall } from '../cluster/peer-network.ts';
+
+/**
+ * All calls that the runtime makes into the router and the webhooks, which it may not import. They start after the
+ * runtime, so a hook is undefined until its owner calls `NodeRuntime.addHooks`.
+ */
+export interface NodeHooks {
+  /** Answers another node's read of a live feed, after checking the reader's rights. */
+  answerFeed?(call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal): Promise<object>;
+  /** Answers another node's question about this node's MQTT connections. */
+  answerClients?(question: ClientsQuestion): object;
+  /** Closes the MQTT connections that these new connections on another node replace. */
+  takeOver?(connections: readonly NewConnection[]): Promise<undefined>;
+  /** Runs the timers of MQTT sessions. It is called at each tick while the node serves. */
+  tickSessions?(): void;
+  /** Returns the problems of a queue's or subscription's webhook, if this node pushes it. */
+  webhookSymptoms?(group: number): Symptoms | undefined;
+}

@@ -116,7 +116,7 @@ export class Listing<K extends Kind> {
     if (!isListed) return 'first';
     const by = this.#query.sort as QueueMeasure;
     const value = await this.#directory.ports.ofName(name).query({ type: 'measure', group: record.id, by });
-    return value === undefined ? 'first' : { name, value };
+    return value === undefined ? 'first' : { value, name };
   }
 
   #queueRanker(port: PartitionPort): Ranker {

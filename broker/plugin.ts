@@ -14,7 +14,7 @@ export type * from '../storage-adapters/storage-adapter.ts';
 export { StorageError } from '../storage-adapters/storage-adapter.ts';
 export { BrokerError } from './core/broker-error.ts';
 export type { Destination, Message, ReceiveOptions, Settlement, Source } from './plugins/session.ts';
-export type { Delivery, Receipt } from './router/router.ts';
+export type { Delivery, Receipt } from './router/messages/message-types.ts';
 export type { Credentials, ListenerContext, OpenListener, Session };
 
 /** The newest version of the plugin contract that this node supports. It also supports all earlier versions. */

@@ -1,6 +1,7 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
-import type { Actor, ListNames, ListPage } from '../router/router.ts';
+import type { Actor } from '../core/catalog/may.ts';
+import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import type { UserChange } from './accounts.ts';
 import type { FeedTickets } from './feed-tickets.ts';
 import type { Grants } from './grants.ts';

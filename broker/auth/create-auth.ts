@@ -4,9 +4,10 @@ import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
+import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
-import type { Actor, ListNames, ListPage } from '../router/router.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import {
   type AccessClaims,

@@ -2,9 +2,10 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { mayShare } from '../core/catalog/allowed.ts';
 import { type GrantRecord, grantName } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
+import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/page-of-names.ts';
-import type { Actor, ListNames, Page } from '../router/router.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 
 export interface GrantView extends Grant {

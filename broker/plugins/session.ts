@@ -1,10 +1,15 @@
 import type { SettleRequest as Settlement } from '../../proto/http/messages.ts';
+import type { GroupOptions } from '../../proto/options.ts';
 import { type DeliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import type { Connection, Credentials, NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { auditedFields } from '../listeners/audited-fields.ts';
 import type { ListenerContext } from '../listeners/listener.ts';
-import type * as api from '../router/router.ts';
+import type { GroupCalls, SubscriptionCalls } from '../router/group-types.ts';
+import type { QueueView, SubscriptionView, TopicView } from '../router/lists/view-types.ts';
+import type * as api from '../router/messages/message-types.ts';
+import type { Router } from '../router/router.ts';
+import type { CreateTopic } from '../router/topics/topic-types.ts';
 
 export type { Settlement };
 
@@ -12,8 +17,8 @@ type Queue = { readonly queue: string };
 type Topic = { readonly topic: string };
 type Subscription = { readonly subscription: string };
 type Target = Queue | Topic | Subscription;
-type View = api.QueueView | api.TopicView | api.SubscriptionView;
-type SubscriptionOptions = Partial<api.GroupOptions> & Parameters<api.SubscriptionCalls['put']>[2];
+type View = QueueView | TopicView | SubscriptionView;
+type SubscriptionOptions = Partial<GroupOptions> & Parameters<SubscriptionCalls['put']>[2];
 export type Destination = Queue | (Topic & { readonly path?: string | undefined });
 export type Source = Queue | Subscription;
 
@@ -61,7 +66,7 @@ export class Session {
   readonly user: string;
   /** Aborts when the session ends, for example after a password change. The reason is a `BrokerError`. */
   readonly signal: AbortSignal;
-  readonly #router: api.Router;
+  readonly #router: Router;
   readonly #log: NodeContext['log'];
   readonly #connection: Connection;
   readonly #closing: AbortSignal;
@@ -121,9 +126,9 @@ export class Session {
   }
 
   /** Creates a queue, topic or subscription that the session's user owns. */
-  create(target: Queue, options?: Partial<api.GroupOptions>): Promise<api.QueueView>;
-  create(target: Topic, options?: api.CreateTopic): Promise<api.TopicView>;
-  create(target: Subscription, options: SubscriptionOptions): Promise<api.SubscriptionView>;
+  create(target: Queue, options?: Partial<GroupOptions>): Promise<QueueView>;
+  create(target: Topic, options?: CreateTopic): Promise<TopicView>;
+  create(target: Subscription, options: SubscriptionOptions): Promise<SubscriptionView>;
   async create(target: Target, options: object = {}): Promise<View> {
     const [kind, name] = parseTarget(target, 'queue', 'topic', 'subscription');
     const identity = this.#connection.identify();
@@ -140,9 +145,9 @@ export class Session {
   }
 
   /** Returns the options and counts of a queue, topic or subscription. */
-  get(target: Queue): Promise<api.QueueView>;
-  get(target: Topic): Promise<api.TopicView>;
-  get(target: Subscription): Promise<api.SubscriptionView>;
+  get(target: Queue): Promise<QueueView>;
+  get(target: Topic): Promise<TopicView>;
+  get(target: Subscription): Promise<SubscriptionView>;
   async get(target: Target): Promise<View> {
     const [kind, name] = parseTarget(target, 'queue', 'topic', 'subscription');
     const identity = this.#connection.identify();
@@ -154,7 +159,7 @@ export class Session {
     this.#connection.close();
   }
 
-  #groupOf(source: Source): [api.GroupCalls, name: string] {
+  #groupOf(source: Source): [GroupCalls, name: string] {
     const [kind, name] = parseTarget(source, 'queue', 'subscription');
     return [this.#router[`${kind}s`], name];
   }

@@ -5,14 +5,14 @@ import { BrokerError } from '../core/broker-error.ts';
 import { allowed, mayCreate } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { Action } from '../core/catalog/may.ts';
+import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhooks/address-guard.ts';
 import { checkName } from './input-checks.ts';
+import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
-import type { Actor, ListNames } from './router.ts';
 
 interface Records {
   readonly queue: QueueRecord;

@@ -1,7 +1,12 @@
 import { BrokerError } from '../core/broker-error.ts';
 import type { EventPage, EventPosition, NodeEvent } from '../runtime/events/event-log.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
-import type { EventsView } from './router.ts';
+
+/** Cluster events, oldest first. */
+export interface EventsView {
+  readonly events: readonly NodeEvent[];
+  readonly cursor: string;
+}
 
 export interface EventSources {
   /** The names of the live nodes. */

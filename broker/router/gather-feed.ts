@@ -3,7 +3,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import { isNotFound } from './directory.ts';
-import type { FeedQuery, FeedView } from './router.ts';
+import type { FeedQuery, FeedView } from './messages/feed-types.ts';
 
 export interface FeedNodes {
   /** The name of this node. */

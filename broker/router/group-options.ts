@@ -1,16 +1,19 @@
 // Checks the options of queues and subscriptions, and converts them to the form that the log stores.
 import { QueueOptionsPatch } from '../../proto/http/queues.ts';
-import { groupOptions, type OptionSpec } from '../../proto/options.ts';
+import { type GroupOptions, groupOptions, type OptionSpec } from '../../proto/options.ts';
 import { retryContradiction } from '../../proto/retry-options.ts';
 import { parseRate } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
-import { decodeGroupOptions, defaultGroupOptions, type GroupOptions } from '../core/group/group-options.ts';
+import {
+  decodeGroupOptions,
+  defaultGroupOptions,
+  type GroupOptions as LoggedOptions,
+} from '../core/group/group-options.ts';
 import { checkFields, invalidField } from './input-checks.ts';
-import type * as api from './router.ts';
 import { toWebhook } from './webhook-options.ts';
 
-export type GroupPatch = Partial<api.GroupOptions>;
+export type GroupPatch = Partial<GroupOptions>;
 type GroupKind = GroupRecord['kind'];
 
 /**
@@ -21,8 +24,8 @@ export function toGroupOptions(
   kind: GroupKind,
   patch: GroupPatch,
   partitions = 1,
-  before?: GroupOptions,
-): GroupOptions {
+  before?: LoggedOptions,
+): LoggedOptions {
   const checked = checkFields(QueueOptionsPatch, patch);
   const { expiredTo, overflow, webhook, webhookSecret, webhookConcurrency, ...same } = checked;
   const merged = decodeGroupOptions({
@@ -48,15 +51,15 @@ export function toGroupOptions(
   return merged;
 }
 
-function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes }: GroupOptions): string | undefined {
+function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes }: LoggedOptions): string | undefined {
   if (kind === 'subscription' && overflow === 'reject') {
     return 'A subscription cannot reject messages published to its topic: its overflow is drop-oldest.';
   }
   return maxLength === 0 && maxBytes === 0 ? 'An overflow needs a maxLength or a maxBytes.' : undefined;
 }
 
-function fixedFault(kind: GroupKind, before: GroupOptions, after: GroupOptions): string | undefined {
-  const specs = Object.entries(groupOptions) as [keyof GroupOptions, OptionSpec][];
+function fixedFault(kind: GroupKind, before: LoggedOptions, after: LoggedOptions): string | undefined {
+  const specs = Object.entries(groupOptions) as [keyof LoggedOptions, OptionSpec][];
   const [changed] = specs.find(([name, { fixed }]) => fixed && before[name] !== after[name]) ?? [];
   return changed && `${changed} cannot be changed. Create a new ${kind} instead.`;
 }
@@ -65,7 +68,7 @@ function fixedFault(kind: GroupKind, before: GroupOptions, after: GroupOptions):
  * Returns an error text if a subscription with several partitions sets `rate`, `maxLeased` or `fairBy`. Each partition
  * would enforce them separately, so they would not hold for the whole subscription.
  */
-function partitionsFault(partitions: number, options: GroupOptions): string | undefined {
+function partitionsFault(partitions: number, options: LoggedOptions): string | undefined {
   const name = (['rate', 'maxLeased', 'fairBy'] as const).find((one) => options[one] !== undefined);
   if (partitions <= 1 || name === undefined) return undefined;
   return `${name} needs a single partition, and this subscription reads ${partitions}. Use a queue, or a topic with one partition.`;

@@ -9,7 +9,7 @@ import { isJsonContent, isNestedDeeper } from '../../proto/json-text.ts';
 import { limits } from '../../proto/limits.ts';
 import { type DeliveryOptions, deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type * as api from './router.ts';
+import type * as api from './messages/message-types.ts';
 
 /** One invalid field, for example `messages/0/key` and "has more than 256 bytes". */
 export interface Issue {

@@ -6,7 +6,7 @@ import { maintenance } from '../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import type { OutgoingMessage } from './router.ts';
+import type { OutgoingMessage } from './messages/message-types.ts';
 import {
   ann,
   ben,

@@ -6,7 +6,7 @@ import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adap
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { Delivery, OutgoingMessage, Receipt, SettleRequest } from './router.ts';
+import type { Delivery, OutgoingMessage, Receipt, SettleRequest } from './messages/message-types.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };

@@ -5,19 +5,27 @@ import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { mustBeAllowed } from '../core/catalog/may.ts';
 import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { AddressGuard } from '../webhooks/address-guard.ts';
 import { RoutedClients } from './clients/routed-clients.ts';
+import type { ClusterView } from './cluster-view.ts';
 import { clusterView } from './cluster-view.ts';
 import { Directory } from './directory.ts';
 import { explainRoute } from './explain/explain-route.ts';
+import type { EventsView } from './gather-events.ts';
 import { type EventSources, gatherEvents } from './gather-events.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
 import { type GroupPatch, toGroupOptions } from './group-options.ts';
+import type { GroupCalls, SubscriptionCalls } from './group-types.ts';
 import { checkSend } from './input-checks.ts';
 import { listPage } from './listing.ts';
+import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
+import type { QueueView } from './lists/view-types.ts';
+import type { FeedQuery, FeedView } from './messages/feed-types.ts';
+import type { MessageStatus, OutgoingMessage, SendIdentity } from './messages/message-types.ts';
 import { MqttTopics } from './mqtt-topics.ts';
 import { Overview } from './overview.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
@@ -28,19 +36,19 @@ import type { Ends, EndsQuery } from './result-types.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import { RoutedSubscriptions } from './routed-subscriptions.ts';
 import { RoutedTopics } from './routed-topics.ts';
-import type * as api from './router.ts';
-import type { Actor } from './router.ts';
+import type { Router } from './router.ts';
 import { RoutedSchedules } from './schedules/routed-schedules.ts';
 import { sendMessages } from './send-messages.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 import { SharedSubscriptions } from './shared-subscriptions.ts';
 import { statistics } from './statistics.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
+import type { TopicCalls } from './topics/topic-types.ts';
 import { groupView, groupViews } from './views.ts';
 import { mustAllowWebhook } from './webhook-options.ts';
 
 /** The router of one node. It passes each call to the leaders of the partitions involved, on this node or another. */
-export class NodeRouter implements api.Router {
+export class NodeRouter implements Router {
   readonly #runtime: NodeRuntime;
   readonly #directory: Directory;
   readonly #storageKind: string;
@@ -49,11 +57,11 @@ export class NodeRouter implements api.Router {
   readonly clients: RoutedClients;
   readonly sessions: ClientSessions;
   readonly sharedSubscriptions: SharedSubscriptions;
-  readonly queues: api.GroupCalls;
-  readonly subscriptions: api.SubscriptionCalls;
-  readonly topics: api.TopicCalls;
-  readonly schedules: api.Router['schedules'];
-  readonly overview: api.OverviewCalls;
+  readonly queues: GroupCalls;
+  readonly subscriptions: SubscriptionCalls;
+  readonly topics: TopicCalls;
+  readonly schedules: Router['schedules'];
+  readonly overview: OverviewCalls;
 
   /** Creates the node's request router. `storageKind` is the store's URL scheme, shown in the cluster status. */
   constructor(runtime: NodeRuntime, storageKind: string, webhookGuard?: AddressGuard) {
@@ -79,7 +87,7 @@ export class NodeRouter implements api.Router {
     });
   }
 
-  async createQueue(actor: Actor, name: string, patch: GroupPatch): Promise<api.QueueView> {
+  async createQueue(actor: Actor, name: string, patch: GroupPatch): Promise<QueueView> {
     const directory = this.#directory;
     await directory.retryIfOutdated(() => directory.mustBeCreatable(actor, 'queue', name));
     const options = toGroupOptions('queue', patch);
@@ -89,15 +97,15 @@ export class NodeRouter implements api.Router {
     return (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, []);
   }
 
-  getQueue(actor: Actor, name: string): Promise<api.QueueView> {
+  getQueue(actor: Actor, name: string): Promise<QueueView> {
     return this.#directory.view(actor, 'queue', name, (records) => groupViews(this.#directory.ports, records, true));
   }
 
-  listQueues(actor: Actor, query: api.ListRequest): Promise<api.ListPage<api.QueueView>> {
+  listQueues(actor: Actor, query: ListRequest): Promise<ListPage<QueueView>> {
     return listPage(this.#directory, actor, 'queue', query);
   }
 
-  async updateQueue(actor: Actor, name: string, patch: GroupPatch): Promise<api.QueueView> {
+  async updateQueue(actor: Actor, name: string, patch: GroupPatch): Promise<QueueView> {
     const record = await this.#directory.alter(actor, 'alter', 'queue', name, (before) =>
       optionsUpdate(this.#directory, actor, before, patch),
     );
@@ -112,7 +120,7 @@ export class NodeRouter implements api.Router {
     );
   }
 
-  async send(actor: Actor, messages: readonly api.OutgoingMessage[], identity: api.SendIdentity = {}) {
+  async send(actor: Actor, messages: readonly OutgoingMessage[], identity: SendIdentity = {}) {
     this.#directory.mustServe();
     const { featureLevel } = this.#runtime;
     const checked = checkSend(messages, identity, this.#runtime.now);
@@ -127,7 +135,7 @@ export class NodeRouter implements api.Router {
     return sendMessages(this.#directory, actor, checked, identity);
   }
 
-  async messageStatus(actor: Actor, id: string, { history = false } = {}): Promise<api.MessageStatus> {
+  async messageStatus(actor: Actor, id: string, { history = false } = {}): Promise<MessageStatus> {
     this.#directory.mustServe();
     return messageStatus(this.#directory, actor, id, history);
   }
@@ -140,19 +148,19 @@ export class NodeRouter implements api.Router {
     return explainRoute(this.#directory, this, actor, query);
   }
 
-  async stats(actor: Actor, query: api.StatsQuery, signal: AbortSignal): Promise<api.StatsView> {
+  async stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView> {
     this.#directory.mustServe();
     return statistics(this.#directory, actor, query, signal);
   }
 
-  async feed(actor: Actor, query: api.FeedQuery, signal: AbortSignal): Promise<api.FeedView> {
+  async feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
     this.#directory.mustServe();
     const { name: own, after, membership } = this.#runtime;
     const others = membership.isAlone ? undefined : [...membership.nodes.keys()].filter((node) => node !== own);
     const ask: FeedNodes['ask'] = async (node, query, signal) => {
       if (node === own) return pollFeed(this.#directory, actor, query, signal);
       const call = { type: 'feed', actor: plainActor(actor), query } as const;
-      return (await membership.calls.ask(node, call, signal)) as api.FeedView;
+      return (await membership.calls.ask(node, call, signal)) as FeedView;
     };
     const view = await gatherFeed({ own, others, ask, after }, query, signal);
     // The other nodes only know the rights that the actor had when the call began.
@@ -160,7 +168,7 @@ export class NodeRouter implements api.Router {
     return view;
   }
 
-  async cluster(_actor: Actor): Promise<api.ClusterView> {
+  async cluster(_actor: Actor): Promise<ClusterView> {
     const { cluster, membership, description } = this.#runtime;
     const described = await membership.describe(description);
     const stats = this.#runtime.storageStats;
@@ -169,7 +177,7 @@ export class NodeRouter implements api.Router {
     return { id: cluster.id, ...clusterView(described, cluster.partitions), storage };
   }
 
-  async events(actor: Actor, cursor: string | undefined): Promise<api.EventsView> {
+  async events(actor: Actor, cursor: string | undefined): Promise<EventsView> {
     mustBeAllowed(actor, 'manageNodes');
     const { name, events, membership } = this.#runtime;
     const ask: EventSources['ask'] = async (node, position) =>

@@ -5,8 +5,8 @@ import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { NamedRecords } from '../core/catalog/named-records.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
+import type { OutgoingMessage, Receipt } from './messages/message-types.ts';
 import { NodeRouter } from './node-router.ts';
-import type { OutgoingMessage, Receipt } from './router.ts';
 import { override } from './test/override.ts';
 
 const ann = { user: 'ann', admin: false };

@@ -4,11 +4,13 @@ import type { Reason } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { mayShare } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { may } from '../core/catalog/may.ts';
 import type { Directory, Kind } from './directory.ts';
 import { invalidField } from './input-checks.ts';
 import { listPage } from './listing.ts';
-import type { Actor, ListPage, ListRequest, OverviewCalls, ViewsByKind } from './router.ts';
+import type { ListPage, ListRequest, OverviewCalls } from './lists/list-types.ts';
+import type { ViewsByKind } from './lists/view-types.ts';
 import { Survey } from './survey.ts';
 import { diagnosedViews, isAllowed } from './views.ts';
 

@@ -2,6 +2,7 @@ import { partitionOfQueue } from '../../proto/partition-hash.ts';
 import type { PeerAnswer, PeerCall } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { placesOf } from '../core/routing/place.ts';
@@ -10,7 +11,6 @@ import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { QueueRunner, Requests } from '../runtime/partition/partition-runner.ts';
 import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
 import type { AnswerOf, PartitionQuery } from '../runtime/queries/partition-query.ts';
-import type { Actor } from './router.ts';
 
 /**
  * Sends requests and queries to a partition's leader. They are plain data, so the leader may be on another node.

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { FeedQuery, FeedView } from './router.ts';
+import type { FeedQuery, FeedView } from './messages/feed-types.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };

@@ -5,8 +5,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import { CapriciousStorage } from '../runtime/test/capricious-storage.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
+import type { OutgoingMessage } from './messages/message-types.ts';
 import { NodeRouter } from './node-router.ts';
-import type { OutgoingMessage } from './router.ts';
 import { override } from './test/override.ts';
 
 const ann = { user: 'ann', admin: false };

@@ -5,7 +5,7 @@ import type { IEntry, IRetry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
-import type { Action } from '../core/catalog/may.ts';
+import type { Action, Actor } from '../core/catalog/may.ts';
 import { formatLease, parseLease } from '../core/dispatch/lease-token.ts';
 import { retryPauseMs } from '../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../core/dispatch/sip-hash.ts';
@@ -14,12 +14,21 @@ import type { SettleAction, SettleItem } from '../core/partition/partition-input
 import { parseMessageId } from '../core/routing/message-id.ts';
 import type { Directory, Target } from './directory.ts';
 import { type GroupPatch, toGroupOptions } from './group-options.ts';
+import type { GroupCalls, PurgeScope } from './group-types.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
+import type { SearchedPage } from './lists/list-types.ts';
+import type { ConsumerView } from './lists/view-types.ts';
+import type {
+  BrowsedMessage,
+  BrowseMessages,
+  Delivery,
+  ReceiveRequest,
+  SettleRequest,
+  SettleResult,
+} from './messages/message-types.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { browseMessages, storedMessage } from './read-messages.ts';
 import { type Granted, receiveMessages } from './receive-messages.ts';
-import type * as api from './router.ts';
-import type { Actor } from './router.ts';
 import { refusal } from './send-messages.ts';
 import { resultAcks } from './store-results.ts';
 import { consumerViews } from './views.ts';
@@ -32,7 +41,7 @@ const releaseRetryMs = 50;
 const releaseTimeoutMs = 3_000;
 
 /** The calls that queues and subscriptions have in common. */
-export class RoutedGroups implements api.GroupCalls {
+export class RoutedGroups implements GroupCalls {
   readonly #directory: Directory;
   readonly #kind: GroupKind;
   readonly #leaseKey: SipKey;
@@ -45,11 +54,11 @@ export class RoutedGroups implements api.GroupCalls {
     this.#leaseKey = leaseKeyOf(directory.runtime.cluster.leaseSecret);
   }
 
-  async receive(actor: Actor, name: string, request: api.ReceiveRequest, signal: AbortSignal) {
+  async receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal) {
     const consumer = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
     const turn = ++this.#turn;
     const { after } = this.#directory.runtime;
-    return this.#use(actor, 'receive', name, async (target): Promise<readonly api.Delivery[]> => {
+    return this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
       const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
       const granted = await receiveMessages(target, consumer, { signal, turn, after, giveBack });
       const lostRight = granted.length === 0 ? undefined : this.#lostRight(actor, name);
@@ -63,14 +72,14 @@ export class RoutedGroups implements api.GroupCalls {
     });
   }
 
-  async settle(actor: Actor, name: string, request: api.SettleRequest): Promise<readonly api.SettleResult[]> {
+  async settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]> {
     const checked = checkSettle(request);
     const { ackWithResult = [] } = checked;
     const withResults = ackWithResult.length === 0 ? [] : await resultAcks(this.#directory, this.#kind, ackWithResult);
     return this.#use(actor, 'settle', name, (target) => this.#settle(actor, target, actionsOf(checked, withResults)));
   }
 
-  browse(actor: Actor, name: string, query: api.BrowseMessages): Promise<api.SearchedPage<api.BrowsedMessage>> {
+  browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>> {
     return this.#use(actor, 'browse', name, (target) => browseMessages(target, query));
   }
 
@@ -106,7 +115,7 @@ export class RoutedGroups implements api.GroupCalls {
     });
   }
 
-  purge(actor: Actor, name: string, scope: api.PurgeScope = 'waiting'): Promise<{ dropped: number }> {
+  purge(actor: Actor, name: string, scope: PurgeScope = 'waiting'): Promise<{ dropped: number }> {
     return this.#use(actor, 'purge', name, async (target) => {
       checkFields(PurgeRequest, { scope });
       const request = { type: 'purge', group: target.record.id, scope, by: actor.user } as const;
@@ -114,7 +123,7 @@ export class RoutedGroups implements api.GroupCalls {
     });
   }
 
-  consumers(actor: Actor, name: string): Promise<readonly api.ConsumerView[]> {
+  consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]> {
     return this.#use(actor, 'see', name, async (target) =>
       consumerViews(await target.askAll((port) => port.query({ type: 'consumers', group: target.record.id }))),
     );
@@ -154,7 +163,7 @@ export class RoutedGroups implements api.GroupCalls {
     }
   }
 
-  async #settle({ user }: Actor, target: Target, actions: Iterable<LeaseAction>): Promise<api.SettleResult[]> {
+  async #settle({ user }: Actor, target: Target, actions: Iterable<LeaseAction>): Promise<SettleResult[]> {
     const batches = new Map<PartitionPort, { items: SettleItem[]; indexes: number[] }>();
     let count = 0;
     for (const [lease, action] of actions) {
@@ -167,7 +176,7 @@ export class RoutedGroups implements api.GroupCalls {
       items.push({ claim: known && token.claim, action });
       indexes.push(count++);
     }
-    const results = new Array<api.SettleResult>(count);
+    const results = new Array<SettleResult>(count);
     const settling = Array.from(batches, async ([port, { items, indexes }]) => {
       const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user });
       for (const [at, outcome] of expectReply('settled', reply).outcomes.entries()) {
@@ -178,12 +187,12 @@ export class RoutedGroups implements api.GroupCalls {
     return results;
   }
 
-  #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted, options: IRetry): api.Delivery {
+  #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted, options: IRetry): Delivery {
     // The fields are set one by one, because `Object.assign` took as long as the MAC of the lease.
     const delivery = storedMessage(partition, lease.offset, {
       timestamp: publishedAt,
       message,
-    }) as Writable<api.Delivery>;
+    }) as Writable<Delivery>;
     delivery.lease = formatLease(this.#leaseKey, partition, lease);
     delivery.attempt = lease.attempt;
     delivery.leaseUntil = lease.deadline;
@@ -195,7 +204,7 @@ export class RoutedGroups implements api.GroupCalls {
 
 type LeaseAction = readonly [lease: string, action: SettleAction];
 
-function* actionsOf(request: api.SettleRequest, withResults: readonly LeaseAction[]): Generator<LeaseAction> {
+function* actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]): Generator<LeaseAction> {
   for (const lease of request.ack) yield [lease, { kind: 'ack' }];
   for (const { lease, ...nack } of request.nack) yield [lease, { ...nack, kind: 'nack' }];
   for (const { lease, reason } of request.reject) yield [lease, { kind: 'reject', reason }];

@@ -4,22 +4,24 @@ import { BrokerError } from '../core/broker-error.ts';
 import { allowed, isShownTo, mayReadAll, privateTopicOf } from '../core/catalog/allowed.ts';
 import type { SubscriptionStart as LoggedStart } from '../core/catalog/catalog-record.ts';
 import { fillOf } from '../core/catalog/definition-changes.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Directory } from './directory.ts';
 import { type GroupPatch, toGroupOptions } from './group-options.ts';
+import type { SeekResult, SubscriptionCalls } from './group-types.ts';
 import { listPage } from './listing.ts';
+import type { ListPage, ListRequest } from './lists/list-types.ts';
+import type { SubscriptionStart, SubscriptionView } from './lists/view-types.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
-import type * as api from './router.ts';
-import type { Actor, SubscriptionStart } from './router.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
 import { groupViews, sumFields } from './views.ts';
 import { mustAllowWebhook } from './webhook-options.ts';
 
 const kind = 'subscription';
 
-export class RoutedSubscriptions extends RoutedGroups implements api.SubscriptionCalls {
+export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCalls {
   readonly #directory: Directory;
   readonly #automatic: AutomaticTopics;
 
@@ -29,7 +31,7 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
     this.#automatic = automatic;
   }
 
-  async put(actor: Actor, name: string, reading: Parameters<api.SubscriptionCalls['put']>[2], options: GroupPatch) {
+  async put(actor: Actor, name: string, reading: Parameters<SubscriptionCalls['put']>[2], options: GroupPatch) {
     const directory = this.#directory;
     directory.mustServe();
     const levels = typeof reading?.filter === 'string' ? parseFilter(reading.filter) : undefined;
@@ -46,23 +48,23 @@ export class RoutedSubscriptions extends RoutedGroups implements api.Subscriptio
     throw new BrokerError('subscription_exists', isShownTo(directory.catalog, actor)(existing) ? { detail } : {});
   }
 
-  get(actor: Actor, name: string): Promise<api.SubscriptionView> {
+  get(actor: Actor, name: string): Promise<SubscriptionView> {
     const { ports } = this.#directory;
     return this.#directory.view(actor, kind, name, (records) => groupViews(ports, records, true));
   }
 
-  list(actor: Actor, query: api.ListRequest): Promise<api.ListPage<api.SubscriptionView>> {
+  list(actor: Actor, query: ListRequest): Promise<ListPage<SubscriptionView>> {
     return listPage(this.#directory, actor, kind, query);
   }
 
-  async update(actor: Actor, name: string, options: GroupPatch): Promise<api.SubscriptionView> {
+  async update(actor: Actor, name: string, options: GroupPatch): Promise<SubscriptionView> {
     const record = await this.#directory.alter(actor, 'alter', kind, name, (before) =>
       optionsUpdate(this.#directory, actor, before, this.#inheritPrivacy(before.filter, options)),
     );
     return (await groupViews(this.#directory.ports, [record]))[0]!;
   }
 
-  seek(actor: Actor, name: string, to: SubscriptionStart): Promise<api.SeekResult> {
+  seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult> {
     return this.#directory.use(actor, 'seek', kind, name, async (target) => {
       const start = parseStart(to, this.#directory.runtime);
       const ports = target.ports.filter((port) => seekPosition(start, port) !== undefined);

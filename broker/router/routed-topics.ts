@@ -1,17 +1,20 @@
 import { CreateTopic, TopicOptionsPatch } from '../../proto/http/topics.ts';
+import type { TopicOptions } from '../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { isShownTo } from '../core/catalog/allowed.ts';
 import type { TopicRecord } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import type { Directory } from './directory.ts';
 import { checkFields } from './input-checks.ts';
 import { listPage } from './listing.ts';
+import type { ListPage, ListRequest, Page, SearchedPage } from './lists/list-types.ts';
+import type { TopicView } from './lists/view-types.ts';
 import { readTopic } from './read-messages.ts';
-import type * as api from './router.ts';
-import type { Actor } from './router.ts';
 import { removeSharesOf } from './shared-subscriptions.ts';
 import { topicUpdate } from './topics/automatic-topics.ts';
 import { readRetained } from './topics/read-retained.ts';
+import type * as api from './topics/topic-types.ts';
 import { topicView, topicViews } from './views.ts';
 
 export class RoutedTopics implements api.TopicCalls {
@@ -21,7 +24,7 @@ export class RoutedTopics implements api.TopicCalls {
     this.#directory = directory;
   }
 
-  async create(actor: Actor, name: string, given: api.CreateTopic = {}): Promise<api.TopicView> {
+  async create(actor: Actor, name: string, given: api.CreateTopic = {}): Promise<TopicView> {
     const directory = this.#directory;
     await directory.retryIfOutdated(() => directory.mustBeCreatable(actor, 'topic', name));
     checkFields(CreateTopic, { ...given, name });
@@ -34,15 +37,15 @@ export class RoutedTopics implements api.TopicCalls {
     return (await directory.viewCreated(record, topicViews)) ?? topicView(directory.ports, record, []);
   }
 
-  get(actor: Actor, name: string): Promise<api.TopicView> {
+  get(actor: Actor, name: string): Promise<TopicView> {
     return this.#directory.view(actor, 'topic', name, (records) => topicViews(this.#directory.ports, records));
   }
 
-  list(actor: Actor, query: api.ListRequest): Promise<api.ListPage<api.TopicView>> {
+  list(actor: Actor, query: ListRequest): Promise<ListPage<TopicView>> {
     return listPage(this.#directory, actor, 'topic', query);
   }
 
-  async update(actor: Actor, name: string, patch: Partial<Omit<api.TopicOptions, 'private'>>): Promise<api.TopicView> {
+  async update(actor: Actor, name: string, patch: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView> {
     const record = await this.#directory.alter(actor, 'alter', 'topic', name, (before) =>
       topicUpdate(before, actor.user, { ...before.options, ...checkFields(TopicOptionsPatch, patch) }),
     );
@@ -67,21 +70,16 @@ export class RoutedTopics implements api.TopicCalls {
     });
   }
 
-  read(actor: Actor, name: string, query: api.ReadTopic): Promise<api.SearchedPage<api.TopicMessage>> {
+  read(actor: Actor, name: string, query: api.ReadTopic): Promise<SearchedPage<api.TopicMessage>> {
     return this.#directory.use(actor, 'browse', 'topic', name, (target) => readTopic(target, query));
   }
 
-  latest(actor: Actor, query: api.ReadRetained): Promise<api.Page<api.TopicMessage>> {
+  latest(actor: Actor, query: api.ReadRetained): Promise<Page<api.TopicMessage>> {
     return readRetained(this.#directory, actor, query);
   }
 
   /** Creates a topic. If an MQTT client has already auto-created it, `owner` takes that topic over. */
-  async #createOrAdopt(
-    owner: string,
-    name: string,
-    partitions: number,
-    options: api.TopicOptions,
-  ): Promise<TopicRecord> {
+  async #createOrAdopt(owner: string, name: string, partitions: number, options: TopicOptions): Promise<TopicRecord> {
     const directory = this.#directory;
     for (let attempt = 0; attempt < 3; attempt++) {
       const existing = directory.catalog.topics.get(name);

@@ -5,8 +5,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { PublishMessage } from '../core/partition/partition-input.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { Directory } from './directory.ts';
+import type { OutgoingMessage, SendResult } from './messages/message-types.ts';
 import { NodeRouter } from './node-router.ts';
-import type { OutgoingMessage, SendResult } from './router.ts';
 import { sendMessages } from './send-messages.ts';
 import { override } from './test/override.ts';
 

@@ -3,10 +3,11 @@ import { limits } from '../../proto/limits.ts';
 import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { anyLevels, coreFilters } from '../core/routing/filter.ts';
 import type { Directory } from './directory.ts';
+import type { SubscriptionCalls } from './group-types.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
-import type { Actor, SubscriptionCalls } from './router.ts';
 
 /** The subscription behind a `$share/group/filter`, as one member uses it. */
 export interface SharedSubscription {

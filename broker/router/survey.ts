@@ -10,8 +10,8 @@ import type {
   TrafficSpan,
 } from '../runtime/queries/partition-query.ts';
 import type { Directory } from './directory.ts';
+import type { GroupView } from './lists/view-types.ts';
 import type { PartitionPort } from './partition-ports.ts';
-import type { GroupView } from './router.ts';
 
 /** A leader that does not answer within this time counts as missing. */
 const answerMs = 3_000;

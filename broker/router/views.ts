@@ -1,10 +1,12 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
 
 import type { Action } from '../../proto/access-table.ts';
+import type { GroupOptions } from '../../proto/options.ts';
 import { verdict } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
 import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import type { GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
 import type {
   Answers,
@@ -15,8 +17,8 @@ import type {
   TrafficSpan,
 } from '../runtime/queries/partition-query.ts';
 import type { Directory } from './directory.ts';
+import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './lists/view-types.ts';
 import type { PartitionPorts } from './partition-ports.ts';
-import type { Actor, ConsumerView, GroupOptions, SubscriptionStart, TopicView, ViewsByKind } from './router.ts';
 import type { Survey } from './survey.ts';
 import { shownWebhook } from './webhook-options.ts';
 

@@ -1,14 +1,15 @@
 // Checks the webhook options of queues and subscriptions. The log stores them together, as one field.
 import { limits } from '../../proto/limits.ts';
+import type { GroupOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GroupRecord, groupOf } from '../core/catalog/catalog-record.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { concurrencyOf, type Webhook } from '../core/group/group-options.ts';
 import { parseSecrets } from '../webhooks/signature.ts';
 import type { Directory } from './directory.ts';
 import { invalidField } from './input-checks.ts';
-import type { Actor, GroupOptions } from './router.ts';
 
 type WebhookPatch = { readonly [K in 'webhook' | 'webhookSecret' | 'webhookConcurrency']: GroupOptions[K] };
 

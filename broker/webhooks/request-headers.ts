@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
-import type { Delivery } from '../router/router.ts';
+import type { Delivery } from '../router/messages/message-types.ts';
 import { signatureHeaders } from './signature.ts';
 
 /** Builds the headers of the request that pushes a message. Text from the sender is percent-encoded. */

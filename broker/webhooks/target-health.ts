@@ -1,5 +1,5 @@
 // Decides what an answer means for the message and for the target. docs/webhooks.md has the rules as a table.
-import type { Delivery, SettleRequest } from '../router/router.ts';
+import type { Delivery, SettleRequest } from '../router/messages/message-types.ts';
 import type { Answer } from './webhook-client.ts';
 
 /** Statuses that blame the message. The target works. */

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import Fastify, { type FastifyInstance } from 'fastify';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Delivery } from '../../router/router.ts';
+import type { Delivery } from '../../router/messages/message-types.ts';
 import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
 import { accessToken, alice, type RouterScript, scriptedRouter } from '../../test/rig/with-http-edge.ts';
 import { buildApp } from './app.ts';

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FeedQuery, FeedView, Router } from '../../router/router.ts';
+import type { FeedQuery, FeedView } from '../../router/messages/feed-types.ts';
+import type { Router } from '../../router/router.ts';
 import type { Answer, Call } from '../../test/rig/call-app.ts';
 import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 import { alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Delivery, SettleRequest } from '../../router/router.ts';
+import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { accessToken, alice, type RouterScript, scriptedRouter } from '../../test/rig/with-http-edge.ts';

@@ -3,7 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { nameMatcher } from '../../../proto/name-matcher.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { invalidField } from '../../router/input-checks.ts';
-import type { ListPage, ListRequest } from '../../router/router.ts';
+import type { ListPage, ListRequest } from '../../router/lists/list-types.ts';
 import { withInstants } from './instant.ts';
 
 /** Converts the query string of a REST list request into filter and paging options. `owner=me` means the caller. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/router.ts';
+import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';
 import { browsePageJson, deliveriesJson, messageStatusJson } from './message-json.ts';
 
 const instant = fc.integer({ min: 0, max: Date.UTC(2100, 0, 1) });

@@ -1,6 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { isJsonContent } from '../../../proto/json-text.ts';
-import type * as api from '../../router/router.ts';
+import type { SearchedPage } from '../../router/lists/list-types.ts';
+import type { FeedMessage, FeedView } from '../../router/messages/feed-types.ts';
+import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';
+import type { TopicMessage } from '../../router/topics/topic-types.ts';
 import { instantFormatter, withInstants } from './instant.ts';
 
 // Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes are copied into the
@@ -21,7 +24,7 @@ class JsonChunks {
   #text = '';
 
   /** `messages` are used to estimate the size of the response. */
-  constructor(messages: readonly api.StoredMessage[]) {
+  constructor(messages: readonly StoredMessage[]) {
     this.#buffer = Buffer.allocUnsafe(messages.reduce((sum, { payload }) => sum + payload.length + 300, 1024));
   }
 
@@ -74,7 +77,7 @@ const publishedByField = keepingLast((user: string) => `,"publishedBy":${quote(u
 const contentTypeField = keepingLast((type: string) => `,"contentType":${quote(type)}`);
 const leaseUntilField = keepingLast((ms: number) => `,"leaseUntil":"${leaseInstant(ms)}"`);
 
-function headersJson(headers: api.StoredMessage['headers']): string {
+function headersJson(headers: StoredMessage['headers']): string {
   let text = '';
   for (const { name, value } of headers) text += `${text === '' ? '' : ','}${quote(name)}:${quote(value)}`;
   return `{${text}}`;
@@ -87,7 +90,7 @@ const asBase64 = (bytes: Uint8Array): string =>
 type AsText = boolean | undefined;
 
 /** Writes one message as a JSON object. `more` holds further fields, each with a leading comma. */
-function writeMessage(out: JsonChunks, message: api.StoredMessage, asText: AsText, more: string): void {
+function writeMessage(out: JsonChunks, message: StoredMessage, asText: AsText, more: string): void {
   const { id, publishedAt, publishedBy, contentType } = message;
   out.write(
     `{"id":"${id}${publishedAtField(publishedAt)}${publishedByField(publishedBy)}${contentTypeField(contentType)}`,
@@ -119,7 +122,7 @@ function optionalFields(fields: Readonly<Record<string, string | number | undefi
 }
 
 /** Serialises `{ messages: […] }`. `fieldsOf` adds fields to each message, and `pageFields` to the page. */
-function pageJson<M extends api.StoredMessage>(
+function pageJson<M extends StoredMessage>(
   messages: readonly M[],
   asText: AsText,
   fieldsOf: (message: M) => string,
@@ -135,26 +138,26 @@ function pageJson<M extends api.StoredMessage>(
   return out.join();
 }
 
-function deliveryFields({ lease, attempt, leaseUntil, isAlone, retryPauseMs }: api.Delivery): string {
+function deliveryFields({ lease, attempt, leaseUntil, isAlone, retryPauseMs }: Delivery): string {
   const alone = isAlone ? ',"alone":true' : '';
   const pause = retryPauseMs ? `,"retryPauseMs":${retryPauseMs}` : '';
   return `,"lease":"${lease}","attempt":${attempt}${leaseUntilField(leaseUntil)}${alone}${pause}`;
 }
 
-export function deliveriesJson(deliveries: readonly api.Delivery[], asText?: AsText): Buffer {
+export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText): Buffer {
   return pageJson(deliveries, asText, deliveryFields);
 }
 
-export function deliveryEvent(delivery: api.Delivery, asText?: AsText): Buffer {
+export function deliveryEvent(delivery: Delivery, asText?: AsText): Buffer {
   return messageEvent(delivery.id, delivery, asText, deliveryFields(delivery));
 }
 
-export function feedEvent(id: string, message: api.FeedMessage, asText?: AsText): Buffer {
+export function feedEvent(id: string, message: FeedMessage, asText?: AsText): Buffer {
   return messageEvent(id, message, asText, feedFields(message));
 }
 
 /** Serialises a message as a server-sent event. Its data must stay on one line. */
-function messageEvent(id: string, message: api.StoredMessage, asText: AsText, more: string): Buffer {
+function messageEvent(id: string, message: StoredMessage, asText: AsText, more: string): Buffer {
   const out = new JsonChunks([message]);
   out.write(`id: ${id}\ndata: `);
   writeMessage(out, { ...message, payload: withoutLineBreaks(message) }, asText, more);
@@ -163,7 +166,7 @@ function messageEvent(id: string, message: api.StoredMessage, asText: AsText, mo
 }
 
 /** Replaces line breaks in a JSON payload by spaces. That is safe, because JSON has them only between tokens. */
-function withoutLineBreaks({ contentType, payload }: api.StoredMessage): Uint8Array {
+function withoutLineBreaks({ contentType, payload }: StoredMessage): Uint8Array {
   if (!isJsonContent(contentType) || !(payload.includes(lineFeed) || payload.includes(carriageReturn))) return payload;
   return payload.map((byte) => (byte === lineFeed || byte === carriageReturn ? space : byte));
 }
@@ -172,7 +175,7 @@ const lineFeed = 10;
 const carriageReturn = 13;
 const space = 32;
 
-export function browsePageJson({ items, looked, cursor }: api.SearchedPage<api.BrowsedMessage>, asText?: AsText) {
+export function browsePageJson({ items, looked, cursor }: SearchedPage<BrowsedMessage>, asText?: AsText) {
   const fieldsOf = ({
     state,
     attempts,
@@ -183,22 +186,22 @@ export function browsePageJson({ items, looked, cursor }: api.SearchedPage<api.B
     error,
     blocks,
     blockedBy,
-  }: api.BrowsedMessage) =>
+  }: BrowsedMessage) =>
     optionalFields(withInstants({ state, attempts, dueAt, leaseUntil, consumer, reason, error, blocks, blockedBy }));
   return pageJson(items, asText, fieldsOf, optionalFields({ looked, cursor }));
 }
 
-export function topicMessagesJson({ items, looked, cursor }: api.SearchedPage<api.TopicMessage>, asText?: AsText) {
+export function topicMessagesJson({ items, looked, cursor }: SearchedPage<TopicMessage>, asText?: AsText) {
   return pageJson(items, asText, ({ offset }) => `,"offset":${offset}`, optionalFields({ looked, cursor }));
 }
 
-const feedFields = ({ queue, dueAt }: api.FeedMessage): string => optionalFields(withInstants({ queue, dueAt }));
+const feedFields = ({ queue, dueAt }: FeedMessage): string => optionalFields(withInstants({ queue, dueAt }));
 
-export function feedPageJson({ messages, cursor, dropped, gap }: api.FeedView, asText?: AsText): Buffer {
+export function feedPageJson({ messages, cursor, dropped, gap }: FeedView, asText?: AsText): Buffer {
   return pageJson(messages, asText, feedFields, `${optionalFields({ cursor, dropped })}${gap ? ',"gap":true' : ''}`);
 }
 
-export function messageStatusJson(status: api.MessageStatus, asText?: AsText): Buffer {
+export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffer {
   const groups = status.groups.map((group) => ({ ...withInstants(group), events: group.events?.map(withInstants) }));
   const out = new JsonChunks([status]);
   writeMessage(out, status, asText, `,"groups":${JSON.stringify(groups)}`);

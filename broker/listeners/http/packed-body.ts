@@ -5,7 +5,7 @@ import { limits } from '../../../proto/limits.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { invalidField, payloadFault } from '../../router/input-checks.ts';
-import type { SendResult } from '../../router/router.ts';
+import type { SendResult } from '../../router/messages/message-types.ts';
 import { partBytesMax, readAny, readBody } from './request-body.ts';
 
 /** An item of a packed batch before the schema has checked it. */

@@ -1,6 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrowsedMessage, ClusterView, QueueView, SettleRequest } from '../../router/router.ts';
+import type { ClusterView } from '../../router/cluster-view.ts';
+import type { QueueView } from '../../router/lists/view-types.ts';
+import type { BrowsedMessage, SettleRequest } from '../../router/messages/message-types.ts';
 import { alice, type RouterScript, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const counts = { accepted: 3, ready: 1, leased: 0, scheduled: 0, acked: 2, dead: 0, expired: 0, dropped: 0 };

@@ -1,7 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { OutgoingMessage, Refusal, Router, SendIdentity, SendResult } from '../../router/router.ts';
+import type { OutgoingMessage, Refusal, SendIdentity, SendResult } from '../../router/messages/message-types.ts';
+import type { Router } from '../../router/router.ts';
 import { alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const path = '/v1/queues/orders/messages';

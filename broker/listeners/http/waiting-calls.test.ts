@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Delivery, ReceiveRequest, Router, SettleRequest } from '../../router/router.ts';
+import type { Delivery, ReceiveRequest, SettleRequest } from '../../router/messages/message-types.ts';
+import type { Router } from '../../router/router.ts';
 import { accessToken, alice, type Edge, type RouterScript, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const path = '/v1/queues/orders/receive';

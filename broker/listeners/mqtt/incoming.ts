@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage } from '../../router/mqtt-topics.ts';
-import type { SendResult } from '../../router/router.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';

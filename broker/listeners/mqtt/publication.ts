@@ -3,8 +3,8 @@ import { isUtf8 } from 'node:buffer';
 import { limits } from '../../../proto/limits.ts';
 import { nameOfAddress } from '../../../proto/mqtt-names.ts';
 import { contentFault } from '../../router/input-checks.ts';
+import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt-topics.ts';
-import type { StoredMessage } from '../../router/router.ts';
 import { isTopicName } from './packets/decode.ts';
 import { encodePublish } from './packets/encode.ts';
 import {

@@ -4,10 +4,10 @@ import * as assert from 'uvu/assert';
 import type { RouteExplanation } from '../../../proto/http/explain.ts';
 import { addressOfName } from '../../../proto/mqtt-names.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
+import type { Actor } from '../../core/catalog/may.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { admin, type MqttNode, testsOnOneNode } from '../../test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import type { Actor } from '../router.ts';
 import { withLimits } from '../test/mqtt-calls.ts';
 
 const onNode = testsOnOneNode({ store: 'memory:' });

@@ -1,12 +1,12 @@
 import type { IWill } from '../../../proto/log-messages.ts';
 import type { NewConnection } from '../../cluster/peer-network.ts';
+import type { Actor } from '../../core/catalog/may.ts';
 import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
 import { Batched } from '../../runtime/batched.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
 import type { MqttMessage, MqttTopics } from '../mqtt-topics.ts';
-import type { Actor } from '../router.ts';
 import { ignoreRefusal, retrying } from '../topics/retry.ts';
 import { ClientLog } from './client-log.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';

@@ -7,8 +7,8 @@ import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { InboxRead } from '../../runtime/queries/partition-query.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { storedMessage } from '../read-messages.ts';
-import type { TopicMessage } from '../router.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
+import type { TopicMessage } from '../topics/topic-types.ts';
 
 export interface SessionMessage extends TopicMessage {
   /** When a delayed message may be delivered, in ms since 1970. 0 for at once. */

@@ -1,8 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
+import type { Actor } from '../../core/catalog/may.ts';
 import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
+import type { StoredMessage } from '../messages/message-types.ts';
 import type { MqttMessage } from '../mqtt-topics.ts';
-import type { Actor, StoredMessage } from '../router.ts';
 
 export const ann = { user: 'ann', admin: false };
 export const ben = { user: 'ben', admin: false };

@@ -7,14 +7,15 @@ import {
   reservedTopic,
   topicOfMqttFilter,
 } from '../../../proto/mqtt-names.ts';
+import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { Answers } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
+import type { StoredMessage } from '../messages/message-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { storedMessage } from '../read-messages.ts';
-import type { Actor, StoredMessage } from '../router.ts';
 import { publicTopics, RetainedScan } from './read-retained.ts';
 import { pauseAfter, retrying } from './retry.ts';
 

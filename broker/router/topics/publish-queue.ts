@@ -4,8 +4,8 @@ import type { IMessage } from '../../../proto/log-messages.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
 import type { Directory } from '../directory.ts';
+import type { SendResult } from '../messages/message-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import type { SendResult } from '../router.ts';
 import { refusal, resultOf } from '../send-messages.ts';
 import { asBrokerError, isTemporary, pauseAfter } from './retry.ts';
 

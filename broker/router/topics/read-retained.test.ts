@@ -2,13 +2,14 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
+import type { Actor } from '../../core/catalog/may.ts';
 import { copyStore } from '../../offline/copy-store.ts';
 import { maintenance } from '../../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import type { Actor, OutgoingMessage } from '../router.ts';
+import type { OutgoingMessage } from '../messages/message-types.ts';
 import {
   ann,
   ben,

@@ -2,12 +2,14 @@ import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { mayReadAll } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
+import type { Page } from '../lists/list-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { messageOfRow } from '../read-messages.ts';
-import type { Actor, Page, ReadRetained, TopicMessage } from '../router.ts';
+import type { ReadRetained, TopicMessage } from './topic-types.ts';
 
 /** Where a page of retained messages starts. They are listed by partition, topic id and address. */
 interface Position {

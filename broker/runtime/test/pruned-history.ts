@@ -1,4 +1,4 @@
-import type { Delivery, SettleRequest } from '../../router/router.ts';
+import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import type { RuntimeRig } from './with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };

@@ -2,7 +2,8 @@ import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { buildApp } from '../../listeners/http/app.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
-import type { GroupCalls, Router } from '../../router/router.ts';
+import type { GroupCalls } from '../../router/group-types.ts';
+import type { Router } from '../../router/router.ts';
 import { type Call, callerOf } from './call-app.ts';
 import { unheardMetrics } from './unheard-metrics.ts';
 

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../../proto/log-messages.ts';
+import type { Delivery } from '../../router/messages/message-types.ts';
 import type { EndedMessage } from '../../router/result-types.ts';
-import type { Delivery } from '../../router/router.ts';
 import type { NaiveMessage, NaiveQueue } from './naive-queue.ts';
 import { Random } from './random.ts';
 import { Simulation } from './simulation.ts';

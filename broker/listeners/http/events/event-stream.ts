@@ -1,7 +1,8 @@
 import type { ServerResponse } from 'node:http';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
-import type { Delivery, GroupCalls, SettleRequest } from '../../../router/router.ts';
+import type { GroupCalls } from '../../../router/group-types.ts';
+import type { Delivery, SettleRequest } from '../../../router/messages/message-types.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { deliveryEvent } from '../message-json.ts';
 import { clientGone } from '../waiting-calls.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import type { Delivery } from '../../../router/router.ts';
+import type { Delivery } from '../../../router/messages/message-types.ts';
 
 export interface SentEvent {
   readonly id: string;

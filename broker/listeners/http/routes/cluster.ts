@@ -11,8 +11,8 @@ import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
 import { exact } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/partition-hash.ts';
+import type { ClusterView } from '../../../router/cluster-view.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import type { ClusterView } from '../../../router/router.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 

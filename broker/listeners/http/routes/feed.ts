@@ -5,7 +5,7 @@ import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import type { FeedOf } from '../../../router/router.ts';
+import type { FeedOf } from '../../../router/messages/feed-types.ts';
 import { apiExamples } from '../api-examples.ts';
 import { routesOf } from '../describe-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';

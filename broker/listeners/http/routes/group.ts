@@ -7,7 +7,7 @@ import { ConsumerList, PurgeRequest, PurgeResult, Verdict } from '../../../../pr
 import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { checkSettle } from '../../../router/input-checks.ts';
-import type * as api from '../../../router/router.ts';
+import type { SettleRequest, SettleResult } from '../../../router/messages/message-types.ts';
 import { apiExamples } from '../api-examples.ts';
 import { MessageId, routesOf } from '../describe-route.ts';
 import { streamHeaders } from '../events/event-format.ts';
@@ -200,7 +200,7 @@ function onUnsent({ raw }: FastifyReply, callback: () => void): void {
   raw.once('close', callback).once('finish', () => raw.off('close', callback));
 }
 
-function toSettleResults(request: api.SettleRequest, results: readonly api.SettleResult[]) {
+function toSettleResults(request: SettleRequest, results: readonly SettleResult[]) {
   const leases = leasesOf(request);
   return results.map((result, index) => {
     if ('error' in result) return { lease: leases[index], error: result.error };

@@ -14,7 +14,7 @@ import { deliveryOptionsOf } from '../../../../proto/options.ts';
 import { packedBatchType, receiptRunsType } from '../../../../proto/packed-batch.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { checkSendIdentity, contentTypeFault, issuesMax, MessageBatch } from '../../../router/input-checks.ts';
-import type { OutgoingMessage, SendResult } from '../../../router/router.ts';
+import type { OutgoingMessage, SendResult } from '../../../router/messages/message-types.ts';
 import { routesOf } from '../describe-route.ts';
 import { RefusedBatch } from '../error-responses.ts';
 import { toRuns } from '../packed-body.ts';

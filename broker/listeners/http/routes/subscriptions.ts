@@ -1,5 +1,5 @@
 import * as schemas from '../../../../proto/http/subscriptions.ts';
-import type { SubscriptionView } from '../../../router/router.ts';
+import type { SubscriptionView } from '../../../router/lists/view-types.ts';
 import { routesOf } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';

@@ -4,7 +4,7 @@ import * as schemas from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { hasImpossibleDay } from '../../../../proto/typed-time.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import type { ReadTopic } from '../../../router/router.ts';
+import type { ReadTopic } from '../../../router/topics/topic-types.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';

@@ -1,5 +1,9 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import type { Actor, BrowseState, GroupView, MessageStatus, Router } from '../../../router/router.ts';
+import type { Actor } from '../../../core/catalog/may.ts';
+import type { GroupView } from '../../../router/lists/view-types.ts';
+import type { MessageStatus } from '../../../router/messages/message-types.ts';
+import type { Router } from '../../../router/router.ts';
+import type { BrowseState } from '../../../runtime/queries/partition-query.ts';
 import { countsOf, intervalsNeeded, isHeld, isLive, liveIn, type NaiveQueue } from '../naive-queue.ts';
 import { codeOf, isTransient } from '../world.ts';
 import type { Audited } from './audited.ts';

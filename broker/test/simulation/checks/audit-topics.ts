@@ -1,5 +1,6 @@
 import { partitionsOfTopic } from '../../../../proto/partition-hash.ts';
-import type { MessageStatus, ReadTopic, TopicMessage } from '../../../router/router.ts';
+import type { MessageStatus } from '../../../router/messages/message-types.ts';
+import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { NaiveDefinition } from '../naive-catalog.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import { isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';

@@ -1,4 +1,4 @@
-import type { MessageStatus } from '../../../router/router.ts';
+import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { NaiveMessage } from '../naive-queue.ts';
 import type { Audited } from './audited.ts';
 

@@ -1,4 +1,4 @@
-import type { Delivery, SettleResult } from '../../../router/router.ts';
+import type { Delivery, SettleResult } from '../../../router/messages/message-types.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import { deadlineOf, isBlocked, isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';
 import { scheduledPayload } from '../naive-schedules.ts';

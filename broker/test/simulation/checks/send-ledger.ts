@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import type { SendResult } from '../../../router/router.ts';
+import type { SendResult } from '../../../router/messages/message-types.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import type { Anomaly, AnomalyClass } from './anomaly.ts';
 

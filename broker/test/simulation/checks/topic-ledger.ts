@@ -1,4 +1,5 @@
-import type { MessageStatus, TopicMessage } from '../../../router/router.ts';
+import type { MessageStatus } from '../../../router/messages/message-types.ts';
+import type { TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { NaiveCatalog } from '../naive-catalog.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import { isHeld } from '../naive-queue.ts';

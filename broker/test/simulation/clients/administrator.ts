@@ -1,4 +1,4 @@
-import type { GroupOptions } from '../../../router/router.ts';
+import type { GroupOptions } from '../../../../proto/options.ts';
 import type { Random } from '../random.ts';
 import { attempt, type Habits, type Participant, pause, type World } from '../world.ts';
 import { GroupChores } from './group-chores.ts';

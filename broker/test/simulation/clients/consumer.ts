@@ -1,4 +1,4 @@
-import type { Delivery, SettleRequest } from '../../../router/router.ts';
+import type { Delivery, SettleRequest } from '../../../router/messages/message-types.ts';
 import type { Random } from '../random.ts';
 import {
   AnswerLost,

@@ -1,8 +1,8 @@
 import type { AckStep, Source } from '../../../listeners/mqtt/outbox.ts';
 import type { Publication, Sending } from '../../../listeners/mqtt/publication.ts';
 import { SessionPump } from '../../../listeners/mqtt/session-pump.ts';
+import type { StoredMessage } from '../../../router/messages/message-types.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
-import type { StoredMessage } from '../../../router/router.ts';
 import type { ClientSession } from '../../../router/sessions/client-session.ts';
 import type { Attachment } from '../../../router/sessions/client-sessions.ts';
 import { placeOf } from '../checks/send-ledger.ts';

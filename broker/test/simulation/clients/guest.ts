@@ -1,5 +1,6 @@
 import { KnownUser } from '../../../auth/known-user.ts';
-import type { Actor, Router } from '../../../router/router.ts';
+import type { Actor } from '../../../core/catalog/may.ts';
+import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { NaiveRights } from '../naive-rights.ts';
 import type { Random } from '../random.ts';

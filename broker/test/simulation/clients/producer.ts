@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import type { OutgoingMessage, SendIdentity, SendResult } from '../../../router/router.ts';
+import type { OutgoingMessage, SendIdentity, SendResult } from '../../../router/messages/message-types.ts';
 import type { Random } from '../random.ts';
 import {
   AnswerLost,

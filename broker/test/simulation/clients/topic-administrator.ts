@@ -1,5 +1,7 @@
 import { CreateTopic, TopicOptionsPatch } from '../../../../proto/http/topics.ts';
-import type { GroupOptions, ReadTopic, SubscriptionStart, TopicMessage } from '../../../router/router.ts';
+import type { GroupOptions } from '../../../../proto/options.ts';
+import type { SubscriptionStart } from '../../../router/lists/view-types.ts';
+import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { Random } from '../random.ts';
 import { attempt, type Habits, type Participant, pause, type World } from '../world.ts';
 import { levels, type TopicPlan } from './aims.ts';

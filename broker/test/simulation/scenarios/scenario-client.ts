@@ -1,4 +1,10 @@
-import type { OutgoingMessage, Router, SendIdentity, SendResult, SettleResult } from '../../../router/router.ts';
+import type {
+  OutgoingMessage,
+  SendIdentity,
+  SendResult,
+  SettleResult,
+} from '../../../router/messages/message-types.ts';
+import type { Router } from '../../../router/router.ts';
 import { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { Simulation } from '../simulation.ts';

@@ -1,0 +1,62 @@
+import type { GroupOptions } from '../../proto/options.ts';
+import type { Actor } from '../core/catalog/may.ts';
+import type { ListPage, ListRequest, SearchedPage } from './lists/list-types.ts';
+import type { ConsumerView, SubscriptionStart, SubscriptionView } from './lists/view-types.ts';
+import type {
+  BrowsedMessage,
+  BrowseMessages,
+  Delivery,
+  ReceiveRequest,
+  SettleRequest,
+  SettleResult,
+} from './messages/message-types.ts';
+
+export type PurgeScope = 'waiting' | 'dead' | 'all';
+
+/** The calls that queues and subscriptions have in common. */
+export interface GroupCalls {
+  /**
+   * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns none if `signal`
+   * aborts. Release messages that you cannot pass on, so that no delivery attempt is counted.
+   */
+  receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal): Promise<readonly Delivery[]>;
+  /** Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend, release. */
+  settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]>;
+  browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>>;
+  deleteMessage(actor: Actor, name: string, id: string): Promise<void>;
+  /** Makes dead letters ready again: all of them if `ids` is undefined. */
+  redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<{ redriven: number }>;
+  purge(actor: Actor, name: string, scope: PurgeScope): Promise<{ dropped: number }>;
+  consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]>;
+  /** Pauses or resumes delivery. */
+  pause(actor: Actor, name: string, paused: boolean): Promise<void>;
+}
+
+export interface SeekResult {
+  readonly dropped: number;
+  readonly again: number;
+  readonly seeking: boolean;
+}
+
+export interface SubscriptionCalls extends GroupCalls {
+  /**
+   * Creates a subscription. If one exists with the same filter and start, changes its options and sets `isNew` to
+   * false.
+   */
+  put(
+    actor: Actor,
+    name: string,
+    reading: { readonly filter: string; readonly start?: SubscriptionStart },
+    options: Partial<GroupOptions>,
+  ): Promise<{ readonly isNew: boolean; readonly view: SubscriptionView }>;
+  get(actor: Actor, name: string): Promise<SubscriptionView>;
+  list(actor: Actor, query: ListRequest): Promise<ListPage<SubscriptionView>>;
+  update(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<SubscriptionView>;
+  /**
+   * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are delivered again if
+   * the topic retains them. `seeking` in the result means that the seek continues as consumers catch up.
+   */
+  seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult>;
+  /** Deletes a subscription and drops its messages. */
+  delete(actor: Actor, name: string): Promise<void>;
+}

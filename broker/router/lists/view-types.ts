@@ -1,0 +1,76 @@
+import type { Traffic } from '../../../proto/http/shared.ts';
+import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
+import type { Reason } from '../../../proto/verdict.ts';
+import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
+
+export interface GroupView {
+  readonly name: string;
+  readonly id: number;
+  readonly owner: string;
+  readonly createdAt: number;
+  readonly options: GroupOptions;
+  readonly counts: GroupCounts;
+  /** Bytes of the messages that are not settled. */
+  readonly bytes: number;
+  readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };
+  readonly consumers: number;
+  /** Delivery is paused. Sending and settling still work. */
+  readonly paused: boolean;
+  /** `true` while the newest settings of the queue or subscription have not reached all of its partitions. */
+  readonly pending: boolean;
+  /** When the oldest unsettled message was published. Lists of queues or subscriptions include it only on request. */
+  readonly oldestAt?: number | undefined;
+}
+
+export interface QueueView extends GroupView {
+  readonly partition: number;
+}
+
+/**
+ * Where a subscription starts: at new messages, at the oldest retained one, at a time (ms) or at an offset per
+ * partition.
+ */
+export type SubscriptionStart =
+  | 'latest'
+  | 'earliest'
+  | { readonly time: number }
+  | { readonly offsets: Readonly<Record<string, number>> };
+
+export interface SubscriptionView extends GroupView {
+  readonly filter: string;
+  readonly start: SubscriptionStart;
+  /** The subscription is still collecting messages that were published before it was created. */
+  readonly filling: boolean;
+  /** The subscription is still moving to the position that a seek asked for. */
+  readonly seeking: boolean;
+  /** The partitions that can hold messages that match the subscription's filter. */
+  readonly partitions: readonly number[];
+}
+
+export interface TopicView {
+  readonly name: string;
+  readonly id: number;
+  readonly owner: string;
+  readonly createdAt: number;
+  readonly partitions: readonly number[];
+  readonly options: TopicOptions;
+  /** The number of messages ever published to the topic. */
+  readonly accepted: number;
+  /** The number of messages within the retention. */
+  readonly kept: number;
+  readonly retained?: number;
+  readonly automatic?: true;
+  readonly bytes: number;
+  readonly inPerSecond: number;
+  readonly pending: boolean;
+}
+
+export type ConsumerView = ConsumerPart;
+
+type Charted = { readonly why?: readonly Reason[]; readonly traffic?: Traffic };
+
+export type ViewsByKind = {
+  queue: QueueView & Charted;
+  subscription: SubscriptionView & Charted;
+  topic: TopicView & Charted;
+};

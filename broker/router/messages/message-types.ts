@@ -1,0 +1,138 @@
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import type { AckWithResult } from '../../../proto/http/messages.ts';
+import type { DeliveryOptions } from '../../../proto/options.ts';
+import type { BrowseState, KeyOrder, StatusInGroup } from '../../runtime/queries/partition-query.ts';
+
+/** A message to send. The payload is stored byte for byte; under a JSON content type it must be valid JSON. */
+export interface OutgoingMessage extends DeliveryOptions {
+  /** The destination queue. Empty for a message to a topic. */
+  readonly queue: string;
+  /** The destination topic, and the path below it that subscription filters match. The path may be empty. */
+  readonly topic?: { readonly name: string; readonly path: string } | undefined;
+  /** The topic partition for which the producer chose the message's sequence number. */
+  readonly partition?: number | undefined;
+  readonly payload: Uint8Array;
+  readonly contentType: string;
+  readonly headers: readonly { readonly name: string; readonly value: string }[];
+  readonly key: string;
+  /** The earliest delivery time in ms since 1970, or 0 for "now". */
+  readonly dueAt: number;
+  /** Time to live. A shorter time to live of the queue wins. */
+  readonly ttlMs?: number | undefined;
+  /** Within the queue's deduplication window, a second message with this id gets the receipt of the first. */
+  readonly dedupId?: string | undefined;
+  /** The sequence number, counted from 0 per producer and partition. Only with `producerId`. */
+  readonly sequence: number | undefined;
+  /** Keeps a topic's message as the latest value of its address. An empty payload clears the address. */
+  readonly retain?: boolean | undefined;
+}
+
+export interface SendIdentity {
+  readonly producerId?: string;
+  readonly idempotencyKey?: string;
+  /** By partition: the producer has final answers for all lower sequence numbers. Allows several open requests. */
+  readonly decidedBelow?: Readonly<Record<number, number>>;
+}
+
+export interface Receipt {
+  readonly id: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** The number of replicas that have the message on disk. */
+  readonly copies: number;
+  /** This send was a retry: the message had been accepted before. */
+  readonly duplicate: boolean;
+}
+
+export interface Refusal {
+  readonly error: {
+    readonly code: ErrorCode;
+    readonly detail: string | undefined;
+    readonly retryAfterMs: number | undefined;
+  };
+}
+
+export type SendResult = Receipt | Refusal;
+
+export interface StoredMessage {
+  readonly id: string;
+  readonly publishedAt: number;
+  readonly publishedBy: string;
+  readonly contentType: string;
+  readonly headers: readonly { readonly name: string; readonly value: string }[];
+  readonly key: string;
+  /** The `topic/path` to which the message was published. Undefined for a message of a queue. */
+  readonly address?: string | undefined;
+  readonly payload: Uint8Array;
+  /** The priority and retry options that the message was sent with, if any. */
+  readonly options?: DeliveryOptions | undefined;
+  /** The message was published as the retained message of its address. */
+  readonly retain?: true | undefined;
+  /** The QoS level with which an MQTT client published the message. */
+  readonly qos?: 0 | 1 | 2 | undefined;
+  readonly client?: string | undefined;
+  readonly expiresAt?: number | undefined;
+}
+
+export interface Delivery extends StoredMessage {
+  readonly lease: string;
+  readonly attempt: number;
+  readonly leaseUntil: number;
+  /** The message's leases ran out repeatedly, so it may crash consumers. Handle no other message at the same time. */
+  readonly isAlone?: true | undefined;
+  /** The pause that retry options put after this delivery if it fails. Undefined if no retry delay is set. */
+  readonly retryPauseMs?: number | undefined;
+}
+
+export interface ReceiveRequest {
+  readonly max: number;
+  readonly waitMs: number;
+  readonly leaseMs: number | undefined;
+  readonly consumer: string;
+}
+
+export interface SettleRequest {
+  readonly ack: readonly string[];
+  readonly nack: readonly {
+    readonly lease: string;
+    readonly delayMs: number;
+    readonly error: string;
+    readonly temporary?: true;
+  }[];
+  readonly reject: readonly { readonly lease: string; readonly reason: string }[];
+  readonly extend: readonly { readonly lease: string; readonly leaseMs: number }[];
+  /** Leases of messages that were not handled, for example when a consumer stops. No attempt is counted. */
+  readonly release: readonly string[];
+  /** Acks that store a result, for queues only. Their outcomes follow those of `release`. */
+  readonly ackWithResult?: readonly AckWithResult[];
+}
+
+export type SettleResult =
+  | { readonly outcome: 'acked' | 'dead' | 'released' }
+  | { readonly outcome: 'returned'; readonly delayMs?: number }
+  | { readonly outcome: 'extended'; readonly leaseUntil: number }
+  | Refusal;
+
+export interface BrowseMessages {
+  /** `blocking` selects the messages that hold back later messages of their key. */
+  readonly state: BrowseState | 'blocking';
+  /** Returns only the messages that match this search expression, for example `declined key:order-42`. */
+  readonly search?: string | undefined;
+  readonly limit: number;
+  readonly cursor?: string;
+}
+
+export interface BrowsedMessage extends StoredMessage, KeyOrder {
+  readonly state: BrowseState;
+  /** The number of failed deliveries so far. */
+  readonly attempts: number;
+  readonly dueAt: number | undefined;
+  readonly leaseUntil: number | undefined;
+  readonly consumer: string | undefined;
+  readonly reason: string | undefined;
+  readonly error: string | undefined;
+}
+
+export interface MessageStatus extends StoredMessage {
+  readonly groups: readonly StatusInGroup[];
+}

@@ -7,7 +7,7 @@ import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
-import { pageOfNames } from '../router/page-of-names.ts';
+import { pageOfNames } from '../router/lists/page-of-names.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import {
   type AccessClaims,

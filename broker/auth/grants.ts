@@ -5,7 +5,7 @@ import { type GrantRecord, grantName } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
-import { pageOfNames } from '../router/page-of-names.ts';
+import { pageOfNames } from '../router/lists/page-of-names.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 
 export interface GrantView extends Grant {

@@ -10,7 +10,7 @@ import { coreFilters, isAddress, markPrivate } from '../core/routing/filter.ts';
 import type { Directory } from './directory.ts';
 import { contentFault } from './input-checks.ts';
 import type { Refusal, SendResult } from './messages/message-types.ts';
-import { refusal } from './send-messages.ts';
+import { refusal } from './messages/send-messages.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
 import { type LiveListener, LiveReader } from './topics/live-reader.ts';
 import { PublishQueue } from './topics/publish-queue.ts';

@@ -18,6 +18,7 @@ import type { GroupCalls, PurgeScope } from './group-types.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
 import type { SearchedPage } from './lists/list-types.ts';
 import type { ConsumerView } from './lists/view-types.ts';
+import { consumerViews } from './lists/views.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,
@@ -26,12 +27,11 @@ import type {
   SettleRequest,
   SettleResult,
 } from './messages/message-types.ts';
+import { browseMessages, storedMessage } from './messages/read-messages.ts';
+import { type Granted, receiveMessages } from './messages/receive-messages.ts';
+import { refusal } from './messages/send-messages.ts';
+import { resultAcks } from './messages/store-results.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
-import { browseMessages, storedMessage } from './read-messages.ts';
-import { type Granted, receiveMessages } from './receive-messages.ts';
-import { refusal } from './send-messages.ts';
-import { resultAcks } from './store-results.ts';
-import { consumerViews } from './views.ts';
 import { mustAllowWebhook } from './webhook-options.ts';
 
 type GroupKind = GroupRecord['kind'];

@@ -10,13 +10,13 @@ import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Directory } from './directory.ts';
 import { type GroupPatch, toGroupOptions } from './group-options.ts';
 import type { SeekResult, SubscriptionCalls } from './group-types.ts';
-import { listPage } from './listing.ts';
 import type { ListPage, ListRequest } from './lists/list-types.ts';
+import { listPage } from './lists/listing.ts';
 import type { SubscriptionStart, SubscriptionView } from './lists/view-types.ts';
+import { groupViews, sumFields } from './lists/views.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
-import { groupViews, sumFields } from './views.ts';
 import { mustAllowWebhook } from './webhook-options.ts';
 
 const kind = 'subscription';

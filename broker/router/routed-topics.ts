@@ -7,15 +7,15 @@ import type { TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { Directory } from './directory.ts';
 import { checkFields } from './input-checks.ts';
-import { listPage } from './listing.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from './lists/list-types.ts';
+import { listPage } from './lists/listing.ts';
 import type { TopicView } from './lists/view-types.ts';
-import { readTopic } from './read-messages.ts';
+import { topicView, topicViews } from './lists/views.ts';
+import { readTopic } from './messages/read-messages.ts';
 import { removeSharesOf } from './shared-subscriptions.ts';
 import { topicUpdate } from './topics/automatic-topics.ts';
 import { readRetained } from './topics/read-retained.ts';
 import type * as api from './topics/topic-types.ts';
-import { topicView, topicViews } from './views.ts';
 
 export class RoutedTopics implements api.TopicCalls {
   readonly #directory: Directory;

@@ -9,7 +9,7 @@ import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from
 import type { QueueView } from './lists/view-types.ts';
 import type { FeedQuery, FeedView } from './messages/feed-types.ts';
 import type { MessageStatus, OutgoingMessage, SendIdentity, SendResult } from './messages/message-types.ts';
-import type { Ends, EndsQuery } from './result-types.ts';
+import type { Ends, EndsQuery } from './messages/result-types.ts';
 import type { ScheduleCalls } from './schedules/schedule-types.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 

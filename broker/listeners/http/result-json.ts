@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { findValues, isJsonContent } from '../../../proto/json-text.ts';
-import type { EndedMessage, Ends } from '../../router/result-types.ts';
+import type { EndedMessage, Ends } from '../../router/messages/result-types.ts';
 
 /**
  * Replaces each JSON result in a parsed settle request by its bytes in `json`. Parsing loses the precision of numbers.

@@ -4,7 +4,7 @@ import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import type { ClientView } from '../client-types.ts';
 import { type Directory, Target } from '../directory.ts';
-import { readTopic } from '../read-messages.ts';
+import { readTopic } from '../messages/read-messages.ts';
 
 /** Limits for diagnosing why an MQTT client gets nothing: topic filters checked, and recent messages read for each. */
 const examined = { filters: 10, messages: 16 };

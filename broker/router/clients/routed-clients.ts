@@ -14,7 +14,7 @@ import type {
   LocalConnections,
 } from '../client-types.ts';
 import type { Directory } from '../directory.ts';
-import { pageOfNames, wordSearch } from '../page-of-names.ts';
+import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
 import type { ClientSessions } from '../sessions/client-sessions.ts';
 import { explainClient, explainFilters } from './explain-client.ts';
 

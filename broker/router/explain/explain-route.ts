@@ -11,7 +11,7 @@ import { isAddress, markPrivate, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
-import { Survey } from '../survey.ts';
+import { Survey } from '../lists/survey.ts';
 import { explainClients, type MqttSources } from './explain-clients.ts';
 import { closeness, type Explanation, filterDiffers, isMeantFor, matches, privateTopic, yes } from './explanation.ts';
 

@@ -9,11 +9,11 @@ import type { LastRun } from '../../core/schedule/schedule-table.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
 import type { Directory } from '../directory.ts';
 import { checkName } from '../input-checks.ts';
+import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
+import { Survey } from '../lists/survey.ts';
 import type { Receipt } from '../messages/message-types.ts';
-import { pageOfNames, wordSearch } from '../page-of-names.ts';
+import { resultOf } from '../messages/send-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { resultOf } from '../send-messages.ts';
-import { Survey } from '../survey.ts';
 import { changedSchedule, messageOf } from './schedule-definition.ts';
 import type * as api from './schedule-types.ts';
 

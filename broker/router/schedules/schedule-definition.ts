@@ -7,7 +7,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { isSameTiming, type ScheduleRecord, type Timing } from '../../core/schedule/schedule-record.ts';
 import { firstCronTime } from '../../runtime/schedules/cron-times.ts';
 import { checkFields, contentFault, invalidField } from '../input-checks.ts';
-import { toEntry } from '../send-messages.ts';
+import { toEntry } from '../messages/send-messages.ts';
 import type { ScheduleMessage, SchedulePatch } from './schedule-types.ts';
 
 /** Validates changes of a schedule, and merges them into its definition. A new schedule starts with empty fields. */

@@ -5,8 +5,8 @@ import type { ChangedInbox, InboxChange } from '../../core/partition/partition-i
 import { Batched } from '../../runtime/batched.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { InboxRead } from '../../runtime/queries/partition-query.ts';
+import { storedMessage } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { storedMessage } from '../read-messages.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import type { TopicMessage } from '../topics/topic-types.ts';
 

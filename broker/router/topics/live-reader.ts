@@ -14,8 +14,8 @@ import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { Answers } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
 import type { StoredMessage } from '../messages/message-types.ts';
+import { storedMessage } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { storedMessage } from '../read-messages.ts';
 import { publicTopics, RetainedScan } from './read-retained.ts';
 import { pauseAfter, retrying } from './retry.ts';
 

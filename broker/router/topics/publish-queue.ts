@@ -5,8 +5,8 @@ import { messageSize } from '../../core/group/group-fold.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
 import type { Directory } from '../directory.ts';
 import type { SendResult } from '../messages/message-types.ts';
+import { refusal, resultOf } from '../messages/send-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { refusal, resultOf } from '../send-messages.ts';
 import { asBrokerError, isTemporary, pauseAfter } from './retry.ts';
 
 /** A message on its way to a partition. */

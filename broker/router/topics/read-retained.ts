@@ -7,8 +7,8 @@ import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/fil
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
 import type { Page } from '../lists/list-types.ts';
+import { messageOfRow } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { messageOfRow } from '../read-messages.ts';
 import type { ReadRetained, TopicMessage } from './topic-types.ts';
 
 /** Where a page of retained messages starts. They are listed by partition, topic id and address. */

@@ -59,7 +59,13 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/auth/'],
-    ours: ['broker/core/', 'proto/', 'broker/router/page-of-names.ts', 'type:broker/router/', 'type:broker/runtime/'],
+    ours: [
+      'broker/core/',
+      'proto/',
+      'broker/router/lists/page-of-names.ts',
+      'type:broker/router/',
+      'type:broker/runtime/',
+    ],
     packages: ['fast-jwt', 'type:pino'],
     node: true,
   },

@@ -1,11 +1,11 @@
-import { isShownTo, withTopicPrivacy } from '../core/catalog/allowed.ts';
-import type { GroupRecord, QueueRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { waitFor } from '../runtime/time/clock.ts';
-import { formatCursor, parseNumberCursor } from './cursor.ts';
-import type { Directory } from './directory.ts';
+import { isShownTo, withTopicPrivacy } from '../../core/catalog/allowed.ts';
+import type { GroupRecord, QueueRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { waitFor } from '../../runtime/time/clock.ts';
+import { formatCursor, parseNumberCursor } from '../cursor.ts';
+import type { Directory } from '../directory.ts';
+import type { StatsQuery, StatsView } from './list-types.ts';
 import { Listing } from './listing.ts';
-import type { StatsQuery, StatsView } from './lists/list-types.ts';
 import { Survey } from './survey.ts';
 import { groupViews, sumFields } from './views.ts';
 

@@ -1,13 +1,13 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
 
-import type { Action } from '../../proto/access-table.ts';
-import type { GroupOptions } from '../../proto/options.ts';
-import { verdict } from '../../proto/verdict.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import { allowed } from '../core/catalog/allowed.ts';
-import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import type { GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
+import type { Action } from '../../../proto/access-table.ts';
+import type { GroupOptions } from '../../../proto/options.ts';
+import { verdict } from '../../../proto/verdict.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { allowed } from '../../core/catalog/allowed.ts';
+import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import type { GroupOptions as LoggedOptions } from '../../core/group/group-options.ts';
 import type {
   Answers,
   GroupPart,
@@ -15,12 +15,12 @@ import type {
   QueryOf,
   TopicPart,
   TrafficSpan,
-} from '../runtime/queries/partition-query.ts';
-import type { Directory } from './directory.ts';
-import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './lists/view-types.ts';
-import type { PartitionPorts } from './partition-ports.ts';
+} from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
+import type { PartitionPorts } from '../partition-ports.ts';
+import { shownWebhook } from '../webhook-options.ts';
 import type { Survey } from './survey.ts';
-import { shownWebhook } from './webhook-options.ts';
+import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
 
 /**
  * Returns the settings and statistics of queues or subscriptions. `withOldest` adds the publish time of the oldest

@@ -1,19 +1,19 @@
-import { type GroupSort, type ListSearch, oldestScore, parseListSearch } from '../../proto/list-search.ts';
-import { type Health, troubleScore } from '../../proto/verdict.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import { isShownTo, withTopicPrivacy } from '../core/catalog/allowed.ts';
-import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import type { GroupPart, QueueMeasure, RankedQueue, RankPlace } from '../runtime/queries/partition-query.ts';
-import { rankAround } from '../runtime/queries/rank-queues.ts';
-import { formatCursor, parseCursor } from './cursor.ts';
-import type { Directory, Kind, RecordOf } from './directory.ts';
-import type { ListPage, ListRequest } from './lists/list-types.ts';
-import type { GroupView, ViewsByKind } from './lists/view-types.ts';
+import { type GroupSort, type ListSearch, oldestScore, parseListSearch } from '../../../proto/list-search.ts';
+import { type Health, troubleScore } from '../../../proto/verdict.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { isShownTo, withTopicPrivacy } from '../../core/catalog/allowed.ts';
+import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import type { GroupPart, QueueMeasure, RankedQueue, RankPlace } from '../../runtime/queries/partition-query.ts';
+import { rankAround } from '../../runtime/queries/rank-queues.ts';
+import { formatCursor, parseCursor } from '../cursor.ts';
+import type { Directory, Kind, RecordOf } from '../directory.ts';
+import { type PartitionPort, plainActor } from '../partition-ports.ts';
+import type { ListPage, ListRequest } from './list-types.ts';
 import { nameFilter, pageOfNames } from './page-of-names.ts';
-import { type PartitionPort, plainActor } from './partition-ports.ts';
 import { type Ranker, rankedPage } from './ranked-page.ts';
 import { Survey } from './survey.ts';
+import type { GroupView, ViewsByKind } from './view-types.ts';
 import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './views.ts';
 
 /**

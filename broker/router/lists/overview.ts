@@ -1,17 +1,17 @@
-import { type AccessRule, type Action, accessTable } from '../../proto/access-table.ts';
-import type { Rights, RightsQuery } from '../../proto/http/users.ts';
-import type { Reason } from '../../proto/verdict.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import { mayShare } from '../core/catalog/allowed.ts';
-import type { GroupRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { may } from '../core/catalog/may.ts';
-import type { Directory, Kind } from './directory.ts';
-import { invalidField } from './input-checks.ts';
+import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
+import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
+import type { Reason } from '../../../proto/verdict.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { mayShare } from '../../core/catalog/allowed.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { may } from '../../core/catalog/may.ts';
+import type { Directory, Kind } from '../directory.ts';
+import { invalidField } from '../input-checks.ts';
+import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
-import type { ListPage, ListRequest, OverviewCalls } from './lists/list-types.ts';
-import type { ViewsByKind } from './lists/view-types.ts';
 import { Survey } from './survey.ts';
+import type { ViewsByKind } from './view-types.ts';
 import { diagnosedViews, isAllowed } from './views.ts';
 
 export class Overview implements OverviewCalls {

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { partitionOfQueue } from '../../proto/partition-hash.ts';
-import { withRuntime } from '../runtime/test/with-runtime.ts';
-import { refusalOf } from '../test/rig/refusal-of.ts';
+import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { withRuntime } from '../../runtime/test/with-runtime.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
 
 const ann = { user: 'ann', admin: false };
 

@@ -1,19 +1,19 @@
 import { crc32 } from 'node:zlib';
-import { resultsFeatureLevel } from '../../proto/feature-level.ts';
-import type { IMessage, IRetry } from '../../proto/log-messages.ts';
-import { deliveryOptionsOf } from '../../proto/options.ts';
-import { hashText, partitionOfTopicMessage } from '../../proto/partition-hash.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { may } from '../core/catalog/may.ts';
-import type { Producer, PublishMessage, PublishOutcome } from '../core/partition/partition-input.ts';
-import { escapedSlash } from '../core/partition/publishing.ts';
-import { isAddress, markPrivate, topicRefusal } from '../core/routing/filter.ts';
-import { formatMessageId } from '../core/routing/message-id.ts';
-import { requireJournalCapacity } from '../runtime/store/journal.ts';
-import { type Directory, isUnknownName } from './directory.ts';
-import type { OutgoingMessage, Refusal, SendIdentity, SendResult } from './messages/message-types.ts';
-import type { PartitionPort } from './partition-ports.ts';
+import { resultsFeatureLevel } from '../../../proto/feature-level.ts';
+import type { IMessage, IRetry } from '../../../proto/log-messages.ts';
+import { deliveryOptionsOf } from '../../../proto/options.ts';
+import { hashText, partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { may } from '../../core/catalog/may.ts';
+import type { Producer, PublishMessage, PublishOutcome } from '../../core/partition/partition-input.ts';
+import { escapedSlash } from '../../core/partition/publishing.ts';
+import { isAddress, markPrivate, topicRefusal } from '../../core/routing/filter.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
+import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import { type Directory, isUnknownName } from '../directory.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+import type { OutgoingMessage, Refusal, SendIdentity, SendResult } from './message-types.ts';
 
 /** The messages of a request that go to one partition. `indexes` are their positions in the request. */
 interface PartitionBatch {

@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { GroupOptions } from '../../proto/options.ts';
-import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
-import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { ListRequest } from './lists/list-types.ts';
-import type { OutgoingMessage } from './messages/message-types.ts';
-import { NodeRouter } from './node-router.ts';
-import { override } from './test/override.ts';
+import type { GroupOptions } from '../../../proto/options.ts';
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
+import type { OutgoingMessage } from '../messages/message-types.ts';
+import { NodeRouter } from '../node-router.ts';
+import { override } from '../test/override.ts';
+import type { ListRequest } from './list-types.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
-import type { ListRequest } from './lists/list-types.ts';
-import type { QueueView } from './lists/view-types.ts';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import type { ListRequest } from './list-types.ts';
+import type { QueueView } from './view-types.ts';
 
 const sorts = [
   ...(['name', 'depth', 'bytes', 'ready', 'leased', 'scheduled', 'dead'] as const),

@@ -2,12 +2,12 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ReplyValue } from '../core/partition/partition-input.ts';
-import { TestClock } from '../runtime/test/with-runtime.ts';
-import type { After } from '../runtime/time/clock.ts';
-import { refusalOf } from '../test/rig/refusal-of.ts';
-import { Target } from './directory.ts';
-import type { PartitionPort } from './partition-ports.ts';
+import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import { TestClock } from '../../runtime/test/with-runtime.ts';
+import type { After } from '../../runtime/time/clock.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
+import { Target } from '../directory.ts';
+import type { PartitionPort } from '../partition-ports.ts';
 import { type Granted, receiveMessages } from './receive-messages.ts';
 
 const never = new AbortController().signal;

@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ErrorCode } from '../../proto/error-catalogue.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import type { PublishMessage } from '../core/partition/partition-input.ts';
-import { withRuntime } from '../runtime/test/with-runtime.ts';
-import { Directory } from './directory.ts';
-import type { OutgoingMessage, SendResult } from './messages/message-types.ts';
-import { NodeRouter } from './node-router.ts';
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { PublishMessage } from '../../core/partition/partition-input.ts';
+import { withRuntime } from '../../runtime/test/with-runtime.ts';
+import { Directory } from '../directory.ts';
+import { NodeRouter } from '../node-router.ts';
+import { override } from '../test/override.ts';
+import type { OutgoingMessage, SendResult } from './message-types.ts';
 import { sendMessages } from './send-messages.ts';
-import { override } from './test/override.ts';
 
 const recordOf = (name: string, id: number) => ({ id, name, owner: 'ann', options: { private: false } });
 

@@ -1,9 +1,9 @@
-import { errorCatalogue } from '../../proto/error-catalogue.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import type { After } from '../runtime/time/clock.ts';
-import { formatCursor, parseCursor } from './cursor.ts';
-import { isNotFound } from './directory.ts';
-import type { FeedQuery, FeedView } from './messages/feed-types.ts';
+import { errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { After } from '../../runtime/time/clock.ts';
+import { formatCursor, parseCursor } from '../cursor.ts';
+import { isNotFound } from '../directory.ts';
+import type { FeedQuery, FeedView } from './feed-types.ts';
 
 export interface FeedNodes {
   /** The name of this node. */

@@ -1,14 +1,14 @@
-import { limits } from '../../proto/limits.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import { allowed, mayReadAll } from '../core/catalog/allowed.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
-import type { Feed, FeedEntry, FeedSubject } from '../runtime/feed/feed.ts';
-import type { FeedHub } from '../runtime/feed/feed-hub.ts';
-import { waitFor } from '../runtime/time/clock.ts';
-import { formatCursor, parseCursor } from './cursor.ts';
-import type { Directory } from './directory.ts';
-import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './messages/feed-types.ts';
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { allowed, mayReadAll } from '../../core/catalog/allowed.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
+import type { Feed, FeedEntry, FeedSubject } from '../../runtime/feed/feed.ts';
+import type { FeedHub } from '../../runtime/feed/feed-hub.ts';
+import { waitFor } from '../../runtime/time/clock.ts';
+import { formatCursor, parseCursor } from '../cursor.ts';
+import type { Directory } from '../directory.ts';
+import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './feed-types.ts';
 import { storedMessage } from './read-messages.ts';
 
 /** Identifies a live message feed: the name of a queue or subscription, or a topic filter in canonical form. */

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
-import type { Delivery, SettleRequest } from './messages/message-types.ts';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import type { Delivery, SettleRequest } from './message-types.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: true };

@@ -1,12 +1,12 @@
-import { resultsFeatureLevel } from '../../proto/feature-level.ts';
-import { type AckWithResult, SettleRequest } from '../../proto/http/messages.ts';
-import { isJsonContent } from '../../proto/json-text.ts';
-import { limits } from '../../proto/limits.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import type { MessageResult } from '../core/partition/partition-input.ts';
-import { requireJournalCapacity } from '../runtime/store/journal.ts';
-import type { Directory } from './directory.ts';
-import { checkFields, contentTypeFault, invalidField, payloadFault } from './input-checks.ts';
+import { resultsFeatureLevel } from '../../../proto/feature-level.ts';
+import { type AckWithResult, SettleRequest } from '../../../proto/http/messages.ts';
+import { isJsonContent } from '../../../proto/json-text.ts';
+import { limits } from '../../../proto/limits.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { MessageResult } from '../../core/partition/partition-input.ts';
+import { requireJournalCapacity } from '../../runtime/store/journal.ts';
+import type { Directory } from '../directory.ts';
+import { checkFields, contentTypeFault, invalidField, payloadFault } from '../input-checks.ts';
 
 type ResultAck = readonly [lease: string, action: { readonly kind: 'ack'; readonly result: MessageResult }];
 

@@ -1,11 +1,11 @@
-import { resultsFeatureLevel } from '../../proto/feature-level.ts';
-import { EndsRequest } from '../../proto/http/results.ts';
-import { hashText } from '../../proto/partition-hash.ts';
-import { type Actor, may } from '../core/catalog/may.ts';
-import { formatMessageId, parseMessageId } from '../core/routing/message-id.ts';
-import type { EndReport, MessageOrigin } from '../runtime/queries/partition-query.ts';
-import type { Directory } from './directory.ts';
-import { checkFields, invalidField } from './input-checks.ts';
+import { resultsFeatureLevel } from '../../../proto/feature-level.ts';
+import { EndsRequest } from '../../../proto/http/results.ts';
+import { hashText } from '../../../proto/partition-hash.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
+import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
+import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
+import { checkFields, invalidField } from '../input-checks.ts';
 import type { EndedMessage, Ends, EndsQuery } from './result-types.ts';
 
 /** One error for three cases, so that a caller cannot find out which messages exist. */

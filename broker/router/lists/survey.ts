@@ -1,17 +1,17 @@
-import type { Traffic } from '../../proto/http/shared.ts';
-import { fullness, type Health, type Symptoms } from '../../proto/verdict.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import type { Traffic } from '../../../proto/http/shared.ts';
+import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type {
   AnswerOf,
   GroupPart,
   PartitionQuery,
   TrafficPart,
   TrafficSpan,
-} from '../runtime/queries/partition-query.ts';
-import type { Directory } from './directory.ts';
-import type { GroupView } from './lists/view-types.ts';
-import type { PartitionPort } from './partition-ports.ts';
+} from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+import type { GroupView } from './view-types.ts';
 
 /** A leader that does not answer within this time counts as missing. */
 const answerMs = 3_000;

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
-import type { LogRow } from '../../storage-adapters/storage-adapter.ts';
-import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import type { LogRow } from '../../../storage-adapters/storage-adapter.ts';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };
 

@@ -1,9 +1,9 @@
-import { BrokerError } from '../core/broker-error.ts';
-import type { Grant } from '../core/dispatch/group-dispatcher.ts';
-import { type After, withinTime } from '../runtime/time/clock.ts';
-import type { Target } from './directory.ts';
-import type { ReceiveRequest } from './messages/message-types.ts';
-import { expectReply, type PartitionPort } from './partition-ports.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { Grant } from '../../core/dispatch/group-dispatcher.ts';
+import { type After, withinTime } from '../../runtime/time/clock.ts';
+import type { Target } from '../directory.ts';
+import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import type { ReceiveRequest } from './message-types.ts';
 
 export interface Granted {
   readonly partition: number;

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { limits } from '../../proto/limits.ts';
-import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
-import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { FeedQuery, FeedView } from './messages/feed-types.ts';
+import { limits } from '../../../proto/limits.ts';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
+import type { FeedQuery, FeedView } from './feed-types.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };

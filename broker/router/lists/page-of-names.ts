@@ -1,7 +1,7 @@
-import { nameMatcher } from '../../proto/name-matcher.ts';
-import type { NamedRecords } from '../core/catalog/named-records.ts';
-import { formatCursor, parseCursor } from './cursor.ts';
-import type { ListNames, ListPage, ListPart } from './lists/list-types.ts';
+import { nameMatcher } from '../../../proto/name-matcher.ts';
+import type { NamedRecords } from '../../core/catalog/named-records.ts';
+import { formatCursor, parseCursor } from '../cursor.ts';
+import type { ListNames, ListPage, ListPart } from './list-types.ts';
 
 type Listed = { readonly name: string; readonly owner?: string };
 type Range = readonly [from: number, to: number];

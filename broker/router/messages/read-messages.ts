@@ -1,29 +1,29 @@
-import { BrowseQuery } from '../../proto/http/messages.ts';
-import { Entry, type IEntry } from '../../proto/log-messages.ts';
-import { decodeOptions, deliveryOptions } from '../../proto/options.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import { isShownTo } from '../core/catalog/allowed.ts';
-import type { TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { may } from '../core/catalog/may.ts';
-import type { ReadRow } from '../core/dispatch/group-dispatcher.ts';
-import { parseFilter, withoutMark } from '../core/routing/filter.ts';
-import { formatMessageId } from '../core/routing/message-id.ts';
-import { parseSearch } from '../core/search/parse-search.ts';
+import { BrowseQuery } from '../../../proto/http/messages.ts';
+import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { decodeOptions, deliveryOptions } from '../../../proto/options.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { isShownTo } from '../../core/catalog/allowed.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { may } from '../../core/catalog/may.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import { parseFilter, withoutMark } from '../../core/routing/filter.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
+import { parseSearch } from '../../core/search/parse-search.ts';
 import type {
   BrowsedRow,
   BrowseState,
   PageLimits,
   PageOf,
   TopicSelection,
-} from '../runtime/queries/partition-query.ts';
-import { formatCursor, parseCursor } from './cursor.ts';
-import type { Directory, Target } from './directory.ts';
-import { checkFields } from './input-checks.ts';
-import type { SearchedPage } from './lists/list-types.ts';
-import type { BrowsedMessage, BrowseMessages, MessageStatus, StoredMessage } from './messages/message-types.ts';
-import type { PartitionPort } from './partition-ports.ts';
-import type { ReadTopic, TopicMessage } from './topics/topic-types.ts';
+} from '../../runtime/queries/partition-query.ts';
+import { formatCursor, parseCursor } from '../cursor.ts';
+import type { Directory, Target } from '../directory.ts';
+import { checkFields } from '../input-checks.ts';
+import type { SearchedPage } from '../lists/list-types.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+import type { ReadTopic, TopicMessage } from '../topics/topic-types.ts';
+import type { BrowsedMessage, BrowseMessages, MessageStatus, StoredMessage } from './message-types.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
   const message = entry.message!;

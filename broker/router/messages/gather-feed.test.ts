@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { feedCursorMax } from '../../proto/http/feeds.ts';
-import { BrokerError } from '../core/broker-error.ts';
-import { refusalOf } from '../test/rig/refusal-of.ts';
-import { formatCursor } from './cursor.ts';
+import { feedCursorMax } from '../../../proto/http/feeds.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
+import { formatCursor } from '../cursor.ts';
+import type { FeedMessage, FeedQuery, FeedView } from './feed-types.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
-import type { FeedMessage, FeedQuery, FeedView } from './messages/feed-types.ts';
 
 /** A node with a list of feed messages. Without new ones, a call waits for its abort signal. */
 class FakeNode {

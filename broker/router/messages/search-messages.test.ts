@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrowseState } from '../runtime/queries/partition-query.ts';
-import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
-import { refusalOf } from '../test/rig/refusal-of.ts';
+import type { BrowseState } from '../../runtime/queries/partition-query.ts';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
 
 const ann = { user: 'ann', admin: false };
 const more = { contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Actor } from '../core/catalog/may.ts';
-import type { RankPlace } from '../runtime/queries/partition-query.ts';
-import type { QuerySource } from '../runtime/queries/query-source.ts';
-import { rankQueues } from '../runtime/queries/rank-queues.ts';
-import type { Directory } from './directory.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import type { RankPlace } from '../../runtime/queries/partition-query.ts';
+import type { QuerySource } from '../../runtime/queries/query-source.ts';
+import { rankQueues } from '../../runtime/queries/rank-queues.ts';
+import type { Directory } from '../directory.ts';
 import { Listing } from './listing.ts';
 import { type Ranker, rankedPage } from './ranked-page.ts';
 

@@ -5,22 +5,22 @@ import { BrokerError } from '../core/broker-error.ts';
 import { allowed, mayCreate } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { Action } from '../core/catalog/may.ts';
+import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhooks/address-guard.ts';
 import { checkName } from './input-checks.ts';
+import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
-import type { Actor, ListNames } from './router.ts';
 
 interface Records {
   readonly queue: QueueRecord;
   readonly subscription: SubscriptionRecord;
   readonly topic: TopicRecord;
 }
-type Kind = keyof Records;
-type RecordOf<K extends Kind> = Records[K];
+export type Kind = keyof Records;
+export type RecordOf<K extends Kind> = Records[K];
 
 const plurals = { queue: 'queues', subscription: 'subscriptions', topic: 'topics' } as const;
 const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_found', 'subscription_not_found'];

@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BrokerError } from '../core/broker-error.ts';
 import { type ConsumerTools, GroupConsumer, leasesOf } from './group-consumer.ts';
-import type { Delivery, SettleRequest, SettleResult } from './router.ts';
-import { refusal } from './send-messages.ts';
+import type { Delivery, SettleRequest, SettleResult } from './messages/message-types.ts';
+import { refusal } from './messages/send-messages.ts';
 import { noLeader } from './test/change-leader-once.ts';
 
 const done: SettleResult = { outcome: 'acked' };

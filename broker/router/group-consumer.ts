@@ -3,8 +3,10 @@ import type { Logger } from 'pino';
 import { type ErrorCode, errorCatalogue } from '../../proto/error-catalogue.ts';
 import { backoffMs } from '../core/backoff.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import { type After, pause, systemAfter } from '../runtime/time/clock.ts';
-import type { Actor, Delivery, GroupCalls, ReceiveRequest, SettleRequest, SettleResult } from './router.ts';
+import type { GroupCalls } from './group-types.ts';
+import type { Delivery, ReceiveRequest, SettleRequest, SettleResult } from './messages/message-types.ts';
 
 /** The parts of a node that a consumer uses. */
 export interface ConsumerTools {

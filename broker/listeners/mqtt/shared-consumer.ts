@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { GroupConsumer } from '../../router/group-consumer.ts';
-import type { Delivery } from '../../router/router.ts';
+import type { Delivery } from '../../router/messages/message-types.ts';
 import type { SharedSubscription } from '../../router/shared-subscriptions.ts';
 import { pause, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';

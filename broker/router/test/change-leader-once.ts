@@ -1,6 +1,7 @@
 import { leasesOf } from '../group-consumer.ts';
-import type { GroupCalls, SettleResult } from '../router.ts';
-import { refusal } from '../send-messages.ts';
+import type { GroupCalls } from '../group-types.ts';
+import type { SettleResult } from '../messages/message-types.ts';
+import { refusal } from '../messages/send-messages.ts';
 
 export const noLeader = (): SettleResult => refusal('partition_unavailable');
 

@@ -97,7 +97,3 @@ export function withinTime<T>(
 export function pause(after: After, delayMs: number, signal?: AbortSignal): Promise<void> {
   return withinTime(after, delayMs, () => {}, signal);
 }
-
-/** `withinTime` with the signal first. */
-export const waitFor = (after: After, waitMs: number, signal: AbortSignal, listen: (end: () => void) => () => void) =>
-  withinTime<void>(after, waitMs, listen, signal);

@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import type { GroupConsumer } from '../../../router/group-consumer.ts';
-import type { Delivery } from '../../../router/router.ts';
+import type { Delivery } from '../../../router/messages/message-types.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { deliveryEvent } from '../message-json.ts';
 import { clientGone } from '../waiting-calls.ts';

@@ -1,0 +1,56 @@
+import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
+import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
+import type { Reason } from '../../../proto/verdict.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { mayShare } from '../../core/catalog/allowed.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { may } from '../../core/catalog/may.ts';
+import type { Directory, Kind } from '../directory.ts';
+import { invalidField } from '../input-checks.ts';
+import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
+import { listPage } from './listing.ts';
+import { Survey } from './survey.ts';
+import type { ViewsByKind } from './view-types.ts';
+import { diagnosedViews, isAllowed } from './views.ts';
+
+export class Overview implements OverviewCalls {
+  readonly #directory: Directory;
+
+  constructor(directory: Directory) {
+    this.#directory = directory;
+  }
+
+  why(actor: Actor, kind: GroupRecord['kind'], name: string): Promise<readonly Reason[]> {
+    const directory = this.#directory;
+    return directory.retryIfOutdated(async (isCaughtUp) => {
+      const survey = new Survey(directory);
+      const [view] = await diagnosedViews(survey, actor, [directory.find(actor, 'see', kind, name)]);
+      // A queue that was deleted through another node looks pending.
+      if (view!.pending && survey.missing.size === 0 && !isCaughtUp) throw new BrokerError(`${kind}_not_found`);
+      return view!.why;
+    });
+  }
+
+  list<K extends Kind>(actor: Actor, kind: K, query: ListRequest): Promise<ListPage<ViewsByKind[K]>> {
+    return listPage(this.#directory, actor, kind, query, true);
+  }
+
+  async rights(actor: Actor, { kind, name }: RightsQuery): Promise<Rights> {
+    const directory = this.#directory;
+    directory.mustServe();
+    if (kind !== undefined && name === undefined) throw invalidField('/query/name', 'is required with kind');
+    // An outdated catalog could deny a right that was just granted.
+    await directory.catchUp();
+    const record = kind && directory.records(kind).get(name!);
+    if (kind && !record) throw new BrokerError(`${kind}_not_found`);
+    const actions = (Object.keys(accessTable) as Action[]).filter((action) => {
+      const { who, right }: AccessRule = accessTable[action];
+      if (right === undefined && who !== 'owner') return may(actor, action);
+      if (action === 'share' && name) return may(actor, 'manageGrants') || mayShare(directory.catalog, actor, name);
+      return record !== undefined && isAllowed(directory, actor, action, record);
+    });
+    const owner = actions.includes('see') && record?.owner;
+    return { actions, ...(owner && { owner }), ...(actor.token && { token: actor.token.name }) };
+  }
+}

@@ -1,0 +1,201 @@
+// Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
+
+import type { Action } from '../../../proto/access-table.ts';
+import type { GroupOptions } from '../../../proto/options.ts';
+import { verdict } from '../../../proto/verdict.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { allowed } from '../../core/catalog/allowed.ts';
+import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import type { GroupOptions as LoggedOptions } from '../../core/group/group-options.ts';
+import type {
+  Answers,
+  GroupPart,
+  OldestMessage,
+  QueryOf,
+  TopicPart,
+  TrafficSpan,
+} from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
+import type { PartitionPorts } from '../partition-ports.ts';
+import { shownWebhook } from '../webhook-options.ts';
+import type { Survey } from './survey.ts';
+import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
+
+/**
+ * Returns the settings and statistics of queues or subscriptions. `withOldest` adds the publish time of the oldest
+ * message, which may cost a read.
+ */
+export async function groupViews<R extends GroupRecord>(
+  ports: PartitionPorts,
+  records: readonly R[],
+  withOldest = false,
+): Promise<ViewsByKind[R['kind']][]> {
+  const [parts, oldest] = await askGroups(ports, records, withOldest);
+  return records.map((record) => groupView(ports, record, parts.get(record.id) ?? [], oldest.get(record.id)));
+}
+
+/** Returns the views of queues or subscriptions with their verdicts and traffic. */
+export async function diagnosedViews(survey: Survey, actor: Actor, records: readonly GroupRecord[]) {
+  const { directory, span } = survey;
+  const [parts, oldest] = await askGroups(directory.ports, records, true, survey, { symptoms: true, span });
+  return records.map((record) => {
+    const own = parts.get(record.id) ?? [];
+    const view = groupView(directory.ports, record, own, oldest.get(record.id));
+    const health = survey.health(record, view, own);
+    const { lastDead } = health.symptoms;
+    // A consumer's error may quote the message.
+    if (lastDead && !isAllowed(directory, actor, 'browse', record))
+      health.symptoms.lastDead = { ...lastDead, error: '' };
+    return { ...view, why: verdict(health), traffic: survey.traffic(own, directory.ports.ofRecord(record).length) };
+  });
+}
+
+/** Whether the actor may do this action to a queue, topic or subscription. */
+export function isAllowed(
+  { catalog }: Directory,
+  actor: Actor,
+  action: Action,
+  record: GroupRecord | TopicRecord,
+): boolean {
+  try {
+    allowed(catalog, actor, action, record);
+    return true;
+  } catch (error) {
+    if (error instanceof BrokerError) return false;
+    throw error;
+  }
+}
+
+/** Returns the settings and statistics of topics. With a survey, `span` adds their traffic. */
+export async function topicViews(
+  ports: PartitionPorts,
+  records: readonly TopicRecord[],
+  survey?: Survey,
+  span?: TrafficSpan,
+): Promise<ViewsByKind['topic'][]> {
+  const parts = await queryById(ports, records, { type: 'topics', span }, survey);
+  return records.map((record) => {
+    const own = parts.get(record.id) ?? [];
+    const view = topicView(ports, record, own);
+    const traffic = span && survey?.traffic(own, view.partitions.length);
+    return traffic ? { ...view, traffic: { ...traffic, out: [] } } : view;
+  });
+}
+
+/** Fetches the figures of queues or subscriptions, and with `withOldest` their oldest messages. Both are keyed by id. */
+export function askGroups(
+  ports: PartitionPorts,
+  records: readonly GroupRecord[],
+  withOldest: boolean,
+  survey?: Survey,
+  details?: Omit<QueryOf<'groups'>, 'type' | 'ids'>,
+) {
+  return Promise.all([
+    queryById(ports, records, { type: 'groups', ...details }, survey),
+    queryById(ports, withOldest ? records : [], { type: 'oldest' }, survey),
+  ]);
+}
+
+/**
+ * Asks each partition once about the given records in it, and groups the answers by id. Without a survey, it rejects
+ * if a partition is unavailable.
+ */
+async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
+  ports: PartitionPorts,
+  records: readonly (GroupRecord | TopicRecord)[],
+  query: { readonly type: T; readonly span?: TrafficSpan | undefined },
+  survey: Survey | undefined,
+): Promise<ReadonlyMap<number, readonly Answers[T][number][]>> {
+  const pairs = records.flatMap((record) => ports.ofRecord(record).map((port) => ({ port, id: record.id })));
+  const idOf = ({ id }: { readonly id: number }) => id;
+  const byPort = Map.groupBy(pairs, ({ port }) => port);
+  const asked = Array.from(byPort, async ([port, own]) => {
+    const whole = { ...query, ids: own.map(idOf) } as QueryOf<'groups' | 'topics' | 'oldest'>;
+    return (await (survey ? survey.ask(port, whole) : port.query(whole))) ?? [];
+  });
+  return Map.groupBy((await Promise.all(asked)).flat() as Answers[T][number][], idOf);
+}
+
+export function topicView(ports: PartitionPorts, record: TopicRecord, parts: readonly TopicPart[]): TopicView {
+  const { id, name, owner, createdAt, options } = record;
+  const partitions = ports.ofRecord(record).map(({ partition }) => partition);
+  const totals = sumFields(parts, ['accepted', 'kept', 'bytes', 'inPerSecond']);
+  const pending = isPending(record, parts, partitions.length);
+  const retained = parts.reduce((sum, part) => sum + (part.retained ?? 0), 0);
+  const ifSet = { ...(retained > 0 && { retained }), ...(record.automatic && { automatic: record.automatic }) };
+  return { name, id, owner, createdAt, options, ...totals, ...ifSet, partitions, pending };
+}
+
+/** Combines the settings of a queue or subscription with its partitions' figures. It is `pending` if some are missing. */
+export function groupView<R extends GroupRecord>(
+  ports: PartitionPorts,
+  record: R,
+  parts: readonly GroupPart[],
+  oldest?: readonly OldestMessage[],
+): ViewsByKind[R['kind']] {
+  const { name, id, owner, createdAt } = record;
+  const partitions = ports.ofRecord(record).map(({ partition }) => partition);
+  const options = fromGroupOptions(record.kind, record.options);
+  const allCounts = parts.map((part) => part.counts);
+  const counts = sumFields(allCounts, countNames);
+  const { bytes, ...rates } = sumFields(parts, ['bytes', 'inPerSecond', 'outPerSecond']);
+  // A consumer that uses several partitions counts once.
+  const consumers = new Set(parts.flatMap((part) => part.consumers)).size;
+  const { paused } = record.options;
+  const pending = isPending(record, parts, partitions.length);
+  const age = oldest && { oldestAt: Math.min(...oldest.map(({ publishedAt }) => publishedAt)) };
+  const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, paused, pending };
+  if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
+  const filling = parts.some((part) => part.filling);
+  const seeking = parts.some((part) => part.seeking);
+  const reading = { filter: record.filter, start: formatStart(record.start), filling, seeking };
+  return { ...view, ...reading, partitions: partitions as readonly number[], ...age } as ViewsByKind[R['kind']];
+}
+
+const countNames = ['accepted', 'ready', 'leased', 'scheduled', 'acked', 'dead', 'expired', 'dropped'] as const;
+
+/** Adds up the named fields over all items. Fractions, such as rates, are rounded to hundredths. */
+export function sumFields<K extends string>(items: readonly Record<NoInfer<K>, number>[], fields: readonly K[]) {
+  const sums = {} as Record<K, number>;
+  for (const field of fields) {
+    const sum = items.reduce((total, item) => total + item[field], 0);
+    sums[field] = Number.isInteger(sum) ? sum : Math.round(sum * 100) / 100;
+  }
+  return sums;
+}
+
+type Versioned = { readonly catalogOffset: number };
+
+/** Whether some partition has not yet applied the newest settings of a queue, topic or subscription. */
+function isPending({ catalogOffset }: Versioned, parts: readonly Versioned[], partitionCount: number): boolean {
+  return parts.length < partitionCount || parts.some((part) => part.catalogOffset < catalogOffset);
+}
+
+/** Merges the consumer lists of all partitions into one entry per consumer. */
+export function consumerViews(parts: readonly (readonly ConsumerView[])[]): ConsumerView[] {
+  // One receive call waits in every partition, but counts once.
+  const byName = Map.groupBy(parts.flat(), ({ user, consumer }) => `${user}/${consumer}`);
+  return Array.from(byName.values(), (same) => {
+    const waiting = Math.max(...same.map((part) => part.waiting));
+    const ends = same.flatMap((part) => part.leaseUntil ?? []);
+    const leaseUntil = ends.length === 0 ? undefined : Math.min(...ends);
+    return { ...same[0]!, waiting, ...sumFields(same, ['leased']), leaseUntil };
+  });
+}
+
+function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): GroupOptions {
+  const { deadOnExpiry, dropOldest, paused: _paused, webhook, ...same } = options;
+  const drops = dropOldest || kind === 'subscription';
+  const shown = { ...same, ...shownWebhook(webhook) };
+  return { ...shown, expiredTo: deadOnExpiry ? 'dead' : 'drop', overflow: drops ? 'drop-oldest' : 'reject' };
+}
+
+function formatStart(start: LoggedStart | undefined): SubscriptionStart {
+  if (start === undefined) return 'latest';
+  if (start.earliest) return 'earliest';
+  if (start.time > 0) return { time: start.time };
+  const offsets: Record<string, number> = {};
+  for (let pair = 0; pair < start.offsets.length; pair += 2) offsets[start.offsets[pair]!] = start.offsets[pair + 1]!;
+  return { offsets };
+}

@@ -119,7 +119,7 @@ test('a topic that is being created is not reported missing, and its ready parti
     assert.is(await refusalOf(topics.read(ann, 'news', { ...start, order: 'newest' })), 'partition_unavailable');
     assert.is(await refusalOf(topics.purge(ann, 'news')), 'partition_unavailable');
     assert.is((await topics.get(ann, 'news')).pending, true);
-    await definitions.obey([...queueRunners][1]!, offset);
+    await definitions.applyCatalog([...queueRunners][1]!, offset);
     assert.equal(await topics.read(ann, 'news', start), { items: [], looked: undefined, cursor: undefined });
     assert.equal(await topics.purge(ann, 'news'), { dropped: 0 });
   }));

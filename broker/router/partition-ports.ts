@@ -56,7 +56,7 @@ export class PartitionPort {
   /** Waits until the partition has applied the metadata log up to this offset. If this fails, it catches up later. */
   async applyCatalog(catalogOffset: number): Promise<void> {
     const runner = this.#ledHere();
-    if (runner !== undefined) await this.#runtime.definitions.obey(runner, catalogOffset);
+    if (runner !== undefined) await this.#runtime.definitions.applyCatalog(runner, catalogOffset);
     else await this.#ask({ type: 'obey', partition: this.partition, catalogOffset });
   }
 

@@ -12,7 +12,7 @@ const filter = 'shop/#';
 /** A router whose partitions cannot apply definitions, as when they lack replicas. */
 function withDeafPartitions({ runtime }: RuntimeRig): NodeRouter {
   const refuse = () => Promise.reject(new BrokerError('not_enough_replicas'));
-  return new NodeRouter(override(runtime, { definitions: { obey: refuse } }), 'memory');
+  return new NodeRouter(override(runtime, { definitions: { applyCatalog: refuse } }), 'memory');
 }
 
 test('a queue or topic created while its partitions are unavailable is pending, not refused', () =>

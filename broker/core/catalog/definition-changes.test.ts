@@ -69,12 +69,12 @@ class Rig {
     const catalog = { fold: this.#leader.catalog, highWatermark: this.#leader.catalogEnd };
     const next = definitionChanges(catalog, { partition, partitions, fold: this.fold, since }, this.#slice);
     assert.ok(next.changes.length <= this.#slice && next.upTo >= since);
-    this.obey(next);
+    this.apply(next);
     if (this.#partition.writes.length === 0) this.#leader.compared = Math.max(since, next.upTo);
     return true;
   }
 
-  obey(changes: DefinitionChanges): void {
+  apply(changes: DefinitionChanges): void {
     this.#partition.request({ type: 'applyDefinitions', ...changes });
   }
 
@@ -232,7 +232,7 @@ test('a leader with an older catalog cannot restore a removed definition', () =>
   rig.follow();
   rig.commit();
   assert.not(rig.fold.groups.has(id));
-  rig.obey({ changes: [{ type: 'define', definition: { ...definition, catalogOffset: 2 } }], upTo: 4 });
+  rig.apply({ changes: [{ type: 'define', definition: { ...definition, catalogOffset: 2 } }], upTo: 4 });
   rig.commit();
   assert.not(rig.fold.groups.has(id));
   assert.is(rig.fold.catalogApplied, 3, 'nothing was written');

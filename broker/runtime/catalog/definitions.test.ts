@@ -85,10 +85,10 @@ const outcomeOf = (work: Promise<unknown>) => {
 test('callers during a running copy share the next one, which includes all changes', async () => {
   const rig = new Rig();
   rig.create();
-  const first = outcomeOf(rig.definitions.obey(rig.runner, 1));
+  const first = outcomeOf(rig.definitions.applyCatalog(rig.runner, 1));
   rig.create();
   rig.create();
-  const others = [2, 3].map((upTo) => outcomeOf(rig.definitions.obey(rig.runner, upTo)));
+  const others = [2, 3].map((upTo) => outcomeOf(rig.definitions.applyCatalog(rig.runner, upTo)));
   assert.equal(
     rig.asked.map(({ changes, upTo }) => [changes.length, upTo]),
     [[1, 1]],
@@ -101,18 +101,18 @@ test('callers during a running copy share the next one, which includes all chang
   );
   await rig.answer();
   assert.equal(others, [{ said: 'done' }, { said: 'done' }]);
-  await rig.definitions.obey(rig.runner, 3);
+  await rig.definitions.applyCatalog(rig.runner, 3);
 });
 
 test('a call waits for a lagging local catalog, up to a timeout', async () => {
   const rig = new Rig();
-  const early = outcomeOf(rig.definitions.obey(rig.runner, 1));
+  const early = outcomeOf(rig.definitions.applyCatalog(rig.runner, 1));
   rig.create();
   await settled();
   assert.is(rig.asked.length, 1);
   await rig.answer();
   assert.is(early.said, 'done');
-  const never = refusalOf(rig.definitions.obey(rig.runner, 9));
+  const never = refusalOf(rig.definitions.applyCatalog(rig.runner, 9));
   rig.clock.tick(5_001);
   rig.definitions.tick(rig.clock.now());
   assert.is(await never, 'catalog_unavailable');
@@ -123,29 +123,29 @@ test('a local catalog that is behind the partition changes nothing in it', async
   rig.create();
   rig.catalogApplied = 5;
   const caughtUp = outcomeOf(rig.definitions.catchUp());
-  const obeyed = outcomeOf(rig.definitions.obey(rig.runner, 5));
+  const applied = outcomeOf(rig.definitions.applyCatalog(rig.runner, 5));
   await settled();
   assert.equal(rig.asked, []);
-  assert.equal([caughtUp.said, obeyed.said], ['done', 'done']);
+  assert.equal([caughtUp.said, applied.said], ['done', 'done']);
 });
 
 test('a refused copy is retried automatically', async () => {
   const rig = new Rig();
   rig.create();
-  const refused = refusalOf(rig.definitions.obey(rig.runner, 1));
+  const refused = refusalOf(rig.definitions.applyCatalog(rig.runner, 1));
   await rig.answer('storage_full');
   assert.is(await refused, 'storage_full');
   rig.definitions.tick(rig.clock.now());
   assert.is(rig.asked.length, 1);
   await rig.answer();
-  await rig.definitions.obey(rig.runner, 1);
+  await rig.definitions.applyCatalog(rig.runner, 1);
 });
 
 test('definitions are not copied to a partition that another node leads', async () => {
   const rig = new Rig();
   rig.create();
   rig.stepDown();
-  assert.is(await refusalOf(rig.definitions.obey(rig.runner, 1)), 'partition_unavailable');
+  assert.is(await refusalOf(rig.definitions.applyCatalog(rig.runner, 1)), 'partition_unavailable');
   assert.equal(rig.asked, []);
 });
 

@@ -44,7 +44,7 @@ export class Definitions {
    * Copies definitions from the metadata log, up to offset `upTo`, into a partition that this node leads. Rejects with
    * `BrokerError`, such as `catalog_unavailable` if this node's metadata stays behind.
    */
-  async obey(runner: QueueRunner, upTo: number): Promise<void> {
+  async applyCatalog(runner: QueueRunner, upTo: number): Promise<void> {
     const until = this.#clock.steady() + catalogWaitMs;
     while (this.#appliedBy(runner) < upTo) {
       if (this.#hosted.catalog.log.highWatermark <= upTo) await this.#catalogMoves(until);
@@ -56,7 +56,7 @@ export class Definitions {
   async catchUp(): Promise<void> {
     const last = this.#hosted.catalog.log.highWatermark - 1;
     const led = this.#hosted.data.filter(({ isServing }) => isServing);
-    await Promise.allSettled(led.map((runner) => this.obey(runner, last)));
+    await Promise.allSettled(led.map((runner) => this.applyCatalog(runner, last)));
   }
 
   tick(now: number): void {

@@ -75,7 +75,7 @@ test('a running append is not repeated, but a refused one is', async () => {
   assert.is(rig.after(20_500), 1, 'not at once');
   assert.is(rig.after(21_000), 2);
   await rig.answer();
-  assert.is(rig.after(22_000), 3, 'the partition does not obey it yet, and a second one is void');
+  assert.is(rig.after(22_000), 3, 'the partition has not applied it yet, and a second one is void');
 });
 
 test('a sealed queue that the catalog has removed or changed is left alone', () => {

@@ -52,7 +52,7 @@ export async function answerPeer(
     case 'catalogEnd':
       return runtime.sharedCatalog.confirmedEnd();
     case 'obey':
-      await runtime.definitions.obey(ledHere(runtime, call.partition), call.catalogOffset);
+      await runtime.definitions.applyCatalog(ledHere(runtime, call.partition), call.catalogOffset);
       return undefined;
     case 'report':
       runtime.membership.reported(from, call.report);

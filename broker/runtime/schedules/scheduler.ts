@@ -19,7 +19,7 @@ interface SchedulingNode {
   readonly catalog: CatalogRunner;
   readonly queueRunners: readonly QueueRunner[];
   readonly sharedCatalog: { catchUp(): Promise<void> };
-  readonly definitions: { obey(runner: QueueRunner, upTo: number): Promise<void> };
+  readonly definitions: { applyCatalog(runner: QueueRunner, upTo: number): Promise<void> };
   readonly membership: { readonly peerClocks: readonly PeerClock[] };
   readonly events: { readonly note: NoteEvent };
   readonly now: number;
@@ -57,7 +57,7 @@ export class Scheduler {
   async #runDue(runner: QueueRunner, max: number): Promise<boolean> {
     const { definitions, catalog } = this.#node;
     // A new leader may not have copied a pause or a deletion yet.
-    await definitions.obey(runner, catalog.log.highWatermark - 1);
+    await definitions.applyCatalog(runner, catalog.log.highWatermark - 1);
     const due = runner.log.fold.schedules.due(this.#node.now).slice(0, max);
     const results = await Promise.allSettled(due.map((state) => this.#run(runner, state)));
     return results.some((result) => result.status === 'fulfilled' && result.value);

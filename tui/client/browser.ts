@@ -2,8 +2,8 @@
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { type ClientOptions, createClient, fromOptions } from './create-client.ts';
-import { type Fetch, FetchPool } from './fetch-pool.ts';
-import { Reject } from './worker.ts';
+import { Reject } from './receive/worker.ts';
+import { type Fetch, FetchPool } from './transport/fetch-pool.ts';
 
 export type * from './client.ts';
 export { Chasqui, ChasquiError, Reject };

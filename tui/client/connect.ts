@@ -1,10 +1,10 @@
 import type { Tokens } from '../../proto/http/users.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { type Context, ContextStore, joinAuthorities, readAuthority } from './context-store.ts';
+import { type Context, ContextStore, joinAuthorities, readAuthority } from './contexts/context-store.ts';
 import { type ClientOptions, createClient, type Endpoint, fromOptions, toList } from './create-client.ts';
-import { fixedToken, type HeldTokens, RefreshedToken } from './token-source.ts';
-import { undiciPools } from './undici-pool.ts';
+import { fixedToken, type HeldTokens, RefreshedToken } from './transport/token-source.ts';
+import { undiciPools } from './transport/undici-pool.ts';
 
 export interface ConnectOptions extends ClientOptions {
   /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */

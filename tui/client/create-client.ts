@@ -1,11 +1,11 @@
 import { userPaths } from '../../proto/http/paths.ts';
 import type { Tokens } from '../../proto/http/users.ts';
-import { AuthorizedCalls } from './authorized-calls.ts';
-import type { Backoff } from './backoff.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { NodeDiscovery, type OnLearned } from './node-discovery.ts';
-import type { OpenPool } from './pool.ts';
+import { AuthorizedCalls } from './transport/authorized-calls.ts';
+import type { Backoff } from './transport/backoff.ts';
+import { NodeDiscovery, type OnLearned } from './transport/node-discovery.ts';
+import type { OpenPool } from './transport/pool.ts';
 import {
   type FetchToken,
   fetchedToken,
@@ -13,8 +13,8 @@ import {
   refreshedToken,
   type TokenSource,
   tokensOf,
-} from './token-source.ts';
-import { type Retry, Transport } from './transport.ts';
+} from './transport/token-source.ts';
+import { type Retry, Transport } from './transport/transport.ts';
 
 /** The options of a client that work in every runtime. */
 export interface ClientOptions {

@@ -6,10 +6,10 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { partitionOfQueue } from '../../proto/partition-hash.ts';
 import { connect } from './connect.ts';
+import { Reject } from './receive/worker.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
 import { withNode, withNodeAndClient } from './test/with-node.ts';
-import { Reject } from './worker.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
 

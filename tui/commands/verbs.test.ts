@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../client/client.ts';
-import { payloadBytes } from '../client/payload-bytes.ts';
+import { payloadBytes } from '../client/receive/payload-bytes.ts';
 import { messageValues } from './group/resend.ts';
 import { listWindow, totals } from './overview.ts';
 import { password, startCommandLine, withCommands } from './test/with-commands.ts';

@@ -1,7 +1,7 @@
 import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import { trafficSecondsMax } from '../../proto/list-search.ts';
 import type { Chasqui } from '../client/chasqui.ts';
-import type { ContextMark } from '../client/context-mark.ts';
+import type { ContextMark } from '../client/contexts/context-mark.ts';
 import { totals } from '../commands/overview.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import type { NodesHere } from '../commands/up/cluster/cluster-members.ts';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { formatLevels, parseFilter } from '../../../broker/core/routing/filter.ts';
 import { groupOptions, type OptionSpec } from '../../../proto/options.ts';
 import { type Change, type ChasquiError, connect, type DefinitionSet } from '../client.ts';
-import { payloadBytes } from '../payload-bytes.ts';
+import { payloadBytes } from '../receive/payload-bytes.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { checkDefinitions } from './check-definitions.ts';
 

@@ -1,5 +1,5 @@
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
-import type { CallOptions } from '../transport.ts';
+import type { CallOptions } from '../transport/transport.ts';
 import { checkDefinitions } from './check-definitions.ts';
 import { type Api, kindCalls } from './kind-calls.ts';
 import { type BrokerState, type Change, type Existing, planChanges, referencedKeys } from './plan-changes.ts';

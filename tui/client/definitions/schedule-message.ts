@@ -3,7 +3,7 @@
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
-import { payloadBytes } from '../payload-bytes.ts';
+import { payloadBytes } from '../receive/payload-bytes.ts';
 import type { Item } from './sections.ts';
 
 const [json, binary] = ['application/json', 'application/octet-stream'];

@@ -8,7 +8,7 @@ import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
 import { followEvents } from '../../../broker/test/rig/follow-events.ts';
 import { adminToken } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { ContextStore } from '../../client/context-store.ts';
+import { ContextStore } from '../../client/contexts/context-store.ts';
 import { password, startCommandLine, withCommands } from '../test/with-commands.ts';
 
 const replace = 'cluster replace-key --yes';

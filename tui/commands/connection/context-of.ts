@@ -1,6 +1,6 @@
 import type { Chasqui, Credentials } from '../../client/client.ts';
-import { type Context, ContextStore, type Contexts } from '../../client/context-store.ts';
-import type { CallOptions } from '../../client/transport.ts';
+import { type Context, ContextStore, type Contexts } from '../../client/contexts/context-store.ts';
+import type { CallOptions } from '../../client/transport/transport.ts';
 import type { CommonValues } from '../common-options.ts';
 import { authorityOf, nodesOf } from './open-client.ts';
 

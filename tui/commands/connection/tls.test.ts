@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { connect } from '../../client/client.ts';
-import { ContextStore } from '../../client/context-store.ts';
+import { ContextStore } from '../../client/contexts/context-store.ts';
 import { runCommandLine, runUntilError, withCommands } from '../test/with-commands.ts';
 import { verbs } from '../verbs.ts';
 

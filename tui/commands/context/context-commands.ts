@@ -1,5 +1,5 @@
-import { type ContextMark, contextColors } from '../../client/context-mark.ts';
-import { ContextStore } from '../../client/context-store.ts';
+import { type ContextMark, contextColors } from '../../client/contexts/context-mark.ts';
+import { ContextStore } from '../../client/contexts/context-store.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';

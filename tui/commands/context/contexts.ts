@@ -1,5 +1,5 @@
-import { type ContextColor, type ContextMark, markOf } from '../../client/context-mark.ts';
-import { type Context, ContextStore } from '../../client/context-store.ts';
+import { type ContextColor, type ContextMark, markOf } from '../../client/contexts/context-mark.ts';
+import { type Context, ContextStore } from '../../client/contexts/context-store.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { authorityOf } from '../connection/open-client.ts';
 

@@ -1,4 +1,4 @@
-import { after } from '../../client/timers.ts';
+import { after } from '../../client/transport/timers.ts';
 import { defineCommand } from '../command.ts';
 import { duration, flag } from '../option.ts';
 import { text } from '../print/view.ts';

@@ -1,7 +1,7 @@
 import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Chasqui } from '../../client/client.ts';
-import { sleep } from '../../client/timers.ts';
-import { Reject } from '../../client/worker.ts';
+import { Reject } from '../../client/receive/worker.ts';
+import { sleep } from '../../client/transport/timers.ts';
 import { isMissing } from './demo-resources.ts';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;

@@ -1,5 +1,5 @@
 import type { Chasqui, FeedMessage, FeedMessageJson, FeedOptions } from '../../client/client.ts';
-import { after } from '../../client/timers.ts';
+import { after } from '../../client/transport/timers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { GroupKind } from '../group/group-kind.ts';

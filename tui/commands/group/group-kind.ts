@@ -1,6 +1,6 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } from '../../client/client.ts';
-import type { Groups } from '../../client/groups.ts';
+import type { Groups } from '../../client/resources/groups.ts';
 import { flag } from '../option.ts';
 import { optionColumns, optionDetails } from '../option-flags.ts';
 import { bytesText, countText, durationText, rateText } from '../print/units.ts';

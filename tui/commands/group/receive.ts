@@ -1,8 +1,8 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { onOneLine } from '../../../proto/json-format.ts';
 import type { Delivery } from '../../client/client.ts';
-import { Fetcher } from '../../client/fetcher.ts';
-import { payloadBytes } from '../../client/payload-bytes.ts';
+import { Fetcher } from '../../client/receive/fetcher.ts';
+import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { duration, flag, integer, text } from '../option.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { compactJson, prettyJson } from '../../../proto/json-format.ts';
 import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
 import type { MessageStatus, Receipt } from '../../client/client.ts';
-import { payloadBytes } from '../../client/payload-bytes.ts';
+import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { defineCommand, type TypedValues } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { mustBeAllowed } from '../confirm.ts';

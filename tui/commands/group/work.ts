@@ -34,7 +34,7 @@ export const work = (kind: GroupKind) =>
     view: () => textView(() => ''),
     async run({ args: { name, command }, options, context }) {
       const client = await context.client();
-      const { nackBackoff } = await import('../../client/worker.ts');
+      const { nackBackoff } = await import('../../client/receive/worker.ts');
       const runner = new ProgramRunner(command, {
         ...options,
         results: Boolean(options.results),

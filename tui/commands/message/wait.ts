@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { MessageEnd, Receipt } from '../../client/client.ts';
-import { endText } from '../../client/results.ts';
+import { endText } from '../../client/resources/results.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { duration, many } from '../option.ts';
 import { utf8Of } from '../parse/payload.ts';

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { onOneLine } from '../../../proto/json-format.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
-import { type PayloadJson, payloadBytes } from '../../client/payload-bytes.ts';
+import { type PayloadJson, payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { isJson, utf8Of } from '../parse/payload.ts';
 import { escapeBare, safeJson } from './safe-text.ts';
 

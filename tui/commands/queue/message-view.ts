@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { onOneLine } from '../../../proto/json-format.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
 import type { BrowsedMessage, Delivery, FeedMessageJson, MessageStatus } from '../../client/client.ts';
-import { payloadBytes } from '../../client/payload-bytes.ts';
+import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { optionDetails } from '../option-flags.ts';
 import { utf8Of } from '../parse/payload.ts';
 import { safeText } from '../print/safe-text.ts';

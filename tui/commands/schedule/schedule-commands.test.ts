@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../client/client.ts';
-import { payloadBytes } from '../../client/payload-bytes.ts';
+import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { withCommands } from '../test/with-commands.ts';
 
 const terminal = { terminal: { stdout: true } };

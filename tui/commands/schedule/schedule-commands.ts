@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
-import { payloadBytes } from '../../client/payload-bytes.ts';
+import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';

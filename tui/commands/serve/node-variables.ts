@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { configFolder } from '../../client/context-store.ts';
+import { configFolder } from '../../client/contexts/context-store.ts';
 import { usageError } from '../command-error.ts';
 import { parseSettings, type Setting } from './parse-settings.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { User } from '../../client/client.ts';
-import { ContextStore } from '../../client/context-store.ts';
+import { ContextStore } from '../../client/contexts/context-store.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { contextOf, saveSession } from '../connection/context-of.ts';

@@ -1,4 +1,4 @@
-import { ContextStore } from '../../client/context-store.ts';
+import { ContextStore } from '../../client/contexts/context-store.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { contextOf, type NamedContext } from '../connection/context-of.ts';

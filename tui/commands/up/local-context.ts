@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ContextStore } from '../../client/context-store.ts';
+import { ContextStore } from '../../client/contexts/context-store.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { freeName, leadsTo, type NamedContext } from '../connection/context-of.ts';

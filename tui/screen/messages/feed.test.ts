@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { FeedMessage } from '../../client/feed.ts';
+import { FeedMessage } from '../../client/receive/feed.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
 import { openFeed } from './feed.ts';
 import { givenQueue, orders } from './test/given.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../client/client.ts';
-import { ContextStore } from '../../../client/context-store.ts';
+import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { withNodeAndClient } from '../../../client/test/with-node.ts';
 import { password, withCommands } from '../../../commands/test/with-commands.ts';
 import { TestScreen } from '../../test/with-screen.ts';

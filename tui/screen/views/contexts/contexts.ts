@@ -1,5 +1,5 @@
 import { connect } from '../../../client/client.ts';
-import { ContextStore } from '../../../client/context-store.ts';
+import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { type ListedContext, listContexts, markOfContext } from '../../../commands/context/contexts.ts';
 import { FieldError, type Values } from '../../../commands/verb.ts';
 import { verbs } from '../../../commands/verbs.ts';

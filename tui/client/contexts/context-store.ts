@@ -1,0 +1,209 @@
+import { randomBytes, X509Certificate } from 'node:crypto';
+import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { ChasquiError } from '../chasqui-error.ts';
+import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
+import { withFileLock } from './file-lock.ts';
+
+/** A saved client connection. Without a refresh token the access token is used as it is (a service token). */
+export interface Context extends ContextMark {
+  /** Node addresses that the user gave. Discovery never removes them. */
+  readonly nodes: readonly string[];
+  /** Further node addresses, last learned from the cluster. */
+  readonly learned?: readonly string[];
+  /** The CA certificate of the nodes, as PEM, if the CA is private. */
+  readonly ca?: string;
+  /** Id of the nodes' cluster. A single node has one too. */
+  readonly cluster?: string;
+  readonly username?: string;
+  readonly refreshToken?: string;
+  readonly accessToken?: string;
+  /** Expiry of the access token, RFC 3339. */
+  readonly expiresAt?: string;
+}
+
+export interface Contexts {
+  /** Name of the saved connection (context) that is used when none is named. */
+  readonly current?: string;
+  readonly contexts: Readonly<Record<string, Context>>;
+}
+
+/**
+ * Age at which a lock on `contexts.json` counts as abandoned and is taken over. It must exceed the timeout of a token
+ * refresh, which holds the lock.
+ */
+const staleLockMs = 30_000;
+
+/**
+ * Returns the user's config folder: `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`, else
+ * `~/.config/chasqui`.
+ */
+export function configFolder(env: Readonly<Record<string, string | undefined>> = process.env): string {
+  if (env.CHASQUI_CONFIG_DIR) return env.CHASQUI_CONFIG_DIR;
+  return join(env.XDG_CONFIG_HOME || join(homedir(), '.config'), 'chasqui');
+}
+
+/**
+ * Reads and writes the saved connections in `contexts.json`, which only its owner may read. The file is replaced
+ * atomically, so readers need no lock.
+ */
+export class ContextStore {
+  readonly folder: string;
+
+  constructor(folder: string = configFolder()) {
+    this.folder = folder;
+  }
+
+  get file(): string {
+    return join(this.folder, 'contexts.json');
+  }
+
+  /**
+   * Reads all saved connections (contexts). A missing file means that there are none.
+   * @throws ChasquiError `invalid_request` when the file is damaged.
+   */
+  async read(): Promise<Contexts> {
+    let text: string;
+    try {
+      text = await readFile(this.file, 'utf8');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { contexts: {} };
+      throw error;
+    }
+    return parseContexts(text, this.file);
+  }
+
+  /**
+   * Returns the saved connection of this name, or the current one if no name is given.
+   * @throws ChasquiError `unauthenticated` when there is none.
+   */
+  async get(name?: string): Promise<{ name: string; context: Context }> {
+    const { current, contexts } = await this.read();
+    const wanted = name ?? current;
+    if (wanted === undefined)
+      throw new ChasquiError('unauthenticated', {
+        detail: 'There is no current context: run `chasqui login`, or set CHASQUI_URL and CHASQUI_TOKEN.',
+      });
+    if (!Object.hasOwn(contexts, wanted))
+      throw new ChasquiError('unauthenticated', { detail: `There is no context named ${JSON.stringify(wanted)}.` });
+    return { name: wanted, context: contexts[wanted]! };
+  }
+
+  /**
+   * Adds or replaces a saved connection, keeping its colour and delete protection. The first one becomes the default.
+   */
+  async save(name: string, context: Context, options: { readonly makeCurrent?: boolean } = {}): Promise<void> {
+    await this.change((all) => {
+      const current = options.makeCurrent ? name : (all.current ?? name);
+      const marked = { ...markOf(all.contexts[name]), ...context };
+      return { current, contexts: { ...all.contexts, [name]: marked } };
+    });
+  }
+
+  /**
+   * Makes a saved connection (context) the default for later clients and commands.
+   * @throws ChasquiError `unauthenticated` when there is none of this name.
+   */
+  async use(name: string): Promise<void> {
+    await this.get(name);
+    await this.change((all) => ({ ...all, current: name }));
+  }
+
+  /** Removes a saved connection and returns whether it existed. If it was the default, no default remains. */
+  async remove(name: string): Promise<boolean> {
+    let found = false;
+    await this.change(({ current, contexts }) => {
+      const { [name]: removed, ...others } = contexts;
+      found = removed !== undefined;
+      return current === undefined || current === name ? { contexts: others } : { current, contexts: others };
+    });
+    return found;
+  }
+
+  /**
+   * Updates the file of saved connections under a lock between processes. Writes nothing if `change` returns its
+   * argument.
+   */
+  async change(change: (all: Contexts) => Contexts | Promise<Contexts>): Promise<Contexts> {
+    await mkdir(this.folder, { recursive: true, mode: 0o700 });
+    return withFileLock(`${this.file}.lock`, staleLockMs, async () => {
+      const before = await this.read();
+      const after = await change(before);
+      if (after !== before) await this.#write(after);
+      return after;
+    });
+  }
+
+  async #write(all: Contexts): Promise<void> {
+    const draft = `${this.file}.${randomBytes(6).toString('hex')}`;
+    try {
+      const file = await open(draft, 'wx', 0o600);
+      try {
+        await file.writeFile(`${JSON.stringify(all, undefined, 2)}\n`);
+        await file.sync();
+      } finally {
+        await file.close();
+      }
+      await rename(draft, this.file);
+    } catch (error) {
+      await rm(draft, { force: true });
+      throw error;
+    }
+  }
+}
+
+function parseContexts(text: string, file: string): Contexts {
+  let value: unknown;
+  try {
+    value = JSON.parse(text.trimStart());
+  } catch {
+    throw damaged(file, 'it is not JSON');
+  }
+  if (!isRecord(value) || !isRecord(value.contexts)) throw damaged(file, 'it has no `contexts`');
+  if (value.current !== undefined && typeof value.current !== 'string')
+    throw damaged(file, '`current` is not a string');
+  for (const [name, context] of Object.entries(value.contexts))
+    if (!isContext(context)) throw damaged(file, `the context ${JSON.stringify(name)} has a field of the wrong kind`);
+  return value as unknown as Contexts;
+}
+
+function isContext(value: unknown): value is Context {
+  if (!isRecord(value)) return false;
+  const { nodes, learned = [], color: _color, protected: _protected, ...texts } = value;
+  const isText = (one: unknown) => typeof one === 'string';
+  const isList = (one: unknown): one is unknown[] => Array.isArray(one) && one.every(isText);
+  return (
+    isContextMark(value) && isList(nodes) && nodes.length > 0 && isList(learned) && Object.values(texts).every(isText)
+  );
+}
+
+function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function damaged(file: string, why: string): ChasquiError {
+  return new ChasquiError('invalid_request', { detail: `The file ${file} is damaged: ${why}. Repair or remove it.` });
+}
+
+/**
+ * Reads a CA certificate from a PEM file.
+ * @throws (rejects with) ChasquiError `invalid_request` when there is none in the file
+ */
+export async function readAuthority(file: string): Promise<string> {
+  try {
+    const text = await readFile(file, 'utf8');
+    new X509Certificate(text);
+    return text;
+  } catch (cause) {
+    const { syscall, message } = cause as NodeJS.ErrnoException;
+    const why =
+      syscall === undefined ? 'it must be PEM text (-----BEGIN CERTIFICATE-----) in UTF-8, with line feeds' : message;
+    const detail = `${file} is not a CA certificate: ${why}.`;
+    throw new ChasquiError('invalid_request', { detail, cause });
+  }
+}
+
+/** Joins CA certificates (PEM), so that each of them is trusted. */
+export const joinAuthorities = (...pems: (string | undefined)[]): string | undefined =>
+  pems.filter(Boolean).join('\n') || undefined;

@@ -1,0 +1,115 @@
+import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/http/feeds.ts';
+import { feedPaths } from '../../../proto/http/paths.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
+import { sleep } from '../transport/timers.ts';
+import { PublishedMessage } from './published-message.ts';
+
+export interface FeedOptions {
+  /** Stops the feed. The loop ends without an error. */
+  readonly signal?: AbortSignal | undefined;
+  /** How long one long-poll waits for a message, in ms; default 10 s. */
+  readonly waitMs?: number | undefined;
+  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
+  readonly retryForMs?: number | undefined;
+  /** Pause between polls, in ms. A longer pause gives fewer, larger responses. Default 0. */
+  readonly pauseMs?: number | undefined;
+  /** Called when the live feed has opened. The feed yields the messages that the broker accepts from then on. */
+  readonly onOpen?: (() => void) | undefined;
+  /**
+   * Called when the feed skipped messages. `count` is `undefined` if the number is unknown, for example after a node
+   * restart.
+   */
+  readonly onDropped?: ((count: number | undefined) => void) | undefined;
+}
+
+/** A message seen in a live feed, as it was accepted. It may have been consumed since. */
+export class FeedMessage<Payload = unknown> extends PublishedMessage<Payload> {
+  readonly #json: FeedMessageJson;
+
+  constructor(json: FeedMessageJson) {
+    super(json);
+    this.#json = json;
+  }
+
+  /** The queue that the message was sent to. Undefined for a topic message. */
+  get queue(): string | undefined {
+    return this.#json.queue;
+  }
+
+  /** The delivery time of a delayed message. */
+  get dueAt(): Date | undefined {
+    return this.#json.dueAt === undefined ? undefined : new Date(this.#json.dueAt);
+  }
+
+  /** The message in the format of the REST API. */
+  toJSON(): FeedMessageJson {
+    return this.#json;
+  }
+}
+
+/** The source of a live feed of new messages: a queue, a subscription, a topic or an address filter. */
+export type FeedOf =
+  | { readonly queue: string }
+  | { readonly subscription: string }
+  | { readonly topic: string }
+  | { readonly filter: string };
+
+/** Opens a feed: a live stream of new messages that does not consume them. */
+export type OpenFeed = <Payload>(
+  of: FeedOf,
+  options: FeedOptions,
+) => AsyncGenerator<FeedMessage<Payload>, void, undefined>;
+
+/** Yields new messages until the signal aborts. Retries during outages and reports gaps. */
+export async function* followFeed<Payload>(
+  calls: AuthorizedCalls,
+  of: FeedOf,
+  options: FeedOptions & RetryBudgetOptions,
+): AsyncGenerator<FeedMessage<Payload>, void, undefined> {
+  const { signal, onDropped } = options;
+  for await (const { messages, dropped, gap } of pagesOf(calls, of, options)) {
+    if (gap === true) onDropped?.(undefined);
+    else if (dropped > 0) onDropped?.(dropped);
+    for (const message of messages) {
+      if (signal.aborted) return;
+      yield new FeedMessage(message);
+    }
+  }
+}
+
+async function* pagesOf(
+  calls: AuthorizedCalls,
+  of: FeedOf,
+  { waitMs = limits.waitMsDefault, pauseMs = 0, onOpen, ...options }: FeedOptions & RetryBudgetOptions,
+): AsyncGenerator<FeedPage, void, undefined> {
+  const { signal } = options;
+  const retries = new RetryBudget(options);
+  let cursor: string | undefined;
+  while (!signal.aborted) {
+    const query = { ...of, cursor, waitMs: cursor === undefined ? 0 : waitMs };
+    try {
+      const page = await pollFeed(calls, query, signal);
+      retries.answered();
+      if (cursor === undefined) onOpen?.();
+      cursor = page.cursor;
+      yield page;
+      if (pauseMs > 0) await sleep(pauseMs, signal).catch(() => {});
+    } catch (error) {
+      if (signal.aborted) return;
+      await retries.pauseAfter(error);
+    }
+  }
+}
+
+function pollFeed(
+  calls: AuthorizedCalls,
+  query: FeedOf & { readonly cursor: string | undefined; readonly waitMs: number },
+  signal: AbortSignal,
+): Promise<FeedPage> {
+  // A retry is safe: the same cursor gives the same messages.
+  const call = { method: 'GET', path: feedPaths.feed, repeatable: true, signal } as const;
+  const isEmpty = ({ messages, dropped, gap }: FeedPage) => messages.length === 0 && dropped === 0 && gap === undefined;
+  return calls.poll(query.waitMs, (waitMs) => ({ ...call, query: { ...query, waitMs } }), isEmpty);
+}

@@ -1,0 +1,64 @@
+import type { Delivery, ReceiveRequest } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { GroupMessages } from '../resources/group-messages.ts';
+import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
+
+export interface ReceiveOptions {
+  /** Stops receiving. The loop ends without an error. */
+  readonly signal?: AbortSignal | undefined;
+  /** Lease of each message in ms; default: that of the queue or subscription. */
+  readonly leaseMs?: number | undefined;
+  /** How long one long-poll waits for a message, in ms; default 10 s. */
+  readonly waitMs?: number | undefined;
+  /** The name shown in the list of consumers. Default: the user name. */
+  readonly consumer?: string | undefined;
+  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
+  readonly retryForMs?: number | undefined;
+}
+
+export interface FetcherOptions extends Omit<ReceiveOptions, 'signal'>, RetryBudgetOptions {
+  /** Whether the consumer stores results. The fetcher then checks that it can, before it fetches a message. */
+  readonly results?: boolean | undefined;
+}
+
+/** Fetches messages from one queue or subscription, and retries during outages. */
+export class Fetcher {
+  readonly #group: string;
+  readonly #messages: GroupMessages;
+  readonly #options: FetcherOptions;
+  readonly #retries: RetryBudget;
+  #canStoreResults = false;
+
+  constructor(group: string, messages: GroupMessages, options: FetcherOptions) {
+    this.#group = group;
+    this.#messages = messages;
+    this.#options = options;
+    this.#retries = new RetryBudget(options);
+  }
+
+  /**
+   * Makes one long-poll for up to `max` messages. Returns undefined if it is aborted or fails temporarily.
+   * @param until the latest end of the wait, and of a pause after a failure, by `performance.now()`.
+   * @throws ChasquiError
+   */
+  async poll(max: number, until = Number.POSITIVE_INFINITY): Promise<Delivery[] | undefined> {
+    const { signal, leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
+    try {
+      if (this.#options.results && !this.#canStoreResults) {
+        await this.#messages.requireResults(this.#group, { signal });
+        this.#canStoreResults = true;
+      }
+      const leftMs = Math.max(0, Math.round(until - performance.now()));
+      const request = withoutUndefined({ max, waitMs: leftMs < waitMs ? leftMs : waitMs, leaseMs, consumer });
+      const deliveries = await this.#messages.receive(this.#group, request, { signal });
+      this.#retries.answered();
+      return deliveries;
+    } catch (error) {
+      if (!signal.aborted) await this.#retries.pauseAfter(error, until);
+      return undefined;
+    }
+  }
+}
+
+const withoutUndefined = (fields: object): ReceiveRequest =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));

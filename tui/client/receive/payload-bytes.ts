@@ -1,0 +1,101 @@
+import { decodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
+import { findValues, type Span } from '../../../proto/json-text.ts';
+
+/** The payload fields of a message in the REST API. */
+export interface PayloadJson {
+  readonly payload?: unknown;
+  readonly payloadBase64?: string | undefined;
+  readonly payloadText?: string | undefined;
+}
+
+/**
+ * Locates the payloads in the bytes of a response. The search is lazy, because most programs only need parsed values.
+ */
+class AnswerPayloads {
+  readonly #json: Uint8Array;
+  readonly #path: readonly string[];
+  #spans: readonly (Span | undefined)[] | undefined;
+
+  constructor(json: Uint8Array, path: readonly string[]) {
+    this.#json = json;
+    this.#path = path;
+  }
+
+  at(place: number): Uint8Array | undefined {
+    this.#spans ??= findValues(this.#json, this.#path) ?? [];
+    const span = this.#spans[place];
+    return span && withSpaceAround(this.#json, span);
+  }
+}
+
+/**
+ * Cuts a payload out of a JSON response, with the white space around it. A node adds none, so that space belongs to the
+ * payload.
+ */
+function withSpaceAround(json: Uint8Array, { start, end }: Span): Uint8Array {
+  let [from, to] = [start, end];
+  while (json[from - 1]! <= 0x20) from -= 1;
+  while (json[to]! <= 0x20) to += 1;
+  return json.subarray(from, to);
+}
+
+/**
+ * A base class whose constructor returns its argument. A subclass thereby adds private fields to an existing object.
+ */
+class SameObject {
+  constructor(object: object) {
+    // biome-ignore lint/correctness/noConstructorReturn: this is what the class is for
+    return object;
+  }
+}
+
+/**
+ * Remembers, on a parsed message, where its payload's original text is in the response. It uses private fields, which
+ * `JSON.stringify`, comparisons and `console.log` ignore. A WeakMap would add a quarter to the parsing time.
+ */
+class Origin extends SameObject {
+  readonly #payloads: AnswerPayloads;
+  readonly #place: number;
+
+  constructor(message: object, payloads: AnswerPayloads, place: number) {
+    super(message);
+    this.#payloads = payloads;
+    this.#place = place;
+  }
+
+  static textOf(message: object): Uint8Array | undefined {
+    return #place in message ? message.#payloads.at(message.#place) : undefined;
+  }
+}
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/**
+ * Links each message of the parsed response `body` to its payload's original text in `json`, because parsing loses long
+ * numbers, spaces and repeated names.
+ */
+export function keepPayloadText(json: Uint8Array, body: unknown): void {
+  if (!isObject(body)) return;
+  const { messages, message, schedules } = body as Readonly<Record<string, unknown>>;
+  if (Array.isArray(messages)) {
+    const payloads = new AnswerPayloads(json, ['messages', '*', 'payload']);
+    for (const [place, message] of messages.entries())
+      if (isObject(message) && 'payload' in message) new Origin(message, payloads, place);
+  } else if ('payload' in body) new Origin(body, new AnswerPayloads(json, ['payload']), 0);
+  else if (isObject(message)) new Origin(message, new AnswerPayloads(json, ['message', 'payload']), 0);
+  else if (Array.isArray(schedules)) {
+    const payloads = new AnswerPayloads(json, ['schedules', '*', 'message', 'payload']);
+    for (const [place, schedule] of schedules.entries()) new Origin(schedule.message, payloads, place);
+  }
+}
+
+/**
+ * Returns a payload's bytes as they were sent, or encodes its value again if the message object is not from a response.
+ * Do not modify the bytes: they may share memory with the response.
+ */
+export function payloadBytes(message: PayloadJson): Uint8Array {
+  const { payloadBase64, payloadText } = message;
+  if (payloadBase64 !== undefined) return decodeBase64(payloadBase64);
+  if (payloadText !== undefined) return encodeUtf8(payloadText);
+  return Origin.textOf(message) ?? encodeUtf8(JSON.stringify(message.payload));
+}

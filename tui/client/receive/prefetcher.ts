@@ -1,0 +1,100 @@
+import type { Settled } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { GroupMessages } from '../resources/group-messages.ts';
+import { Fetcher, type FetcherOptions } from './fetcher.ts';
+import { ReceivedMessage } from './received-message.ts';
+import type { Settlement, Settler } from './settler.ts';
+
+export interface PrefetcherOptions extends FetcherOptions {
+  /** Returns the messages that the program may see, and settles the others. */
+  readonly admit?: ((messages: ReceivedMessage[]) => Promise<ReceivedMessage[]>) | undefined;
+}
+
+/**
+ * Fetches the messages of one consumer, ahead of time if the program is fast.
+ *
+ * A crash costs an attempt of every leased message, including buffered ones. So the prefetcher prefetches only while the
+ * program settles quickly, and never together with a message that failed before.
+ */
+export class Prefetcher {
+  readonly #group: string;
+  readonly #fetcher: Fetcher;
+  readonly #settler: Settler;
+  readonly #options: PrefetcherOptions;
+  readonly #pace = new Pace();
+  /** Whether the last response contained redelivered messages. More may follow, so prefetching is off. */
+  #sawRedelivery = false;
+  #watched: { readonly lease: string; readonly answered: () => void } | undefined;
+
+  constructor(group: string, messages: GroupMessages, settler: Settler, options: PrefetcherOptions) {
+    this.#group = group;
+    this.#fetcher = new Fetcher(group, messages, options);
+    this.#settler = settler;
+    this.#options = options;
+  }
+
+  /**
+   * How many messages to fetch. The consumer can start `now` messages immediately, and has room for `max` including
+   * prefetched ones.
+   */
+  sizeOf(now: number, max: number): number {
+    const size = this.#sawRedelivery ? now : Math.min(Math.max(now, this.#pace.recent), max);
+    return Math.min(size, limits.receiveMax);
+  }
+
+  /**
+   * Fetches up to `now` messages to handle immediately, or up to `max` with prefetching. Returns none if the long-poll
+   * times out, is aborted or fails temporarily.
+   * @throws ChasquiError
+   */
+  async fetch(now: number, max: number): Promise<ReceivedMessage[]> {
+    const deliveries = await this.#fetcher.poll(this.sizeOf(now, max));
+    if (!deliveries?.length) return [];
+    const messages = deliveries.map((delivery) => new ReceivedMessage(this.#group, delivery, this.#settle));
+    this.#sawRedelivery = messages.some(({ attempt }) => attempt > 1);
+    if (this.#sawRedelivery && messages.length > now) await releaseAll(messages.splice(now));
+    return this.#options.admit?.(messages) ?? messages;
+  }
+
+  /**
+   * Resolves when the request that acks or otherwise settles this message has ended, even with an error. Only the
+   * promise of the latest call resolves.
+   */
+  settlementOf({ lease }: ReceivedMessage): Promise<void> {
+    return new Promise((answered) => {
+      this.#watched = { lease, answered };
+    });
+  }
+
+  readonly #settle = (settlement: Settlement): Promise<Settled> => {
+    const answer = this.#settler.settle(settlement);
+    if (settlement.kind === 'extend') return answer;
+    if (settlement.kind !== 'release') this.#pace.settled();
+    if (settlement.lease === this.#watched?.lease) answer.then(this.#watched.answered, this.#watched.answered);
+    return answer;
+  };
+}
+
+/** Releases the unsettled messages. Errors are ignored, because the leases expire anyway. */
+export async function releaseAll(messages: Iterable<ReceivedMessage>): Promise<void> {
+  await Promise.allSettled([...messages].filter((one) => !one.settled).map((one) => one.release()));
+}
+
+/** The time window in which a consumer's settled messages are counted, to decide how many to prefetch. */
+const windowMs = 50;
+
+/** Measures how fast a program settles messages. The result limits prefetching. */
+export class Pace {
+  #settledAt: number[] = [];
+
+  settled(): void {
+    this.#settledAt.push(performance.now());
+  }
+
+  /** Number of messages that the consumer settled in the last `windowMs`: a measure of its speed. */
+  get recent(): number {
+    const since = performance.now() - windowMs;
+    this.#settledAt = this.#settledAt.filter((at) => at >= since);
+    return this.#settledAt.length;
+  }
+}

@@ -1,0 +1,80 @@
+import { decodeUtf8, joinBytes } from '../../../proto/bytes.ts';
+import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
+import { parseWithBigints } from '../../../proto/json-format.ts';
+import { payloadBytes } from './payload-bytes.ts';
+
+/** The fields that every message from the broker has. */
+export type PublishedJson = Omit<FeedMessageJson, 'queue' | 'dueAt'>;
+
+/** The content and the metadata of a stored message. */
+export class PublishedMessage<Payload = unknown> {
+  /** Exists only for the compiler, which tells messages of different payload types apart by it. */
+  declare readonly '~payload'?: Payload;
+  readonly #json: PublishedJson;
+  #checked: { readonly value: unknown } | undefined;
+
+  /** Makes `json()` return the value that a schema made of the payload. */
+  static keepChecked(message: PublishedMessage, value: unknown): void {
+    message.#checked = { value };
+  }
+
+  constructor(json: PublishedJson) {
+    this.#json = json;
+  }
+
+  get id(): string {
+    return this.#json.id;
+  }
+
+  get key(): string | undefined {
+    return this.#json.key;
+  }
+
+  /** From 0 to 9. Messages with a higher priority are delivered first. */
+  get priority(): number {
+    return this.#json.priority ?? 0;
+  }
+
+  /** The topic and path that the message was published to. Undefined for a queue message. */
+  get address(): string | undefined {
+    return this.#json.address;
+  }
+
+  get headers(): Readonly<Record<string, string>> {
+    return this.#json.headers ?? {};
+  }
+
+  get contentType(): string {
+    return this.#json.contentType;
+  }
+
+  get publishedAt(): Date {
+    return new Date(this.#json.publishedAt);
+  }
+
+  get publishedBy(): string {
+    return this.#json.publishedBy;
+  }
+
+  /**
+   * Parses the payload as JSON. Integers too large for a number are rounded, or returned as `bigint` with that option.
+   * If the handle has a schema, returns the schema's output instead.
+   * @throws SyntaxError when it is not JSON.
+   */
+  json<T extends Payload = Payload>({ bigint = false }: { readonly bigint?: boolean } = {}): T {
+    if (this.#checked !== undefined) return this.#checked.value as T;
+    if (bigint) return parseWithBigints(this.text()) as T;
+    const { payload } = this.#json;
+    return (payload === undefined ? JSON.parse(this.text()) : payload) as T;
+  }
+
+  /** The payload as it was sent, read as UTF-8. */
+  text(): string {
+    return decodeUtf8(payloadBytes(this.#json));
+  }
+
+  /** The payload as it was sent. */
+  bytes(): Uint8Array {
+    return joinBytes([payloadBytes(this.#json)]);
+  }
+}

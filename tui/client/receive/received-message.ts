@@ -1,0 +1,145 @@
+import { decodeUtf8, encodeUtf8 } from '../../../proto/bytes.ts';
+import type { Delivery, Settled } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { type AckOptions, encodeResult } from '../resources/results.ts';
+import { wrongField } from '../send/encode-json.ts';
+import { PublishedMessage } from './published-message.ts';
+import type { Settlement } from './settler.ts';
+
+export interface NackOptions {
+  readonly delayMs?: number | undefined;
+  readonly error?: string | undefined;
+  readonly temporary?: boolean | undefined;
+}
+
+/** A message that is leased to this program until it is settled or `leaseUntil` has passed. */
+export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload> {
+  /** Name of the queue or subscription that delivered the message. */
+  readonly group: string;
+  readonly #delivery: Delivery;
+  readonly #settle: (settlement: Settlement) => Promise<Settled>;
+  #leaseUntil: Date;
+  #settled = false;
+  #outcome: Settled | undefined;
+
+  constructor(group: string, delivery: Delivery, settle: (settlement: Settlement) => Promise<Settled>) {
+    super(delivery);
+    this.group = group;
+    this.#delivery = delivery;
+    this.#settle = settle;
+    this.#leaseUntil = new Date(delivery.leaseUntil);
+  }
+
+  /** The number of this delivery attempt, from 1. */
+  get attempt(): number {
+    return this.#delivery.attempt;
+  }
+
+  /**
+   * Whether this message probably crashes its consumers. Handle it alone, or a crash costs other messages an attempt
+   * too.
+   */
+  get alone(): boolean {
+    return this.#delivery.alone === true;
+  }
+
+  /** The pause that follows a `nack` without a delay. Undefined unless the message or its queue has a retry delay. */
+  get retryPauseMs(): number | undefined {
+    return this.#delivery.retryPauseMs;
+  }
+
+  /** The lease token, for the `settle` method of the queue or subscription. */
+  get lease(): string {
+    return this.#delivery.lease;
+  }
+
+  /** End of the lease, by the node's clock. */
+  get leaseUntil(): Date {
+    return this.#leaseUntil;
+  }
+
+  /** Whether ack, nack, reject or release was called. */
+  get settled(): boolean {
+    return this.#settled;
+  }
+
+  /** Outcome of `nack` or `reject` once the node has answered: `returned` or `dead`. */
+  get outcome(): Settled | undefined {
+    return this.#outcome;
+  }
+
+  /**
+   * Marks the message as done, with a `result` for its sender if you give one. An invalid result leaves the message
+   * unsettled. Every way to settle rejects with ChasquiError `stale_lease` if the lease has ended.
+   */
+  ack(options?: AckOptions): Promise<void> {
+    if (options?.result !== undefined) return this.#ackWithResult(options);
+    // The cast hides the result. Hiding it with another promise would cost as much as the ack itself.
+    return this.#end({ kind: 'ack', lease: this.lease, id: this.id }) as Promise<unknown> as Promise<void>;
+  }
+
+  /**
+   * Marks this attempt as failed. The message is delivered again after `delayMs`, or else after `retryPauseMs`. `error`
+   * is stored with it. Use `temporary` if the message is not at fault: no attempt is counted, and the pause grows with
+   * each such failure in a row.
+   */
+  async nack(options: NackOptions = {}): Promise<void> {
+    const error = options.error === undefined ? {} : { error: cut(options.error) };
+    const delayMs =
+      options.delayMs === undefined ? {} : { delayMs: checked('delayMs', options.delayMs, 0, limits.delayMsMax) };
+    const temporary = options.temporary ? { temporary: true } : {};
+    this.#outcome = await this.#end({ kind: 'nack', lease: this.lease, ...delayMs, ...error, ...temporary });
+  }
+
+  /** Makes the message a dead letter at once. */
+  async reject(reason?: string): Promise<void> {
+    this.#outcome = await this.#end({
+      kind: 'reject',
+      lease: this.lease,
+      ...(reason === undefined ? {} : { reason: cut(reason) }),
+    });
+  }
+
+  /** Gives the message back to the broker unprocessed. No delivery attempt is counted. */
+  async release(): Promise<void> {
+    await this.#end({ kind: 'release', lease: this.lease });
+  }
+
+  /** Extends the lease to `leaseMs` from now. Returns its new end. */
+  async extend(leaseMs: number): Promise<Date> {
+    checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
+    const { leaseUntil } = await this.#settle({ kind: 'extend', lease: this.lease, leaseMs });
+    if (leaseUntil !== undefined) this.#leaseUntil = new Date(leaseUntil);
+    return this.#leaseUntil;
+  }
+
+  async #ackWithResult(options: AckOptions): Promise<void> {
+    if (this.address !== undefined) throw wrongField('/result', 'is for queues only');
+    await this.#end({ kind: 'ackWithResult', lease: this.lease, id: this.id, ...encodeResult(options) });
+  }
+
+  #end(settlement: Settlement): Promise<Settled> {
+    this.#settled = true;
+    return this.#settle(settlement);
+  }
+}
+
+/**
+ * Returns `value` if it is an integer in range, and throws otherwise. The client checks this because one invalid nack
+ * or lease extension would fail its whole batch.
+ */
+function checked(name: string, value: number, min: number, max: number): number {
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  const message = `is not an integer from ${min} to ${max}`;
+  throw new ChasquiError('invalid_request', { detail: `${name} ${message}.`, issues: [{ path: `/${name}`, message }] });
+}
+
+/** Truncates the error text of a nack or reject to the node's byte limit, at a character boundary. */
+function cut(text: string): string {
+  const bytes = encodeUtf8(text);
+  if (bytes.length <= limits.reasonBytesMax) return text;
+  let end = limits.reasonBytesMax;
+  while ((bytes[end]! & 0xc0) === 0x80) end--;
+  return decodeUtf8(bytes, 0, end);
+}

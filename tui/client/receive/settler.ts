@@ -1,0 +1,219 @@
+import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
+import type { GroupMessages } from '../resources/group-messages.ts';
+import type { EncodedResult } from '../resources/results.ts';
+import { Batcher } from '../send/batcher.ts';
+import { type Backoff, backoffMs } from '../transport/backoff.ts';
+import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
+import { sleep } from '../transport/timers.ts';
+
+/** A consumer's action on one leased message: ack, nack, reject, extend or release. */
+export type Settlement =
+  /** An ack carries the message id, to look up its outcome after a lost response. */
+  | { readonly kind: 'ack'; readonly lease: string; readonly id?: string }
+  | ({ readonly kind: 'ackWithResult'; readonly lease: string; readonly id: string } & EncodedResult)
+  | { readonly kind: 'release'; readonly lease: string }
+  | {
+      readonly kind: 'nack';
+      readonly lease: string;
+      readonly delayMs?: number;
+      readonly error?: string;
+      readonly temporary?: boolean;
+    }
+  | { readonly kind: 'reject'; readonly lease: string; readonly reason?: string }
+  | { readonly kind: 'extend'; readonly lease: string; readonly leaseMs: number };
+
+interface Pending {
+  settlement: Settlement;
+  /** Deadline for retries, in `performance.now()` ms. */
+  readonly until: number;
+  readonly resolve: (settled: Settled) => void;
+  readonly reject: (error: unknown) => void;
+  /** Whether an earlier try may have settled the lease. */
+  repeated: boolean;
+  failures: number;
+}
+
+export interface SettlerOptions {
+  /** Timeout of each settlement, including its retries. */
+  readonly timeoutMs: number;
+  readonly backoff: Backoff;
+}
+
+/**
+ * Timeout for giving a message back unprocessed. It is short so that a program can exit during an outage. The leases
+ * expire anyway.
+ */
+const releaseTimeoutMs = 2_000;
+
+/** The ways to settle a leased message, in the order in which a node returns their results. */
+const kinds = ['ack', 'nack', 'reject', 'extend', 'release', 'ackWithResult'] as const;
+
+/** A batch is full once its results are this long in base64. */
+const resultsLengthMax = 1024 * 1024;
+
+/**
+ * Batches the settlements of one queue or subscription, one request at a time. A lease whose partition is unavailable
+ * is retried later and does not block the others.
+ */
+export class Settler {
+  readonly #group: string;
+  readonly #messages: GroupMessages;
+  readonly #options: SettlerOptions;
+  readonly #batcher: Batcher<Pending>;
+  /** Acks and other settlements that wait for a retry, or for a lookup of their outcome after a lost response. */
+  readonly #pausing = new Set<Promise<void>>();
+
+  constructor(group: string, messages: GroupMessages, options: SettlerOptions) {
+    this.#group = group;
+    this.#messages = messages;
+    this.#options = options;
+    this.#batcher = new Batcher(batchSize, (batch) => this.#deliver(batch));
+  }
+
+  /**
+   * Adds an ack or another action on a lease to the next batch. Resolves with the node's result.
+   * @throws (rejects with) ChasquiError `stale_lease` when the lease has ended, `outcome_unknown` when an answer was
+   * lost.
+   */
+  settle(settlement: Settlement): Promise<Settled> {
+    const timeoutMs = settlement.kind === 'release' ? releaseTimeoutMs : this.#options.timeoutMs;
+    const until = performance.now() + timeoutMs;
+    return new Promise((resolve, reject) =>
+      this.#batcher.add({ settlement, until, resolve, reject, repeated: false, failures: 0 }),
+    );
+  }
+
+  async idle(): Promise<void> {
+    await this.#batcher.idle();
+    while (this.#pausing.size > 0) {
+      await Promise.all(this.#pausing);
+      await this.#batcher.idle();
+    }
+  }
+
+  async #deliver(batch: readonly Pending[]): Promise<void> {
+    const sorted = kinds.flatMap((kind) => batch.filter((pending) => pending.settlement.kind === kind));
+    try {
+      const onlyReleases = batch.every(({ settlement }) => settlement.kind === 'release');
+      const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : {};
+      const { results, repeated } = await this.#messages.settle(this.#group, requestOf(batch), options);
+      for (const [at, pending] of sorted.entries()) {
+        pending.repeated ||= repeated;
+        this.#decide(pending, results[at]);
+      }
+    } catch (error) {
+      if (this.#withoutTemporary(batch, error)) return;
+      for (const pending of batch) pending.reject(pending.repeated ? unknownOutcome(error) : error);
+    }
+  }
+
+  /**
+   * Turns `temporary` nacks into releases if an older node refused that field. Neither counts a delivery attempt.
+   * Returns whether the batch is retried.
+   */
+  #withoutTemporary(batch: readonly Pending[], error: unknown): boolean {
+    const temporary = batch.filter(({ settlement }) => settlement.kind === 'nack' && settlement.temporary);
+    if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || temporary.length === 0) return false;
+    for (const pending of temporary) pending.settlement = { kind: 'release', lease: pending.settlement.lease };
+    this.#batcher.putBack(batch);
+    return true;
+  }
+
+  #decide(pending: Pending, result: Settled | SettleRefused | undefined): void {
+    if (result !== undefined && !('error' in result)) {
+      pending.resolve(result);
+      return;
+    }
+    const error =
+      result === undefined
+        ? new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per lease.' })
+        : errorOfItem(result.error);
+    pending.repeated ||= mayHaveHappened(error);
+    if ((mayHaveHappened(error) || isTemporaryRefusal(error)) && this.#again(pending, error)) return;
+    if (!pending.repeated) pending.reject(error);
+    else if (error.code === 'stale_lease') this.#track(this.#lookUp(pending, error));
+    else pending.reject(unknownOutcome(error));
+  }
+
+  /** Handles a stale lease after a lost response: the message's status shows whether our ack succeeded. */
+  async #lookUp({ settlement, resolve, reject }: Pending, error: ChasquiError): Promise<void> {
+    const id = 'id' in settlement ? settlement.id : undefined;
+    const isAcked = id !== undefined && (await this.#messages.isAcked(this.#group, id).catch(() => false));
+    if (isAcked) resolve({ outcome: 'acked' });
+    else reject(unknownOutcome(error));
+  }
+
+  #track(work: Promise<void>): void {
+    const tracked = work.then(() => {
+      this.#pausing.delete(tracked);
+    });
+    this.#pausing.add(tracked);
+  }
+
+  /** Schedules a retry of a failed ack or other settlement. Returns false if it would come after the deadline. */
+  #again(pending: Pending, { retryAfterMs = 0 }: ChasquiError): boolean {
+    const delayMs = Math.max(retryAfterMs, backoffMs(this.#options.backoff, ++pending.failures));
+    if (performance.now() + delayMs > pending.until) return false;
+    this.#track(sleep(delayMs).then(() => this.#batcher.add(pending)));
+    return true;
+  }
+}
+
+function batchSize(waiting: readonly Pending[]): number {
+  const most = Math.min(waiting.length, limits.settleMax);
+  let size = 0;
+  for (let length = 0; size < most && length < resultsLengthMax; size++) {
+    const { settlement } = waiting[size]!;
+    if (settlement.kind === 'ackWithResult') length += settlement.resultBase64.length;
+  }
+  return size;
+}
+
+function requestOf(batch: readonly Pending[]): SettleRequest {
+  const request: Record<string, unknown[]> = {};
+  for (const { settlement } of batch) {
+    const { kind, id: _id, ...fields } = settlement as Settlement & { readonly id?: string };
+    request[kind] ??= [];
+    request[kind].push(kind === 'ack' || kind === 'release' ? settlement.lease : fields);
+  }
+  return request as SettleRequest;
+}
+
+/** Builds the `outcome_unknown` error for an ack or other settlement whose response was lost. */
+function unknownOutcome(cause: unknown): ChasquiError {
+  if (!(cause instanceof ChasquiError) || cause.code === 'outcome_unknown')
+    return new ChasquiError('outcome_unknown', { cause, detail: (cause as Error).message });
+  const detail =
+    cause.code === 'stale_lease'
+      ? 'An answer was lost and the lease has ended since: most likely this call settled it.'
+      : `An answer was lost, so it may have been settled (${cause.message})`;
+  return new ChasquiError('outcome_unknown', { detail, cause });
+}
+
+/** Keeps one batcher of acks and other settlements per queue or subscription, created on first use. */
+export class Settlers {
+  readonly #messages: GroupMessages;
+  readonly #options: SettlerOptions;
+  readonly #settlers = new Map<string, Settler>();
+
+  constructor(messages: GroupMessages, options: SettlerOptions) {
+    this.#messages = messages;
+    this.#options = options;
+  }
+
+  of(group: string): Settler {
+    let settler = this.#settlers.get(group);
+    if (settler === undefined) {
+      settler = new Settler(group, this.#messages, this.#options);
+      this.#settlers.set(group, settler);
+    }
+    return settler;
+  }
+
+  /** Resolves when no settlement is pending. */
+  async idle(): Promise<void> {
+    await Promise.all([...this.#settlers.values()].map((settler) => settler.idle()));
+  }
+}

@@ -1,0 +1,251 @@
+import type {
+  BrowsedMessage,
+  BrowsePage,
+  BrowseQuery,
+  RedriveResult,
+  Settled,
+  SettleRefused,
+  SettleRequest,
+} from '../../../proto/http/messages.ts';
+import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../../proto/http/queues.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { Reason } from '../../../proto/verdict.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import type { ReceiveOptions } from '../receive/fetcher.ts';
+import { LeaseKeeper } from '../receive/lease-keeper.ts';
+import type { PayloadCheck } from '../receive/payload-schema.ts';
+import { Prefetcher } from '../receive/prefetcher.ts';
+import { ReceiveLoop } from '../receive/receive-loop.ts';
+import { ReceivedMessage } from '../receive/received-message.ts';
+import type { Settlers } from '../receive/settler.ts';
+import { type Handler, Worker, type WorkOptions } from '../receive/worker.ts';
+import type { Backoff } from '../transport/backoff.ts';
+import { eitherSignal } from '../transport/timers.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import type { SearchOptions } from './group-messages.ts';
+import type { Groups } from './groups.ts';
+import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
+
+/** State that all consumers of one client share. */
+export interface ConsumerContext {
+  readonly backoff: Backoff;
+  readonly timeoutMs: number;
+  /** Fires when the client closes. */
+  readonly closing: AbortSignal;
+  /** One function per running consumer, which resolves when it has stopped. Closing the client calls them all. */
+  readonly leaving: Set<() => Promise<void>>;
+}
+
+/** Dependencies shared by all queue handles, or all subscription handles, of one client. */
+export interface GroupDependencies<View> {
+  readonly groups: Groups<View>;
+  readonly settlers: Settlers;
+  readonly receiving: ConsumerContext;
+}
+
+export interface LoopOptions extends ReceiveOptions {
+  /** Most messages to fetch at a time. Default 10. A consumer that settles slowly gets one at a time. */
+  readonly max?: number | undefined;
+}
+
+export interface BatchOptions extends CallOptions {
+  /** Most messages to return. Default 1. */
+  readonly max?: number | undefined;
+  /** How long to wait for the first message, in ms. Default 0. */
+  readonly waitMs?: number | undefined;
+  readonly leaseMs?: number | undefined;
+  readonly consumer?: string | undefined;
+}
+
+interface GroupFacts {
+  readonly counts: { readonly dead: number };
+  readonly options: { readonly leaseMs: number; readonly maxAttempts: number };
+}
+
+/** The operations that queues and subscriptions share. */
+export class GroupClient<View extends GroupFacts, Payload = unknown> {
+  readonly name: string;
+  readonly #groups: Groups<View>;
+  readonly #settlers: Settlers;
+  readonly #receiving: ConsumerContext;
+  readonly #check: PayloadCheck | undefined;
+
+  constructor(name: string, { groups, settlers, receiving }: GroupDependencies<View>, check?: PayloadCheck) {
+    this.name = name;
+    this.#groups = groups;
+    this.#settlers = settlers;
+    this.#receiving = receiving;
+    this.#check = check;
+  }
+
+  /**
+   * Yields messages until the loop is left. Settle each with `ack`, `nack`, `reject` or `release` before its lease
+   * ends. Leaving the loop releases unsettled and prefetched messages without counting an attempt.
+   * @throws ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`, `invalid_token`, …
+   */
+  receive(options: LoopOptions = {}): ReceiveLoop<Payload> {
+    const { leaving, closing } = this.#receiving;
+    const signal = eitherSignal(options.signal, closing);
+    const leave = () => loop.leave();
+    const open = async () => {
+      const max = checkedCount('max', options.max ?? 10, limits.receiveMax);
+      leaving.add(leave);
+      const group = await this.#optionsUntil(signal);
+      if (group === undefined) return undefined;
+      const { leaseMs = group.leaseMs } = options;
+      const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
+      // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
+      return { prefetcher, keeper: new LeaseKeeper(leaseMs), max: group.maxAttempts === 1 ? 1 : max };
+    };
+    const loop = new ReceiveLoop<Payload>(signal, open, () => leaving.delete(leave));
+    return loop;
+  }
+
+  /**
+   * Receives up to `max` messages in one call. The list is empty if none arrived within `waitMs`, or none
+   * fitted the schema.
+   * @throws (rejects with) ChasquiError
+   */
+  async receiveBatch(options: BatchOptions = {}): Promise<ReceivedMessage<Payload>[]> {
+    const { signal, timeoutMs, ...fields } = options;
+    const request = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+    const settler = this.#settlers.of(this.name);
+    const deliveries = await this.#groups.messages.receive(this.name, request, { signal, timeoutMs });
+    const messages = deliveries.map(
+      (one) => new ReceivedMessage(this.name, one, (settlement) => settler.settle(settlement)),
+    );
+    return ((await this.#check?.keepFitting(messages)) ?? messages) as ReceivedMessage<Payload>[];
+  }
+
+  /**
+   * Calls the handler for each message until `signal` aborts, then waits for the running handlers. If the handler
+   * returns, the message is acked. If it throws, the message is retried after a growing pause. If it throws `Reject`,
+   * the message becomes a dead letter. Leases are extended while handlers run.
+   * @throws (rejects with) ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`,
+   * `invalid_token`, …
+   */
+  async work(handler: Handler<Payload>, options: WorkOptions = {}): Promise<void> {
+    checkedCount('concurrency', options.concurrency ?? 1, limits.leasedMax);
+    checkedCount('prefetch', (options.prefetch ?? 0) + 1, limits.leasedMax);
+    const signal = eitherSignal(options.signal, this.#receiving.closing);
+    const group = await this.#optionsUntil(signal);
+    if (group === undefined) return;
+    const { leaseMs = group.leaseMs } = options;
+    // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
+    const prefetch = group.maxAttempts === 1 ? 0 : options.prefetch;
+    const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
+    const work = new Worker(prefetcher, new LeaseKeeper(leaseMs), handler as Handler, {
+      ...options,
+      prefetch,
+      signal,
+    }).run();
+    // The caller of `work` gets the error. `close()` only waits for the end.
+    const leave = () => work.catch(() => {});
+    this.#receiving.leaving.add(leave);
+    try {
+      await work;
+    } finally {
+      this.#receiving.leaving.delete(leave);
+    }
+  }
+
+  /** Diagnoses why the queue or subscription is stuck. Returns at least one finding, worst first. */
+  why(options?: CallOptions): Promise<Reason[]> {
+    return this.#groups.why(this.name, options);
+  }
+
+  info(options?: CallOptions): Promise<View> {
+    return this.#groups.info(this.name, options);
+  }
+
+  /** Changes the given options of the queue or subscription and keeps the others. */
+  update(patch: QueueOptionsPatch, options?: CallOptions): Promise<View> {
+    return this.#groups.update(this.name, patch, options);
+  }
+
+  /** Pauses delivery. Sending still works. */
+  pause(options?: CallOptions): Promise<void> {
+    return this.#groups.pause(this.name, options);
+  }
+
+  resume(options?: CallOptions): Promise<void> {
+    return this.#groups.resume(this.name, options);
+  }
+
+  /** Lists the current consumers. */
+  consumers(options?: CallOptions): Promise<Consumer[]> {
+    return this.#groups.consumers(this.name, options);
+  }
+
+  /** Deletes the waiting messages (default), the dead letters, or both. */
+  purge(request?: PurgeRequest, options?: CallOptions): Promise<PurgeResult> {
+    return this.#groups.purge(this.name, request, options);
+  }
+
+  /**
+   * Settles messages by their lease tokens. Returns one result per lease, in the order ack, nack, reject, extend,
+   * release.
+   */
+  async settle(request: SettleRequest, options?: CallOptions): Promise<(Settled | SettleRefused)[]> {
+    return (await this.#groups.messages.settle(this.name, request, options)).results;
+  }
+
+  /**
+   * Yields the messages that match every search term, without consuming them. An empty text matches all. Example terms:
+   * `declined`, `key:order-42`, `header.type:invoice`, `address:orders/#`, `after:2h`, `!test`.
+   * @throws ChasquiError `invalid_search` with the position of the mistake.
+   */
+  search(text: string, options?: SearchOptions): AsyncGenerator<BrowsedMessage, void, undefined> {
+    return this.#groups.messages.search(this.name, text, options);
+  }
+
+  /** Returns one page of messages without consuming them. The default `state` is ready. */
+  browse(query?: BrowseQuery, options?: CallOptions): Promise<BrowsePage> {
+    return this.#groups.messages.browse(this.name, query, options);
+  }
+
+  /** Makes dead letters ready again: those in `ids`, or all. */
+  redrive(ids?: readonly string[], options?: CallOptions): Promise<RedriveResult> {
+    return this.#groups.messages.redrive(this.name, ids, options);
+  }
+
+  /**
+   * Redrives dead letters in batches, at most `perSecond`, so that consumers are not flooded. Yields the progress after
+   * each batch. Leave the loop or abort `signal` to stop.
+   */
+  redriveAtRate(options: RedriveOptions = {}): AsyncGenerator<RedriveStep, void, undefined> {
+    return redriveLetters(this.#groups, this.name, options);
+  }
+
+  /** Deletes one message. */
+  removeMessage(id: string, options?: CallOptions): Promise<void> {
+    return this.#groups.messages.remove(this.name, id, options);
+  }
+
+  /** Fetches the options of the queue or subscription. Returns `undefined` if `signal` aborts first. */
+  async #optionsUntil(signal: AbortSignal): Promise<GroupFacts['options'] | undefined> {
+    if (signal.aborted) return undefined;
+    try {
+      return (await this.#groups.info(this.name, { signal })).options;
+    } catch (error) {
+      if (signal.aborted) return undefined;
+      throw error;
+    }
+  }
+
+  #prefetcher(options: WorkOptions, signal: AbortSignal): Prefetcher {
+    const { backoff, timeoutMs } = this.#receiving;
+    const { messages } = this.#groups;
+    const check = this.#check;
+    const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
+    const settler = this.#settlers.of(this.name);
+    return new Prefetcher(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit });
+  }
+}
+
+function checkedCount(name: string, value: number, max: number): number {
+  if (Number.isInteger(value) && value >= 1 && value <= max) return value;
+  throw new ChasquiError('invalid_request', {
+    detail: `${name} is not an integer within its limits (at most ${max}).`,
+  });
+}

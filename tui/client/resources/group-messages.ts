@@ -1,0 +1,136 @@
+import type {
+  BrowsedMessage,
+  BrowsePage,
+  BrowseQuery,
+  Deliveries,
+  Delivery,
+  MessageStatus,
+  ReceiveRequest,
+  RedriveResult,
+  Settled,
+  SettleRefused,
+  SettleRequest,
+  SettleResults,
+} from '../../../proto/http/messages.ts';
+import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/paths.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { encodeJson, wrongField } from '../send/encode-json.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import type { Place } from '../transport/leaders.ts';
+import type { CallOptions } from '../transport/transport.ts';
+
+export interface SearchOptions extends CallOptions {
+  /** State of the messages to search. Default: ready. */
+  readonly state?: BrowseQuery['state'];
+  /** Called after each page with the number of messages searched so far. */
+  readonly onLooked?: ((count: number) => void) | undefined;
+}
+
+/** REST calls on the messages of queues or subscriptions. */
+export class GroupMessages {
+  readonly #calls: AuthorizedCalls;
+  readonly #paths: GroupPaths;
+
+  constructor(calls: AuthorizedCalls, paths: GroupPaths) {
+    this.#calls = calls;
+    this.#paths = paths;
+  }
+
+  /**
+   * Leases up to `max` messages, waiting up to `waitMs` for the first. A lost response is retried at only one other
+   * node, because each lost response may lock messages until their leases end. `outcome_unknown` means that this may
+   * have happened.
+   */
+  async receive(group: string, request: ReceiveRequest = {}, options: CallOptions = {}): Promise<Delivery[]> {
+    const call = { ...options, method: 'POST', path: this.#paths.receive(group), repeatable: 'once' } as const;
+    const place = this.#placeOf(group);
+    const { waitMs = 0 } = request;
+    const callFor = (waits: number) => {
+      return { ...call, place, body: encodeJson(waits === waitMs ? request : { ...request, waitMs: waits }) };
+    };
+    const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
+    return (await this.#calls.poll(waitMs, callFor, isEmpty)).messages;
+  }
+
+  /**
+   * Settles leased messages in one request. Returns one result per lease, in the order ack, nack, reject, extend,
+   * release, and whether the request was repeated after a lost response.
+   */
+  async settle(
+    group: string,
+    request: SettleRequest,
+    options: CallOptions = {},
+  ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
+    const call = { ...options, method: 'POST', path: this.#paths.settle(group), repeatable: true } as const;
+    const answer = await this.#calls.call({ ...call, body: encodeJson(request), place: this.#placeOf(group) });
+    return { results: (answer.body as SettleResults).results, repeated: answer.repeated };
+  }
+
+  /**
+   * Checks that this queue can store results, by acking a lease that does not exist.
+   * @throws ChasquiError `upgrade_needed`, or `invalid_request` for a subscription.
+   */
+  async requireResults(group: string, options: CallOptions): Promise<void> {
+    if (this.#paths !== queuePaths) throw wrongField('/results', 'is for queues only');
+    await this.settle(group, { ackWithResult: [{ lease: 'none', result: 0 }] }, options).catch((cause: unknown) => {
+      // A node of an older release does not know the field.
+      const isOld = cause instanceof ChasquiError && cause.code === 'invalid_request';
+      throw isOld ? new ChasquiError('upgrade_needed', { cause }) : cause;
+    });
+  }
+
+  /** Whether the message was acked in this queue or subscription. */
+  async isAcked(group: string, id: string): Promise<boolean> {
+    const call = { method: 'GET', path: messagePaths.one(id), repeatable: true } as const;
+    const { groups } = await this.#calls.ask<MessageStatus>(call);
+    return groups.some(({ name, state }) => name === group && state === 'acked');
+  }
+
+  /**
+   * Returns one page of messages, by default the ready ones, without consuming them. A search can return an empty page
+   * before its end: continue while there is a cursor.
+   */
+  browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
+    const path = this.#paths.messages(group);
+    return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
+  }
+
+  /** Searches a queue or subscription page by page and yields the messages found. An empty text finds all. */
+  async *search(
+    group: string,
+    text: string,
+    { state, onLooked, ...call }: SearchOptions = {},
+  ): AsyncGenerator<BrowsedMessage, void, undefined> {
+    const query = { ...(text === '' ? {} : { search: text }), ...(state === undefined ? {} : { state }) };
+    let looked = 0;
+    let cursor: string | undefined;
+    do {
+      const page = await this.browse(group, { ...query, ...(cursor === undefined ? {} : { cursor }) }, call);
+      looked += page.looked ?? page.messages.length;
+      onLooked?.(looked);
+      yield* page.messages;
+      cursor = page.cursor;
+    } while (cursor !== undefined);
+  }
+
+  /** Deletes one message. @throws ChasquiError `message_not_found`, `forbidden`. */
+  async remove(group: string, id: string, options: CallOptions = {}): Promise<void> {
+    const path = this.#paths.message(group, id);
+    await this.#calls.call({ ...options, method: 'DELETE', path, repeatable: false });
+  }
+
+  /** Makes dead letters ready again: those in `ids`, or all. @throws ChasquiError `not_dead`, `seek_in_progress`. */
+  redrive(group: string, ids?: readonly string[], options: CallOptions = {}): Promise<RedriveResult> {
+    const body = encodeJson(ids === undefined ? {} : { ids });
+    const path = this.#paths.redrive(group);
+    return this.#calls.ask({ ...options, method: 'POST', path, body, repeatable: false });
+  }
+
+  /**
+   * Returns the hint that routes a queue's call to its partition leader. A subscription has none, because its
+   * partitions depend on its topics.
+   */
+  #placeOf(group: string): Place | undefined {
+    return this.#paths === queuePaths ? { queue: group } : undefined;
+  }
+}

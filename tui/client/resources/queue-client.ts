@@ -1,0 +1,78 @@
+import type { Receipt } from '../../../proto/http/messages.ts';
+import type { Queue } from '../../../proto/http/queues.ts';
+import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
+import type { PayloadCheck } from '../receive/payload-schema.ts';
+import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import { type EndedReceipt, expiringAfter, replyOf, type SendAndWaitOptions, withEnds } from '../send/requests.ts';
+import { type Sender, sendAll } from '../send/sender.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import { GroupClient, type GroupDependencies } from './group-client.ts';
+import type { Messages } from './messages.ts';
+import type { Queues } from './queues.ts';
+
+/** Dependencies shared by all queue handles of one client. */
+export interface QueueDependencies extends GroupDependencies<Queue> {
+  readonly groups: Queues;
+  readonly sender: Sender;
+  readonly messages: Messages;
+  readonly feed: OpenFeed;
+}
+
+/**
+ * A handle for one queue. It holds no resources, so you can create as many as you like. `Input` is the type of the
+ * payloads that it sends, and `Output` of those that it receives. They differ only if a schema converts values.
+ */
+export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Queue, Output> {
+  readonly #parts: QueueDependencies;
+  readonly #check: PayloadCheck | undefined;
+
+  constructor(name: string, parts: QueueDependencies, check?: PayloadCheck) {
+    super(name, parts, check);
+    this.#check = check;
+    this.#parts = parts;
+  }
+
+  /**
+   * Sends one message or a list. Resolves when they are durable. Retries never create duplicates. Concurrent sends
+   * share a request and keep their order. Every message of a list is tried. If some are refused, the error's `results`
+   * has the outcome of each. With `wait: true` it resolves when they have ended, with their states and results.
+   * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`, …;
+   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
+   */
+  send<Result = unknown>(message: OutgoingMessage<Input>, options: SendAndWaitOptions): Promise<EndedReceipt<Result>>;
+  send<Result = unknown>(
+    messages: readonly OutgoingMessage<Input>[],
+    options: SendAndWaitOptions,
+  ): Promise<EndedReceipt<Result>[]>;
+  send(message: OutgoingMessage<Input>, options?: CallOptions): Promise<Receipt>;
+  send(messages: readonly OutgoingMessage<Input>[], options?: CallOptions): Promise<Receipt[]>;
+  send(one: OutgoingMessage | readonly OutgoingMessage[], options?: CallOptions): Promise<Receipt | Receipt[]> {
+    const { sender, messages } = this.#parts;
+    const send = (message: OutgoingMessage) => sender.send(this.name, message, options);
+    const sending = sendAll(sender, one, this.#check?.before(send) ?? send);
+    return (options as SendAndWaitOptions | undefined)?.wait ? withEnds(messages, sending, options!) : sending;
+  }
+
+  /**
+   * Sends a request and returns the reply: the result of a worker that runs with `results: true`. Unless it has its own
+   * `ttlMs`, the request expires at the timeout, which is 30 s by default.
+   * @throws (rejects with) ChasquiError `not_acked`, `timed_out`, or an error of `send`.
+   */
+  async request<Result = unknown>(message: OutgoingMessage<Input>, options: CallOptions = {}): Promise<Result> {
+    const { timeoutMs = this.#parts.receiving.timeoutMs } = options;
+    return replyOf(await this.send<Result>(expiringAfter(timeoutMs, message), { ...options, timeoutMs, wait: true }));
+  }
+
+  /**
+   * Watches new messages without consuming them. Leave the loop to stop.
+   * @throws ChasquiError on a permanent error: `queue_not_found` also when the queue is deleted, `invalid_token`, …
+   */
+  feed(options: FeedOptions = {}): AsyncGenerator<FeedMessage<Input>, void, undefined> {
+    return this.#parts.feed({ queue: this.name }, options);
+  }
+
+  /** Deletes the queue with its messages. @throws ChasquiError `queue_not_empty` with `ifEmpty`, `forbidden`. */
+  remove(options?: CallOptions & { readonly ifEmpty?: boolean }): Promise<void> {
+    return this.#parts.groups.remove(this.name, options);
+  }
+}

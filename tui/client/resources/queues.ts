@@ -1,0 +1,40 @@
+import { queuePaths } from '../../../proto/http/paths.ts';
+import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
+import { encodeJson } from '../send/encode-json.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
+import { Groups } from './groups.ts';
+
+/** REST calls that manage queues. */
+export class Queues extends Groups<Queue> {
+  constructor(calls: AuthorizedCalls) {
+    super(calls, queuePaths);
+  }
+
+  /**
+   * Creates a queue and returns it.
+   * @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
+   */
+  create(queue: CreateQueue, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Queue> {
+    const body = encodeJson(queue);
+    const create = () =>
+      this.calls.ask<Queue>({ ...options, method: 'POST', path: this.paths.all, body, repeatable: ifNotExists });
+    if (!ifNotExists) return create();
+    const { name, ...wanted } = queue;
+    const find = () => this.info(name, options);
+    return createIfNotExists({ create, find, exists: 'queue_exists', wanted, optionsOf: (found) => found.options });
+  }
+
+  /** Returns one page of queues. Pass its `cursor` to get the next page. The last page has none. */
+  list(query: ListQueuesQuery = {}, options: CallOptions = {}): Promise<QueuePage> {
+    return this.calls.ask({ ...options, method: 'GET', path: this.paths.all, query, repeatable: true });
+  }
+
+  /** Deletes the queue and its messages. @throws ChasquiError `queue_not_found`, `forbidden`, `queue_not_empty`. */
+  override async remove(name: string, options: CallOptions & { readonly ifEmpty?: boolean } = {}): Promise<void> {
+    const { ifEmpty, ...rest } = options;
+    const path = this.paths.one(name);
+    await this.calls.call({ ...rest, method: 'DELETE', path, query: { ifEmpty }, repeatable: false });
+  }
+}

@@ -1,0 +1,73 @@
+import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8, isAnyArrayBuffer } from '../../../proto/bytes.ts';
+import type { AckWithResult } from '../../../proto/http/messages.ts';
+import type { MessageEnd } from '../../../proto/http/results.ts';
+import { isJsonContent, isNestedDeeper } from '../../../proto/json-text.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { encodeJson, wrongField } from '../send/encode-json.ts';
+
+export interface AckOptions {
+  /**
+   * The answer for the sender, up to 64 KiB: a JSON value, bytes, or text with a `contentType` that is not JSON. For
+   * queues only.
+   */
+  readonly result?: unknown;
+  /** The result's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
+  readonly contentType?: string | undefined;
+}
+
+/** How a message of a queue has ended. */
+export interface EndedMessage<Result = unknown> extends Omit<MessageEnd, 'result' | 'resultBase64'> {
+  /** The consumer's result: a JSON value, a string for `text/…`, or else bytes. Absent if the ack had none. */
+  readonly result?: Result;
+}
+
+export type EncodedResult = Required<Pick<AckWithResult, 'resultBase64' | 'contentType'>>;
+
+const mediaType = /^[\w!#$&^.+-]+\/[\w!#$&^.+-]+(?:\s*;[\x20-\x7e]*)?$/;
+
+/**
+ * Encodes a result. It repeats the node's checks, because one invalid result would fail its whole batch of acks.
+ * @throws ChasquiError `invalid_request`, `result_too_large`
+ */
+export function encodeResult({ result, contentType: given }: AckOptions): EncodedResult {
+  const view = isAnyArrayBuffer(result) ? new Uint8Array(result) : result;
+  const contentType = given ?? (ArrayBuffer.isView(view) ? 'application/octet-stream' : 'application/json');
+  if (!mediaType.test(contentType) || contentType.length > limits.contentTypeLengthMax) {
+    throw wrongField('/contentType', 'is not a media type such as text/plain');
+  }
+  const bytes = bytesOf(view, isJsonContent(contentType));
+  if (bytes.length > limits.resultBytesMax) throw new ChasquiError('result_too_large');
+  if (isJsonContent(contentType) && isNestedDeeper(bytes, limits.jsonDepthMax)) {
+    throw wrongField('/result', 'is nested too deeply');
+  }
+  return { resultBase64: encodeBase64(bytes), contentType };
+}
+
+function bytesOf(result: unknown, isJson: boolean): Uint8Array {
+  if (!ArrayBuffer.isView(result)) {
+    return encodeUtf8(typeof result === 'string' && !isJson ? result : encodeJson(result, '/result'));
+  }
+  const bytes = new Uint8Array(result.buffer, result.byteOffset, result.byteLength);
+  try {
+    if (isJson) JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
+  } catch (cause) {
+    throw wrongField('/result', 'is not JSON, although its contentType says so', cause);
+  }
+  return bytes;
+}
+
+/** Decodes the base64 result of an ended message. */
+export function decodeEnd<Result>({ resultBase64, ...end }: MessageEnd): EndedMessage<Result> {
+  if (resultBase64 === undefined) return end as EndedMessage<Result>;
+  const { contentType = '' } = end;
+  const bytes = decodeBase64(resultBase64);
+  if (isJsonContent(contentType)) return { ...end, result: JSON.parse(decodeUtf8(bytes)) };
+  return { ...end, result: (/^text\//i.test(contentType) ? decodeUtf8(bytes) : bytes) as Result };
+}
+
+/** Describes how a message has ended, as the rest of a sentence: `is a dead letter (rejected): no stock`. */
+export function endText({ state, reason, error }: Pick<MessageEnd, 'state' | 'reason' | 'error'>): string {
+  const what = { acked: 'was acked', dead: 'is a dead letter', expired: 'has expired', dropped: 'was dropped' }[state];
+  return `${what}${reason ? ` (${reason})` : ''}${error ? `: ${error}` : '.'}`;
+}

@@ -1,0 +1,74 @@
+import type { Receipt } from '../../../proto/http/messages.ts';
+import { schedulePaths } from '../../../proto/http/paths.ts';
+import type { CreateSchedule, ListSchedulesQuery, Schedule, SchedulePage } from '../../../proto/http/schedules.ts';
+import { encodeJson } from '../send/encode-json.ts';
+import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts';
+import { payloadField } from '../send/send-body.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import type { CallOptions } from '../transport/transport.ts';
+
+/** The definition of a schedule. Give `cron` or `everyMs`. docs/schedules.md explains the fields. */
+export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
+  /** The message of each run, as in `send`. A delay counts from the run. */
+  readonly message: Omit<OutgoingMessage, 'deliverAt' | 'dedupId' | 'retain'>;
+}
+
+/** REST calls that manage schedules. A schedule sends a message to a queue at each due time. */
+export class Schedules {
+  readonly #calls: AuthorizedCalls;
+
+  constructor(calls: AuthorizedCalls) {
+    this.#calls = calls;
+  }
+
+  /**
+   * Creates a schedule and returns it.
+   * @throws ChasquiError `schedule_exists`, `queue_not_found`, `invalid_cron`, `invalid_timezone`, `invalid_options`
+   */
+  async create(name: string, schedule: NewSchedule, options: CallOptions = {}): Promise<Schedule> {
+    const body = await encodeSchedule({ ...schedule, name });
+    return this.#calls.ask({ ...options, method: 'POST', path: schedulePaths.all, body, repeatable: false });
+  }
+
+  /** Returns one page of schedules, by name. Pass its `cursor` to get the next page. The last page has none. */
+  list(query: ListSchedulesQuery = {}, options: CallOptions = {}): Promise<SchedulePage> {
+    return this.#calls.ask({ ...options, method: 'GET', path: schedulePaths.all, query, repeatable: true });
+  }
+
+  /** Fetches a schedule's definition, next time and last run. @throws ChasquiError `schedule_not_found`, `forbidden` */
+  get(name: string, options: CallOptions = {}): Promise<Schedule> {
+    return this.#calls.ask({ ...options, method: 'GET', path: schedulePaths.one(name), repeatable: true });
+  }
+
+  /**
+   * Changes the given fields of a schedule and keeps the others. `{ paused: true }` pauses it. `cron` and `everyMs`
+   * replace each other, and a message is replaced as a whole. The queue cannot be changed.
+   * @throws ChasquiError `schedule_not_found`, `forbidden`, and the errors of `create`
+   */
+  async update(name: string, patch: Partial<NewSchedule>, options: CallOptions = {}): Promise<Schedule> {
+    const body = await encodeSchedule(patch);
+    return this.#calls.ask({ ...options, method: 'PATCH', path: schedulePaths.one(name), body, repeatable: true });
+  }
+
+  /** Deletes a schedule. The messages that it has sent stay. @throws ChasquiError `schedule_not_found`, `forbidden` */
+  async remove(name: string, options: CallOptions = {}): Promise<void> {
+    await this.#calls.call({ ...options, method: 'DELETE', path: schedulePaths.one(name), repeatable: false });
+  }
+
+  /**
+   * Sends the schedule's message now, even while it is paused. Its next time stays as it is.
+   * @throws ChasquiError `schedule_not_found`, `forbidden`, `queue_not_found`, `queue_full`
+   */
+  run(name: string, options: CallOptions = {}): Promise<Receipt> {
+    return this.#calls.ask({ ...options, method: 'POST', path: schedulePaths.run(name), repeatable: false });
+  }
+}
+
+async function encodeSchedule({ message, ...fields }: Partial<NewSchedule> & { name?: string }): Promise<string> {
+  const json = encodeJson(fields);
+  if (!message) return json;
+  const payload = message.payload instanceof Blob ? await message.payload.arrayBuffer() : message.payload;
+  // Each encoded field begins with a comma.
+  const encoded = encodeMessage('', { ...message, payload });
+  return `{"message":{${payloadField(encoded)}${encoded.fields}}${json === '{}' ? '' : ','}${json.slice(1)}`;
+}

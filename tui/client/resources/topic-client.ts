@@ -1,0 +1,147 @@
+import type { Receipt } from '../../../proto/http/messages.ts';
+import type { PurgeResult } from '../../../proto/http/queues.ts';
+import type { Topic, TopicMessage as TopicMessageJson, TopicOptionsPatch } from '../../../proto/http/topics.ts';
+import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
+import type { PayloadCheck } from '../receive/payload-schema.ts';
+import { PublishedMessage } from '../receive/published-message.ts';
+import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import { type Sender, sendAll } from '../send/sender.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import type { Topics } from './topics.ts';
+
+/** Dependencies shared by all topic handles of one client. */
+export interface TopicDependencies {
+  readonly topics: Topics;
+  readonly sender: Sender;
+  readonly feed: OpenFeed;
+}
+
+export interface ReadOptions extends CallOptions {
+  /** The offset or time to start at. Default: the oldest message. */
+  readonly from?: number | Date | string | undefined;
+  /** An address filter, such as `orders/#`. */
+  readonly filter?: string | undefined;
+  /** Search terms that each message must match, such as `declined key:order-42`. */
+  readonly search?: string | undefined;
+}
+
+/** A handle for one topic. It holds no resources, so you can create as many as you like. */
+export class TopicClient<Payload = unknown> {
+  readonly name: string;
+  readonly #topics: Topics;
+  readonly #sender: Sender;
+  readonly #feed: OpenFeed;
+  readonly #check: PayloadCheck | undefined;
+
+  constructor(name: string, { topics, sender, feed }: TopicDependencies, check?: PayloadCheck) {
+    this.name = name;
+    this.#topics = topics;
+    this.#sender = sender;
+    this.#feed = feed;
+    this.#check = check;
+  }
+
+  /**
+   * Publishes one message or a list at `path` (such as `eu/created`, or empty). Resolves when they are durable. Retries
+   * never create duplicates. The topic stores messages of one `key` (default: the path) in order. Concurrent calls
+   * share a request. Every message of a list is tried. If some are refused, the error's `results` has the outcome of
+   * each.
+   * @throws (rejects with) ChasquiError: `topic_not_found`, `invalid_address`, `payload_too_large`, …;
+   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
+   */
+  publish(path: string, message: OutgoingMessage<Payload>, options?: CallOptions): Promise<Receipt>;
+  publish(path: string, messages: readonly OutgoingMessage<Payload>[], options?: CallOptions): Promise<Receipt[]>;
+  publish(
+    path: string,
+    one: OutgoingMessage | readonly OutgoingMessage[],
+    options?: CallOptions,
+  ): Promise<Receipt | Receipt[]> {
+    const target = { topic: this.name, path };
+    const publish = (message: OutgoingMessage) => this.#sender.publish(target, message, options);
+    return sendAll(this.#sender, one, this.#check?.before(publish) ?? publish);
+  }
+
+  /**
+   * Yields the messages up to the end of the topic, without consuming them. They are ordered within each
+   * partition. The signal and the timeout apply to each page.
+   * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_search`, …
+   */
+  async *read(options: ReadOptions = {}): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
+    const { from, filter, search, ...call } = options;
+    const query = {
+      ...(from === undefined ? {} : { from: from instanceof Date ? from.toISOString() : String(from) }),
+      ...(filter === undefined ? {} : { filter }),
+      ...(search === undefined ? {} : { search }),
+    };
+    let cursor: string | undefined;
+    do {
+      const page = await this.#topics.read(this.name, cursor === undefined ? query : { ...query, cursor }, call);
+      for (const message of page.messages) yield new TopicMessage(message);
+      cursor = page.cursor;
+    } while (cursor !== undefined);
+  }
+
+  /**
+   * Yields the retained message of each address whose path matches, such as `kitchen/#`. Default: all addresses.
+   * @throws ChasquiError `topic_not_found`, `invalid_filter`, …
+   */
+  async *latest(path = '#', options?: CallOptions): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
+    const filter = path === '' ? this.name : `${this.name}/${path}`;
+    let cursor: string | undefined;
+    do {
+      const page = await this.#topics.latest(cursor === undefined ? { filter } : { filter, cursor }, options);
+      for (const message of page.messages) yield new TopicMessage(message);
+      cursor = page.cursor;
+    } while (cursor !== undefined);
+  }
+
+  /**
+   * Watches new messages without consuming them. Leave the loop to stop.
+   * @throws ChasquiError on a permanent error: `topic_not_found`, `invalid_token`, …
+   */
+  feed(options: FeedOptions = {}): AsyncGenerator<FeedMessage<Payload>, void, undefined> {
+    return this.#feed({ topic: this.name }, options);
+  }
+
+  info(options?: CallOptions): Promise<Topic> {
+    return this.#topics.info(this.name, options);
+  }
+
+  /** Changes the given options of the topic and keeps the others. */
+  update(patch: TopicOptionsPatch, options?: CallOptions): Promise<Topic> {
+    return this.#topics.update(this.name, patch, options);
+  }
+
+  /** Deletes all messages of the topic. Subscriptions keep their backlog. @throws ChasquiError `forbidden`. */
+  purge(options?: CallOptions): Promise<PurgeResult> {
+    return this.#topics.purge(this.name, options);
+  }
+
+  /**
+   * Deletes the topic with its messages.
+   * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
+   */
+  remove(options?: CallOptions): Promise<void> {
+    return this.#topics.remove(this.name, options);
+  }
+}
+
+/** A message that a topic keeps, consumed or not. */
+export class TopicMessage<Payload = unknown> extends PublishedMessage<Payload> {
+  readonly #json: TopicMessageJson;
+
+  constructor(json: TopicMessageJson) {
+    super(json);
+    this.#json = json;
+  }
+
+  /** The message's position in its partition. Pass it as the `from` option of a topic read to start here. */
+  get offset(): number {
+    return this.#json.offset;
+  }
+
+  /** The message in the format of the REST API. */
+  toJSON(): TopicMessageJson {
+    return this.#json;
+  }
+}

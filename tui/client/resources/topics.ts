@@ -1,0 +1,100 @@
+import type { ExplainQuery, RouteExplanation } from '../../../proto/http/explain.ts';
+import { topicPaths } from '../../../proto/http/paths.ts';
+import type { PurgeResult } from '../../../proto/http/queues.ts';
+import type {
+  CreateTopic,
+  ListNamesQuery,
+  ReadTopicQuery,
+  RetainedQuery,
+  Topic,
+  TopicMessages,
+  TopicOptionsPatch,
+  TopicPage,
+} from '../../../proto/http/topics.ts';
+import { encodeJson } from '../send/encode-json.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
+
+/** REST calls that manage and read topics. */
+export class Topics {
+  readonly #calls: AuthorizedCalls;
+
+  constructor(calls: AuthorizedCalls) {
+    this.#calls = calls;
+  }
+
+  /**
+   * Creates a topic and returns it.
+   * @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
+   */
+  create(topic: CreateTopic, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Topic> {
+    const body = encodeJson(topic);
+    const create = () =>
+      this.#calls.ask<Topic>({ ...options, method: 'POST', path: topicPaths.all, body, repeatable: ifNotExists });
+    if (!ifNotExists) return create();
+    const { name, ...wanted } = topic;
+    const find = () => this.info(name, options);
+    const optionsOf = (found: Topic) => ({ ...found.options, partitions: found.partitions.length });
+    return createIfNotExists({ create, find, exists: 'topic_exists', wanted, optionsOf });
+  }
+
+  /** Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has none. */
+  list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
+    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.all, query, repeatable: true });
+  }
+
+  /** Fetches a topic's options and current state. @throws ChasquiError `topic_not_found`. */
+  info(name: string, options: CallOptions = {}): Promise<Topic> {
+    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.one(name), repeatable: true });
+  }
+
+  /** Changes the given options of a topic and keeps the others. @throws ChasquiError `topic_not_found`, `forbidden`. */
+  update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
+    const body = encodeJson(patch);
+    return this.#calls.ask({ ...options, method: 'PATCH', path: topicPaths.one(name), body, repeatable: true });
+  }
+
+  /**
+   * Deletes the topic with its messages.
+   * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
+   */
+  async remove(name: string, options: CallOptions = {}): Promise<void> {
+    await this.#calls.call({ ...options, method: 'DELETE', path: topicPaths.one(name), repeatable: false });
+  }
+
+  /**
+   * Deletes all messages of a topic. Subscriptions keep their backlog. Waits while a subscription is being
+   * backfilled with older messages.
+   * @throws ChasquiError `topic_not_found`, `forbidden`.
+   */
+  purge(name: string, options: CallOptions = {}): Promise<PurgeResult> {
+    return this.#calls.ask({ ...options, method: 'POST', path: topicPaths.purge(name), repeatable: false });
+  }
+
+  /**
+   * Reads one page of a topic's messages without consuming them. Continue while there is a cursor, even after an empty
+   * page.
+   * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
+   */
+  read(name: string, query: ReadTopicQuery = {}, options: CallOptions = {}): Promise<TopicMessages> {
+    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.messages(name), query, repeatable: true });
+  }
+
+  /**
+   * Reads one page of the retained messages whose addresses match a filter, such as `home/#`. Continue while there is a
+   * cursor, even after an empty page.
+   * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
+   */
+  latest(query: RetainedQuery, options: CallOptions = {}): Promise<TopicMessages> {
+    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.retained, query, repeatable: true });
+  }
+
+  /**
+   * Says who would get a message to an address, and who would not and why. Publishes nothing.
+   * @throws ChasquiError `invalid_address`, `forbidden` if you may not see the topic.
+   */
+  explain(query: ExplainQuery, options: CallOptions = {}): Promise<RouteExplanation> {
+    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.explain, query, repeatable: true });
+  }
+}

@@ -1,0 +1,98 @@
+import { userPaths } from '../../../proto/http/paths.ts';
+import type {
+  AlteredUser,
+  Credentials,
+  Handover,
+  HandoverCounts,
+  ListUsersQuery,
+  PasswordChange,
+  Rights,
+  RightsQuery,
+  Tokens,
+  User,
+  UserPage,
+  UserPatch,
+} from '../../../proto/http/users.ts';
+import { encodeJson } from '../send/encode-json.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { tokensOf } from '../transport/token-source.ts';
+import type { CallOptions } from '../transport/transport.ts';
+
+/** REST calls that manage user accounts. */
+export class Users {
+  readonly #calls: AuthorizedCalls;
+
+  constructor(calls: AuthorizedCalls) {
+    this.#calls = calls;
+  }
+
+  /** Creates a user account. @throws ChasquiError `user_exists`, `registration_closed`, `weak_password`. */
+  register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
+    const body = encodeJson(credentials);
+    return this.#calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
+  }
+
+  /** Returns the user whose token this client uses. */
+  me(options: CallOptions = {}): Promise<User> {
+    return this.#calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
+  }
+
+  /** Lists the actions that you may do to a queue, subscription or topic or, without one, to the cluster. */
+  rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
+    return this.#calls.ask({ ...options, method: 'GET', path: userPaths.rights, query, repeatable: true });
+  }
+
+  /**
+   * Changes your password. Your other sessions end, and your tokens for programs stay. An admin may omit the current
+   * password.
+   * @throws ChasquiError `invalid_credentials`, `weak_password`.
+   */
+  async changePassword(change: PasswordChange, options: CallOptions = {}): Promise<void> {
+    const body = encodeJson(change);
+    await this.#calls.call({ ...options, method: 'PUT', path: userPaths.password, body, repeatable: false });
+  }
+
+  /** Returns one page of users. For admins. */
+  list(query: ListUsersQuery = {}, options: CallOptions = {}): Promise<UserPage> {
+    return this.#calls.ask({ ...options, method: 'GET', path: userPaths.users, query, repeatable: true });
+  }
+
+  /** Gives a user's queues, topics and subscriptions to another user. For admins. */
+  handOver(username: string, handover: Handover, options: CallOptions = {}): Promise<HandoverCounts> {
+    const path = userPaths.handover(username);
+    return this.#calls.ask({ ...options, method: 'POST', path, body: encodeJson(handover), repeatable: false });
+  }
+
+  /**
+   * Changes a user; for admins. A new password ends the user's sessions and tokens.
+   * @throws ChasquiError `user_not_found`, `weak_password`, `forbidden`
+   */
+  update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
+    const body = encodeJson(patch);
+    return this.#calls.ask({ ...options, method: 'PATCH', path: userPaths.user(username), body, repeatable: true });
+  }
+}
+
+/** REST calls that log in and out. They do not change the tokens that this client uses. */
+export class Sessions {
+  readonly #calls: AuthorizedCalls;
+
+  constructor(calls: AuthorizedCalls) {
+    this.#calls = calls;
+  }
+
+  /**
+   * Logs in with a user name and password, and returns the new session's tokens.
+   * @throws ChasquiError `invalid_credentials`, `too_many_requests`.
+   */
+  async logIn(credentials: Credentials, options: CallOptions = {}): Promise<Tokens> {
+    const body = encodeJson(credentials);
+    const call = { ...options, method: 'POST', path: userPaths.sessions, body, repeatable: true } as const;
+    return tokensOf(await this.#calls.call(call));
+  }
+
+  /** Ends the session of the token this client uses. */
+  async logOut(options: CallOptions = {}): Promise<void> {
+    await this.#calls.call({ ...options, method: 'DELETE', path: userPaths.sessions, repeatable: false });
+  }
+}

@@ -1,0 +1,70 @@
+import { ChasquiError } from '../chasqui-error.ts';
+
+/** Types whose content `JSON.stringify` loses: it writes `{}` for them. */
+const hidesContent =
+  /^\[object (?:(?:Weak)?(?:Map|Set)|\w+ Iterator|Iterator Helper|(?:Async)?Generator|Promise|(?:Shared)?ArrayBuffer|DataView|Blob|File|ReadableStream|Response|Request|Headers|FormData|URLSearchParams)\]$/;
+
+/**
+ * Encodes a value as JSON. `path` points to its place in the request, for error messages.
+ * @throws ChasquiError `invalid_request` with the path of a value that JSON cannot hold or that would arrive empty.
+ */
+export function encodeJson(value: unknown, path = ''): string {
+  if (typeof value === 'number' && !Number.isFinite(value))
+    throw wrongField(path, `is ${value}, which JSON cannot represent`);
+  let json: string | undefined;
+  try {
+    json = JSON.stringify(value);
+  } catch (error) {
+    if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
+    throw wrongField(
+      pathOfFailure(value, path),
+      `cannot be written as JSON: ${error.message.replace(/\.?(?:\n.*)?$/s, '')}`,
+      error,
+    );
+  }
+  if (json === undefined) throw wrongField(path, 'is not a JSON value nor bytes');
+  if (json === '{}' && (value instanceof Error || value instanceof RegExp)) throw arrivesEmpty(path, value);
+  return json.includes('{}') ? encodeHiddenContent(value, path) : json;
+}
+
+/** Returns the error for one wrong field of a request; `path` is a JSON pointer. */
+export function wrongField(path: string, message: string, cause?: unknown): ChasquiError {
+  const detail = `${path.slice(1) || 'The request'} ${message}.`;
+  return new ChasquiError('invalid_request', { detail, issues: [{ path, message }], cause });
+}
+
+/** Encodes JSON with objects that would silently become `{}`: an Error keeps name and message, a Map or Set throws. */
+function encodeHiddenContent(value: unknown, path: string): string {
+  return visitAll(value, path, (each, at) => {
+    if (hidesContent.test(Object.prototype.toString.call(each))) throw arrivesEmpty(at, each);
+    return each instanceof Error && Object.keys(each).length === 0 ? { name: each.name, message: each.message } : each;
+  });
+}
+
+/** Finds the path of the value that made `JSON.stringify` throw: the last one that it visited. */
+function pathOfFailure(value: unknown, path: string): string {
+  let last = path;
+  try {
+    visitAll(value, path, (each, at) => {
+      last = at;
+      return each;
+    });
+  } catch {}
+  return last;
+}
+
+/** Encodes a value with `visit` as the replacer of `JSON.stringify`, and tells it each path. */
+function visitAll(value: unknown, path: string, visit: (each: unknown, path: string) => unknown): string {
+  const paths = new Map<unknown, string>();
+  return JSON.stringify(value, function (this: unknown, name: string, each: unknown) {
+    const around = paths.get(this);
+    const at = around === undefined ? path : `${around}/${name}`;
+    if (typeof each === 'object') paths.set(each, at);
+    return visit(each, at);
+  });
+}
+
+function arrivesEmpty(path: string, value: unknown): ChasquiError {
+  const type = Object.prototype.toString.call(value).slice(8, -1);
+  return wrongField(path, `would arrive as {}: it is an object of the type ${type}`);
+}

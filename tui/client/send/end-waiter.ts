@@ -1,0 +1,169 @@
+import { randomId } from '../../../proto/bytes.ts';
+import { messagePaths } from '../../../proto/http/paths.ts';
+import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/results.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
+import { after, soon } from '../transport/timers.ts';
+
+export interface WaitOptions {
+  /** Cancels the wait. It then rejects with the signal's reason. The message is not affected. */
+  readonly signal?: AbortSignal | undefined;
+  /** How long to wait, in ms. Default: for ever. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
+const idleMs = 200;
+
+interface Caller {
+  resolve(end: MessageEnd): void;
+  reject(error: unknown): void;
+}
+
+/** Waits until messages are acked, dead, expired or dropped. Concurrent waits share long-polls, which survive outages. */
+export class EndWaiter {
+  readonly #calls: AuthorizedCalls;
+  readonly #options: RetryBudgetOptions;
+  readonly #polls = new Set<SharedPoll>();
+
+  /** `options.signal` aborts when the client closes. */
+  constructor(calls: AuthorizedCalls, options: RetryBudgetOptions) {
+    this.#calls = calls;
+    this.#options = options;
+    const close = () => {
+      for (const poll of this.#polls) poll.stop(closedError());
+    };
+    options.signal.addEventListener('abort', close, { once: true });
+  }
+
+  /** Resolves when the message has ended. Its result is always in `resultBase64`. */
+  wait(id: string, { signal, timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions = {}): Promise<MessageEnd> {
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      if (this.#options.signal.aborted) throw closedError();
+      const poll = this.#pollFor(id);
+      const withCleanup =
+        <T>(settle: (value: T) => void) =>
+        (value: T) => {
+          stopTimer?.();
+          signal?.removeEventListener('abort', abort);
+          poll.remove(id, caller);
+          settle(value);
+        };
+      const caller = { resolve: withCleanup(resolve), reject: withCleanup(reject) };
+      const abort = () => caller.reject(signal!.reason);
+      const stopTimer = Number.isFinite(timeoutMs) ? after(timeoutMs, () => caller.reject(timedOut(id))) : undefined;
+      signal?.addEventListener('abort', abort, { once: true });
+      poll.add(id, caller);
+    });
+  }
+
+  #pollFor(id: string): SharedPoll {
+    // Checked here, because one invalid id would fail the other waits of its poll.
+    const [, digits, offset] = /^(0|[1-9]\d{0,6})-(0|[1-9]\d{0,15})$/.exec(id) ?? [];
+    if (!Number.isSafeInteger(Number(offset))) throw new ChasquiError('invalid_message_id');
+    const partition = Number(digits);
+    for (const poll of this.#polls) if (poll.partition === partition && poll.hasRoom) return poll;
+    const poll: SharedPoll = new SharedPoll(this.#calls, partition, this.#options, () => this.#polls.delete(poll));
+    this.#polls.add(poll);
+    return poll;
+  }
+}
+
+function timedOut(id: string): ChasquiError {
+  const detail = `Message ${id} has not ended in time. It stays in its queue unless it expires, as a request does. You can wait for it again.`;
+  return new ChasquiError('timed_out', { detail, about: `message ${id}` });
+}
+
+/**
+ * The long-poll for up to 500 messages of one partition. New ids start a second call with all ids, and the node then
+ * ends the first. So at most two calls are open, and no connection is closed.
+ */
+class SharedPoll {
+  readonly partition: number;
+  readonly #calls: AuthorizedCalls;
+  readonly #callers = new Map<string, Set<Caller>>();
+  /** The ids of each open call. */
+  readonly #open = new Set<ReadonlySet<string>>();
+  readonly #waiter = randomId();
+  readonly #stopping = new AbortController();
+  readonly #signal = this.#stopping.signal;
+  readonly #onStop: () => void;
+  readonly #retries: RetryBudget;
+  #isPlanned = false;
+  #cancelStop = () => {};
+
+  constructor(calls: AuthorizedCalls, partition: number, options: RetryBudgetOptions, onStop: () => void) {
+    this.partition = partition;
+    this.#calls = calls;
+    this.#onStop = onStop;
+    this.#retries = new RetryBudget({ ...options, signal: this.#signal, retryForMs: Number.POSITIVE_INFINITY });
+  }
+
+  get hasRoom(): boolean {
+    return this.#callers.size < limits.endsPerCallMax;
+  }
+
+  add(id: string, caller: Caller): void {
+    this.#cancelStop();
+    this.#callers.set(id, (this.#callers.get(id) ?? new Set()).add(caller));
+    this.#plan();
+  }
+
+  remove(id: string, caller: Caller): void {
+    const callers = this.#callers.get(id);
+    callers?.delete(caller);
+    if (callers?.size === 0) this.#callers.delete(id);
+    if (this.#callers.size === 0) this.#cancelStop = after(idleMs, () => this.stop(undefined));
+  }
+
+  /** Cancels the open calls, and rejects the callers with `error`. */
+  stop(error: unknown): void {
+    for (const callers of this.#callers.values()) for (const caller of callers) caller.reject(error);
+    this.#cancelStop();
+    this.#stopping.abort();
+    this.#onStop();
+  }
+
+  /** Starts a call at the end of this turn of the event loop, unless an open one has all ids. */
+  #plan(): void {
+    if (this.#isPlanned) return;
+    this.#isPlanned = true;
+    soon(() => {
+      this.#isPlanned = false;
+      const ids = [...this.#callers.keys()];
+      const isCovered = [...this.#open].some((asked) => ids.every((id) => asked.has(id)));
+      if (ids.length > 0 && !isCovered && this.#open.size < 2) void this.#call(ids);
+    });
+  }
+
+  async #call(ids: string[]): Promise<void> {
+    const asked = new Set(ids);
+    this.#open.add(asked);
+    try {
+      const { ends, refused } = await this.#ask(ids);
+      this.#retries.answered();
+      for (const end of ends) for (const caller of this.#callers.get(end.id) ?? []) caller.resolve(end);
+      for (const { id, error } of refused) {
+        for (const caller of this.#callers.get(id) ?? []) caller.reject(errorOfItem(error, `message ${id}`));
+      }
+    } catch (error) {
+      if (!this.#signal.aborted) await this.#retries.pauseAfter(error).catch((final) => this.stop(final));
+    }
+    this.#open.delete(asked);
+    this.#plan();
+  }
+
+  #ask(ids: string[]): Promise<MessageEnds> {
+    const place = { partition: this.partition };
+    const call = { method: 'POST', path: messagePaths.ends, repeatable: true, place, signal: this.#signal } as const;
+    const callFor = (waitMs: number) => {
+      const body: EndsRequest = { ids, waitMs, waiter: this.#waiter, base64: true };
+      return { ...call, body: JSON.stringify(body) };
+    };
+    // An empty answer returns to the caller at once, because the next call may need other ids.
+    return this.#calls.poll(limits.waitMsDefault, callFor, () => false);
+  }
+}

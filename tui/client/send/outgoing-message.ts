@@ -1,0 +1,157 @@
+import { encodeUtf8, isAnyArrayBuffer, joinBytes, utf8Length } from '../../../proto/bytes.ts';
+import { isJsonContent } from '../../../proto/json-text.ts';
+import { limits } from '../../../proto/limits.ts';
+import {
+  type MessageOptions,
+  mapOptions,
+  messageOptions,
+  type OptionSpec,
+  topicMessageOptions,
+} from '../../../proto/options.ts';
+import { hasImpossibleDay } from '../../../proto/typed-time.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { encodeJson, wrongField } from './encode-json.ts';
+
+/** A message to send. docs/options.md explains its options. */
+export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
+  /**
+   * A JSON value, bytes (ArrayBuffer, typed array or Blob), or text with a `contentType` that is not JSON. To send JSON
+   * text unchanged, pass its bytes with the content type `application/json`. A Blob is read first, so later messages
+   * may overtake it.
+   */
+  readonly payload: Payload;
+  /** Deliver the message at this time or later. Use either this or `delayMs`. */
+  readonly deliverAt?: Date | string | undefined;
+  /**
+   * For a topic: keep the message as the latest of its address, beyond the retention. A payload of zero bytes clears the
+   * address. Not with a key or a delay.
+   */
+  readonly retain?: boolean | undefined;
+
+  // The fields below are inherited. They are repeated only so that editors show their documentation.
+  /** Identifies what the message is about, such as `order-42`. A topic keeps messages of one key in order. */
+  readonly key?: MessageOptions['key'];
+  /** Deliver the message only after this many milliseconds. */
+  readonly delayMs?: MessageOptions['delayMs'];
+  /** The message expires at this age, in milliseconds. */
+  readonly ttlMs?: MessageOptions['ttlMs'];
+  /** The message's headers: names with text values. */
+  readonly headers?: MessageOptions['headers'];
+  /** The payload's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
+  readonly contentType?: MessageOptions['contentType'];
+  /** Within the dedup window, a second message with this id is not stored and gets the first one's receipt. */
+  readonly dedupId?: MessageOptions['dedupId'];
+  /** From 0, the default, to 9. Messages with a higher priority are delivered first. */
+  readonly priority?: MessageOptions['priority'];
+  /** The number of deliveries before this message is a dead letter. Default: the limit of its queue. */
+  readonly maxAttempts?: MessageOptions['maxAttempts'];
+  /** The pause after a failed delivery, in milliseconds. It replaces all pause options of the queue. */
+  readonly retryDelayMs?: MessageOptions['retryDelayMs'];
+  /** The retry delay doubles after each failed delivery, up to this many milliseconds. Default: it does not grow. */
+  readonly retryMaxDelayMs?: MessageOptions['retryMaxDelayMs'];
+  /** Shortens each retry delay at random, by up to this percentage. */
+  readonly retryJitter?: MessageOptions['retryJitter'];
+}
+
+/** A message that is encoded once for all retries. */
+export interface EncodedMessage {
+  /** The JSON of all fields but the payload, without the closing brace. */
+  readonly fields: string;
+  /** JSON text, or bytes. */
+  readonly payload: string | Uint8Array;
+  /** The size of the payload in bytes. */
+  readonly size: number;
+}
+
+/**
+ * Encodes a message. Its fields begin with `start`, such as `{"queue":"orders"`.
+ * @throws ChasquiError `invalid_request` naming the field that is wrong, `payload_too_large`.
+ */
+export function encodeMessage(start: string, message: OutgoingMessage): EncodedMessage {
+  const payload = encodePayload(message);
+  const size = typeof payload === 'string' ? utf8Length(payload) : payload.length;
+  // The client checks the size, because the node would refuse the whole request for a payload that is far too large.
+  if (size > limits.payloadBytesMax)
+    throw new ChasquiError('payload_too_large', { detail: `The payload has ${size} bytes.` });
+  const isUntyped = typeof payload !== 'string' && message.contentType === undefined;
+  let fields = isUntyped ? `${start},"contentType":"application/octet-stream"` : start;
+  // Every field is checked, so a misspelt or unsupported option is refused and not ignored.
+  for (const name in message) {
+    const value = (message as unknown as Record<string, unknown>)[name];
+    if (name === 'payload' || value === undefined) continue;
+    const encode = Object.hasOwn(encoders, name) ? encoders[name]! : unknownField;
+    fields += `,"${name}":${encode(value, name)}`;
+  }
+  return { fields, payload, size };
+}
+
+/** Encodes a message's path within its topic as a JSON field with a leading comma. An empty path gives no field. */
+export function encodePath(path: string): string {
+  return path === '' ? '' : `,"path":${text(path, 'path', limits.addressBytesMax)}`;
+}
+
+type Encoder = (value: unknown, name: string) => string;
+
+const encoders: Readonly<Record<string, Encoder>> = {
+  ...mapOptions({ ...messageOptions, ...topicMessageOptions }, encoderOf),
+  deliverAt: encodeInstant,
+};
+
+function encoderOf(spec: OptionSpec): Encoder {
+  if (spec.type === 'headers') return encodeHeaders;
+  if (spec.type === 'text') return (value, name) => text(value, name, spec.max);
+  return 'max' in spec ? (value, name) => integer(value, name, spec.min, spec.max) : (value) => JSON.stringify(value);
+}
+
+/** Returns a payload as JSON text or as bytes. Bytes are copied, because the program may reuse its buffer. */
+function encodePayload({ payload, contentType }: OutgoingMessage): string | Uint8Array {
+  if (ArrayBuffer.isView(payload))
+    return joinBytes([new Uint8Array(payload.buffer, payload.byteOffset, payload.byteLength)]);
+  if (isAnyArrayBuffer(payload)) return joinBytes([new Uint8Array(payload)]);
+  if (typeof payload === 'string' && contentType !== undefined && !isJsonContent(contentType))
+    return encodeUtf8(payload);
+  if (payload === undefined) throw wrongField('/payload', 'is missing: write send({ payload: … })');
+  if (contentType !== undefined && !isJsonContent(contentType))
+    throw wrongField('/contentType', 'is not JSON, so the payload must be text or bytes');
+  return encodeJson(payload, '/payload');
+}
+
+function text(value: unknown, name: string, bytesMax: number): string {
+  if (typeof value !== 'string') throw wrongField(`/${name}`, 'is not text');
+  if (!value.isWellFormed()) throw wrongField(`/${name}`, 'has half of a surrogate pair');
+  if (utf8Length(value) > bytesMax) throw wrongField(`/${name}`, `is longer than ${bytesMax} bytes`);
+  return JSON.stringify(value);
+}
+
+function encodeHeaders(value: unknown): string {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw wrongField('/headers', 'is not an object');
+  if (Symbol.iterator in value) throw wrongField('/headers', 'is not a plain object: use Object.fromEntries(headers)');
+  const entries = Object.entries(value);
+  if (entries.length > limits.headersMax) throw wrongField('/headers', `has more than ${limits.headersMax} fields`);
+  let bytes = 0;
+  for (const [name, one] of entries) {
+    if (typeof one !== 'string') throw wrongField(`/headers/${name}`, 'is not text');
+    bytes += utf8Length(name) + utf8Length(one);
+  }
+  if (bytes > limits.headerBytesMax) throw wrongField('/headers', `is larger than ${limits.headerBytesMax} bytes`);
+  return JSON.stringify(value);
+}
+
+function integer(value: unknown, name: string, min: number, max: number): string {
+  if (!Number.isInteger(value) || (value as number) < min || (value as number) > max)
+    throw wrongField(`/${name}`, `is not an integer from ${min} to ${max}`);
+  return String(value);
+}
+
+function encodeInstant(value: unknown): string {
+  const instant = value instanceof Date ? value : new Date(typeof value === 'string' ? value : Number.NaN);
+  if (Number.isNaN(instant.getTime())) throw wrongField('/deliverAt', 'is neither a Date nor RFC 3339 text');
+  if (typeof value === 'string' && hasImpossibleDay(value))
+    throw wrongField('/deliverAt', 'is a day that does not exist');
+  return JSON.stringify(instant.toISOString());
+}
+
+function unknownField(_value: unknown, name: string): never {
+  throw wrongField(`/${name}`, 'is not a field of a message');
+}

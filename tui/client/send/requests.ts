@@ -1,0 +1,46 @@
+import type { Receipt } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import type { Messages } from '../resources/messages.ts';
+import { type EndedMessage, endText } from '../resources/results.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import type { OutgoingMessage } from './outgoing-message.ts';
+
+export interface SendAndWaitOptions extends CallOptions {
+  /** Waits until the message is acked, dead, expired or dropped. */
+  readonly wait: true;
+  /** How long sending and waiting may take together, in ms. By default the wait has no limit. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** A sent message that has ended. */
+export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
+
+/** Waits for the end of each message that `sending` accepts. */
+export async function withEnds(
+  messages: Messages,
+  sending: Promise<Receipt | Receipt[]>,
+  { signal, timeoutMs = Number.POSITIVE_INFINITY }: CallOptions,
+): Promise<EndedReceipt | EndedReceipt[]> {
+  const until = performance.now() + timeoutMs;
+  const sent = await sending;
+  const options = { signal, timeoutMs: until - performance.now() };
+  const withEnd = async (receipt: Receipt) => ({ ...receipt, ...(await messages.ended(receipt.id, options)) });
+  return Array.isArray(sent) ? Promise.all(sent.map(withEnd)) : withEnd(sent);
+}
+
+/** Gives a request a time to live, so that no worker starts on it after its caller has given up or died. */
+export function expiringAfter<T>(timeoutMs: number, message: OutgoingMessage<T>): OutgoingMessage<T> {
+  if (message?.ttlMs !== undefined || timeoutMs > limits.ttlMsMax) return message;
+  return { ...message, ttlMs: Math.max(1, Math.ceil(timeoutMs)) };
+}
+
+/** The result of a request. @throws ChasquiError `not_acked` */
+export function replyOf<Result>(end: EndedMessage<Result>): Result {
+  if (end.state === 'acked') return end.result as Result;
+  throw new ChasquiError('not_acked', {
+    detail: `The request ${endText(end)}`,
+    about: `message ${end.id}`,
+    results: [end],
+  });
+}

@@ -1,0 +1,63 @@
+import { encodeBase64, encodeUtf8, joinBytes } from '../../../proto/bytes.ts';
+import type { Receipt, ReceiptRun, Refused } from '../../../proto/http/messages.ts';
+import type { EncodedMessage } from './outgoing-message.ts';
+
+/** A message with its place in the sequence of its producer. */
+export interface NumberedMessage extends EncodedMessage {
+  readonly route: { readonly isTopic: boolean };
+  readonly partition: number;
+  readonly sequence: number;
+}
+
+/** Builds the body of a send request as JSON, which nodes of every release read. */
+export function jsonBody(producerId: string, batch: readonly NumberedMessage[]): string {
+  const messages = batch.map((message) => `${fieldsOf(message)},${payloadField(message)}}`);
+  return `{"producerId":"${producerId}","messages":[${messages.join()}]}`;
+}
+
+/** A message's payload as a field of JSON. */
+export function payloadField({ payload }: EncodedMessage): string {
+  return typeof payload === 'string' ? `"payload":${payload}` : `"payloadBase64":"${encodeBase64(payload)}"`;
+}
+
+/** Builds the body of a send request as a packed batch. `decidedBelow` has a sequence number for each partition. */
+export function packedBody(
+  producerId: string,
+  batch: readonly NumberedMessage[],
+  decidedBelow: Readonly<Record<number, number>>,
+): string | Uint8Array {
+  let head = `{"producerId":"${producerId}","decidedBelow":${JSON.stringify(decidedBelow)},"messages":[`;
+  let previous: NumberedMessage | undefined;
+  for (const message of batch) {
+    const continues =
+      previous?.fields === message.fields &&
+      previous.partition === message.partition &&
+      previous.sequence + 1 === message.sequence;
+    head += continues ? `,${message.size}` : `${previous ? ']},' : ''}${fieldsOf(message)},"payload":[${message.size}`;
+    previous = message;
+  }
+  const pieces = [`${head}]}]}\n`, ...batch.map(({ payload }) => payload)];
+  if (pieces.every((piece) => typeof piece === 'string')) return pieces.join('');
+  return joinBytes(pieces.map((piece) => (typeof piece === 'string' ? encodeUtf8(piece) : piece)));
+}
+
+/** A message's JSON without its payload and the closing brace. */
+function fieldsOf({ fields, sequence, route, partition }: NumberedMessage): string {
+  return `${fields},"sequence":${sequence}${route.isTopic ? `,"partition":${partition}` : ''}`;
+}
+
+/** Returns one result per message, from results in which a run stands for several receipts. */
+export function expandRuns(results: readonly (Receipt | Refused | ReceiptRun)[], max: number): (Receipt | Refused)[] {
+  const expanded: (Receipt | Refused)[] = [];
+  for (const result of results) {
+    if (!('count' in result)) {
+      expanded.push(result);
+      continue;
+    }
+    const { partition, copies, count } = result;
+    for (let offset = result.offset; offset < result.offset + count && expanded.length <= max; offset++) {
+      expanded.push({ id: `${partition}-${offset}`, partition, offset, copies });
+    }
+  }
+  return expanded;
+}

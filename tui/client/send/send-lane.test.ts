@@ -1,0 +1,271 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { openRequestsFeatureLevel } from '../../../proto/feature-level.ts';
+import type { Cluster } from '../../../proto/http/cluster.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import type { Messages, SendAnswer } from '../resources/messages.ts';
+import { nextTurn } from '../transport/timers.ts';
+import type { Call, CallOptions } from '../transport/transport.ts';
+import { Sender, type SenderOptions } from './sender.ts';
+
+/** A send request that waits for the test to decide its fate. */
+class Request {
+  readonly head: { producerId: string; decidedBelow?: object; messages: { sequence: number; payload: string }[] };
+  readonly payloads: string[];
+  readonly call: Partial<Call>;
+  readonly result = Promise.withResolvers<SendAnswer>();
+
+  constructor(body: string, call: Partial<Call>) {
+    const [head, packed] = body.split('\n');
+    this.head = JSON.parse(head!);
+    this.payloads = packed?.slice(1, -1).split('""') ?? this.head.messages.map(({ payload }) => payload);
+    this.call = call;
+  }
+
+  /** Answers with one code per message. The last code stands for all further messages. */
+  answer(codes: (ErrorCode | 'ok')[] = ['ok'], { repeated = false } = {}): void {
+    this.call.onSent!();
+    const results = this.payloads.map((_, offset) => {
+      const code = codes[offset] ?? codes.at(-1)!;
+      return code === 'ok' ? { id: `1-${offset}`, partition: 1, offset, copies: 1 } : { error: { code } };
+    });
+    this.result.resolve({ results, repeated } as SendAnswer);
+  }
+
+  refuse(code: ErrorCode, status: number): void {
+    this.call.onSent!();
+    this.result.reject(new ChasquiError(code, { status }));
+  }
+}
+
+/** A sender without a network. The queues `a` and `b` are in different partitions. */
+class Rig {
+  readonly requests: Request[] = [];
+  readonly sender: Sender;
+
+  constructor(options: Partial<SenderOptions> = {}) {
+    const sendText = (body: string, call: Partial<Call>) => {
+      this.requests.push(new Request(body, call));
+      return this.requests.at(-1)!.result.promise;
+    };
+    this.sender = new Sender({ sendText } as unknown as Messages, {
+      cluster: async () => ({ partitionCount: 64, featureLevel: openRequestsFeatureLevel }) as Cluster,
+      spreadOf: async () => 1,
+      timeoutMs: 300_000,
+      backoff: { baseMs: 0, maxMs: 0 },
+      unsentBytesMax: 1e9,
+      ...options,
+    });
+  }
+
+  /** Sends to a queue, or to a topic if the name begins with `t`. Resolves with `ok` or the code of the error. */
+  send(name: string, payload: string, options?: CallOptions): Promise<string> {
+    const sent = name.startsWith('t')
+      ? this.sender.publish({ topic: name, path: '' }, { payload }, options)
+      : this.sender.send(name, { payload }, options);
+    return sent.then(
+      () => 'ok',
+      (error) => String(error.code),
+    );
+  }
+
+  /** Sends enough messages for a request beside an open one. Resolves with their distinct outcomes. */
+  async sendMany(name: string, payload: string): Promise<string> {
+    const outcomes = await Promise.all(Array.from({ length: 400 }, () => this.send(name, payload)));
+    return [...new Set(outcomes)].join();
+  }
+
+  async next(): Promise<Request> {
+    for (const until = performance.now() + 5_000; this.requests.length === 0; await nextTurn())
+      assert.ok(performance.now() < until, 'no request came');
+    return this.requests.shift()!;
+  }
+
+  /** Returns the requests that the sender makes without any further answer or pause. */
+  async made(): Promise<Request[]> {
+    for (let turns = 0; turns < 5; turns++) await nextTurn();
+    return this.requests.splice(0);
+  }
+
+  /** Accepts all requests until the sender is closed. Returns their payloads, each run of equal ones once. */
+  async acceptRest(): Promise<string[]> {
+    const payloads: string[] = [];
+    let isClosed = false;
+    void this.sender.close().then(() => (isClosed = true));
+    for (; !isClosed; await nextTurn()) {
+      for (const request of this.requests.splice(0)) {
+        payloads.push(...request.payloads);
+        request.answer();
+      }
+    }
+    return payloads.filter((payload, index) => payload !== payloads[index - 1]);
+  }
+}
+
+test('a retry without its given-up first message does not make the leader wait for that number', async () => {
+  const rig = new Rig();
+  const aborter = new AbortController();
+  void rig.send('a', 'given up', { signal: aborter.signal });
+  void rig.send('a', 'wanted');
+  await rig.next();
+  aborter.abort();
+  const { head, payloads } = await rig.next();
+  assert.equal([payloads, Object.values(head.decidedBelow!)], [['wanted'], [head.messages[0]!.sequence]]);
+});
+
+test('a request is repeated as JSON although another one has already met the refusal of packed batches', async () => {
+  const rig = new Rig();
+  const outcome = rig.send('a', 'first');
+  const first = await rig.next();
+  void rig.sendMany('b', 'second');
+  for (const request of [...(await rig.made()), first]) request.refuse('invalid_request', 415);
+  await rig.acceptRest();
+  assert.is(await outcome, 'ok');
+});
+
+test('a request that looks up a topic does not overtake messages that need new numbers', async () => {
+  const spread = Promise.withResolvers<number>();
+  const rig = new Rig({ spreadOf: () => spread.promise });
+  void rig.send('a', 'first');
+  const first = await rig.next();
+  void rig.send('topic', 'second');
+  void rig.sendMany('a', 'third');
+  await rig.made();
+  first.answer(['unknown_producer']);
+  await nextTurn();
+  spread.resolve(1);
+  assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
+});
+
+test('a message is sent although its topic was recreated while its request looked up another', async () => {
+  const spread = Promise.withResolvers<number>();
+  const rig = new Rig({ spreadOf: async (topic) => (topic === 'tslow' ? spread.promise : 1) });
+  void rig.send('topic', 'first');
+  const first = await rig.next();
+  void rig.send('tslow', 'second');
+  void rig.sendMany('topic', 'third');
+  await rig.made();
+  first.answer(['topic_not_found']);
+  await nextTurn();
+  spread.resolve(1);
+  assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
+});
+
+test('a message that is given up just as the lookup of its topic ends is never sent', async () => {
+  for (let steps = 0; steps < 20; steps++) {
+    const spread = Promise.withResolvers<number>();
+    const rig = new Rig({ spreadOf: () => spread.promise });
+    const aborter = new AbortController();
+    void rig.send('topic', 'given up', { signal: aborter.signal });
+    void rig.send('topic', 'wanted');
+    await rig.made();
+    spread.resolve(1);
+    for (let step = 0; step < steps; step++) await undefined;
+    aborter.abort();
+    const live = (await rig.made()).filter(({ call }) => !call.signal!.aborted);
+    assert.equal(live[0]?.payloads, ['wanted'], `after ${steps} steps`);
+  }
+});
+
+test('a new producer begins only after the requests of the old one have ended', async () => {
+  const rig = new Rig();
+  void rig.send('a', 'first');
+  const first = await rig.next();
+  void rig.sendMany('b', 'second');
+  const open = await rig.made();
+  first.answer(['unknown_producer'], { repeated: true });
+  void rig.sendMany('b', 'third');
+  assert.equal((await rig.made()).length, 0);
+  for (const request of open) request.answer();
+  assert.equal(await rig.acceptRest(), ['third']);
+});
+
+/** Opens a request with two messages to `a`, and later requests with the messages of `sendLater`. */
+async function openSeveral(sendLater: (rig: Rig) => unknown) {
+  const rig = new Rig();
+  void rig.send('a', 'first');
+  void rig.send('a', 'second');
+  const first = await rig.next();
+  sendLater(rig);
+  return { rig, first, later: await rig.made() };
+}
+
+test('requests that wait at the leader for a request that was too large are recalled at once', async () => {
+  const { rig, first, later } = await openSeveral((rig) => rig.sendMany('a', 'third'));
+  for (const { call } of later) call.onSent!();
+  first.refuse('body_too_large', 413);
+  await nextTurn();
+  assert.ok(later.every(({ call }) => call.signal!.aborted));
+  assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
+});
+
+test('a request with a lost answer does not overtake one that was too large', async () => {
+  const { rig, first, later } = await openSeveral((rig) => rig.sendMany('a', 'third'));
+  for (const request of later) request.answer(['sequence_early'], { repeated: true });
+  first.refuse('body_too_large', 413);
+  assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
+});
+
+test('a request with a lost answer keeps its numbers in the partitions that a too large one did not touch', async () => {
+  const { rig, first, later } = await openSeveral((rig) => rig.sendMany('b', 'third'));
+  for (const request of later) request.answer(['outcome_unknown']);
+  first.refuse('body_too_large', 413);
+  assert.equal((await rig.next()).head, later[0]!.head);
+});
+
+test('a batch that was too large is halved although the request beside it succeeds', async () => {
+  const { rig, first, later } = await openSeveral((rig) => rig.sendMany('b', 'third'));
+  for (const request of later) request.answer();
+  first.refuse('body_too_large', 413);
+  assert.equal((await rig.next()).payloads, ['first']);
+});
+
+test('a message that missed its topic is not sent again behind later ones that found it', async () => {
+  const rig = new Rig();
+  const outcome = rig.send('topic', 'first');
+  const first = await rig.next();
+  void rig.sendMany('topic', 'second');
+  for (const request of await rig.made()) request.answer();
+  first.answer(['topic_not_found']);
+  assert.equal(await rig.acceptRest(), []);
+  assert.is(await outcome, 'topic_not_found');
+});
+
+test('messages that need new numbers after different tries keep their order', async () => {
+  const rig = new Rig();
+  void rig.send('topic', 'first');
+  void rig.send('topic', 'second');
+  (await rig.next()).answer(['too_many_requests', 'topic_not_found']);
+  (await rig.next()).answer(['topic_not_found']);
+  assert.equal(await rig.acceptRest(), ['first', 'second']);
+});
+
+test('a message that needs a new number again and again is not sent without a pause', async () => {
+  const rig = new Rig({ backoff: { baseMs: 200_000, maxMs: 200_000 } });
+  const aborter = new AbortController();
+  void rig.send('topic', 'first', { signal: aborter.signal });
+  (await rig.next()).answer(['topic_not_found']);
+  (await rig.next()).answer(['topic_not_found']);
+  assert.is((await rig.made()).length, 0);
+  aborter.abort();
+  await rig.sender.close();
+});
+
+test('a refusal after a lost answer is an unknown outcome, because the first try may still arrive', async () => {
+  const rig = new Rig();
+  const outcomes = Promise.all([rig.send('a', 'first'), rig.send('a', 'second')]);
+  (await rig.next()).answer(['queue_full', 'payload_too_large'], { repeated: true });
+  assert.equal(await outcomes, ['outcome_unknown', 'payload_too_large']);
+});
+
+test('a message whose time ends while it waits at the leader has timed out', async () => {
+  const rig = new Rig({ timeoutMs: 300 });
+  const outcome = rig.send('a', 'first');
+  const until = performance.now() + 300;
+  while (performance.now() <= until) await nextTurn();
+  rig.requests[0]?.answer(['sequence_early']);
+  assert.is(await outcome, 'timed_out');
+});
+
+test.run();

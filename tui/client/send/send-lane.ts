@@ -1,0 +1,440 @@
+import { randomId } from '../../../proto/bytes.ts';
+import { openRequestsFeatureLevel } from '../../../proto/feature-level.ts';
+import type { Cluster } from '../../../proto/http/cluster.ts';
+import type { Receipt, Refused } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { packedBatchType } from '../../../proto/packed-batch.ts';
+import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
+import type { Messages, SendAnswer } from '../resources/messages.ts';
+import { type Backoff, backoffMs } from '../transport/backoff.ts';
+import { mayHaveHappened } from '../transport/retry-rules.ts';
+import { sleep, soon, unlessAborted } from '../transport/timers.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import { expandRuns, jsonBody, packedBody } from './send-body.ts';
+import {
+  isNumberLost,
+  isPlaceLost,
+  isUnknown,
+  judge,
+  refusesPacked,
+  spoilsBatch,
+  unknownOutcome,
+  waitedTooLong,
+} from './send-errors.ts';
+import { batchSize, forgetPlace, partitionOf, type Route, type Unsent } from './unsent.ts';
+
+export interface SendLaneOptions {
+  /** Fetches the cluster's feature level, and its number of partitions, which never changes. */
+  readonly cluster: (options: CallOptions) => Promise<Cluster>;
+  /** Fetches a topic's number of partitions. It can change if the topic is recreated. */
+  readonly spreadOf: (topic: string, options: CallOptions) => Promise<number>;
+  /** How long sending one message may take, including retries, in ms. */
+  readonly timeoutMs: number;
+  readonly backoff: Backoff;
+  /** Called when the send of a message has succeeded, failed or been cancelled, to free its space in the buffer. */
+  readonly onDone: (item: Unsent) => void;
+}
+
+/** A batch that is being sent, until each of its messages has a final answer or needs a new sequence number. */
+interface OpenRequest {
+  /** The messages without a final answer. */
+  items: Unsent[];
+  /** The messages that were not stored, and need a new sequence number. */
+  readonly returned: Unsent[];
+  readonly bytes: number;
+  producerId: string;
+  /** The first sequence number of `items` in each of their partitions. */
+  readonly firsts: Map<number, number>;
+  /** The partitions that will never see the numbers of returned messages, because the whole request was refused. */
+  gaps?: readonly number[];
+  /** Whether the first try is on its way or has succeeded. Only then may a further request follow. */
+  isSmooth: boolean;
+  /** Cancels the current try or pause. */
+  aborter: AbortController;
+  /** Resolves when this request and all earlier ones have ended. */
+  ended?: Promise<void>;
+}
+
+/** The most open requests. While the node stores one, the client prepares the next. More only make batches smaller. */
+const openMax = 2;
+/** A request beside an open one needs this many messages, to be worth its cost. */
+const sharedBatchMin = 64;
+/** No request is opened beside one that is larger than this. */
+const sharedBytesMax = 1024 * 1024;
+const packedHeaders = { 'content-type': packedBatchType };
+
+const withdrawn = new Error('The request was withdrawn.');
+
+/**
+ * An idempotent producer. A sequence number is never used for two messages, and a retry keeps its number.
+ *
+ * Several requests may be open, because the node stores them in the order of their numbers. After a failure they are
+ * repeated one at a time, oldest first. Older nodes get one request at a time.
+ *
+ * Sequence numbers count per partition. So the client computes a topic message's partition and sends it along. If the
+ * topic was recreated meanwhile, the node refuses the message and the client fetches the topic again.
+ */
+export class SendLane {
+  readonly #messages: Messages;
+  readonly #options: SendLaneOptions;
+  readonly #nextNumber = new Map<number, number>();
+  /** The open requests, oldest first. */
+  readonly #open: OpenRequest[] = [];
+  #waiting: Unsent[] = [];
+  /** Messages that need a new sequence number. They are sent first, once no request is open. */
+  #returned: Unsent[] = [];
+  /** The `gaps` of the requests that have ended. No open request can have stored anything in these partitions. */
+  readonly #gaps = new Set<number>();
+  /** The returned messages whose topic was deleted or recreated, with their errors. */
+  readonly #missedTopic = new Map<Unsent, ChasquiError>();
+  /** The number of requests in a row in which a refused message needed a new sequence number. */
+  #renumberings = 0;
+  readonly #idleWaiters: (() => void)[] = [];
+  #isWaking = false;
+  #producerId = randomId();
+  #partitionCount: number | undefined;
+  /** Whether the nodes take packed batches, and several open requests. */
+  #isPacked = false;
+  /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
+  #batchMax: number = limits.batchMessagesMax;
+
+  constructor(messages: Messages, options: SendLaneOptions) {
+    this.#messages = messages;
+    this.#options = options;
+  }
+
+  add(item: Unsent): void {
+    this.#waiting.push(item);
+    this.#wake();
+  }
+
+  /** Resolves when no message is waiting or being sent. */
+  async idle(): Promise<void> {
+    if (this.#isWaking || this.#open.length > 0) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+  }
+
+  /** Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it never will be. */
+  giveUp(item: Unsent, error: unknown): void {
+    this.#reject(item, error);
+    const request = this.#open.find(({ items }) => items.includes(item));
+    const mustGoWithout = !item.sent && request?.producerId !== '';
+    if (mustGoWithout || request?.items.every(({ done }) => done)) request?.aborter.abort(withdrawn);
+  }
+
+  /** Opens requests at the end of this turn of the event loop, so that the program can add more messages before. */
+  #wake(): void {
+    if (this.#isWaking) return;
+    this.#isWaking = true;
+    soon(() => {
+      this.#isWaking = false;
+      if (this.#open.length === 0 && this.#returned.length > 0) {
+        this.#waiting = this.#returned.splice(0).concat(this.#waiting);
+        this.#gaps.clear();
+        this.#missedTopic.clear();
+      }
+      while (this.#mayOpen()) this.#openRequest();
+      if (this.#open.length === 0) for (const resolve of this.#idleWaiters.splice(0)) resolve();
+    });
+  }
+
+  #mayOpen(): boolean {
+    if (this.#open.length === 0) return this.#waiting.length > 0;
+    if (!this.#isPacked || this.#open.length >= openMax || this.#returned.length > 0) return false;
+    // The node keeps the order only among the requests of one producer.
+    const mayBeFollowed = ({ isSmooth, bytes, producerId }: OpenRequest) =>
+      isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
+    return this.#waiting.length >= sharedBatchMin && this.#open.every(mayBeFollowed);
+  }
+
+  #openRequest(): void {
+    // A program that waits for its sends has no further messages. So they are spread over the free requests.
+    const share = this.#isPacked ? this.#waiting.length / (openMax - this.#open.length) : Number.POSITIVE_INFINITY;
+    const max = Math.min(this.#batchMax, share < sharedBatchMin ? this.#waiting.length : share);
+    const items = this.#stillWanted(this.#waiting.splice(0, batchSize(this.#waiting, max)));
+    const bytes = items.reduce((sum, item) => sum + item.bytes, 0);
+    const aborter = new AbortController();
+    const request: OpenRequest = {
+      items,
+      bytes,
+      aborter,
+      returned: [],
+      producerId: '',
+      firsts: new Map(),
+      isSmooth: false,
+    };
+    const earlier = this.#open.at(-1)?.ended;
+    this.#open.push(request);
+    request.ended = this.#deliver(request, earlier);
+  }
+
+  async #deliver(request: OpenRequest, earlier: Promise<void> | undefined): Promise<void> {
+    const batch = request.items;
+    if (this.#partitionCount === undefined || batch.some(({ route }) => route.spread === undefined)) {
+      // The answer to an earlier request may change the routes and the producer.
+      await earlier;
+      await this.#learnRoutes(request);
+      this.#prepareTry(request);
+      this.#wake();
+    }
+    this.#number(request);
+    for (let tries = 1; request.items.length > 0; tries++) {
+      const delayMs = await this.#try(request);
+      request.isSmooth &&= request.items.length + request.returned.length === 0;
+      if (request.items.length === 0) break;
+      await earlier;
+      await this.#pause(request, tries, delayMs);
+      this.#prepareTry(request);
+      findFirsts(request);
+    }
+    await earlier;
+    if (this.#returned.length === 0) await this.#slowRenumbering(request);
+    this.#end(request, batch);
+  }
+
+  #pause({ aborter }: OpenRequest, failures: number, leastMs = 0): Promise<void> {
+    return sleep(Math.max(leastMs, backoffMs(this.#options.backoff, failures)), aborter.signal).catch(() => {});
+  }
+
+  /** Pauses if new sequence numbers did not help the last time. */
+  async #slowRenumbering(request: OpenRequest): Promise<void> {
+    this.#renumberings = request.returned.length > 0 && request.gaps === undefined ? this.#renumberings + 1 : 0;
+    if (this.#renumberings < 2) return;
+    request.items = request.returned; // Lets `giveUp` end the pause.
+    await this.#pause(request, 1);
+  }
+
+  /** Ends the oldest request, which began with `batch`. */
+  #end(request: OpenRequest, batch: readonly Unsent[]): void {
+    this.#open.shift();
+    this.#wake();
+    if (request.returned.length + this.#returned.length === 0) {
+      this.#batchMax = Math.min(limits.batchMessagesMax, this.#batchMax * 2);
+      return;
+    }
+    const returned = new Set(request.returned);
+    for (const item of batch) {
+      if (returned.has(item)) this.#returned.push(item);
+      else if (item.sent && item.route.isTopic) this.#rejectOvertaken(item);
+    }
+    for (const partition of request.gaps ?? []) this.#gaps.add(partition);
+    // The leaders would hold these requests for a second, and then refuse them.
+    for (const { items, aborter } of this.#open) {
+      if (items.every(({ partition }) => this.#gaps.has(partition))) aborter.abort(withdrawn);
+    }
+  }
+
+  /** Rejects the returned messages that missed their topic, if a later message with their key may have reached it. */
+  #rejectOvertaken({ route, key }: Unsent): void {
+    for (const item of this.#returned) {
+      const error = item.route === route && item.key === key ? this.#missedTopic.get(item) : undefined;
+      if (error !== undefined) this.#reject(item, error);
+    }
+  }
+
+  /** Removes the messages that must not be sent now: cancelled ones, and ones that would overtake a returned message. */
+  #prepareTry(request: OpenRequest): void {
+    request.aborter = new AbortController();
+    for (const item of request.items) {
+      if (this.#gaps.has(item.partition)) Object.assign(item, { sent: false, isUncertain: false });
+    }
+    this.#stillWanted(request.items.filter(({ sent }) => !sent));
+    const wanted = request.items.every(({ done }) => done)
+      ? []
+      : request.items.filter(({ done, sent }) => sent || !done);
+    const mustWait = ({ sent }: Unsent) => !sent && this.#returned.length > 0;
+    request.returned.push(...wanted.filter(mustWait));
+    request.items = wanted.filter((item) => !mustWait(item));
+  }
+
+  /** Sends the request once, and keeps the messages that must be repeated in it. Returns the pause that the node wants. */
+  async #try(request: OpenRequest): Promise<number> {
+    const { items } = request;
+    const isPacked = this.#isPacked;
+    let answer: SendAnswer;
+    try {
+      answer = await this.#call(request);
+    } catch (error) {
+      if (error !== withdrawn) this.#failed(request, error, isPacked && refusesPacked(error));
+      return 0;
+    }
+    request.items = [];
+    let delayMs = 0;
+    for (let at = 0; at < items.length; at++) {
+      const item = items[at]!;
+      const result = answer.results[at]!;
+      if ('error' in result) {
+        item.isUncertain ||= answer.repeated;
+        delayMs = Math.max(delayMs, this.#refused(request, item, result));
+      } else this.#resolve(item, result);
+    }
+    return delayMs;
+  }
+
+  /** Rejects a refused message, or keeps it in `items` or `returned`. Returns the pause that the node wants. */
+  #refused(request: OpenRequest, item: Unsent, result: Refused): number {
+    const { name, isTopic } = item.route;
+    const error = errorOfItem(result.error, `${isTopic ? 'topic' : 'queue'} ${name}`);
+    item.isUncertain ||= mayHaveHappened(error);
+    item.sent = item.isUncertain;
+    if (isNumberLost(error)) this.#resetProducer(request);
+    if (isPlaceLost(item, error)) forgetPlace(item.route);
+    const verdict = judge(item, error, item.since + this.#options.timeoutMs - performance.now());
+    if (verdict instanceof ChasquiError) {
+      this.#reject(item, verdict);
+      return 0;
+    }
+    (verdict === 'repeat' ? request.items : request.returned).push(item);
+    if (isPlaceLost(item, error)) this.#missedTopic.set(item, error);
+    return error.retryAfterMs ?? 0;
+  }
+
+  /** Returns the messages that still need sending. Drops cancelled ones, and fails the sends that have timed out. */
+  #stillWanted(batch: readonly Unsent[]): Unsent[] {
+    const oldest = performance.now() - this.#options.timeoutMs;
+    return batch.filter((item) => {
+      if (!item.done && item.since <= oldest) this.#reject(item, waitedTooLong());
+      return !item.done;
+    });
+  }
+
+  /** Fetches the partition counts needed to route a request. Rejects the messages that cannot be routed. */
+  async #learnRoutes(request: OpenRequest): Promise<void> {
+    const { items: batch } = request;
+    const { signal } = request.aborter;
+    if (batch.length === 0 || this.#returned.length > 0) return;
+    try {
+      if (this.#partitionCount === undefined) {
+        const { partitionCount, featureLevel = 1 } = await unlessAborted(this.#options.cluster({ signal }), signal);
+        this.#partitionCount = partitionCount;
+        this.#isPacked = featureLevel >= openRequestsFeatureLevel;
+      }
+    } catch (error) {
+      if (error !== withdrawn) this.#failed(request, error, false);
+      return;
+    }
+    const unrouted = batch.filter(({ route }) => route.spread === undefined);
+    const routes = new Set(unrouted.map(({ route }) => route));
+    await Promise.all([...routes].map((route) => this.#learnSpread(route, unrouted, signal)));
+  }
+
+  async #learnSpread(route: Route, batch: readonly Unsent[], signal: AbortSignal): Promise<void> {
+    try {
+      const asked = this.#options.spreadOf(route.name, { timeoutMs: this.#msLeft(batch), signal });
+      route.spread = await unlessAborted(asked, signal);
+    } catch (error) {
+      for (const item of batch) if (item.route === route) this.#reject(item, error);
+    }
+  }
+
+  /** Assigns each message its partition and sequence number. */
+  #number(request: OpenRequest): void {
+    request.producerId = this.#producerId;
+    request.isSmooth = true;
+    for (const item of request.items) {
+      item.partition = partitionOf(item, this.#partitionCount!);
+      item.sequence = this.#nextNumber.get(item.partition) ?? 0;
+      this.#nextNumber.set(item.partition, item.sequence + 1);
+    }
+    findFirsts(request);
+  }
+
+  /** The lowest undecided sequence number of the request's producer, for each partition of the request. */
+  #decidedBelow({ producerId, firsts }: OpenRequest): Record<number, number> {
+    const below: Record<number, number> = {};
+    for (const partition of firsts.keys()) {
+      const oldest = this.#open.find((open) => open.producerId === producerId && open.firsts.has(partition))!;
+      below[partition] = oldest.firsts.get(partition)!;
+    }
+    return below;
+  }
+
+  /** Time until the newest message of the batch times out. */
+  #msLeft(batch: readonly Unsent[]): number {
+    return Math.max(1, batch.at(-1)!.since + this.#options.timeoutMs - performance.now());
+  }
+
+  /** Makes the REST call for a request. Returns one result per message. */
+  async #call(request: OpenRequest): Promise<SendAnswer> {
+    const { items, producerId, firsts } = request;
+    const { signal } = request.aborter;
+    const call = {
+      repeatable: true,
+      timeoutMs: this.#msLeft(items),
+      // A batch for one partition goes straight to its leader.
+      place: firsts.size === 1 ? { partition: items[0]!.partition } : undefined,
+      // A request has one id, even if it carries the messages of several calls.
+      requestId: items.find((item) => item.requestId !== undefined)?.requestId,
+      headers: this.#isPacked ? packedHeaders : undefined,
+      signal,
+      onSent: () => {
+        for (const item of items) item.sent = true;
+      },
+    };
+    const body = this.#isPacked
+      ? packedBody(producerId, items, this.#decidedBelow(request))
+      : jsonBody(producerId, items);
+    const answer = await unlessAborted(this.#messages.sendText(body, call), signal);
+    const results = expandRuns(answer.results, items.length);
+    if (results.length === items.length) return { results, repeated: answer.repeated };
+    throw new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per message.' });
+  }
+
+  /** Handles a request that failed as a whole: its messages are rejected, or returned for smaller requests. */
+  #failed(request: OpenRequest, error: unknown, needsJson: boolean): void {
+    const { items } = request;
+    request.items = [];
+    request.isSmooth = false;
+    const mayRetry = needsJson || (items.length > 1 && spoilsBatch(error));
+    if (needsJson) this.#isPacked = false;
+    else if (mayRetry) this.#batchMax = Math.ceil(items.length / 2);
+    for (const item of items) {
+      if (item.isUncertain && !isUnknown(error)) this.#reject(item, unknownOutcome(error));
+      else if (!mayRetry) this.#reject(item, error);
+      else request.returned.push(Object.assign(item, { sent: false }));
+    }
+    if (!mayRetry) {
+      this.#rejectOverdue(error);
+      return;
+    }
+    // No partition saw these numbers. A partition refuses a new producer whose sequence does not start at 0.
+    request.gaps = items.filter(({ isUncertain }) => !isUncertain).map(({ partition }) => partition);
+    this.#resetProducer(request);
+  }
+
+  /** Rejects the waiting messages that timed out behind a failed request. They were never sent. */
+  #rejectOverdue(cause: unknown): void {
+    const oldest = performance.now() - this.#options.timeoutMs;
+    const error = isUnknown(cause) ? new ChasquiError('unreachable', { detail: cause.message, cause }) : cause;
+    for (const item of this.#waiting) if (item.since <= oldest) this.#reject(item, error);
+    this.#waiting = this.#waiting.filter(({ done }) => !done);
+  }
+
+  /** Begins a new producer, unless that has happened since the request was numbered. */
+  #resetProducer({ producerId }: OpenRequest): void {
+    if (producerId !== this.#producerId) return;
+    this.#producerId = randomId();
+    this.#nextNumber.clear();
+  }
+
+  #resolve(item: Unsent, receipt: Receipt): void {
+    if (item.done) return;
+    item.resolve(receipt);
+    this.#done(item);
+  }
+
+  #reject(item: Unsent, error: unknown): void {
+    if (item.done) return;
+    item.reject(error);
+    this.#done(item);
+  }
+
+  #done(item: Unsent): void {
+    item.done = true;
+    this.#options.onDone(item);
+  }
+}
+
+function findFirsts({ items, firsts }: OpenRequest): void {
+  firsts.clear();
+  for (const { partition, sequence } of items) if (!firsts.has(partition)) firsts.set(partition, sequence);
+}

@@ -1,0 +1,211 @@
+import type { Receipt } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { reservedTopic } from '../../../proto/mqtt-names.ts';
+import { ChasquiError, closedError } from '../chasqui-error.ts';
+import type { Messages } from '../resources/messages.ts';
+import { after } from '../transport/timers.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
+import { SendLane, type SendLaneOptions } from './send-lane.ts';
+import type { Route, Unsent } from './unsent.ts';
+
+export interface SenderOptions extends Omit<SendLaneOptions, 'onDone'> {
+  /** Limit for the bytes of unconfirmed messages. Sends beyond it are refused. */
+  readonly unsentBytesMax: number;
+}
+
+export interface Address {
+  readonly topic: string;
+  readonly path: string;
+}
+
+/** Estimated memory of an unconfirmed message in addition to its bytes. It counts against the send buffer. */
+const overheadBytes = 256;
+const routesMax = 100_000;
+const namePattern = new RegExp(limits.namePattern);
+
+/** The send buffer of a client. It batches all sends into few requests of one producer. */
+export class Sender {
+  readonly #options: SenderOptions;
+  readonly #lane: SendLane;
+  readonly #queues = new Map<string, Route>();
+  readonly #topics = new Map<string, Route>();
+  #unsentBytes = 0;
+  #isClosed = false;
+  readonly #capacityWaiters: (() => void)[] = [];
+
+  constructor(messages: Messages, options: SenderOptions) {
+    this.#options = options;
+    this.#lane = new SendLane(messages, { ...options, onDone: (item) => this.#release(item) });
+  }
+
+  /** Whether the send buffer can take another message. */
+  get hasCapacity(): boolean {
+    return this.#unsentBytes < this.#options.unsentBytesMax;
+  }
+
+  /** Resolves when the send buffer can take another message. */
+  async room(): Promise<void> {
+    while (!this.hasCapacity) await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve));
+  }
+
+  /**
+   * Adds a message for a queue to the send buffer. Resolves with the broker's receipt.
+   * @throws (rejects with) ChasquiError; `limit_reached` when too much is waiting to be sent.
+   */
+  send(queue: string, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
+    try {
+      const route = this.#queues.get(queue) ?? this.#newRoute(queue, false);
+      return this.#take(route, '', encodeMessage(route.start, message), options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** Adds a message for a topic to the send buffer. Resolves with the broker's receipt. */
+  publish({ topic, path }: Address, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
+    try {
+      const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
+      return this.#take(route, message.key || path, encodeMessage(route.start + encodePath(path), message), options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** Waits for pending sends. Refuses new ones, or a program that keeps sending would never finish closing. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.#lane.idle();
+  }
+
+  #newRoute(name: string, isTopic: boolean): Route {
+    const noun = isTopic ? 'topic' : 'queue';
+    // The reserved topic has one partition, and does not exist before its first message.
+    const isReserved = isTopic && name === reservedTopic;
+    if (!isReserved && !namePattern.test(name))
+      throw new ChasquiError('invalid_name', { detail: `${JSON.stringify(name)} cannot be the name of a ${noun}.` });
+    const routes = isTopic ? this.#topics : this.#queues;
+    if (routes.size >= routesMax) routes.clear();
+    const start = `{"${noun}":${JSON.stringify(name)}`;
+    const route: Route = { name, isTopic, start, spread: isTopic && !isReserved ? undefined : 1, partition: undefined };
+    routes.set(name, route);
+    return route;
+  }
+
+  #take(route: Route, key: string, message: EncodedMessage, options: CallOptions | undefined): Promise<Receipt> {
+    if (this.#isClosed) throw closedError();
+    if (!this.hasCapacity)
+      throw new ChasquiError('limit_reached', {
+        detail: `${this.#options.unsentBytesMax} bytes wait to be sent already: await some sends first.`,
+      });
+    const { fields, payload, size } = message;
+    const bytes = fields.length + size;
+    const promise = new Promise<Receipt>(keepDecision);
+    const item: Unsent = {
+      route,
+      key,
+      fields,
+      payload,
+      size,
+      bytes,
+      since: performance.now(),
+      requestId: options?.requestId,
+      resolve: decision.resolve,
+      reject: decision.reject,
+      sequence: 0,
+      sent: false,
+      isUncertain: false,
+      partition: 0,
+      done: false,
+    };
+    this.#unsentBytes += bytes + overheadBytes;
+    this.#lane.add(item);
+    if (options?.signal === undefined && options?.timeoutMs === undefined) return promise;
+    return this.#watch(item, promise, options);
+  }
+
+  /**
+   * Awaits one message's receipt, and gives up at its own abort signal or timeout. A shared request continues for the
+   * other messages.
+   */
+  async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
+    const abort = () => this.#lane.giveUp(item, signal!.reason);
+    const timeOut = () => {
+      const code = item.sent ? 'outcome_unknown' : 'timed_out';
+      this.#lane.giveUp(item, new ChasquiError(code, { detail: `Not confirmed within ${timeoutMs} ms.` }));
+    };
+    const cancel = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
+    signal?.addEventListener('abort', abort, { once: true });
+    if (signal?.aborted) abort();
+    try {
+      return await promise;
+    } finally {
+      cancel?.();
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  #release(item: Unsent): void {
+    this.#unsentBytes -= item.bytes + overheadBytes;
+    if (this.#capacityWaiters.length > 0 && this.hasCapacity)
+      for (const resolve of this.#capacityWaiters.splice(0)) resolve();
+  }
+}
+
+/**
+ * A shared slot that captures `resolve` and `reject` of each new send promise. A closure per promise would cost more
+ * than the rest of a send.
+ */
+const decision: { resolve: (receipt: Receipt) => void; reject: (error: unknown) => void } = {
+  resolve: () => {},
+  reject: () => {},
+};
+function keepDecision(resolve: (receipt: Receipt) => void, reject: (error: unknown) => void): void {
+  decision.resolve = resolve;
+  decision.reject = reject;
+}
+
+/** Sends one message or a list. Tries every message of a list, then rejects with the first refusal, if any. */
+export function sendAll(
+  sender: Sender,
+  one: OutgoingMessage | readonly OutgoingMessage[],
+  send: (message: OutgoingMessage) => Promise<Receipt>,
+): Promise<Receipt | Receipt[]> {
+  if (isList(one)) return sendList(sender, one, send);
+  return one?.payload instanceof Blob ? readBlob(one).then(send) : send(one);
+}
+
+async function sendList(
+  sender: Sender,
+  messages: readonly OutgoingMessage[],
+  send: (message: OutgoingMessage) => Promise<Receipt>,
+): Promise<Receipt[]> {
+  const sent: Promise<Receipt>[] = [];
+  for (const message of messages) {
+    if (!sender.hasCapacity) await sender.room();
+    const one = send(message?.payload instanceof Blob ? await readBlob(message) : message);
+    // The result is awaited below. Until then a rejection must not count as unhandled.
+    one.catch(() => {});
+    sent.push(one);
+  }
+  const results = (await Promise.allSettled(sent)).map((one) => (one.status === 'fulfilled' ? one.value : one.reason));
+  const refused = results.filter((result) => result instanceof Error);
+  if (refused.length === 0) return results;
+  const [first] = refused;
+  if (!(first instanceof ChasquiError)) throw first;
+  throw new ChasquiError(first.code, {
+    detail: `${refused.length} of ${messages.length} messages were not accepted; the first: ${first.message}`,
+    retryAfterMs: first.retryAfterMs,
+    issues: first.issues,
+    results,
+    cause: first,
+  });
+}
+
+async function readBlob(message: OutgoingMessage): Promise<OutgoingMessage> {
+  return { ...message, payload: await (message.payload as Blob).arrayBuffer() };
+}
+
+function isList(one: OutgoingMessage | readonly OutgoingMessage[]): one is readonly OutgoingMessage[] {
+  return Array.isArray(one);
+}

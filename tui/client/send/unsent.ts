@@ -1,0 +1,64 @@
+import type { Receipt } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
+import type { EncodedMessage } from './outgoing-message.ts';
+
+/** The destination of messages: a queue or a topic. */
+export interface Route {
+  readonly name: string;
+  readonly isTopic: boolean;
+  /** The start of each message's JSON, such as `{"queue":"orders"`. */
+  readonly start: string;
+  /** Number of partitions that the destination is spread over: 1 for a queue, undefined for a topic until fetched. */
+  spread: number | undefined;
+  /** The partition of the destination queue or topic, if it has only one and the client knows it. */
+  partition: number | undefined;
+}
+
+/** An outgoing message that the broker has not confirmed yet. */
+export interface Unsent extends EncodedMessage {
+  readonly route: Route;
+  /** The key that selects the partition of a topic. */
+  readonly key: string;
+  /** The size of the payload and the other fields. */
+  readonly bytes: number;
+  /** When the program called send for this message, in `performance.now()` ms. */
+  readonly since: number;
+  readonly requestId: string | undefined;
+  readonly resolve: (receipt: Receipt) => void;
+  readonly reject: (error: unknown) => void;
+  /** The message's sequence number in its partition. */
+  sequence: number;
+  /** Whether a node may have accepted the message: it left this machine and was not refused. */
+  sent: boolean;
+  /** Whether an earlier try may have been stored. A new sequence number could then create a duplicate. */
+  isUncertain: boolean;
+  /** The partition that the message goes to. The producer's sequence numbers count per partition. */
+  partition: number;
+  /** Whether the message's promise is settled, by a response or by cancellation. */
+  done: boolean;
+}
+
+export function forgetPlace(topic: Route): void {
+  topic.spread = undefined;
+  topic.partition = undefined;
+}
+
+export function partitionOf({ route, key }: Unsent, partitions: number): number {
+  if (route.partition !== undefined) return route.partition;
+  const partition = partitionOfTopicMessage(route.name, route.spread!, key, partitions);
+  if (route.spread === 1) route.partition = partition;
+  return partition;
+}
+
+/** The number of waiting messages that fit into one request of at most `max` messages. */
+export function batchSize(waiting: readonly Unsent[], max: number): number {
+  let bytes = 0;
+  let size = 0;
+  while (size < waiting.length && size < max) {
+    bytes += waiting[size]!.bytes;
+    if (bytes > limits.batchBytesMax && size > 0) break;
+    size++;
+  }
+  return size;
+}

@@ -1,0 +1,72 @@
+import { ChasquiError } from '../chasqui-error.ts';
+import { keepPayloadText } from '../receive/payload-bytes.ts';
+import type { TokenSource } from './token-source.ts';
+import type { Answer, Call, Transport } from './transport.ts';
+
+/** Errors that a new token may fix: the token expired, or the user logged in again in another window. */
+const renewable: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
+
+/** Adds the access token to each call. When a node refuses the token, renews it and retries once. */
+export class AuthorizedCalls {
+  readonly #transport: Transport;
+  readonly #tokens: TokenSource;
+  /** Longest long-poll to ask for. After a proxy cuts one off, it is half of the time that this poll lasted. */
+  #longestPollMs: number;
+
+  constructor(transport: Transport, tokens: TokenSource, longestPollMs = Number.POSITIVE_INFINITY) {
+    this.#transport = transport;
+    this.#tokens = tokens;
+    this.#longestPollMs = longestPollMs;
+  }
+
+  /** Whether the client has a token to authenticate with. Without one, calls are anonymous. */
+  get hasToken(): boolean {
+    return this.#tokens.hasToken;
+  }
+
+  /**
+   * Makes a REST call with the access token. If the token is refused, renews it and retries once.
+   * @throws ChasquiError, or the reason of the call's signal.
+   */
+  async call(call: Call): Promise<Answer> {
+    const token = await this.#tokens.current();
+    try {
+      return await this.#transport.call(withToken(call, token));
+    } catch (error) {
+      if (token === undefined || !(error instanceof ChasquiError) || !renewable.has(error.code)) throw error;
+      const renewed = await this.#tokens.renew(token);
+      if (renewed === undefined) throw error;
+      return this.#transport.call(withToken(call, renewed));
+    }
+  }
+
+  /**
+   * Long-polls for up to `waitMs`, in several shorter polls if a proxy cuts one off. `callFor` builds the request for a
+   * given wait, and `isEmpty` recognises a response without data.
+   */
+  async poll<T>(waitMs: number, callFor: (waitMs: number) => Call, isEmpty: (body: T) => boolean): Promise<T> {
+    const until = performance.now() + waitMs;
+    for (let leftMs = waitMs; ; leftMs = Math.max(0, Math.round(until - performance.now()))) {
+      const waits = Math.min(leftMs, this.#longestPollMs);
+      const begun = performance.now();
+      const { status, body, bytes } = await this.call({ ...callFor(waits), waitMs: waits });
+      if (status === 504) this.#longestPollMs = Math.floor((performance.now() - begun) / 2);
+      else if (waits === leftMs || !isEmpty(body as T)) return withPayloadText<T>(body, bytes);
+    }
+  }
+
+  /** Makes a REST call and returns its parsed body, without checking that it is a `T`. */
+  async ask<T>(call: Call): Promise<T> {
+    const { body, bytes } = await this.call(call);
+    return withPayloadText<T>(body, bytes);
+  }
+}
+
+function withToken(call: Call, token: string | undefined): Call {
+  return token === undefined ? call : { ...call, headers: { ...call.headers, authorization: `Bearer ${token}` } };
+}
+
+function withPayloadText<T>(body: unknown, bytes: Uint8Array): T {
+  keepPayloadText(bytes, body);
+  return body as T;
+}

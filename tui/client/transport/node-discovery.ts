@@ -1,0 +1,110 @@
+import type { Cluster } from '../../../proto/http/cluster.ts';
+import { clusterPaths } from '../../../proto/http/paths.ts';
+import type { AuthorizedCalls } from './authorized-calls.ts';
+import type { CallOptions, NodeWatcher, Transport } from './transport.ts';
+
+/** Called when the set of node addresses discovered from the cluster changes. */
+export type OnLearned = (learned: readonly string[]) => void | Promise<void>;
+
+export interface DiscoveryOptions {
+  /** Whether to use addresses learned from the cluster. */
+  readonly learnNodes: boolean;
+  /** Node addresses that an earlier client discovered from the cluster. */
+  readonly learned?: readonly string[] | undefined;
+  readonly onLearned?: OnLearned;
+}
+
+const refreshAfterMs = 60_000;
+/** Delay before the client fetches the cluster's node list again, after a node or the last fetch failed. */
+const againAfterMs = 1_000;
+const learnTimeoutMs = 5_000;
+/** How long a closing client waits for a running fetch of the cluster's node list, to save it for the next client. */
+const lingerMs = 250;
+
+/**
+ * Fetches the cluster's node list in the background: after the client's first response, about once a minute, and after
+ * a node fails. It runs only while the client makes calls.
+ */
+export class NodeDiscovery implements NodeWatcher {
+  readonly #calls: AuthorizedCalls;
+  readonly #transport: Transport;
+  readonly #onLearned: OnLearned | undefined;
+  readonly #closing = new AbortController();
+  #dueAt = 0;
+  #asking: Promise<void> | undefined;
+  #known: string;
+  #saving: Promise<void> = Promise.resolve();
+  readonly #mayLearn: boolean;
+
+  constructor(calls: AuthorizedCalls, transport: Transport, options: DiscoveryOptions) {
+    this.#calls = calls;
+    this.#transport = transport;
+    this.#known = textOf(options.learned ?? []);
+    this.#onLearned = options.onLearned;
+    this.#mayLearn = options.learnNodes;
+    // Nodes describe the cluster only to authenticated clients.
+    if (this.#mayLearn && calls.hasToken) transport.watch(this);
+  }
+
+  /** Fetches the cluster's state and learns its nodes and leaders. */
+  async cluster(options: CallOptions = {}): Promise<Cluster> {
+    this.#dueAt = Number.POSITIVE_INFINITY;
+    let dueInMs = againAfterMs;
+    try {
+      const call = { ...options, method: 'GET', path: clusterPaths.cluster, repeatable: true } as const;
+      const { body, node } = await this.#calls.call(call);
+      this.#learn(body as Cluster, node);
+      dueInMs = refreshAfterMs * (0.75 + Math.random() / 2);
+      return body as Cluster;
+    } finally {
+      this.#dueAt = performance.now() + dueInMs;
+    }
+  }
+
+  answered(): void {
+    if (performance.now() < this.#dueAt || this.#closing.signal.aborted) return;
+    // A background discovery may fail silently: the known nodes stay in use.
+    this.#asking ??= this.cluster({ signal: this.#closing.signal, timeoutMs: learnTimeoutMs }).then(nothing, nothing);
+    void this.#asking.finally(() => {
+      this.#asking = undefined;
+    });
+  }
+
+  lost(): void {
+    this.#dueAt = Math.min(this.#dueAt, performance.now() + againAfterMs);
+  }
+
+  /** Stops discovering cluster nodes. Resolves when the learned addresses are saved. */
+  async close(): Promise<void> {
+    if (this.#asking !== undefined && this.#onLearned !== undefined) await this.#linger(this.#asking);
+    this.#closing.abort();
+    await this.#saving;
+  }
+
+  #learn({ nodes = [], partitions = [], partitionCount }: Cluster, reporter: string): void {
+    if (!this.#mayLearn || this.#closing.signal.aborted) return;
+    const told = nodes.map(({ address, live, draining = false }) => ({ address, isPreferred: live && !draining }));
+    // An empty node list means that the responding node does not know the cluster.
+    const addressOf = new Map(nodes.map(({ name, address }) => [name, address]));
+    const addresses = new Map(partitions.map(({ partition, leader }) => [partition, addressOf.get(leader) ?? '']));
+    if (told.length > 0) this.#transport.learn(told, { partitionCount, addresses }, reporter);
+    const { learned } = this.#transport;
+    if (textOf(learned) === this.#known) return;
+    this.#known = textOf(learned);
+    // If saving fails, the next client learns the addresses again.
+    this.#saving = this.#saving.then(() => this.#onLearned?.(learned)).catch(nothing);
+  }
+
+  async #linger(asking: Promise<void>): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    const lingered = new Promise<void>((resolve) => {
+      timer = setTimeout(resolve, lingerMs);
+    });
+    await Promise.race([asking, lingered]);
+    clearTimeout(timer);
+  }
+}
+
+const nothing = (): void => {};
+
+const textOf = (urls: readonly string[]): string => [...urls].sort().join(' ');

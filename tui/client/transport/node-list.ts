@@ -1,0 +1,166 @@
+import { ChasquiError } from '../chasqui-error.ts';
+import { Node } from './node.ts';
+import { mayLearn, type NodeAddress, parseNodeAddress } from './node-address.ts';
+import type { OpenPool } from './pool.ts';
+
+/** A cluster member as reported by a node. */
+export interface ReportedNode {
+  readonly address: string;
+  /** Whether the node is up and not draining. */
+  readonly isPreferred: boolean;
+}
+
+export interface KnownNodes {
+  /** Node addresses that the user configured, as opposed to discovered ones. */
+  readonly nodes: readonly string[];
+  /** Node addresses that an earlier client learned from the cluster. */
+  readonly learned?: readonly string[] | undefined;
+  readonly openPool: OpenPool;
+}
+
+interface Learned {
+  readonly address: NodeAddress;
+  readonly isPreferred: boolean;
+}
+
+/** Most node addresses that a client keeps, because each may cost a connection. No cluster is this large. */
+const nodesMax = 64;
+
+/** The configured and the learned nodes of a client. Calls use them round robin, and failed nodes last. */
+export class NodeList {
+  readonly #openPool: OpenPool;
+  readonly #given: readonly Node[];
+  #nodes: readonly Node[];
+  /** Nodes that the client no longer uses for new calls, but that may still have calls in flight. */
+  readonly #leaving = new Set<Node>();
+  #turn = 0;
+
+  /**
+   * Builds the client's node list from the configured addresses and those discovered earlier.
+   * @throws ChasquiError `invalid_request` when an address is not an http(s) URL, or there is none, or there are too
+   * many.
+   */
+  constructor({ nodes, learned = [], openPool }: KnownNodes) {
+    this.#openPool = openPool;
+    const addresses = new Map(nodes.map(toAddress).map((address) => [address.url, address]));
+    if (addresses.size === 0) throw new ChasquiError('invalid_request', { detail: 'The list of nodes is empty.' });
+    if (addresses.size > nodesMax)
+      throw new ChasquiError('invalid_request', { detail: `The list of nodes has more than ${nodesMax} addresses.` });
+    this.#given = [...addresses.values()].map((address) => new Node(address, openPool));
+    this.#nodes = this.#given;
+    const given = new Set(addresses.keys());
+    const known = learned.map(parseNodeAddress).filter((one) => one !== undefined);
+    const others = known.filter(({ url }) => !given.has(url)).slice(0, nodesMax - given.size);
+    this.#replaceLearned(others.map((address) => ({ address, isPreferred: true })));
+    this.#turn = Math.floor(Math.random() * this.#nodes.length);
+  }
+
+  /** The addresses of all nodes that the client knows, the configured ones first. */
+  get urls(): readonly string[] {
+    return this.#nodes.map((node) => node.url);
+  }
+
+  /** The address of a node that is believed to be up. If all are down, the first address. */
+  get answering(): string {
+    return (this.#nodes.find(({ isDown }) => !isDown) ?? this.#nodes[0]!).url;
+  }
+
+  /** Node addresses that the client learned from the cluster, without the configured ones. */
+  get learned(): readonly string[] {
+    return this.urls.slice(this.#given.length);
+  }
+
+  /**
+   * Picks the node for a call's next try: the one at URL `best` if it is healthy and untried, otherwise round robin. If
+   * all nodes have failed, picks the one whose cooldown ends first.
+   */
+  next(tried: ReadonlySet<Node>, best?: string): Node {
+    const usable = this.#usable();
+    const fresh = usable.filter((node) => !tried.has(node));
+    const wanted = fresh.find(({ url, isDown, isPreferred }) => url === best && !isDown && isPreferred);
+    const chosen = wanted ?? this.#choose(fresh.length > 0 ? fresh : usable);
+    if (wanted === undefined) this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
+    for (const node of this.#nodes) if (node !== chosen) node.probe();
+    return chosen;
+  }
+
+  /** Whether a call has an untried node to fail over to. Failed nodes count only if no node is healthy. */
+  hasOther(tried: ReadonlySet<Node>): boolean {
+    return this.#usable().some((node) => !tried.has(node));
+  }
+
+  /** The healthy nodes, or all if none is healthy. A failed node may be frozen, and trying it would cost seconds. */
+  #usable(): readonly Node[] {
+    const healthy = this.#nodes.filter((node) => !node.isDown);
+    return healthy.length > 0 ? healthy : this.#nodes;
+  }
+
+  /**
+   * Replaces the client's discovered nodes with the members that a node reported. Skips addresses that are unsafe to
+   * send a token to.
+   */
+  learn(told: readonly ReportedNode[], reporterUrl: string): void {
+    const reporter = toAddress(reporterUrl);
+    const given = this.#given.map(({ address }) => address);
+    const preferred = new Map<string, boolean>();
+    const learned: Learned[] = [];
+    for (const { address: text, isPreferred } of told) {
+      const address = parseNodeAddress(text);
+      if (address === undefined || preferred.has(address.url)) continue;
+      preferred.set(address.url, isPreferred);
+      const isGiven = given.some(({ url }) => url === address.url);
+      if (!isGiven && mayLearn(address, reporter, given)) learned.push({ address, isPreferred });
+    }
+    for (const node of this.#given) node.isPreferred = preferred.get(node.url) ?? true;
+    this.#replaceLearned(learned.slice(0, nodesMax - given.length));
+  }
+
+  /** Lists each node with its last failure, for an error message. */
+  troubles(): string {
+    return this.#nodes.map(({ url, trouble = 'not tried' }) => `${url}: ${trouble}`).join('; ');
+  }
+
+  /** Ends idle connections at once and running calls with an error. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#nodes, ...this.#leaving].map(({ pool }) => pool.destroy()));
+  }
+
+  #choose(candidates: readonly Node[]): Node {
+    const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
+    const choice = inTurn.filter((node) => candidates.includes(node));
+    const healthy = choice.filter((node) => !node.isDown);
+    const best = healthy.find((node) => node.isPreferred) ?? healthy[0];
+    return best ?? choice.reduce((first, node) => (node.cooldownUntil < first.cooldownUntil ? node : first));
+  }
+
+  #replaceLearned(learned: readonly Learned[]): void {
+    const before = new Map(this.#nodes.slice(this.#given.length).map((node) => [node.url, node]));
+    const nodes = learned.map(({ address, isPreferred }) => {
+      const node = before.get(address.url) ?? new Node(address, this.#openPool);
+      before.delete(address.url);
+      node.isPreferred = isPreferred;
+      return node;
+    });
+    this.#nodes = [...this.#given, ...nodes];
+    this.#turn %= this.#nodes.length;
+    for (const node of before.values()) this.#retire(node);
+  }
+
+  /** Closes a node's connections after its running calls have finished. */
+  #retire(node: Node): void {
+    this.#leaving.add(node);
+    const forget = () => this.#leaving.delete(node);
+    node.pool.close().then(forget, forget);
+  }
+}
+
+function toAddress(text: string): NodeAddress {
+  const address = parseNodeAddress(text);
+  if (address !== undefined) return address;
+  throw new ChasquiError('invalid_request', {
+    detail: `${JSON.stringify(text)} is not the address of a node: write ${withScheme(text) ?? 'http://HOST:PORT'}.`,
+  });
+}
+
+/** Prefixes an invalid node address with `http://` to suggest a correction. Most lack only that. */
+const withScheme = (text: string): string | undefined => parseNodeAddress(`http://${text}`)?.url;

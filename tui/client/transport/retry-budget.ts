@@ -1,0 +1,51 @@
+import { ChasquiError } from '../chasqui-error.ts';
+import { type Backoff, backoffMs } from './backoff.ts';
+import { sleep } from './timers.ts';
+
+export interface RetryBudgetOptions {
+  readonly signal: AbortSignal;
+  readonly backoff: Backoff;
+  /** How long a consumer or live feed retries if no node has answered it yet, in ms. */
+  readonly timeoutMs: number;
+  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
+  readonly retryForMs?: number | undefined;
+  /** Called before the first pause of an outage. */
+  readonly onOutage?: ((error: ChasquiError) => void) | undefined;
+}
+
+/** Decides how long a consumer or a feed retries after temporary failures. */
+export class RetryBudget {
+  readonly #options: RetryBudgetOptions;
+  #failures = 0;
+  #triedSince = performance.now();
+  #askedSince = this.#triedSince;
+  #answered = false;
+
+  constructor(options: RetryBudgetOptions) {
+    this.#options = options;
+  }
+
+  answered(): void {
+    this.#answered = true;
+    this.#askedSince = performance.now();
+    this.#failures = 0;
+  }
+
+  /**
+   * Waits until the next retry is due or the signal aborts.
+   * @throws `error` if it is not retryable or the time is used up, or if the pause would last beyond `until`.
+   */
+  async pauseAfter(error: unknown, until = Number.POSITIVE_INFINITY): Promise<void> {
+    if (!(error instanceof ChasquiError) || !error.retryable) throw error;
+    const { backoff, signal, timeoutMs, onOutage } = this.#options;
+    // A long-poll whose response was lost did reach a node, so its time does not count as outage.
+    if (error.code === 'outcome_unknown') this.#triedSince += performance.now() - this.#askedSince;
+    if (this.#failures++ === 0 && this.#answered) this.#triedSince = performance.now();
+    const delayMs = Math.max(backoffMs(backoff, this.#failures), error.retryAfterMs ?? 0);
+    const { retryForMs = this.#answered ? Number.POSITIVE_INFINITY : timeoutMs } = this.#options;
+    if (performance.now() + delayMs > Math.min(until, this.#triedSince + retryForMs)) throw error;
+    if (this.#failures === 1) onOutage?.(error);
+    await sleep(delayMs, signal).catch(() => {});
+    this.#askedSince = performance.now();
+  }
+}

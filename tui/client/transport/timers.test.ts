@@ -1,0 +1,29 @@
+import { test } from 'uvu';
+import { gate } from '../test/gate.ts';
+import { rejection } from '../test/rejection.ts';
+import { ScriptedLog } from '../test/scripted-log.ts';
+import { withClient } from '../test/with-client.ts';
+
+const thirtyDaysMs = 30 * 86_400_000;
+
+test('a call that may take 30 days waits for its answer', async () => {
+  const log = new ScriptedLog();
+  const answer = gate();
+  await withClient(
+    async (asked) => {
+      await answer.opened;
+      return log.accept(asked);
+    },
+    async ({ client }) => {
+      const late = rejection(client.queue('q').send({ payload: 1 }, { timeoutMs: 20 }));
+      const patient = client.queue('q').send({ payload: 2 }, { timeoutMs: thirtyDaysMs });
+      const single = client.messages.send([{ queue: 'q', payload: 3 }], { timeoutMs: thirtyDaysMs });
+      await late;
+      answer.open();
+      await patient;
+      await single;
+    },
+  );
+});
+
+test.run();

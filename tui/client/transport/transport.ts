@@ -1,0 +1,347 @@
+import { decodeUtf8 } from '../../../proto/bytes.ts';
+import type { Problem } from '../../../proto/http/shared.ts';
+import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
+import { type Backoff, backoffMs } from './backoff.ts';
+import { foreignFailure } from './foreign-answer.ts';
+import { ExchangeError, exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
+import { Leaders, type Place, type ReportedLeaders } from './leaders.ts';
+import type { Node } from './node.ts';
+import { type KnownNodes, NodeList, type ReportedNode } from './node-list.ts';
+import { type Failure, lostRule, retryRules } from './retry-rules.ts';
+import { sleep } from './timers.ts';
+
+export interface CallOptions {
+  /** Cancels the call. It then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** Timeout of the call including its retries, in ms. Default 30 s. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * An id for the node's log and for errors: 1 to 128 printable ASCII characters. By default each request gets its own.
+   */
+  readonly requestId?: string | undefined;
+}
+
+export interface Call extends CallOptions {
+  readonly method: 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE';
+  readonly path: string;
+  /** The URL's query parameters. Lists become repeated parameters; `undefined` is left out. */
+  readonly query?: Readonly<Record<string, unknown>> | undefined;
+  /** The request body: JSON text, unless `headers` name another content type. */
+  readonly body?: string | Uint8Array | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /**
+   * Whether the call is idempotent and may be retried after a lost response. `once` allows one retry at another node.
+   */
+  readonly repeatable: boolean | 'once';
+  /** Duration of a long-poll, in ms. */
+  readonly waitMs?: number | undefined;
+  /** The queue or partition that the call concerns. Its leader is tried first, which saves a hop. */
+  readonly place?: Place | undefined;
+  /** Called at each try when the request begins to leave this machine. */
+  readonly onSent?: (() => void) | undefined;
+  /** Accepts a response as a result although its status is not 2xx. */
+  readonly isAnswer?: ((body: unknown) => boolean) | undefined;
+}
+
+export interface Answer {
+  readonly status: number;
+  /** The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status 504). */
+  readonly body: unknown;
+  /** The response body before parsing. */
+  readonly bytes: Uint8Array;
+  /** Whether the call was retried after a lost response, so an earlier try may already have taken effect. */
+  readonly repeated: boolean;
+  /** Address of the node that responded. */
+  readonly node: string;
+  /** The response's `Date` header. */
+  readonly sentAt: string | undefined;
+}
+
+/** A failed try, passed to `onRetry` before the next one. */
+export interface Retry {
+  readonly node: string;
+  readonly error: ChasquiError;
+  /** Number of failed tries of this call, from 1. */
+  readonly failures: number;
+  readonly delayMs: number;
+}
+
+export interface TransportOptions {
+  readonly timeoutMs: number;
+  readonly backoff: Backoff;
+  readonly onRetry?: ((retry: Retry) => void) | undefined;
+}
+
+/** Observes successes and failures of nodes. */
+export interface NodeWatcher {
+  answered(): void;
+  /** Called when a node fails. The cluster's members or leaders may have changed. */
+  lost(): void;
+}
+
+/** The retry state of one call. */
+interface RetryState {
+  readonly deadline: number;
+  /**
+   * The nodes that this call's next retry avoids: those tried since the last backoff pause, and the last one before it.
+   */
+  readonly tried: Set<Node>;
+  pauses: number;
+  /** Whether a call that allows only one retry after a lost response has used it. */
+  isRepeated: boolean;
+}
+
+const json = { 'content-type': 'application/json' };
+/** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
+const attemptTimeoutMs = 10_000;
+/** A node is probed after this long without a response, during a normal call and during a long-poll. */
+const quietMs = { call: 1_000, poll: 2_000 } as const;
+/** A request that times out marks its node as failed only if it waited at least this long. */
+const conclusiveMs = 1_000;
+
+/** Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an effect. */
+export class Transport {
+  readonly #nodes: NodeList;
+  readonly #leaders = new Leaders();
+  readonly #options: TransportOptions;
+  #watcher: NodeWatcher | undefined;
+  #closed = false;
+
+  constructor(known: KnownNodes, options: TransportOptions) {
+    this.#nodes = new NodeList(known);
+    this.#options = options;
+  }
+
+  /** The address of a node that is believed to be up. */
+  get answering(): string {
+    return this.#nodes.answering;
+  }
+
+  get urls(): readonly string[] {
+    return this.#nodes.urls;
+  }
+
+  /** Node URLs that the client learned from the cluster, without the configured ones. */
+  get learned(): readonly string[] {
+    return this.#nodes.learned;
+  }
+
+  watch(watcher: NodeWatcher): void {
+    this.#watcher = watcher;
+  }
+
+  /** Stores the nodes and leaders that the node at `reporter` reported. */
+  learn(told: readonly ReportedNode[], leaders: ReportedLeaders, reporter: string): void {
+    if (this.#closed) return;
+    this.#nodes.learn(told, reporter);
+    this.#leaders.learn(leaders);
+  }
+
+  /**
+   * Makes a REST call, with retries and failover to other nodes until its timeout.
+   * @throws ChasquiError, or the reason of `signal`.
+   */
+  async call(call: Call): Promise<Answer> {
+    const timeoutMs = call.timeoutMs ?? this.#options.timeoutMs + (call.waitMs ?? 0);
+    const retry: RetryState = {
+      deadline: performance.now() + timeoutMs,
+      tried: new Set(),
+      pauses: 0,
+      isRepeated: false,
+    };
+    let repeated = false;
+    let before: ChasquiError | undefined;
+    for (let failures = 1; ; failures++) {
+      call.signal?.throwIfAborted();
+      if (this.#closed) throw closedError();
+      const node = this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
+      const outcome = await this.#try(node, call, retry.deadline);
+      if (!('error' in outcome)) return { ...outcome, repeated, node: node.url };
+      call.signal?.throwIfAborted();
+      const { error, rule } = outcome;
+      repeated ||= rule?.done === 'maybe';
+      const delayMs = this.#delayMs(node, outcome, call, retry);
+      if (delayMs === undefined || performance.now() + delayMs >= retry.deadline)
+        throw this.#finalError(call, error, before, repeated);
+      before = error;
+      this.#options.onRetry?.({ node: node.url, error, failures, delayMs });
+      if (delayMs > 0) await sleep(delayMs, call.signal);
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    await this.#nodes.close();
+  }
+
+  /**
+   * The delay before the next try: 0 if another node may do better, otherwise a growing pause. `undefined` means no
+   * retry.
+   */
+  #delayMs(node: Node, { error, rule }: Failure, call: Call, retry: RetryState): number | undefined {
+    retry.tried.add(node);
+    if (rule === undefined || this.#closed || (rule.done === 'maybe' && !this.#mayRepeat(call, retry)))
+      return undefined;
+    const oneByOne = rule.again === 'elsewhere' || rule.again === 'others';
+    if (oneByOne && this.#nodes.hasOther(retry.tried)) return 0;
+    const needsRetryAfter = rule.again === 'others' || rule.again === 'retryAfter';
+    if (needsRetryAfter && error.retryAfterMs === undefined) return undefined;
+    retry.tried.clear();
+    retry.tried.add(node);
+    const backoff = backoffMs(this.#options.backoff, ++retry.pauses);
+    // One node's Retry-After applies to that node only. Other nodes may be back sooner.
+    return oneByOne && this.#nodes.urls.length > 1 ? backoff : Math.max(backoff, error.retryAfterMs ?? 0);
+  }
+
+  #mayRepeat({ repeatable }: Call, retry: RetryState): boolean {
+    if (repeatable !== 'once') return repeatable;
+    const isFirst = !retry.isRepeated;
+    retry.isRepeated = true;
+    return isFirst && this.#nodes.hasOther(retry.tried);
+  }
+
+  async #try(
+    node: Node,
+    call: Call,
+    deadline: number,
+  ): Promise<Pick<Answer, 'status' | 'body' | 'bytes' | 'sentAt'> | Failure> {
+    const left = deadline - performance.now();
+    // A call that cannot be retried waits until its deadline.
+    const timeoutMs = call.repeatable === true ? Math.min(left, attemptTimeoutMs + (call.waitMs ?? 0)) : left;
+    const begun = performance.now();
+    try {
+      const answer = await exchange(node.pool, {
+        method: call.method,
+        path: node.address.prefix + call.path + queryText(call.query),
+        headers: headersOf(call),
+        body: call.body ?? null,
+        timeoutMs,
+        signal: call.signal,
+        onSent: call.onSent,
+        onSilence: this.#onSilence(node, call),
+      });
+      return this.#classify(node, call, answer, performance.now() - begun);
+    } catch (error) {
+      return this.#lost(node, error, timeoutMs);
+    }
+  }
+
+  /**
+   * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is impossible: there
+   * is no other node, or the call cannot be retried.
+   */
+  #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: Call): HttpRequest['onSilence'] {
+    if (this.#nodes.urls.length === 1 || repeatable === false) return undefined;
+    const isPoll = waitMs > 0;
+    return (callback) => silence.watch(isPoll ? quietMs.poll : quietMs.call, callback);
+  }
+
+  #classify(node: Node, call: Call, answer: HttpAnswer, tookMs: number) {
+    const { status, body: bytes } = answer;
+    const body = parse(decodeUtf8(bytes));
+    const sentAt = answer.header('date');
+    if (isSuccess(status, body, call)) {
+      this.#answered(node);
+      return { status, body, bytes, sentAt };
+    }
+    if (isCutPoll(answer, body, call, tookMs)) return { status, body: undefined, bytes, sentAt };
+    const about = `${call.method} ${call.path}`;
+    const { error, rule } = isProblem(body) ? refusalOf(status, body, about) : foreignFailure(answer, about);
+    if (rule?.avoidsNode) this.#failed(node, error);
+    else this.#answered(node);
+    return { error, rule };
+  }
+
+  #lost(node: Node, cause: unknown, timeoutMs: number): Failure {
+    const lost = cause instanceof ExchangeError ? cause : new ExchangeError('failed', true, cause as Error);
+    const options = { detail: `${node.url}: ${lost.message}`, cause };
+    if (isRefusedByUndici(lost.cause)) return { error: new ChasquiError('invalid_request', options), rule: undefined };
+    const code = lost.reason === 'timed out' && lost.wasSent ? 'timed_out' : 'unreachable';
+    const error = new ChasquiError(code, options);
+    const isConclusive =
+      lost.reason === 'failed' ||
+      lost.reason === 'does not answer' ||
+      (lost.reason === 'timed out' && timeoutMs >= conclusiveMs);
+    if (isConclusive) this.#failed(node, error, lost.message);
+    return { error, rule: lostRule(lost.wasSent) };
+  }
+
+  #answered(node: Node): void {
+    node.answered();
+    this.#watcher?.answered();
+  }
+
+  #failed(node: Node, { retryAfterMs, message }: ChasquiError, why = message): void {
+    node.failed(why, retryAfterMs);
+    this.#watcher?.lost();
+  }
+
+  /**
+   * Chooses the error to throw when a call's retries end, from its `last` error and the one `before`. A write that lost
+   * a response (`repeated`) gives `outcome_unknown`.
+   */
+  #finalError(call: Call, last: ChasquiError, before: ChasquiError | undefined, repeated: boolean): ChasquiError {
+    // If the deadline cut off the last try, the error before it is more informative.
+    const error = last.code === 'timed_out' && before !== undefined ? before : last;
+    const options = { cause: error, requestId: error.requestId };
+    if (repeated && call.method !== 'GET') {
+      if (error.code === 'outcome_unknown') return error;
+      const detail = `The answer was lost, so it may have taken effect (${error.message})`;
+      return new ChasquiError('outcome_unknown', { ...options, detail });
+    }
+    if (error.code === 'outcome_unknown') return new ChasquiError('unreachable', { ...options, detail: error.message });
+    const isLost = error.code === 'unreachable' && error.cause instanceof ExchangeError;
+    return isLost ? new ChasquiError('unreachable', { ...options, detail: this.#nodes.troubles() }) : error;
+  }
+}
+
+function headersOf({ body, headers, requestId }: Call): Record<string, string> {
+  return {
+    ...(body === undefined ? {} : json),
+    ...(requestId === undefined ? {} : { 'x-request-id': requestId }),
+    ...headers,
+  };
+}
+
+/** Whether undici refused a header or a path, for example a token with a line break. */
+function isRefusedByUndici(cause: unknown): boolean {
+  return (cause as { readonly code?: unknown } | undefined)?.code === 'UND_ERR_INVALID_ARG';
+}
+
+/**
+ * Whether a response is a node's result: a 2xx with JSON or no body, or a body that the call accepts with any status.
+ */
+function isSuccess(status: number, body: unknown, call: Call): boolean {
+  // A 2xx response with other text comes from another server.
+  return (status >= 200 && status < 300 && typeof body !== 'string') || call.isAnswer?.(body) === true;
+}
+
+/** Whether a proxy ended a long-poll with status 504 before its wait was over. */
+function isCutPoll({ status }: HttpAnswer, body: unknown, { waitMs = 0 }: Call, tookMs: number): boolean {
+  // Polling again is safe: no message had arrived, and the node sees the connection close.
+  return status === 504 && !isProblem(body) && tookMs < waitMs;
+}
+
+function refusalOf(status: number, problem: Problem, about: string): Failure {
+  const error = errorOfProblem(status, problem, about);
+  return { error, rule: retryRules[error.code] };
+}
+
+/**
+ * Parses a response body that starts as a JSON object or array. Returns other text unchanged, and undefined for none.
+ * @throws SyntaxError for truncated JSON, which then counts as a lost response.
+ */
+function parse(text: string): unknown {
+  if (text === '') return undefined;
+  const first = text[0];
+  return first === '{' || first === '[' ? JSON.parse(text) : text;
+}
+
+function queryText(query: Call['query']): string {
+  const parameters = new URLSearchParams();
+  for (const [name, value] of Object.entries(query ?? {})) {
+    if (value === undefined) continue;
+    for (const one of Array.isArray(value) ? value : [value]) parameters.append(name, String(one));
+  }
+  return parameters.size === 0 ? '' : `?${parameters}`;
+}

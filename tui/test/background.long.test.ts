@@ -1,0 +1,28 @@
+import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { main, processesOf, wide } from './with-up.ts';
+
+const test = testUnless(missingPackage('tmux'));
+
+test('as a background job, up runs the node without the screen; fg and Ctrl-C end it', () =>
+  withTemporaryFolder(async (folder) => {
+    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8', PS1: '> ' };
+    await withTmuxTerminal({ size: wide, command: 'bash --norc -i', env }, async (terminal) => {
+      await terminal.type(`"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0 &\r`);
+      await terminal.until(/^node +http:\/\/127\.0\.0\.1:\d+$/m);
+      await terminal.type('clear; jobs\r');
+      await terminal.until(/^\[1\]\+ +Running/m);
+      await terminal.type('fg\r');
+      await waitUntil('the job is in the foreground', async () =>
+        (await terminal.format('#{pane_current_command}')) !== 'bash' ? true : undefined,
+      );
+      await terminal.press('C-c');
+      await waitUntil('the node has ended', () => processesOf(folder).length === 0);
+      await terminal.type('echo "exit code $?"; jobs; echo "no jobs"\r');
+      await terminal.until(/^exit code 0\nno jobs$/m);
+    });
+  }));
+
+test.run();

@@ -1,0 +1,61 @@
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
+import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { type TestCluster, withCluster } from './with-cluster.ts';
+import { main, narrow, wide } from './with-up.ts';
+
+const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
+
+function withClusterScreen(
+  { address, folder, token }: TestCluster,
+  size: typeof narrow,
+  body: (terminal: TmuxTerminal) => Promise<void>,
+): Promise<void> {
+  const command = `exec "${process.execPath}" "${main}" ui --view cluster --url ${address('n1')}`;
+  const env = { CHASQUI_CONFIG_DIR: join(folder, 'config'), CHASQUI_TOKEN: token, LANG: 'C.UTF-8' };
+  return withTmuxTerminal({ size, command, env }, async (terminal) => {
+    await terminal.until(/✔ all have a leader and their copies/);
+    await body(terminal);
+  });
+}
+
+test('the map follows a drain, a moved leader, a killed node and its return, and the loss of all nodes', () =>
+  withCluster((cluster) =>
+    withClusterScreen(cluster, wide, async (terminal) => {
+      await drainAndCancel(terminal);
+      await terminal.resize(narrow);
+      await killAndReturn(cluster, terminal);
+      await terminal.type('\tl:cluster lead\r\r');
+      await terminal.until(/✔ n\d leads partition 1/);
+      await cluster.kill('n2', 'SIGTERM');
+      await terminal.until(/n2 stopped.*n2 +■ stopped/s);
+      await cluster.kill('n3');
+      await terminal.until(/n2 +■ stopped.*n3 +✖ down.*! refuses messages/s);
+      await cluster.kill('n1');
+      await terminal.until(/✖ disconnected.*n3 +✖ down.*✖ as they were \w+ ago/s);
+    }),
+  ));
+
+async function drainAndCancel(terminal: TmuxTerminal): Promise<void> {
+  await terminal.type('jd');
+  await terminal.until(/Drain n2\?.*chasqui cluster drain n2/s);
+  await terminal.press('Enter');
+  await terminal.until(/✔ Draining n2/);
+  await terminal.until(/n2 +▼ draining +· .*✔ all have a leader/s);
+  await terminal.type('Z\r');
+  await terminal.until(/n2 +● live/);
+}
+
+async function killAndReturn({ kill, start }: TestCluster, terminal: TmuxTerminal): Promise<void> {
+  await kill('n3');
+  const text = await terminal.until(/n3 +✖ down +· .* 9 missing a copy/s);
+  assert.equal(text.match(/(L●|●L)x/g)?.length, 9);
+  assert.match(text, '* new leader');
+  assert.match(text.split('\n')[0]!, 'n3 down');
+  await start('n3');
+  await terminal.until(/n3 +● live.*✔ all have a leader and their copies/s);
+}
+
+test.run();

@@ -1,0 +1,102 @@
+import { once } from 'node:events';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, type TLSSocket } from 'node:tls';
+import * as assert from 'uvu/assert';
+import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
+import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { type Spawned, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
+import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { main, narrow, processesOf } from './with-up.ts';
+
+const test = testUnless(missingPackage('tmux'));
+
+interface Service extends Spawned {
+  /** Connects and says whose certificate is shown. */
+  comeIn(): Promise<{ readonly name: string; readonly socket: TLSSocket }>;
+  /** Replaces the files by those of another node; what is undefined stays. */
+  renew(cert: string | undefined, key: string | undefined): void;
+  /** Sends SIGHUP and gives back what the log says to it. */
+  reload(): Promise<string>;
+}
+
+/** `serve` over TLS without a terminal, with the certificate of n1, and that of n2 at hand. */
+function withService(body: (service: Service, other: { cert: string; key: string }) => Promise<void>): Promise<void> {
+  return withTemporaryFolder(async (folder) => {
+    const made = makeDevCertificates({ folder, nodes: ['n1', 'n2'], hosts: ['127.0.0.1'], now: Date.now() });
+    const ca = readFileSync(made.ca, 'utf8');
+    const { cert, key } = made.nodes.get('n1')!;
+    const place = ['--data', join(folder, 'data'), '--store', 'memory:', '--listen', 'https://127.0.0.1:0'];
+    const serve = spawnChasqui(['serve', ...place, '--tls-cert', cert, '--tls-key', key], { detached: true });
+    try {
+      const { addresses } = await waitUntil('it serves', () => JSON.parse(serve.out()));
+      const port = Number(new URL(addresses[0]).port);
+      await body(
+        {
+          ...serve,
+          async comeIn() {
+            const socket = connect({ host: '127.0.0.1', port, ca });
+            await once(socket, 'secureConnect');
+            return { name: String(socket.getPeerCertificate().subject.CN), socket };
+          },
+          renew(newCert, newKey) {
+            if (newCert !== undefined) copyFileSync(newCert, cert);
+            if (newKey !== undefined) copyFileSync(newKey, key);
+          },
+          async reload() {
+            const before = serve.err().length;
+            serve.child.kill('SIGHUP');
+            return waitUntil('the log says something', () => serve.err().slice(before) || undefined);
+          },
+        },
+        made.nodes.get('n2')!,
+      );
+      serve.child.kill('SIGTERM');
+      assert.is(await serve.ended, 0);
+    } finally {
+      serve.child.kill('SIGKILL');
+    }
+  });
+}
+
+test('at SIGHUP a service shows a renewed certificate at once, and connections stand', () =>
+  withService(async ({ comeIn, renew, reload }, other) => {
+    const before = await comeIn();
+    assert.is(before.name, 'n1');
+    assert.match(await reload(), /The new certificate .* is in use\. It is valid until \w/);
+    renew(other.cert, other.key);
+    assert.match(await reload(), /certificate_renewed/);
+    const after = await comeIn();
+    assert.is(after.name, 'n2');
+    before.socket.write('GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
+    const [answer] = await once(before.socket, 'data');
+    assert.match(String(answer), /^HTTP\/1\.1 200/);
+    for (const { socket } of [before, after]) socket.destroy();
+  }));
+
+test('a certificate that is of no use is told, and the one before stays', () =>
+  withService(async ({ comeIn, renew, reload }, other) => {
+    renew(other.cert, undefined);
+    assert.match(await reload(), /is not that of the certificate.*The old one stays in use/);
+    const { name, socket } = await comeIn();
+    assert.is(name, 'n1');
+    socket.destroy();
+    writeFileSync(other.cert, 'rubbish');
+    renew(other.cert, other.key);
+    assert.match(await reload(), /TLS needs a certificate and its key.*The old one stays in use/);
+  }));
+
+test('a node ends cleanly with the terminal that it was started in', () =>
+  withTemporaryFolder(async (folder) => {
+    const serve = `"${process.execPath}" "${main}" serve --data "${folder}/data" --listen http://127.0.0.1:0`;
+    await withTmuxTerminal({ size: narrow, command: `${serve} > "${folder}/log" 2>&1 < /dev/null` }, () =>
+      waitUntil('it serves', () => existsSync(`${folder}/data/node.json`)),
+    );
+    await waitUntil('it has ended', () => processesOf(folder).length === 0);
+    assert.not(existsSync(`${folder}/data/node.json`));
+    assert.match(readFileSync(`${folder}/log`, 'utf8'), /"msg":"stopped"/);
+  }));
+
+test.run();

@@ -1,0 +1,72 @@
+import * as assert from 'uvu/assert';
+import { freePorts } from '../../broker/test/rig/free-ports.ts';
+import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { ContextStore } from '../client/contexts/context-store.ts';
+import { password, runCommandLine, withCommands } from '../commands/test/with-commands.ts';
+import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { main, narrow, quit, withUp } from './with-up.ts';
+
+const test = testUnless(missingPackage('tmux'));
+const readContext = async (folder: string) => (await new ContextStore(folder).get('local')).context;
+const chasqui = `"${process.execPath}" "${main}"`;
+
+test('a new user creates an account on the screen, and tries the demo', () =>
+  withCommands(async ({ run, url, folder }) => {
+    await run(['context', 'add', 'new', url, '--use']);
+    const env = { CHASQUI_CONFIG_DIR: `${folder}/config`, LANG: 'C.UTF-8' };
+    const command = `${chasqui} ui; echo left $?; ${chasqui} whoami; cat`;
+    await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
+      await terminal.until(/✖ not logged in[\s\S]*Log in to new[\s\S]*User/);
+      await terminal.type(`carla\t${password}\r`);
+      await terminal.until(/│ ✖ /);
+      await terminal.type(`\t${password}\r`);
+      await terminal.until(/● live[\s\S]*No queues yet/);
+      await terminal.type('T');
+      await terminal.until(/demo\.thumbnails/);
+      await quit(terminal);
+      await terminal.until(/left 0\s[\s\S]*carla/);
+      assert.equal((await run('queue ls')).rows, [], 'quitting deletes the demo queues');
+    });
+  }));
+
+test('a user whose local node is down can connect to another broker', () =>
+  withCommands(({ url }) =>
+    withTemporaryFolder(async (folder) => {
+      const nodes = [`http://127.0.0.1:${(await freePorts(1))[0]}`];
+      await new ContextStore(folder).save('local', { nodes }, { makeCurrent: true });
+      const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+      await withTmuxTerminal({ size: narrow, command: `${chasqui} ui; echo left $?; cat`, env }, async (terminal) => {
+        await terminal.until(/Start one here\?/);
+        await terminal.type('n\r');
+        await terminal.until(/✖ disconnected[\s\S]*▸ local/);
+        await terminal.type(`ctest\t${url}\r`);
+        await terminal.until(/✔ Context test added/);
+        await terminal.press('Enter');
+        await terminal.until(/Log in to test/);
+        await terminal.type(`ana\t${password}\r`);
+        await terminal.until(/^ chasqui test .*● live[\s\S]*No queues yet/);
+        await quit(terminal);
+        await terminal.until(/left 0/);
+      });
+    }),
+  ));
+
+test('the owner of a local node is logged in again without a password', () =>
+  withUp(narrow, async ({ terminal, folder }) => {
+    const before = await readContext(folder);
+    assert.is((await runCommandLine('logout')).exitCode, 0);
+    await waitUntil('there is another session', async () => {
+      const { refreshToken } = await readContext(folder);
+      return refreshToken !== undefined && refreshToken !== before.refreshToken;
+    });
+    await terminal.type('c');
+    await terminal.until(/Create a queue/);
+    await terminal.type('orders\r');
+    await terminal.until(/● live[\s\S]*✔ Queue orders created/);
+    await quit(terminal);
+    await terminal.until(/exit code 0/);
+  }));
+
+test.run();

@@ -1,0 +1,157 @@
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { connect } from '../client/client.ts';
+import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
+import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { createShop } from '../screen/test/shop.ts';
+import { assertGivenBack, main, narrow, processesOf, quit, wide, withUp } from './with-up.ts';
+
+const test = testUnless(missingPackage('tmux'));
+const node = process.execPath;
+
+test('a message is sent, received and acked from the keyboard, and the terminal is restored', () =>
+  withUp(narrow, async (rig) => {
+    const { terminal, folder } = rig;
+    await terminal.type('corders\rphello\rrapbye\r');
+    await terminal.until(/\[ready 1\][\s\S]*bye/);
+    await terminal.type('@G');
+    const [, requestId] = /Request (\S+)/.exec(await terminal.until(/Queue orders created\..*\n.*Request /))!;
+    assert.match(readFileSync(join(folder, 'data', 'node.log'), 'utf8'), new RegExp(`createQueue.*"${requestId}"`));
+    await terminal.type(':token create\rshop\t\ty\rw');
+    await terminal.until(/Saved as/);
+    assert.is(statSync(join(folder, 'shop.token')).mode & 0o777, 0o600);
+    await terminal.type('1d\rq');
+    await assertGivenBack(rig);
+    assert.match(await terminal.screen(), /Not done, because you quit: chasqui queue rm orders[\s\S]*exit code 0/);
+  }));
+
+test('home says why a queue is stuck, a click leads to it, and the named key helps', () =>
+  withUp(wide, async ({ terminal }) => {
+    await using client = await connect({ context: 'local' });
+    await createShop(client);
+    await terminal.type('0');
+    const paused = /mail\.notify +Paused, 9 waiting\. Z resumes/;
+    await terminal.until(/eu-dashboard +No consumers, 6 waiting/);
+    const row = (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
+    await terminal.type(`\u001b[<0;9;${row}M\u001b[<0;9;${row}m`);
+    await terminal.until(/▸ ‖ +mail\.notify +Paused/);
+    await terminal.type('\rZy');
+    await terminal.until(/│ ! No consumers, 9 waiting[\s\S]*Copied mail\.notify/);
+    assert.is(await terminal.format('#{buffer_sample}'), 'mail.notify');
+    await quit(terminal);
+    await terminal.until(/exit code 0/);
+  }));
+
+test('a broker that a program uses can be kept running, until chasqui down stops it', () =>
+  withUp(wide, async ({ terminal, folder }) => {
+    await using client = await connect({ context: 'local' });
+    const program = new AbortController();
+    await client.queues.create({ name: 'orders' });
+    const working = client.queue('orders').work(async () => {}, { signal: program.signal });
+    await terminal.until(/▸ +orders/);
+    await terminal.type('q');
+    await terminal.until(/1 program uses this broker/);
+    await terminal.press('Down');
+    await terminal.press('Enter');
+    const said = await terminal.until(/To stop it: chasqui down --data [\s\S]*exit code 0/);
+    assert.match(said, /The node runs on at http/);
+    await client.queue('orders').send({ payload: 1 });
+    await waitUntil('the worker goes on', async () => (await client.queues.info('orders')).counts.acked === 1);
+    program.abort();
+    await working;
+    const down = spawnChasqui(['down', '--data', join(folder, 'data')]);
+    assert.is(await down.ended, 0, down.err());
+  }));
+
+test('after a resize the screen is as if it were drawn anew', () =>
+  withUp(narrow, async ({ terminal }) => {
+    await using chasqui = await connect({ context: 'local' });
+    for (const name of ['mail', 'orders', 'payments']) await chasqui.queues.create({ name });
+    await terminal.until(/of 3[\s\S]*No message is ready/);
+    // Each pattern ends in the last row of its size, so the frame is complete when it matches.
+    for (const [size, sign] of [
+      [wide, /No consumer is connected[\s\S]*y copy .* q quit$/m],
+      [{ columns: 50, rows: 12 }, /too small: 50×12[\s\S]*q quits/],
+      [{ columns: 60, rows: 16 }, /● live[\s\S]*No message is ready[\s\S]*^╰─{58}╯\n.*\n.*q quit$/m],
+      [narrow, /^╰─{78}╯\n.*\n.*q quit$/m],
+    ] as const) {
+      await terminal.resize(size);
+      const after = withoutCharts(await terminal.until(sign));
+      // Without this, the old frame would match before Ctrl-L is handled.
+      await terminal.wipe();
+      await terminal.press('C-l');
+      let anew = '';
+      const isSame = async () => {
+        anew = withoutCharts(await terminal.screen());
+        return anew === after;
+      };
+      await waitUntil('the screen drawn anew is the same', isSame, { deadlineMs: 60_000 }).catch(() => {});
+      assert.is(anew, after);
+    }
+    await quit(terminal);
+    await terminal.until(/exit code/);
+  }));
+
+/** Charts grow while the test looks. */
+const withoutCharts = (screen: string): string => screen.replace(/[▁▂▃▄▅▆▇█·]+/g, '').replace(/ +/g, ' ');
+
+test('ten kilobytes are pasted as one text, and sent as they are', () =>
+  withUp(wide, async ({ terminal }) => {
+    await using chasqui = await connect({ context: 'local' });
+    await chasqui.queues.create({ name: 'orders' });
+    await terminal.until(/▸ +orders/);
+    const value = { text: 'ä'.repeat(5_000), q: 'quit\n' };
+    await terminal.type('p');
+    await terminal.until(/Send to orders/);
+    await terminal.paste(JSON.stringify(value, undefined, 1));
+    await terminal.until(/JSON, 9\.8 KiB/);
+    await terminal.press('Enter');
+    await terminal.until(/✔ Sent/);
+    const [message] = await chasqui.queue('orders').receiveBatch({ waitMs: 5_000 });
+    assert.equal(message?.json(), value);
+    await message?.ack();
+    await quit(terminal);
+    await terminal.until(/exit code/);
+  }));
+
+test('control characters in a message do not reach the terminal', () =>
+  withUp(narrow, async (rig) => {
+    const { terminal } = rig;
+    await using chasqui = await connect({ context: 'local' });
+    await chasqui.queues.create({ name: 'hostile' });
+    const payload = '\u001b[?1049l\u001b[2J\u001b]2;owned\u0007\u009b31m\u202e';
+    await chasqui
+      .queue('hostile')
+      .send({ payload, contentType: 'text/plain', key: '\u001b[8m', headers: { 'x-a': '\u001bc' } });
+    await terminal.until(/▸ ! +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);
+    await terminal.press('Tab', 'Enter');
+    await terminal.until(/x-a: ␛c/);
+    assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');
+    assert.not.match(await terminal.format('#{pane_title}'), /owned/);
+    await terminal.press('Escape');
+    await terminal.until(/▸ ! +hostile/);
+    await quit(terminal);
+    await assertGivenBack(rig);
+  }));
+
+test('keys that are typed during the start are handled, and do not shift the screen', () =>
+  withTemporaryFolder(async (folder) => {
+    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+    const up = `"${node}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0`;
+    const command = `${up}; echo "exit code $?"; cat`;
+    await withTmuxTerminal({ size: narrow, command, env }, async (terminal) => {
+      await terminal.until(/starting a node/);
+      await terminal.type('?'); // The terminal echoes it: nobody reads yet.
+      const screen = await terminal.until(/● live[\s\S]*type to search all/);
+      assert.match(screen, /^ chasqui local /);
+      await terminal.press('C-c');
+      await terminal.until(/exit code 0/);
+    });
+    await waitUntil('no process is left', () => processesOf(folder).length === 0);
+  }));
+
+test.run();

@@ -3,24 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { program } from './commands/test/spawn-chasqui.ts';
 
-function millisecondsOf(...args: string[]): number {
-  const before = performance.now();
-  const { status } = spawnSync(process.execPath, args, { stdio: 'ignore' });
-  assert.is(status, 0);
-  return performance.now() - before;
-}
-
-test('--version takes at most three times as long as a Node that does nothing', () => {
-  const [bare, version] = [[] as number[], [] as number[]];
-  for (let round = 0; round < 9; round += 1) {
-    bare.push(millisecondsOf('-e', '0'));
-    version.push(millisecondsOf(program, '--version'));
-  }
-  const ratio = Math.min(...version) / Math.min(...bare);
-  assert.ok(ratio <= 3, `${ratio.toFixed(2)} times (${Math.min(...version)} ms, ${Math.min(...bare)} ms)`);
-});
-
-/** Tells of each package that is loaded. */
+/** Prints the name of each package that is loaded. */
 const spy = `data:text/javascript,${encodeURIComponent(`
   import { registerHooks } from 'node:module';
   registerHooks({ load(url, context, next) {
@@ -34,6 +17,10 @@ function packagesLoadedBy(...args: string[]): Set<string> {
   const { stderr } = spawnSync(process.execPath, ['--import', spy, program, ...args], { encoding: 'utf8', env });
   return new Set([...stderr.matchAll(/^LOADED (.*)$/gm)].map(([, name]) => name!));
 }
+
+test('--version loads no package', () => {
+  assert.equal(packagesLoadedBy('--version'), new Set());
+});
 
 test('commands load neither React nor Ink, and the SDK only when they talk to a node', () => {
   const commands = ['--help', 'completion bash', 'context ls', 'queue --help', 'up --help', 'ui'];

@@ -56,7 +56,7 @@ async function answer(scale: Scale): Promise<Answer> {
   const findings: Finding[] = [];
   let durability: Answer['durability'] = {};
   for (const work of works) {
-    await using node = await startBroker(scale, [{ maintenance: scale.maintenance }]);
+    await using node = await startBroker(scale);
     await createQueues(node.client, ['neighbour', busy]);
     scale.note(`${work.name}: preparing`);
     await work.prepare?.(node, scale);

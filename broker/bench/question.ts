@@ -1,5 +1,3 @@
-import type { MaintenanceSettings } from '../runtime/store/maintenance.ts';
-
 /** The size of a bench run: tiny in tests, full for published figures. */
 export interface Scale {
   /** The duration of each measurement. */
@@ -14,8 +12,6 @@ export interface Scale {
   readonly partitions: number;
   /** The number of waiting messages in `neighbour`. */
   readonly backlog: number;
-  /** Faster checkpoints and pruning, for runs that are too short for the defaults. */
-  readonly maintenance?: MaintenanceSettings | undefined;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
   /** The folder for CPU profiles of nodes and client. */

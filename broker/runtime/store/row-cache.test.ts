@@ -56,21 +56,35 @@ test('a removed chunk is not subtracted again when it is evicted', () => {
   }
 });
 
+/** Runs `body`, and counts the elements of the arrays that it shifts or copies. */
+function elementsMovedBy(body: () => void): number {
+  const { shift, unshift, splice, slice, copyWithin } = Array.prototype;
+  const originals = { shift, unshift, splice, slice, copyWithin };
+  let moved = 0;
+  for (const [name, original] of Object.entries(originals)) {
+    Reflect.set(Array.prototype, name, function (this: unknown[], ...args: unknown[]) {
+      moved += this.length;
+      return Reflect.apply(original, this, args);
+    });
+  }
+  try {
+    body();
+  } finally {
+    Object.assign(Array.prototype, originals);
+  }
+  return moved;
+}
+
 test('the cost of adding stays constant after a hundred thousand evictions', () => {
   const cache = new RowCache(50_000 * 10);
-  const tookMs: number[] = [];
-  for (let from = 0; from < 200_000; from += 5_000) {
-    const started = performance.now();
-    for (let offset = from; offset < from + 5_000; offset++) cache.add(offset % 2, offset, [entry(1, 10)]);
-    tookMs.push(performance.now() - started);
-  }
+  const adds = 200_000;
+  const moved = elementsMovedBy(() => {
+    for (let offset = 0; offset < adds; offset++) cache.add(offset % 2, offset, [entry(1, 10)]);
+  });
   assert.is(cache.get(1, 199_999)?.[0], 1);
   assert.is(cache.get(0, 149_998), undefined);
   assert.is(cache.get(0, 150_000)?.[0], 1);
-  const [filling, forgetting] = [median(tookMs.slice(0, 10)), median(tookMs.slice(10))];
-  assert.ok(forgetting < filling * 10, `${forgetting} ms after ${filling} ms: all that is left is moved for each`);
+  assert.ok(moved < 10 * adds, `${moved} elements were moved`);
 });
-
-const median = (values: readonly number[]) => values.toSorted((a, b) => a - b)[values.length >> 1]!;
 
 test.run();

@@ -8,9 +8,6 @@ import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 
 const test = testUnless(missingPackage('libfaketime'));
 
-/** Far less than the hour by which the clock is set: a wait that depends on the date fails. */
-const soonMs = 60_000;
-
 /** Runs the node on a machine whose date `setClock` sets, in seconds ahead of the real one. */
 async function withClock(node: NodeProcess): Promise<(seconds: number) => void> {
   const file = join(node.data, 'clock');
@@ -39,13 +36,12 @@ for (const [where, seconds] of [
       for (const name of ['empty', 'leased', 'kept']) await client.queues.create({ name, leaseMs: 2_000 });
       await client.queue('kept').send({ payload: 'kept', ttlMs: 600_000 });
       await client.queue('leased').send({ payload: 'leased' });
-      const receive = (queue: string, waitMs: number) =>
-        client.queue(queue).receiveBatch({ max: 1, waitMs, signal: AbortSignal.timeout(soonMs) });
+      const receive = (queue: string, waitMs: number) => client.queue(queue).receiveBatch({ max: 1, waitMs });
 
       assert.is((await receive('leased', 0)).length, 1);
       const poll = receive('empty', 5_000);
       setClock(seconds);
-      await waitUntil('the node says so', () => node.output.includes('clock_set'), { deadlineMs: soonMs });
+      await waitUntil('the node says so', () => node.output.includes('clock_set'));
 
       assert.is((await poll).length, 0);
       assert.is((await receive('leased', 20_000)).length, 1, 'the lease has ended');

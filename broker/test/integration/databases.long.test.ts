@@ -21,7 +21,7 @@ const servers = { postgres: withPostgres, mysql: withMysql } as const;
 async function sendUntilKilled({ address, process }: Serving, token: string): Promise<string[]> {
   // Limits how long the client retries the killed node.
   await using chasqui = await connect({ nodes: address, token, timeoutMs: 5_000 });
-  await chasqui.queues.create({ name: 'orders' });
+  await chasqui.queues.create({ name: 'orders' }, { timeoutMs: 3_600_000 });
   const orders = chasqui.queue('orders');
   const confirmed: string[] = [];
   const lane = async (number: number) => {

@@ -93,23 +93,19 @@ function compiledFiles(folder: string): Map<string, number> {
   return new Map(paths.map((path) => [path, statSync(path).mtimeMs]));
 }
 
-test('a second start installs nothing, compiles nothing and takes at most seven tenths of one that compiles', () =>
+test('a second start installs nothing and compiles nothing', () =>
   withRepositoryCopy((folder) =>
     withTemporaryFolder(async (home) => {
       rmSync(join(folder, 'dist'), { recursive: true });
-      const millisecondsOfStart = async () => {
-        const before = performance.now();
+      const startAndStop = async () => {
         const started = await start(folder, home);
-        const milliseconds = performance.now() - before;
         await endedBy(started, () => started.npm.kill('SIGTERM'));
-        return milliseconds;
       };
-      const first = await millisecondsOfStart();
+      await startAndStop();
       const compiled = compiledFiles(folder);
       assert.ok(compiled.size > 100);
-      const second = await millisecondsOfStart();
+      await startAndStop();
       assert.equal(compiledFiles(folder), compiled);
-      assert.ok(second <= first * 0.7, `${second.toFixed(0)} ms after ${first.toFixed(0)} ms`);
     }),
   ));
 

@@ -44,15 +44,16 @@ test('a node whose disk fails a sync stops, begins again when that is accepted, 
         await admin.queues.create({ name: 'orders' });
         await send(0);
         writeFileSync(fails, '');
-        const options = { signal: AbortSignal.timeout(3_000) };
-        const refused = await admin
+        const stop = new AbortController();
+        const refused = admin
           .queue('orders')
-          .send({ payload: 'doubtful' }, options)
+          .send({ payload: 'doubtful' }, { signal: stop.signal })
           .catch((error) => error);
-        assert.instance(refused, Error, 'nobody is told that it is taken');
         await waitUntil('the node has given up', () => /cannot go on.*\n?/.test(node.output));
         assert.match(node.output, /SQLITE_IOERR/);
         await waitUntil('the node has ended', () => !node.runs);
+        stop.abort();
+        assert.instance(await refused, Error, 'the send is not confirmed');
         rmSync(fails);
         await node.restart({ acceptStorage: await codeOfRefusal(node) });
         await send(30);

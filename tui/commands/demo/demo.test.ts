@@ -42,9 +42,10 @@ test('the demo makes traffic until Ctrl-C and leaves nothing behind', () =>
   }));
 
 test('with --keep the demo data stays, also after the next demo', () =>
-  withDemo('demo --keep --for 6s', async ({ chasqui, demo, run }) => {
+  withDemo('demo --keep', async ({ chasqui, demo, run }) => {
+    demo.shell.interrupt();
     const { exitCode, err } = await demo.ended;
-    assert.is(exitCode, 0);
+    assert.is(exitCode, 130);
     assert.match(err, /Demo data kept/);
     const kept = await everything(chasqui);
     assert.is(kept.length, 8);

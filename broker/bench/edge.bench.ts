@@ -2,12 +2,11 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import Fastify, { type FastifyInstance } from 'fastify';
-import { test } from 'uvu';
-import * as assert from 'uvu/assert';
-import type { Delivery } from '../../router/router.ts';
-import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
-import { accessToken, alice, type RouterScript, scriptedRouter } from '../../test/rig/with-http-edge.ts';
-import { buildApp } from './app.ts';
+import { buildApp } from '../listeners/http/app.ts';
+import type { Delivery } from '../router/router.ts';
+import { unheardMetrics } from '../test/rig/unheard-metrics.ts';
+import { accessToken, alice, type RouterScript, scriptedRouter } from '../test/rig/with-http-edge.ts';
+import type { Finding, Question } from './question.ts';
 
 const batch = 500;
 const payload = { text: 'x'.repeat(245) };
@@ -111,18 +110,21 @@ async function compare(path: string, text: string): Promise<{ edge: number; plai
   return best;
 }
 
-const perMessage = (micros: number): string => `${(micros / batch).toFixed(2)} µs a message`;
-
-test('publishing a batch costs at most four times what parsing it and doing nothing costs', async () => {
-  const { edge, plain } = await compare('/v1/queues/q/messages', sendBody);
-  console.log(`send ${batch} × 256 B: ${perMessage(edge)}; parse and do nothing: ${perMessage(plain)}`);
-  assert.ok(plain >= 0.25 * edge);
-});
-
-test('receiving costs less than parsing stored payloads and writing them again', async () => {
-  const { edge, plain } = await compare('/v1/queues/q/receive', receiveBody);
-  console.log(`receive ${batch} × 256 B: ${perMessage(edge)}; parsed and written again: ${perMessage(plain)}`);
-  assert.ok(edge < plain);
-});
-
-test.run();
+export const edge: Question = {
+  name: 'edge',
+  asks: `The CPU time of the REST layer for ${batch} messages, compared with plain Fastify`,
+  async answer() {
+    const sent = await compare('/v1/queues/q/messages', sendBody);
+    const received = await compare('/v1/queues/q/receive', receiveBody);
+    const findings: Finding[] = [
+      { what: 'send : only parsing the body', value: sent.edge / sent.plain, unit: '×', atMost: 4 },
+      {
+        what: 'receive : parsing and writing each payload',
+        value: received.edge / received.plain,
+        unit: '×',
+        atMost: 1,
+      },
+    ];
+    return { rows: [], findings, durability: {} };
+  },
+};

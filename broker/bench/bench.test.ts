@@ -1,0 +1,36 @@
+import { existsSync } from 'node:fs';
+import * as assert from 'uvu/assert';
+import { testUnless } from '../test/rig/test-unless.ts';
+import { receive, send } from './node.bench.ts';
+import type { Scale } from './question.ts';
+import { reportAnswer } from './report.ts';
+
+const test = testUnless(existsSync('/proc/self/schedstat') ? undefined : 'no /proc/PID/task/TID/schedstat here');
+
+/** A scale that runs every line of a benchmark, but is far too small for real figures. */
+const tinyScale: Scale = {
+  seconds: 0.05,
+  rounds: 1,
+  peerRounds: 1,
+  queues: 8,
+  partitions: 16,
+  backlog: 3_000,
+  warmUp: 100,
+  note: () => {},
+};
+
+for (const question of [send, receive]) {
+  test(`the benchmark ${question.name} reports rates and CPU times of a durable node`, async () => {
+    const answer = await question.answer(tinyScale);
+    assert.ok(answer.rows.length > 0);
+    for (const { work, perSecond, clientMicros, nodeMicros } of answer.rows) {
+      const figures = [perSecond, clientMicros, nodeMicros.main, nodeMicros.writer];
+      assert.ok(Math.min(...figures) > 0, `${work}: ${figures}`);
+    }
+    for (const { what, value } of answer.findings) assert.ok(Number.isFinite(value), `${what}: ${value}`);
+    assert.is(answer.durability.synchronous, 'FULL');
+    assert.match(reportAnswer(question.name, answer), answer.findings[0]!.what);
+  });
+}
+
+test.run();

@@ -54,8 +54,8 @@ function edgeApp(): FastifyInstance {
 
 /** Source of a worker thread that makes calls one after the other on one connection. */
 const client = `
-  const { parentPort } = require('node:worker_threads');
-  const { Agent, request } = require('node:http');
+  const { parentPort } = process.getBuiltinModule('node:worker_threads');
+  const { Agent, request } = process.getBuiltinModule('node:http');
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const call = ({ url, headers, body }) => new Promise((resolve, reject) => {
     const sent = request(url, { method: 'POST', agent, headers }, (answer) => {

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { withClock } from '../../tui/client/test/with-clock.ts';
 import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
@@ -170,18 +171,22 @@ test('nodes exchange their clocks and free disk space', () =>
   ));
 
 test('a call that times out may have been received', () =>
-  withPeers(
-    async ({ a, b }) => {
-      let signal: AbortSignal | undefined;
-      b.answer = (_from, _call, given) => {
-        signal = given;
-        return never();
-      };
-      const error = await failureOf(a.network.call('b', question));
-      assert.ok((error as PeerUnreachable).wasHeard);
-      await until('b knows', () => signal?.aborted === true);
-    },
-    () => ({ settings: { callMs: 100 } }),
+  withClock((pass) =>
+    withPeers(
+      async ({ a, b }) => {
+        let signal: AbortSignal | undefined;
+        b.answer = (_from, _call, given) => {
+          signal = given;
+          return never();
+        };
+        const error = failureOf(a.network.call('b', question));
+        await until('b was asked', () => signal !== undefined);
+        await pass(110);
+        assert.ok(((await error) as PeerUnreachable).wasHeard);
+        await until('b knows', () => signal?.aborted === true);
+      },
+      () => ({ settings: { callMs: 100 } }),
+    ),
   ));
 
 test('a forwarded receive times out a little after its own wait', () =>
@@ -200,7 +205,7 @@ test('a forwarded receive times out a little after its own wait', () =>
       const answer = await a.network.call('b', { type: 'request', partition: 1, input });
       assert.equal(answer, { type: 'received', grants: [] });
     },
-    () => ({ settings: { callMs: 100 } }),
+    () => ({ settings: { callMs: 100, receiveMarginMs: 3_600_000 } }),
   ));
 
 test('a cancelled call ends even if no answer comes', () =>

@@ -139,7 +139,8 @@ test('when all are down the error names each address and why', () =>
     () => fine,
     async (rig) => {
       const urls = rig.nodes.map(({ url }) => url);
-      const client = await rig.connect({ nodes: urls, timeoutMs: 200 });
+      // The backoff exceeds the timeout, so each node is tried once.
+      const client = await rig.connect({ nodes: urls, timeoutMs: 3_600_000, backoff: { baseMs: 1e8, maxMs: 1e8 } });
       await Promise.all(rig.nodes.map((node) => node.stop()));
       for (const ask of [read, write]) {
         const error = await rejection(ask(client));

@@ -51,16 +51,23 @@ test('a feed may pause between its calls, and what comes meanwhile is in the nex
   await withClient(script, async ({ client }) => {
     const seen: [unknown, number][] = [];
     const start = performance.now();
+    let hasTurnEnded = false;
     for await (const one of client.queue('jobs').feed({ pauseMs: 40 })) {
       seen.push([one.json(), performance.now() - start]);
-      if (seen.length === 3) break;
+      if (seen.length === 2)
+        setImmediate(() => {
+          hasTurnEnded = true;
+        });
+      if (seen.length === 3) {
+        assert.not(hasTurnEnded, 'one answer has no pause in it');
+        break;
+      }
     }
     assert.equal(
       seen.map(([n]) => n),
       [1, 2, 3],
     );
     assert.ok(seen[0]![1] >= 39 && seen[1]![1] >= 79, 'two calls after the first, each after a pause');
-    assert.ok(seen[2]![1] - seen[1]![1] < 35, 'one answer has no pause in it');
     const aborter = new AbortController();
     const stopped = client
       .queue('jobs')

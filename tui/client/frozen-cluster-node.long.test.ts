@@ -2,32 +2,33 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { withCluster } from '../../broker/test/rig/with-cluster.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
-import { connect } from './client.ts';
+import { connect, type Retry } from './client.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-/** The pause is 2 to 4 s on an idle machine. Without probes it would be 10 s or more. */
-const pauseMsMax = 9_000;
-
-test('while one node is frozen, clients go on within seconds, with its queues too', () =>
+test('while one node is frozen, clients leave it before a try times out, and go on with its queues too', () =>
   withCluster(async (rig) => {
     const nodes = [...rig.nodes.values()].map(({ address }) => address);
-    await using client = await connect({ nodes, token: rig.token });
+    const retries: Retry[] = [];
+    const onRetry = (retry: Retry) => retries.push(retry);
+    await using client = await connect({ nodes, token: rig.token, timeoutMs: 3_600_000, onRetry });
     const queues = Array.from({ length: 6 }, (_, index) => client.queue(`q${index}`));
     for (const { name } of queues) await client.queues.create({ name });
     const loops = queues.map((queue) => queue.receive());
     const round = async () => {
-      const begun = performance.now();
       await Promise.all(queues.map((queue) => queue.send({ payload: 'x' })));
       for (const { value } of await Promise.all(loops.map((loop) => loop.next()))) await value!.ack();
-      return performance.now() - begun;
     };
     await round();
-    const { pid } = rig.nodes.get('n2')!;
+    const { pid, address } = rig.nodes.get('n2')!;
+    retries.length = 0;
     process.kill(pid, 'SIGSTOP');
     try {
-      const pausedMs = await round();
-      assert.ok(pausedMs < pauseMsMax, `${pausedMs.toFixed()} ms`);
+      await round();
+      assert.equal(
+        retries.filter(({ node, error }) => node === address && error.code === 'timed_out'),
+        [],
+      );
     } finally {
       process.kill(pid, 'SIGCONT');
     }

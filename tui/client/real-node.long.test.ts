@@ -8,6 +8,7 @@ import { partitionOfQueue } from '../../proto/partition-hash.ts';
 import { connect } from './connect.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
+import { withClock } from './test/with-clock.ts';
 import { withNode, withNodeAndClient } from './test/with-node.ts';
 import { Reject } from './worker.ts';
 
@@ -189,31 +190,34 @@ test('work retries with pauses, makes dead letters of what is hopeless, and stop
   }));
 
 test('a handler that takes longer than the lease keeps its message', () =>
-  withNodeAndClient(async (client) => {
-    await client.queues.create({ name: 'jobs' });
-    await client.queue('jobs').send({ payload: 1 });
-    const aborter = new AbortController();
-    const done = gate();
-    let handled = 0;
-    const work = client.queue('jobs').work(
-      () => {
-        handled++;
-        return done.opened;
-      },
-      { leaseMs: 1_000, concurrency: 2, signal: aborter.signal },
-    );
-    const leaseUntil = async () => (await client.queues.consumers('jobs'))[0]?.leaseUntil;
-    const first = await waitUntil('it is leased', leaseUntil);
-    await waitUntil(
-      'the first lease would be over for long',
-      async () => Date.parse((await leaseUntil())!) > Date.parse(first) + 2_000,
-    );
-    assert.is(handled, 1);
-    done.open();
-    await waitUntil('it is acked', async () => (await client.queues.info('jobs')).counts.acked === 1);
-    aborter.abort();
-    await work;
-  }));
+  withClock((pass) =>
+    withNodeAndClient(async (client) => {
+      await client.queues.create({ name: 'jobs' });
+      await client.queue('jobs').send({ payload: 1 });
+      const aborter = new AbortController();
+      const done = gate();
+      let handled = 0;
+      const work = client.queue('jobs').work(
+        () => {
+          handled++;
+          return done.opened;
+        },
+        { leaseMs: 1_200, concurrency: 2, signal: aborter.signal },
+      );
+      const leaseUntil = async () => (await client.queues.consumers('jobs'))[0]?.leaseUntil;
+      await waitUntil('the handler runs', () => handled > 0);
+      for (let thirds = 0; thirds < 9; thirds++) {
+        const before = await leaseUntil();
+        await pass(400);
+        await waitUntil('the lease is extended', async () => (await leaseUntil())! > before!);
+      }
+      assert.is(handled, 1);
+      done.open();
+      await waitUntil('it is acked', async () => (await client.queues.info('jobs')).counts.acked === 1);
+      aborter.abort();
+      await work;
+    }),
+  ));
 
 test('answers cut off in a storm of sends and acks: every message is there exactly once', () =>
   withNodeAndClient(async (admin, node) => {

@@ -8,8 +8,8 @@ import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { registerUser } from '../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { testNodeSettings, withNode } from '../../broker/test/rig/with-node.ts';
-import { limits } from '../../proto/limits.ts';
 import { type Chasqui, type ChasquiError, connect, type QueueClient, Reject } from './client.ts';
+import { withClock } from './test/with-clock.ts';
 
 interface Rig {
   readonly client: Chasqui;
@@ -134,26 +134,26 @@ test('a wait ends with its signal or its client, and a wrong id fails no other w
   }));
 
 test('a thousand requests share a few connections, and an unanswered one holds up no other', () =>
-  withJobs(({ jobs, address, token }) =>
-    withProxy(address, 60_000, async (url, counts) => {
-      void jobs.work((message) => message.json<number>() * 2, { results: true, concurrency: 50 });
-      await using caller = await connect({ nodes: url, token, learnNodes: false });
-      const doubler = caller.queue('jobs');
-      doubler.send({ payload: 0, delayMs: 3_600_000 }, { wait: true }).catch(() => {});
-      const double = (payload: number) => doubler.request({ payload }, { timeoutMs: 300_000 });
-      await double(0);
-      const begun = performance.now();
-      for (let n = 0; n < 20; n++) assert.is(await double(n), n * 2);
-      // Each would take a whole long-poll if it had to wait for the open one to end.
-      assert.ok(performance.now() - begun < 15 * limits.waitMsDefault);
-      const numbers = Array.from({ length: 1_000 }, (_, n) => n);
-      const doubled = await Promise.all(numbers.map(double));
-      assert.equal(
-        doubled,
-        numbers.map((n) => n * 2),
-      );
-      assert.ok(counts.connections > 1 && counts.connections <= 10, `${counts.connections} connections`);
-    }),
+  withClock(() =>
+    withJobs(({ jobs, address, token }) =>
+      withProxy(address, 60_000, async (url, counts) => {
+        void jobs.work((message) => message.json<number>() * 2, { results: true, concurrency: 50 });
+        await using caller = await connect({ nodes: url, token, learnNodes: false });
+        const doubler = caller.queue('jobs');
+        doubler.send({ payload: 0, delayMs: 3_600_000 }, { wait: true }).catch(() => {});
+        const double = (payload: number) => doubler.request({ payload }, { timeoutMs: 300_000 });
+        await double(0);
+        // The clock stands still, so a request that waited for the open long-poll would never end.
+        for (let n = 0; n < 20; n++) assert.is(await double(n), n * 2);
+        const numbers = Array.from({ length: 1_000 }, (_, n) => n);
+        const doubled = await Promise.all(numbers.map(double));
+        assert.equal(
+          doubled,
+          numbers.map((n) => n * 2),
+        );
+        assert.ok(counts.connections > 1 && counts.connections <= 10, `${counts.connections} connections`);
+      }),
+    ),
   ));
 
 test("a wait outlives a proxy's timeout", () =>

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { patienceMs } from '../../broker/test/rig/wait-until.ts';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { openRequestsFeatureLevel } from '../../proto/feature-level.ts';
 import type { Cluster } from '../../proto/http/cluster.ts';
@@ -77,7 +78,7 @@ class Rig {
   }
 
   async next(): Promise<Request> {
-    for (const until = performance.now() + 5_000; this.requests.length === 0; await nextTurn())
+    for (const until = performance.now() + patienceMs; this.requests.length === 0; await nextTurn())
       assert.ok(performance.now() < until, 'no request came');
     return this.requests.shift()!;
   }

@@ -8,6 +8,7 @@ import { rejection } from './test/rejection.ts';
 import { ScriptedLog } from './test/scripted-log.ts';
 import { type Asked, problem } from './test/scripted-node.ts';
 import { withClient } from './test/with-client.ts';
+import { withClock } from './test/with-clock.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
 const payloads = (asked: Asked) => asked.body.messages.map((one: { payload: unknown }) => one.payload);
@@ -417,22 +418,24 @@ test('an aborted send rejects with the reason; its neighbours go on', async () =
   );
 });
 
-test('a send that times out on its way has an unknown outcome', async () => {
-  const log = new ScriptedLog();
-  const closed = gate();
-  await withClient(
-    async (asked) => {
-      await closed.opened;
-      return log.accept(asked);
-    },
-    async ({ client, sends }) => {
-      const error = rejection(client.queue('q').send({ payload: 1 }, { timeoutMs: 500 }));
-      await waitUntil('the first request is on its way', () => sends().length > 0, { everyMs: 2 });
-      assert.is((await error).code, 'outcome_unknown');
-      closed.open();
-    },
-  );
-});
+test('a send that times out on its way has an unknown outcome', () =>
+  withClock(async (pass) => {
+    const log = new ScriptedLog();
+    const closed = gate();
+    await withClient(
+      async (asked) => {
+        await closed.opened;
+        return log.accept(asked);
+      },
+      async ({ client, sends }) => {
+        const error = rejection(client.queue('q').send({ payload: 1 }, { timeoutMs: 500 }));
+        await waitUntil('the first request is on its way', () => sends().length > 0, { everyMs: 2 });
+        await pass(500);
+        assert.is((await error).code, 'outcome_unknown');
+        closed.open();
+      },
+    );
+  }));
 
 test('close waits for pending sends', async () => {
   const log = new ScriptedLog();

@@ -1,60 +1,63 @@
+import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { clusterPaths, queuePaths, userPaths } from '../../proto/http/paths.ts';
 import type { Chasqui } from './client.ts';
 import { SilenceWatch } from './silence-watch.ts';
 import { gate } from './test/gate.ts';
-import type { Asked, Scripted } from './test/scripted-node.ts';
+import type { Asked } from './test/scripted-node.ts';
+import { type Pass, withClock } from './test/with-clock.ts';
 import { withCluster } from './test/with-cluster.ts';
-import { unlessAborted } from './timers.ts';
 
-/** Runs two nodes. The first to get a request for `path` freezes, completely or for that path only. */
+/**
+ * Runs two nodes. The first to get a request for `path` freezes, completely or for that path only. `meanwhile` runs
+ * when it has frozen. Returns the nodes that got the request.
+ */
 async function askedAt(
   path: string,
   stops: 'everything' | 'the call',
-  answer: Scripted,
   ask: (client: Chasqui) => Promise<unknown>,
-): Promise<{ readonly nodes: readonly number[]; readonly tookMs: number }> {
+  meanwhile: (pass: Pass, answered: Promise<unknown>) => Promise<unknown>,
+): Promise<number[]> {
   const end = gate();
   const nodes: number[] = [];
-  let questions = 0;
-  const script = async (asked: Asked, index: number): Promise<Scripted> => {
+  const script = async (asked: Asked, index: number) => {
     if (asked.path === path) nodes.push(index);
-    const isFirst = index === nodes[0];
-    const isReadyz = asked.path === clusterPaths.readyz;
-    // By then the call has taken two seconds.
-    if (isReadyz && stops === 'the call' && ++questions === 2) end.open();
-    if (isFirst && (stops === 'everything' || asked.path === path)) await end.opened;
-    return isReadyz ? { body: { status: 'ok' } } : answer;
+    if (index === nodes[0] && (stops === 'everything' || asked.path === path)) await end.opened;
+    return { body: asked.path === clusterPaths.readyz ? { status: 'ok' } : { messages: [] } };
   };
-  let tookMs = 0;
-  await withCluster(2, script, async (rig) => {
-    const client = await rig.connect({ nodes: rig.nodes.map(({ url }) => url) });
-    const begun = performance.now();
-    await ask(client);
-    tookMs = performance.now() - begun;
-    end.open();
-  });
-  return { nodes, tookMs };
+  await withClock((pass) =>
+    withCluster(2, script, async (rig) => {
+      const client = await rig.connect({ nodes: rig.nodes.map(({ url }) => url), learnNodes: false });
+      const answered = ask(client);
+      await waitUntil('a node has the request', () => nodes.length > 0);
+      await meanwhile(pass, answered);
+      end.open();
+      await answered;
+    }),
+  );
+  return nodes;
 }
 
 const read = (client: Chasqui) => client.users.me();
 const receive = (client: Chasqui) => client.queue('q').receiveBatch({ waitMs: 20_000 });
-const nothing: Scripted = { body: { messages: [] } };
 
 test('a call and a long-poll at a frozen node go on at another one within seconds', async () => {
-  const [reading, receiving] = await Promise.all([
-    askedAt(userPaths.me, 'everything', { body: {} }, read),
-    askedAt(queuePaths.receive('q'), 'everything', nothing, receive),
-  ]);
-  for (const { nodes, tookMs } of [reading, receiving]) {
-    assert.is(new Set(nodes).size, 2);
-    assert.ok(tookMs < 9_000, `${tookMs} ms, where 10 s is the limit of every call`);
-  }
+  const within = (ms: number) => (pass: Pass, answered: Promise<unknown>) => pass(ms).then(() => answered);
+  assert.equal((await askedAt(userPaths.me, 'everything', read, within(2_000))).sort(), [0, 1]);
+  assert.equal((await askedAt(queuePaths.receive('q'), 'everything', receive, within(3_000))).sort(), [0, 1]);
 });
 
 test('a slow call is not sent again while its node still answers', async () => {
-  const { nodes } = await askedAt(userPaths.me, 'the call', { body: {} }, read);
+  const heard = mock.method(SilenceWatch.prototype, 'heard').mock;
+  const nodes = await askedAt(userPaths.me, 'the call', read, async (pass) => {
+    for (let second = 0; second < 5; second++) {
+      heard.resetCalls();
+      await pass(1_000);
+      await waitUntil('the node has answered a probe', () => heard.callCount() > 0);
+    }
+  }).finally(() => heard.restore());
   assert.is(nodes.length, 1);
 });
 
@@ -65,9 +68,7 @@ test('a node that left the cluster, and so cannot be asked any more, counts as s
 
 test('a node that was already silent before a call is probed without a second quiet period', async () => {
   const watch = new SilenceWatch(() => Promise.reject(new Error('frozen')));
-  const { promise: silent, resolve } = Promise.withResolvers<void>();
-  const stop = watch.watch(3_600_000, resolve);
-  await unlessAborted(silent, AbortSignal.timeout(30_000)).finally(stop);
+  await new Promise<void>((silent) => watch.watch(3_600_000, silent));
 });
 
 test.run();

@@ -1,11 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { type ConnectOptions, connect } from './connect.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
 import { problem, type Script, type ScriptedNode, withScriptedNode } from './test/scripted-node.ts';
 import { withClient } from './test/with-client.ts';
+import { withClock } from './test/with-clock.ts';
 import type { Retry } from './transport.ts';
 
 const user = { username: 'ada', admin: false, disabled: false, createdAt: '2026-01-01T00:00:00.000Z' };
@@ -30,6 +32,9 @@ async function withTwoNodes(
 }
 
 const fast: ConnectOptions = { token: 't', backoff: { baseMs: 1, maxMs: 5 } };
+const hourMs = 3_600_000;
+/** The backoff exceeds the timeout, so there is no retry. */
+const oneTry: ConnectOptions = { timeoutMs: hourMs, backoff: { baseMs: 5 * hourMs, maxMs: 5 * hourMs } };
 
 test('calls go to the nodes in turn', async () => {
   const serve: Script = () => ({ body: user });
@@ -61,7 +66,7 @@ test('a node that is not there is left out, for writes too', async () => {
 
 test('when no node can be reached the error says which and why', async () => {
   await withDeadAddress(async (dead) => {
-    await using client = await connect({ ...fast, nodes: dead, timeoutMs: 500 });
+    await using client = await connect({ ...fast, ...oneTry, nodes: dead });
     const calls = [
       () => client.users.me(),
       () => client.queues.create({ name: 'q' }),
@@ -147,12 +152,12 @@ test('reads and writes wait out a temporary refusal for as long as the node says
 
 test('a wait beyond the deadline is not begun', async () => {
   await withClient(
-    () => problem('too_many_requests', { retryAfterMs: 60_000 }),
+    () => problem('too_many_requests', { retryAfterMs: 2 * hourMs }),
     async ({ client, node }) => {
       const error = await rejection(client.users.me());
-      assert.equal([error.code, error.retryAfterMs, node.asked.length], ['too_many_requests', 60_000, 1]);
+      assert.equal([error.code, error.retryAfterMs, node.asked.length], ['too_many_requests', 2 * hourMs, 1]);
     },
-    { timeoutMs: 1_000 },
+    { timeoutMs: hourMs },
   );
 });
 
@@ -166,37 +171,49 @@ test('a limit is retried only when the node says when', async () => {
   );
 });
 
-test('no answer before the deadline: a read has timed out, of a write the outcome is unknown', async () => {
-  const never = gate();
-  await withClient(
-    async () => {
-      await never.opened;
-      return {};
-    },
-    async ({ client }) => {
-      assert.is((await rejection(client.users.me({ timeoutMs: 300 }))).code, 'timed_out');
-      assert.is((await rejection(client.queues.purge('q', {}, { timeoutMs: 300 }))).code, 'outcome_unknown');
-      never.open();
-    },
-  );
-});
+test('no answer before the deadline: a read has timed out, of a write the outcome is unknown', () =>
+  withClock(async (pass) => {
+    const never = gate();
+    await withClient(
+      async () => {
+        await never.opened;
+        return {};
+      },
+      async ({ client, node }) => {
+        const errors = [client.users.me({ timeoutMs: 300 }), client.queues.purge('q', {}, { timeoutMs: 300 })].map(
+          rejection,
+        );
+        await waitUntil('the node has both calls', () => node.asked.length === 2);
+        await pass(300);
+        assert.equal(
+          (await Promise.all(errors)).map(({ code }) => code),
+          ['timed_out', 'outcome_unknown'],
+        );
+        never.open();
+      },
+    );
+  }));
 
-test('a last try that the deadline cuts off does not hide why the others failed', async () => {
-  const never = gate();
-  let tries = 0;
-  await withClient(
-    async () => {
-      if (++tries > 1) await never.opened;
-      return problem('shutting_down');
-    },
-    async ({ client }) => {
-      assert.is((await rejection(client.users.me())).code, 'shutting_down');
-      assert.is(tries, 2);
-      never.open();
-    },
-    { timeoutMs: 1_000 },
-  );
-});
+test('a last try that the deadline cuts off does not hide why the others failed', () =>
+  withClock(async (pass) => {
+    const never = gate();
+    let tries = 0;
+    await withClient(
+      async () => {
+        if (++tries > 1) await never.opened;
+        return problem('shutting_down');
+      },
+      async ({ client }) => {
+        const error = rejection(client.users.me());
+        await waitUntil('the second try has begun', () => tries === 2);
+        await pass(1_000);
+        assert.is((await error).code, 'shutting_down');
+        assert.is(tries, 2);
+        never.open();
+      },
+      { timeoutMs: 1_000, backoff: { baseMs: 0, maxMs: 0 } },
+    );
+  }));
 
 test('an abort rejects with its reason, during a call and during a wait', async () => {
   const asked = gate();
@@ -272,8 +289,7 @@ test('answers of a later version, and of something that is no node, become the n
         assert.is(error.code, code);
         if (code === 'invalid_request') assert.is(error.message, 'no_tea: Only coffee.');
       },
-      // The backoff exceeds the timeout, so there is no retry.
-      { timeoutMs: 1_000, backoff: { baseMs: 5_000, maxMs: 5_000 } },
+      oneTry,
     );
 });
 
@@ -294,7 +310,7 @@ test('an error says what answered in the place of a node', async () => {
         assert.is(error.code, code);
         assert.match(error.message, message);
       },
-      { timeoutMs: 1_000, backoff: { baseMs: 5_000, maxMs: 5_000 } },
+      oneTry,
     );
 });
 

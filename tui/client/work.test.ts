@@ -158,7 +158,7 @@ test('leases are extended while the handler runs', async () => {
     const aborter = new AbortController();
     const done = gate();
     const work = client.queue('jobs').work(() => done.opened, { leaseMs: 1_000, signal: aborter.signal });
-    await waitUntil('it was extended twice', () => queue.leases('extend').length === 2);
+    await waitUntil('it was extended twice', () => queue.leases('extend').length >= 2);
     assert.is(queue.settled[0]!.leaseMs, 1_000);
     done.open();
     await waitUntil('it is acked', () => queue.leases('ack').length === 1);
@@ -254,7 +254,8 @@ test('work that cannot start fails within its timeout', async () => {
       const wrong = await rejection(client.queue('jobs').work(() => {}, { concurrency: 0 }));
       assert.is(wrong.code, 'invalid_request');
     },
-    { timeoutMs: 500 },
+    // The first pause would end after the timeout.
+    { timeoutMs: 3_600_000, backoff: { baseMs: 1e8, maxMs: 1e8 } },
   );
 });
 

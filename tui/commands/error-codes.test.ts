@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ErrorCode, errorCatalogue } from '../../proto/error-catalogue.ts';
+import { withClock } from '../client/test/with-clock.ts';
 import {
   type CommandRig,
   closedUrl,
@@ -146,9 +147,11 @@ for (const code of codes) {
 }
 
 test('timed_out, when a node does not answer', () =>
-  withServer(
-    () => {},
-    async (url) => agrees('timed_out', await runCommandLine(`whoami --url ${url} --token x --timeout 200ms --json`)),
+  withClock((pass) =>
+    withServer(
+      () => void pass(200),
+      async (url) => agrees('timed_out', await runCommandLine(`whoami --url ${url} --token x --timeout 200ms --json`)),
+    ),
   ));
 
 test('a key that the command itself finds too long has the same code as at a node', () =>

@@ -10,6 +10,7 @@ import { ListenError, type ListenerContext, type OpenListener } from '../listene
 import { buildApp } from './app.ts';
 import { httpListener } from './http-listener.ts';
 
+const hourMs = 3_600_000;
 const silent = { error() {}, warn() {}, info() {}, debug() {} };
 const context = (router: RouterScript): ListenerContext => ({
   router: scriptedRouter(router),
@@ -106,9 +107,7 @@ test('a hundred waiting consumers get an empty answer when the listener closes, 
   await withListener(router, async (listener, url) => {
     const answers = Array.from({ length: 100 }, () => receive(url('/v1/queues/q/receive')));
     await waitUntil('all wait', () => waiting === 100);
-    const began = performance.now();
-    await listener.close(60_000);
-    assert.ok(performance.now() - began < 30_000);
+    await listener.close(hourMs);
     for (const answer of await Promise.all(answers)) {
       assert.is(answer.status, 200);
       assert.equal(await answer.json(), { messages: [] });
@@ -116,18 +115,19 @@ test('a hundred waiting consumers get an empty answer when the listener closes, 
   });
 });
 
-test('closing does not wait for idle connections', () =>
-  withListener({}, async (listener) => {
-    await withSocket(listener.address, async () => {
-      await withSocket(listener.address, async (idle) => {
-        idle.write(request('GET', '/healthz'));
-        await once(idle, 'data');
-        const began = performance.now();
-        await listener.close(60_000);
-        assert.ok(performance.now() - began < 9_000, 'before the headers of a request time out');
-      });
-    });
-  }));
+test('closing does not wait for idle connections', async () => {
+  const app = buildApp({ ...context({}), idleMs: hourMs });
+  // No timeout may close the connections first.
+  Object.assign(app.server, { headersTimeout: hourMs, requestTimeout: hourMs, keepAliveTimeout: hourMs });
+  const address = await app.listen({ host: '127.0.0.1', port: 0 });
+  await withSocket(address, () =>
+    withSocket(address, async (idle) => {
+      idle.write(request('GET', '/healthz'));
+      await once(idle, 'data');
+      await app.close();
+    }),
+  );
+});
 
 test('calls still open at the deadline are cut off', () =>
   withListener({ getQueue: () => new Promise(() => {}) }, async (listener, url) => {

@@ -1,7 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { withClock } from '../../../tui/client/test/with-clock.ts';
 import { processIsAlive } from '../rig/process-is-alive.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -36,7 +39,7 @@ test('a command in the background is waited for until it printed what is expecte
 test('a command in the background that never prints it does not fit', async () => {
   await withTemporaryFolder((folder) =>
     withShell({ folder, env: { ...process.env } }, async ({ start }) => {
-      assert.equal(await start('echo down &', ['up'], { deadlineMs: 3_000 }), { output: 'down\n', fits: false });
+      assert.equal(await start('echo down; true &', ['up'], { deadlineMs: 100 }), { output: 'down\n', fits: false });
     }),
   );
 });
@@ -46,7 +49,11 @@ test('a command that does not end fails with what it printed, and takes what run
   const reason = await withTemporaryFolder((folder) =>
     withShell({ folder, env: { ...process.env } }, async ({ run }) => {
       pid = Number((await run('tail -f /dev/null & echo $!')).output);
-      await run('echo begun; while :; do sleep 0.01; done', { deadlineMs: 3_000 });
+      await withClock(async (pass) => {
+        const endless = run('echo begun; touch begun; while :; do sleep 0.01; done', { deadlineMs: 3_000 });
+        const hasBegun = waitUntil('it has begun', () => existsSync(join(folder, 'begun')));
+        await Promise.all([endless, hasBegun.then(() => pass(3_000))]);
+      });
     }),
   ).catch(String);
   assert.match(String(reason), /until this command ended: echo begun.*it printed:\nbegun/s);

@@ -1,17 +1,64 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sinks, sources, workers } from './traffic.ts';
+import type { Chasqui } from '../../client/client.ts';
+import { withClock } from '../../client/test/with-clock.ts';
+import { Reject, type WorkOptions } from '../../client/worker.ts';
+import { runTraffic } from './traffic.ts';
 
-/** Headroom for the varying send rate and for a busy machine. */
-const margin = 1.5;
+/** A queue without a node. It counts its messages, and delivers a failed one again. */
+class CountingQueue {
+  handled = 0;
+  waiting = 0;
+  mostWaiting = 0;
+  #freeWorkers = 0;
+  #handler = async () => {};
 
-test('demo consumers keep up with demo producers', () => {
-  const queues = sources.filter(({ queue }) => queue !== undefined);
-  assert.is(queues.length, 3);
-  for (const { perSecond, queue } of queues) {
-    const { workMs } = sinks.find(({ name }) => name === queue)!;
-    assert.ok((workers * 1_000) / workMs >= perSecond * margin, queue);
+  async send(): Promise<void> {
+    this.waiting += 1;
+    this.mostWaiting = Math.max(this.mostWaiting, this.waiting);
+    this.#deliver();
   }
-});
+
+  work(handler: () => Promise<void>, { concurrency = 1, signal }: WorkOptions): Promise<unknown> {
+    this.#handler = handler;
+    this.#freeWorkers = concurrency;
+    return new Promise((resolve) => signal!.addEventListener('abort', resolve));
+  }
+
+  #deliver(): void {
+    if (this.#freeWorkers === 0 || this.waiting === 0) return;
+    this.#freeWorkers -= 1;
+    this.waiting -= 1;
+    void this.#handler()
+      .catch((error) => (error instanceof Reject ? undefined : this.send()))
+      .then(() => {
+        this.handled += 1;
+        this.#freeWorkers += 1;
+        this.#deliver();
+      });
+  }
+}
+
+test('demo consumers keep up with demo producers', () =>
+  withClock(async (pass) => {
+    const queues = new Map<string, CountingQueue>();
+    const client = {
+      queue: (name: string) => queues.get(name) ?? queues.set(name, new CountingQueue()).get(name),
+      topic: () => ({ publish: async () => {} }),
+      subscription: () => new CountingQueue(),
+    };
+    const stop = new AbortController();
+    const traffic = runTraffic(client as unknown as Chasqui, stop.signal);
+    const seconds = 180;
+    await pass(seconds * 1_000);
+    stop.abort();
+    assert.is(queues.size, 3);
+    for (const [name, { handled, mostWaiting }] of queues) {
+      const perSecond = handled / seconds;
+      assert.ok(perSecond > 1, `${name}: ${handled} messages were handled`);
+      assert.ok(mostWaiting < 5 * perSecond, `${name}: ${mostWaiting} messages waited, more than five seconds of work`);
+    }
+    await traffic;
+  }));
 
 test.run();

@@ -14,25 +14,20 @@ const order = (n: number) => ({
 });
 
 interface Source {
-  /** The queue that this demo producer sends to. Undefined if it publishes to a topic. */
-  readonly queue?: string;
   readonly perSecond: number;
   readonly send: (client: Chasqui, n: number) => Promise<unknown>;
 }
 
-export const sources: readonly Source[] = [
+const sources: readonly Source[] = [
   {
-    queue: 'demo.orders',
     perSecond: 12,
     send: (client, n) => client.queue('demo.orders').send(n % 50 === 0 ? { ...order(n), delayMs: 60_000 } : order(n)),
   },
   {
-    queue: 'demo.mail',
     perSecond: 3,
     send: (client, n) => client.queue('demo.mail').send({ payload: { to: customers[n % 4]! } }),
   },
   {
-    queue: 'demo.thumbnails',
     perSecond: 18,
     send: (client, n) => client.queue('demo.thumbnails').send({ payload: `picture-${n}.jpeg` }),
   },
@@ -58,7 +53,7 @@ interface Sink {
   readonly isRejectedEach?: number;
 }
 
-export const sinks: readonly Sink[] = [
+const sinks: readonly Sink[] = [
   { kind: 'queue', name: 'demo.orders', workMs: 100, failsEach: 25, isRejectedEach: 60 },
   { kind: 'queue', name: 'demo.mail', workMs: 400 },
   { kind: 'queue', name: 'demo.thumbnails', workMs: 65 },
@@ -104,7 +99,7 @@ async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): P
 }
 
 /** The concurrency of each demo consumer. */
-export const workers = 2;
+const workers = 2;
 
 /** Sends at a rate that rises and falls like real traffic. The average is a quarter above `perSecond`. */
 async function produce(client: Chasqui, { perSecond, send }: Source, signal: AbortSignal): Promise<void> {

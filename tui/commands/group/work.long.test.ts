@@ -4,6 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../../broker/test/rig/process-is-alive.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { withClock } from '../../client/test/with-clock.ts';
 import { spawnChasqui } from '../test/spawn-chasqui.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
 
@@ -87,12 +88,21 @@ test('with concurrency programs run at the same time', () =>
   }));
 
 test('work stops after its idle timeout, with exit code 8 if no message came', () =>
-  withCommands(async (rig) => {
-    await fill(rig, '1', '2', '3');
-    assert.is(await work('--timeout', '3s', '--', 'cat').ended, 0);
-    assert.is((await countsOf(rig)).acked, 3);
-    assert.is(await work('--timeout', '300ms', '--', 'cat').ended, 8);
-  }));
+  withClock((pass) =>
+    withCommands(async (rig) => {
+      const exitCodeWhenIdle = async () => {
+        let exitCode: number | undefined;
+        void rig.run('queue work q --timeout 3s -- true').then((ran) => {
+          exitCode = ran.exitCode;
+        });
+        await waitUntil('all are acked', async () => (await countsOf(rig)).acked === 3);
+        return waitUntil('it has stopped', () => pass(100).then(() => exitCode));
+      };
+      await fill(rig, '1', '2', '3');
+      assert.is(await exitCodeWhenIdle(), 0);
+      assert.is(await exitCodeWhenIdle(), 8);
+    }),
+  ));
 
 /** A program that says that it runs and ends when `go` exists. */
 function waitingProgram(rig: CommandRig): {
@@ -149,17 +159,26 @@ test('a program that cannot be started stops the work at the first message, whic
   }));
 
 test('a lease is extended for as long as its program runs', () =>
-  withCommands(async (rig) => {
-    await fill(rig, '1');
-    const { args, pidFile, go } = waitingProgram(rig);
-    const { ended } = work('--count', '1', '--lease', '1s', ...args);
-    await waitUntil('the program runs', () => existsSync(pidFile));
-    const leaseUntil = async (): Promise<number> => Date.parse((await rig.run('queue consumers q')).rows[0].leaseUntil);
-    const first = await leaseUntil();
-    await waitUntil('two leases have passed', async () => (await leaseUntil()) > first + 2_000);
-    go();
-    assert.is(await ended, 0);
-    assert.is((await countsOf(rig)).acked, 1);
-  }));
+  withClock((pass) =>
+    withCommands(async (rig) => {
+      await fill(rig, '1');
+      const { args, pidFile, go } = waitingProgram(rig);
+      const ended = rig.run(['queue', 'work', 'q', '--count', '1', '--lease', '3s', ...args]);
+      try {
+        await waitUntil('the program runs', () => existsSync(pidFile));
+        const leaseUntil = async (): Promise<number> =>
+          Date.parse((await rig.run('queue consumers q')).rows[0].leaseUntil);
+        for (let seconds = 0; seconds < 7; seconds++) {
+          const before = await leaseUntil();
+          await pass(1_000);
+          await waitUntil('the lease is extended', async () => (await leaseUntil()) > before);
+        }
+      } finally {
+        go();
+      }
+      assert.is((await ended).exitCode, 0);
+      assert.is((await countsOf(rig)).acked, 1);
+    }),
+  ));
 
 test.run();

@@ -1,0 +1,33 @@
+import { mock } from 'node:test';
+import { patienceMs } from '../../../broker/test/rig/wait-until.ts';
+import { nextTurn, unlessAborted } from '../timers.ts';
+
+/** Advances the virtual clock. Callbacks and promises run after each step. */
+export type Pass = (ms: number) => Promise<void>;
+
+const stepMs = 5;
+
+/**
+ * Runs `body` with virtual time in this process: global timers, `Date` and `performance.now()` advance only in `pass`.
+ * Sockets stay real, so no timeout ends while a test waits for them. Create and close clients and nodes inside `body`.
+ */
+export async function withClock(body: (pass: Pass) => Promise<void>): Promise<void> {
+  // `waitUntil` cannot give up while the clock stands still.
+  const stuck = AbortSignal.timeout(patienceMs);
+  const start = Date.now();
+  const steadyStart = Math.ceil(performance.now());
+  mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'Date'], now: start });
+  performance.now = () => steadyStart + (Date.now() - start);
+  const pass: Pass = async (ms) => {
+    for (let leftMs = ms; leftMs > 0; leftMs -= stepMs) {
+      mock.timers.tick(Math.min(stepMs, leftMs));
+      await nextTurn();
+    }
+  };
+  try {
+    await unlessAborted(body(pass), stuck);
+  } finally {
+    Reflect.deleteProperty(performance, 'now');
+    mock.timers.reset();
+  }
+}

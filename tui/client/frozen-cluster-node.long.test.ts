@@ -1,4 +1,5 @@
 import * as assert from 'uvu/assert';
+import { createQueues } from '../../broker/bench/create-queues.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { withCluster } from '../../broker/test/rig/with-cluster.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
@@ -13,7 +14,10 @@ test('while one node is frozen, clients leave it before a try times out, and go 
     const onRetry = (retry: Retry) => retries.push(retry);
     await using client = await connect({ nodes, token: rig.token, timeoutMs: 3_600_000, onRetry });
     const queues = Array.from({ length: 6 }, (_, index) => client.queue(`q${index}`));
-    for (const { name } of queues) await client.queues.create({ name });
+    await createQueues(
+      client,
+      queues.map(({ name }) => name),
+    );
     const loops = queues.map((queue) => queue.receive());
     const round = async () => {
       await Promise.all(queues.map((queue) => queue.send({ payload: 'x' })));

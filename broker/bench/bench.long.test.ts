@@ -1,31 +1,36 @@
 import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { testUnless } from '../test/rig/test-unless.ts';
-import { askTiny } from './ask-tiny.ts';
-import { guards } from './guards.bench.ts';
-import { neighbour } from './neighbour.bench.ts';
 import { receive, send } from './node.bench.ts';
+import type { Scale } from './question.ts';
+import { reportAnswer } from './report.ts';
 
 const test = testUnless(existsSync('/proc/self/schedstat') ? undefined : 'no /proc/PID/task/TID/schedstat here');
 
-test('send: every measurement sends, and the storage writer has its own CPU figure', async () => {
-  const { rows } = await askTiny(send);
-  for (const { work, nodeMicros } of rows) assert.ok(nodeMicros.writer > 0, `${work}: the writer's CPU was read`);
-});
+/** A scale that runs every line of a benchmark, but is far too small for real figures. */
+const tinyScale: Scale = {
+  seconds: 0.05,
+  rounds: 1,
+  peerRounds: 1,
+  queues: 8,
+  partitions: 16,
+  backlog: 3_000,
+  warmUp: 100,
+  note: () => {},
+};
 
-test('receive: one consumer and four take the whole backlog', async () => {
-  await askTiny(receive);
-});
-
-test('neighbour: it is measured beside each kind of work, and disk space is freed after a deletion', async () => {
-  const { findings } = await askTiny(neighbour);
-  assert.is(findings.filter(({ what }) => what.endsWith('p99')).length, 6);
-});
-
-test('guards: nodes with TLS, and with limits and a monitor, do the same work', async () => {
-  const { rows, findings } = await askTiny(guards);
-  assert.is(rows.length, 8);
-  assert.is(findings.length, 7);
-});
+for (const question of [send, receive]) {
+  test(`the benchmark ${question.name} reports rates and CPU times of a durable node`, async () => {
+    const answer = await question.answer(tinyScale);
+    assert.ok(answer.rows.length > 0);
+    for (const { work, perSecond, clientMicros, nodeMicros } of answer.rows) {
+      const figures = [perSecond, clientMicros, nodeMicros.main, nodeMicros.writer];
+      assert.ok(Math.min(...figures) > 0, `${work}: ${figures}`);
+    }
+    for (const { what, value } of answer.findings) assert.ok(Number.isFinite(value), `${what}: ${value}`);
+    assert.is(answer.durability.synchronous, 'FULL');
+    assert.match(reportAnswer(question.name, answer), answer.findings[0]!.what);
+  });
+}
 
 test.run();

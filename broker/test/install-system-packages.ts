@@ -23,10 +23,10 @@ interface SystemPackage {
 const powerTests = /power.*\.long\.test\.ts$/;
 const zookeeperTests =
   /zookeeper|cluster|failover|upgrade|overview|replace-key|integration\/results|rolling|forwarded|forgotten|refused-starts/;
-const mariadbTests = /(?:mariadb|database|cluster-faults|bench\/stores)[^/]*\.test\.ts$/;
+const mariadbTests = /(?:mariadb|database|cluster-faults)[^/]*\.test\.ts$/;
 const mysqlTests = /(?:dialects\/mysql|integration\/databases)[^/]*\.test\.ts$/;
 const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
-const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults|bench\/stores)[^/]*\.test\.ts$/;
+const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults)[^/]*\.test\.ts$/;
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 const nodeRedFolder = '/opt/chasqui-test/node-red';
@@ -94,12 +94,6 @@ export const systemPackages: readonly SystemPackage[] = [
     brings: { command: 'mosquitto_pub' },
     neededBy: /(?:mosquitto-clients|mqtt\/snippets)[^/]*\.test\.ts$/,
     why: 'its commands are MQTT clients of a node',
-  },
-  {
-    package: 'mosquitto',
-    brings: { file: '/usr/sbin/mosquitto' },
-    neededBy: /bench\/(?:mosquitto|peers)\.long\.test\.ts$/,
-    why: 'the MQTT benchmark compares a node with it',
   },
   {
     package: 'python3-paho-mqtt',

@@ -1,0 +1,32 @@
+import { Webhook } from 'standardwebhooks';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { requestHeaders } from './request-headers.ts';
+import { secret } from './test/with-target.ts';
+
+type Given = Parameters<typeof requestHeaders>;
+
+const payload = Buffer.from('hello');
+
+function headersOf({ cluster = 'aaaaaaaa', group = 1, id = '3-7', attempt = 1 }) {
+  const record = { id: group, kind: 'subscription', name: 's', options: { webhook: { secret } } };
+  const delivery = { id, attempt, contentType: 'text/plain', key: '', headers: [], payload };
+  return requestHeaders(record as Given[0], delivery as unknown as Given[1], { cluster, now: Date.now() });
+}
+
+test('a retry keeps its webhook id, and another message, subscription or cluster has its own', () => {
+  const idOf = (changes: Parameters<typeof headersOf>[0]) => headersOf(changes)['webhook-id'];
+  assert.is(idOf({ attempt: 2 }), idOf({}));
+  assert.is(new Set([{}, { id: '3-8' }, { group: 2 }, { cluster: 'bbbbbbbb' }].map(idOf)).size, 4);
+});
+
+test('the signature fits only its own body and id', () => {
+  const headers = headersOf({});
+  const verify = (body: Buffer | string, changes = {}) =>
+    new Webhook(secret).verify(body, { ...headers, ...changes }, { jsonParse: false });
+  verify(payload);
+  assert.throws(() => verify('other'));
+  assert.throws(() => verify(payload, { 'webhook-id': 'other' }));
+});
+
+test.run();

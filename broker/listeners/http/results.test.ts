@@ -139,6 +139,14 @@ test('a nack does not end the wait, and a deleted queue still tells the result',
     assert.is((await queue.end(id)).result, 2);
   }));
 
+test('the result of a deleted private queue stays hidden from other users', () =>
+  withJobs(async (queue) => {
+    const id = await queue.send();
+    await queue.ack({ result: 'secret' });
+    await queue.ann('DELETE', jobs);
+    assert.is((await queue.end(id, await queue.edge.as('eve'))).code, 'message_not_found');
+  }));
+
 test('a result outlives its pruned message, and is gone when its ack leaves the history', () =>
   withJobs(async (queue) => {
     const id = await queue.send();

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ export class Laboratory {
    * Returns the compiler's errors. A mutant that uses a stale name would crash, and look killed. One compiler run checks all
    * mutants that do not overlap.
    */
-  typeErrors(mutants: readonly Mutant[]): string {
+  async typeErrors(mutants: readonly Mutant[]): Promise<string> {
     const mutated = new Map(this.#sources);
     const overlapping: Mutant[] = [];
     for (const mutant of mutants) {
@@ -49,32 +49,41 @@ export class Laboratory {
     }
     for (const [path, text] of mutated) writeFileSync(join(this.#folder, path), text);
     const options = ['--noEmit', '--noUnusedLocals', 'false', '--noUnusedParameters', 'false'];
-    const { status, output } = this.#node(['node_modules/typescript/bin/tsc', ...options]);
+    const { status, output } = await this.#node(['node_modules/typescript/bin/tsc', ...options]);
     if (status !== 0) return `The compiler refuses the mutants:\n${output}`;
     return overlapping.length === 0 ? '' : this.typeErrors(overlapping);
   }
 
-  /** Runs the killer against the mutant. Resolves with undefined if the mutant survives. */
-  async kill(mutant: Mutant): Promise<Kill | undefined> {
+  /** Runs the killer against the mutant. A simulator tries `lastSeed` first. Resolves with undefined if it survives. */
+  async kill(mutant: Mutant, lastSeed?: number): Promise<Kill | undefined> {
     const { path, text } = applyMutant(mutant, this.#sources);
     const compiled = join(this.#folder, 'dist', path.replace(/\.ts$/, '.js'));
     const original = readFileSync(compiled);
     writeFileSync(compiled, stripTypeScriptTypes(text).replace(/('\.\.?\/[^']+)\.ts'/g, "$1.js'"));
     try {
-      return await this.run(mutant.killer);
+      const again = lastSeed === undefined ? undefined : await this.run(mutant.killer, lastSeed);
+      return again ?? (await this.run(mutant.killer));
     } finally {
       writeFileSync(compiled, original);
     }
   }
 
-  async run(killer: Killer): Promise<Kill | undefined> {
-    return 'test' in killer ? this.#test(killer.test) : this.#simulate(killer);
+  /** With `seed`, a simulator runs only that seed. */
+  async run(killer: Killer, seed?: number): Promise<Kill | undefined> {
+    if ('test' in killer) return this.#test(killer.test);
+    return seed === undefined ? this.#simulate(killer, 1) : this.#simulate({ ...killer, seeds: 1 }, seed);
   }
 
-  #simulate({ simulator, profile, seeds = simulators[simulator].seeds }: SimulatorRun): Kill | undefined {
-    const options = ['--seeds', `${seeds}`, '--until-anomaly', ...(profile ? ['--profile', profile] : [])];
+  async #simulate(run: SimulatorRun, from: number): Promise<Kill | undefined> {
+    const { simulator, profile, seeds = simulators[simulator].seeds } = run;
+    const options = ['--from', `${from}`, '--seeds', `${seeds}`, '--until-anomaly'];
+    if (profile) options.push('--profile', profile);
     // The heap limit ends a mutant that allocates in an endless loop.
-    const { status, output } = this.#node(['--max-old-space-size=1024', ...simulators[simulator].command, ...options]);
+    const { status, output } = await this.#node([
+      '--max-old-space-size=1024',
+      ...simulators[simulator].command,
+      ...options,
+    ]);
     const found = /^seed (\d+): .*/m.exec(output);
     if (found) return { detail: `${simulator}, ${found[0]}`, seed: Number(found[1]) };
     if (status === 0) return undefined;
@@ -98,14 +107,13 @@ export class Laboratory {
     return undefined;
   }
 
-  #node(args: readonly string[]): { readonly status: number | null; readonly output: string } {
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, {
-      cwd: this.#folder,
-      env: { ...process.env, NODE_COMPILE_CACHE: this.#compileCache },
-      encoding: 'utf8',
-      timeout: limitMs,
-      killSignal: 'SIGKILL',
+  #node(args: readonly string[]): Promise<{ readonly status: number | null; readonly output: string }> {
+    const env = { ...process.env, NODE_COMPILE_CACHE: this.#compileCache };
+    const options = { cwd: this.#folder, env, timeout: limitMs, killSignal: 'SIGKILL' } as const;
+    return new Promise((resolve) => {
+      const child = execFile(process.execPath, args, options, (_error, stdout, stderr) =>
+        resolve({ status: child.exitCode, output: stdout + stderr }),
+      );
     });
-    return { status, output: stdout + stderr };
   }
 }

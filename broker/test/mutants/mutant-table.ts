@@ -1,3 +1,4 @@
+import { featureMutants } from './feature-mutants.ts';
 import type { Mutant } from './mutant.ts';
 
 /** The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees can fail. */
@@ -266,4 +267,5 @@ export const mutants: readonly Mutant[] = [
     replace: 'return live !== undefined && storageId.length > 0 && !live.isDraining && !live.isSuspected;',
     killer: { simulator: 'replicas' },
   },
+  ...featureMutants,
 ];

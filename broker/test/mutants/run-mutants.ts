@@ -1,8 +1,10 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { Laboratory } from './laboratory.ts';
-import type { Killer, Mutant } from './mutant.ts';
+import type { Mutant } from './mutant.ts';
 
 const { only = [''], table } = new Command('npm run mutants --')
   .description('Puts one bug after another into a copy of the broker. Fails unless a simulator or test detects each.')
@@ -17,44 +19,76 @@ const { mutants }: { mutants: readonly Mutant[] } = await (table === undefined
   : import(pathToFileURL(table).href));
 const chosen = mutants.filter(({ name }) => only.some((text) => name.includes(text)));
 
+const copiesMax = 4;
+const seedsFile = 'broker/test/mutants/killing-seeds.json';
+/** The simulator seed that last killed each mutant, by the mutant's name. */
+const seeds: Record<string, number | undefined> = JSON.parse(readFileSync(seedsFile, 'utf8'));
+
 function fail(message: string): void {
   console.log(message);
   process.exitCode = 1;
 }
 
-/** Returns the killer of each killed mutant. A simulator's `seeds` end at the seed that killed. */
-async function killAll(laboratory: Laboratory): Promise<Killer[]> {
-  const killers: Killer[] = [];
-  for (const mutant of chosen) {
-    const kill = await laboratory.kill(mutant).catch((error: Error) => error);
+/** Gives each item to the next laboratory that is free. */
+async function shareOut<T>(
+  laboratories: readonly Laboratory[],
+  items: Iterable<T>,
+  work: (item: T, laboratory: Laboratory) => Promise<void>,
+): Promise<void> {
+  const waiting = [...items].values();
+  const workOff = async (laboratory: Laboratory) => {
+    for (const item of waiting) await work(item, laboratory).catch((error: Error) => fail(error.message));
+  };
+  await Promise.all(laboratories.map(workOff));
+}
+
+/** Returns the killed mutants, and updates their `seeds`. */
+async function killAll(laboratories: readonly Laboratory[]): Promise<Mutant[]> {
+  const killed: Mutant[] = [];
+  await shareOut(laboratories, chosen, async (mutant, laboratory) => {
+    const kill = await laboratory.kill(mutant, seeds[mutant.name]).catch((error: Error) => error);
     if (kill instanceof Error) fail(`INVALID   ${mutant.name}\n          ${kill.message}`);
     else if (kill === undefined) fail(`SURVIVED  ${mutant.name}`);
     else {
       console.log(`killed    ${mutant.name}\n          ${kill.detail.slice(0, 160)}`);
-      killers.push(kill.seed === undefined ? mutant.killer : { ...mutant.killer, seeds: kill.seed });
+      killed.push(mutant);
+      seeds[mutant.name] = kill.seed;
     }
-  }
-  return killers;
+  });
+  return killed;
 }
 
-/** A kill proves nothing unless the same check passes without the mutant. */
-async function checkUnmutated(laboratory: Laboratory, killers: readonly Killer[]): Promise<void> {
-  const nameOf = (killer: Killer) => ('test' in killer ? killer.test : `${killer.simulator} ${killer.profile}`);
-  const seedsOf = (killer: Killer) => ('test' in killer ? 0 : (killer.seeds ?? 0));
-  for (const group of Map.groupBy(killers, nameOf).values()) {
-    const [longest] = group.toSorted((a, b) => seedsOf(b) - seedsOf(a));
-    const kill = await laboratory.run(longest!);
+/** A kill proves nothing unless the same test or seed passes without the mutant. */
+async function checkUnmutated(laboratories: readonly Laboratory[], killed: readonly Mutant[]): Promise<void> {
+  const distinct = new Map(killed.map((mutant) => [JSON.stringify([mutant.killer, seeds[mutant.name]]), mutant]));
+  await shareOut(laboratories, distinct.values(), async ({ name, killer }, laboratory) => {
+    const kill = await laboratory.run(killer, seeds[name]);
     if (kill !== undefined) fail(`FAILS WITHOUT A MUTANT  ${kill.detail}`);
-  }
+  });
 }
 
-async function runMutants(laboratory: Laboratory): Promise<void> {
-  const typeErrors = laboratory.typeErrors(chosen);
+function recordSeeds(): void {
+  const text = `${JSON.stringify(Object.fromEntries(mutants.map(({ name }) => [name, seeds[name]])), null, 2)}\n`;
+  if (table !== undefined || text === readFileSync(seedsFile, 'utf8')) return;
+  writeFileSync(seedsFile, text);
+  console.log(`Updated ${seedsFile}. Commit it, so that the next run need not search for these seeds.`);
+}
+
+async function runMutants(laboratories: readonly Laboratory[]): Promise<void> {
+  const typeErrors = await laboratories[0]!.typeErrors(chosen);
   if (typeErrors !== '') return fail(typeErrors);
-  const killers = await killAll(laboratory);
-  await checkUnmutated(laboratory, killers);
-  console.log(`${killers.length} of ${chosen.length} mutants killed`);
+  const killed = await killAll(laboratories);
+  recordSeeds();
+  await checkUnmutated(laboratories, killed);
+  console.log(`${killed.length} of ${chosen.length} mutants killed`);
+}
+
+/** Makes one copy of the repository for each core, because a copy holds one mutant at a time. */
+function runInCopies(laboratories: readonly Laboratory[]): Promise<void> {
+  if (laboratories.length >= Math.min(availableParallelism(), chosen.length, copiesMax))
+    return runMutants(laboratories);
+  return withRepositoryCopy((folder) => runInCopies([...laboratories, new Laboratory(folder)]));
 }
 
 if (chosen.length === 0) fail('No mutant matches.');
-else await withRepositoryCopy((folder) => runMutants(new Laboratory(folder)));
+else await runInCopies([]);

@@ -1,5 +1,6 @@
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 /** The minimum time between two searches for expired messages. */
 const sweepMs = 1_000;
@@ -11,7 +12,8 @@ const heldMs = 64;
  * individually, and the others are found at the head of their queue. A leased message expires only if it is requeued.
  * After a clock jump or leader change, a message behind one with a later timestamp expires late, but never early.
  */
-export class Expiry {
+export class Expiry implements PartitionPart {
+  readonly isBackground = true;
   readonly #leader: LeaderState;
   #sweptAt = Number.NEGATIVE_INFINITY;
   /** Queues and subscriptions that may have more messages whose own time to live is over. */
@@ -23,7 +25,6 @@ export class Expiry {
     this.#leader = leader;
   }
 
-  /** When messages must next be checked for expiry, in ms since 1970. */
   get next(): number {
     return Math.min(this.#nextSlice, this.#nextSweep);
   }
@@ -37,7 +38,6 @@ export class Expiry {
     this.#nextSlice += byMs;
   }
 
-  /** Schedules message expiry checks for all non-empty queues and subscriptions, when this node becomes leader. */
   restore(): void {
     for (const group of this.#leader.fold.groups.values()) {
       if (group.live > 0) this.changed(group);
@@ -57,7 +57,7 @@ export class Expiry {
     if (expiresAt > 0) this.#leader.sweepBy(expiresAt);
   }
 
-  sweep(): void {
+  tick(): void {
     const { now } = this.#leader;
     if (now >= this.#nextSweep) this.#findExpired();
     else if (now < this.#nextSlice) return;

@@ -4,6 +4,7 @@ import { messageSize } from '../group/group-fold.ts';
 import { orderFieldsOf } from '../group/indexed-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 /** The pause before a subscription's backfill is retried after a failed write. */
 const retryMs = 1_000;
@@ -14,7 +15,7 @@ const retryMs = 1_000;
  * subscription during the backfill. The last entry covers the log up to itself, so no message is missed or counted
  * twice.
  */
-export class Filling {
+export class Filling implements PartitionPart {
   readonly #leader: LeaderState;
   /** Subscriptions for which a batch of backfilled messages is being read or waits to be committed. */
   readonly #busy = new Set<number>();
@@ -29,6 +30,14 @@ export class Filling {
   restore(): void {
     this.next = Number.POSITIVE_INFINITY;
     for (const group of this.#leader.fold.filling) this.resume(group.id);
+  }
+
+  tick(): void {
+    if (this.#leader.now >= this.next) this.restore();
+  }
+
+  clockSet(byMs: number): void {
+    this.next += byMs;
   }
 
   /** Reads the next batch of old messages for a subscription's backfill, unless one is under way. */

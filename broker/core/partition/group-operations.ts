@@ -4,6 +4,7 @@ import type { EndingMessage, GroupDispatcher } from '../dispatch/group-dispatche
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 import type { Seeking } from './seeking.ts';
 import { settledEntry } from './settle-entries.ts';
 
@@ -15,13 +16,17 @@ type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>;
  * deliveries and other operations wait, so the entry is still true when it is applied. Large operations run in batches,
  * one per commit.
  */
-export class GroupOperations {
+export class GroupOperations implements PartitionPart {
   readonly #leader: LeaderState;
   readonly #seeking: Seeking;
 
   constructor(leader: LeaderState, seeking: Seeking) {
     this.#leader = leader;
     this.#seeking = seeking;
+  }
+
+  stepDown(): void {
+    this.#seeking.answerUnfinished();
   }
 
   /**

@@ -2,6 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 /** The most leases in one log entry when a leader passes its leases to its successor. */
 const sliceMax = 1_000;
@@ -12,15 +13,27 @@ const handOverMs = 10_000;
  * Keeps leases alive across a planned leader change, so that nothing is redelivered. The old leader writes its leases
  * to the log and grants no more. The new leader adopts them with their tokens and deadlines.
  */
-export class HandOver {
+export class HandOver implements PartitionPart {
   readonly #leader: LeaderState;
+  readonly #resumeDelivery: () => void;
   /** Queues and subscriptions whose leases were logged for the next leader. */
   readonly #left = new Set<number>();
   /** When the planned leader change times out, in ms since 1970. */
   next = Number.POSITIVE_INFINITY;
 
-  constructor(leader: LeaderState) {
+  constructor(leader: LeaderState, resumeDelivery: () => void) {
     this.#leader = leader;
+    this.#resumeDelivery = resumeDelivery;
+  }
+
+  tick(): void {
+    if (this.#leader.now < this.next) return;
+    this.#cancel();
+    this.#resumeDelivery();
+  }
+
+  clockSet(byMs: number): void {
+    this.next += byMs;
   }
 
   /**
@@ -53,14 +66,14 @@ export class HandOver {
       last,
       () => this.#leader.done(id, count),
       (code) => {
-        this.cancel();
+        this.#cancel();
         this.#leader.refuse(id, code);
       },
     );
   }
 
-  /** Cancels a planned leader change and resumes delivery. Voids the logged leases, which would become outdated. */
-  cancel(): void {
+  /** Cancels a planned leader change. Withdraws the logged leases, because they would become outdated. */
+  #cancel(): void {
     this.#leader.isHandingOver = false;
     this.next = Number.POSITIVE_INFINITY;
     for (const group of this.#left) if (this.#leader.liveGroup(group)) this.#append(group, []);
@@ -69,7 +82,7 @@ export class HandOver {
   }
 
   /** Adopts the previous leader's leases, unless they have ended since. */
-  adopt(): void {
+  restore(): void {
     for (const group of this.#leader.fold.leasing) {
       for (const state of group.adopted) {
         const stored = stateOf(state as Lease); // No field is missing, because protobuf decodes an absent one as 0 or ''.

@@ -3,6 +3,7 @@ import type { Inbox, IncomingMessage } from '../session/inbox.ts';
 import { incomingOf } from '../session/inboxes.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { ChangedInbox, InputOf, PublishOutcome } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 /** The timeout of the long poll with which a node learns that MQTT sessions have new messages. */
 const pollMs = 5_000;
@@ -20,7 +21,7 @@ interface Uncommitted {
  * Serves persistent MQTT sessions on a partition's leader: logs their acks and packet ids, detects repeated QoS 2
  * publishes, and tells nodes which sessions have new messages.
  */
-export class InboxOperations {
+export class InboxOperations implements PartitionPart {
   readonly #leader: LeaderState;
   readonly #uncommitted = new Map<number, Uncommitted>();
   /** The open long polls for new messages of MQTT sessions, oldest first. Each node has one. */
@@ -114,7 +115,7 @@ export class InboxOperations {
   }
 
   /** Answers the nodes' long polls if MQTT sessions have new messages, or if the polls have timed out. */
-  answerPolls(): void {
+  tick(): void {
     while (this.#polls.length > 0 && (this.#hasNews || this.next <= this.#leader.now)) {
       const { id, from } = this.#polls.shift()!;
       this.#answer(id, from);

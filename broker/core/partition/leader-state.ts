@@ -272,18 +272,6 @@ export class LeaderState implements DispatchHost {
     );
   }
 
-  /** Shifts the deadlines of leases and waiting consumers after a clock jump, so that they keep their length. */
-  clockSet(byMs: number): void {
-    this.rateLimits.clockSet(byMs, this.now);
-    const running = this.leaseDeadlines.takeAll();
-    for (const { leases } of this.dispatchers.values()) for (const lease of leases.values()) lease.deadline += byMs;
-    for (const lease of running) this.leaseDeadlines.add(lease, lease.deadline);
-    for (const waiter of this.waiterDeadlines.takeAll()) {
-      waiter.deadline += byMs;
-      this.waiterDeadlines.add(waiter, waiter.deadline);
-    }
-  }
-
   #removeLeases(leases: readonly Lease[]): void {
     for (const lease of leases) {
       const dispatcher = this.dispatchers.get(lease.group);

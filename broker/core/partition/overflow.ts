@@ -7,6 +7,7 @@ import type { LeaderState } from './leader-state.ts';
 import type { LimitedGroup } from './limited-groups.ts';
 import type { Amount } from './oldest-first.ts';
 import type { InputOf, PublishMessage, Refused } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
 /** The most messages read at a time to find the oldest ones of a full queue or subscription. */
@@ -25,12 +26,17 @@ interface Reading {
  * Keeps drop-oldest queues and subscriptions within their size limits. A publish and the drops that it causes are
  * stored together. If the oldest messages must be read first, the publish waits.
  */
-export class Overflow {
+export class Overflow implements PartitionPart {
   readonly #leader: LeaderState;
   readonly #readings = new Map<number, Reading>();
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
+  }
+
+  restore(): void {
+    this.#leader.limited.restore();
+    this.enforce();
   }
 
   /** Whether the old messages that this publish would push out of full queues are loaded. If not, starts the read. */

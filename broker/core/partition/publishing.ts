@@ -12,6 +12,7 @@ import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
 import type { InputOf, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 import { RequestOrder } from './request-order.ts';
 
 /** The refusal of a whole publish because of one of its queues or topics. */
@@ -50,7 +51,7 @@ const isNew: SequenceVerdict = { kind: 'new' };
 const storageRetryMs = 1_000;
 
 /** Handles publish requests: detects duplicates, checks limits, appends, and answers for each message after the commit. */
-export class Publishing {
+export class Publishing implements PartitionPart {
   readonly #leader: LeaderState;
   readonly #overflow: Overflow;
   readonly #inboxes: InboxOperations;
@@ -90,7 +91,10 @@ export class Publishing {
 
   clockSet(byMs: number): void {
     if (this.#storageRefusal !== undefined) this.#storageRefusal.until += byMs;
-    this.order.clockSet(byMs);
+  }
+
+  stepDown(): void {
+    this.order.refuseAll();
   }
 
   storageWorks(): void {

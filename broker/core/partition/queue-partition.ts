@@ -15,6 +15,7 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import { ScheduleRuns } from '../schedule/schedule-runs.ts';
 import { Activity } from './activity.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
+import { DueMessages } from './due-messages.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
 import { GroupOperations } from './group-operations.ts';
@@ -23,15 +24,40 @@ import { InboxOperations } from './inbox-operations.ts';
 import { LeaderState, type PartitionSizes } from './leader-state.ts';
 import { Overflow } from './overflow.ts';
 import type { InputOf, PartitionEffect, PartitionInput } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 import { Publishing } from './publishing.ts';
 import { Receiving } from './receiving.ts';
-import { Schedule } from './schedule.ts';
 import { Seeking } from './seeking.ts';
-import { endLeases, expireLeases, settle } from './settling.ts';
+import { endLeases, LeaseExpiry, settle } from './settling.ts';
 import { TopicOperations } from './topic-operations.ts';
 
 /** Counts of dead-lettered, expired and dropped messages. Excludes purges, seeks and deletions of whole queues. */
 export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
+
+/** Creates the parts of a partition's leader. They act in the order of the result. */
+function createParts(leader: LeaderState, resumeDelivery: () => void) {
+  const overflow = new Overflow(leader);
+  const inboxes = new InboxOperations(leader);
+  const publishing = new Publishing(leader, overflow, inboxes);
+  const seeking = new Seeking(leader);
+  return {
+    leaseExpiry: new LeaseExpiry(leader),
+    expiry: new Expiry(leader),
+    dueMessages: new DueMessages(leader),
+    publishing,
+    runs: new ScheduleRuns(leader, overflow, publishing),
+    receiving: new Receiving(leader),
+    requestOrder: publishing.order,
+    operations: new GroupOperations(leader, seeking),
+    inboxes,
+    topics: new TopicOperations(leader),
+    filling: new Filling(leader),
+    seeking,
+    handOver: new HandOver(leader, resumeDelivery),
+    // After `handOver`: a new leader must adopt the leases first, because overflow does not drop leased messages.
+    overflow,
+  };
+}
 
 /**
  * The leader of one data partition, as a state machine without I/O: each step takes an input and the time, and returns
@@ -47,36 +73,18 @@ export class QueuePartition {
   };
   readonly activity = new Activity();
   readonly #leader: LeaderState;
-  readonly #overflow: Overflow;
-  readonly #publishing: Publishing;
-  readonly #inboxes: InboxOperations;
-  readonly #receiving: Receiving;
-  readonly #handOver: HandOver;
-  readonly #operations: GroupOperations;
-  readonly #topics: TopicOperations;
-  readonly #filling: Filling;
-  readonly #seeking: Seeking;
-  readonly #schedule: Schedule;
-  readonly #runs: ScheduleRuns;
-  readonly #expiry: Expiry;
+  readonly #parts: ReturnType<typeof createParts>;
+  readonly #allParts: readonly PartitionPart[];
+  readonly #backgroundParts: readonly PartitionPart[];
   /** Ids of the queues and subscriptions that live message feeds watch. `addresses` stands for all topics. */
   readonly #watched = new Set<number | 'addresses'>();
 
   /** Creates a partition's leader. `log` must already contain everything that earlier leaders committed. */
   constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
     this.#leader = new LeaderState(log, { deadMax: limits.deadMax, sliceMax: limits.sliceMax, ...sizes });
-    this.#overflow = new Overflow(this.#leader);
-    this.#inboxes = new InboxOperations(this.#leader);
-    this.#publishing = new Publishing(this.#leader, this.#overflow, this.#inboxes);
-    this.#receiving = new Receiving(this.#leader);
-    this.#seeking = new Seeking(this.#leader);
-    this.#handOver = new HandOver(this.#leader);
-    this.#operations = new GroupOperations(this.#leader, this.#seeking);
-    this.#topics = new TopicOperations(this.#leader);
-    this.#filling = new Filling(this.#leader);
-    this.#schedule = new Schedule(this.#leader);
-    this.#runs = new ScheduleRuns(this.#leader, this.#overflow, this.#publishing);
-    this.#expiry = new Expiry(this.#leader);
+    this.#parts = createParts(this.#leader, () => this.#continue());
+    this.#allParts = Object.values<PartitionPart & object>(this.#parts);
+    this.#backgroundParts = this.#allParts.filter((part) => part.isBackground);
   }
 
   get log(): PartitionLog<GroupFold> {
@@ -103,44 +111,26 @@ export class QueuePartition {
 
   /** When the partition's next timer is due, so that it needs a `tick` input, in ms since 1970. */
   get nextDeadline(): number {
-    const { leaseDeadlines, waiterDeadlines } = this.#leader;
-    // With no budget left, the next commit continues the background work.
-    const nextSlice =
-      this.#leader.sliceBudget > 0
-        ? Math.min(leaseDeadlines.next, this.#schedule.next, this.#expiry.next)
-        : Number.POSITIVE_INFINITY;
-    return Math.min(
-      nextSlice,
-      waiterDeadlines.next,
-      this.#leader.rateLimits.waiting.next,
-      this.#topics.next,
-      this.#inboxes.next,
-      this.#filling.next,
-      this.#seeking.next,
-      this.#handOver.next,
-      this.#publishing.order.next,
-    );
+    // Background work spends `sliceBudget`, and gets it back when its entries commit. Without budget, a tick could do
+    // none of that work, and an overdue timer would fire again and again. So those timers wait for the commit.
+    const hasBudget = this.#leader.sliceBudget > 0;
+    let next = Number.POSITIVE_INFINITY;
+    for (const part of this.#allParts) if (hasBudget || !part.isBackground) next = Math.min(next, part.next ?? next);
+    return next;
   }
 
   /** Starts serving. Call this once the first entry of the leader epoch is committed. */
   becomeLeader(now: number): PartitionEffect[] {
     this.#leader.now = now;
     this.activity.begin(this.#leader.now, this.totals);
-    this.#handOver.adopt();
-    this.#schedule.restore();
-    this.#expiry.restore();
-    this.#publishing.restore();
-    this.#leader.limited.restore();
-    this.#filling.restore();
-    this.#seeking.restore();
-    this.#overflow.enforce();
+    for (const part of this.#allParts) part.restore?.();
     return this.#leader.takeEffects();
   }
 
   step(input: PartitionInput, now: number): PartitionEffect[] {
     this.#leader.now = now;
     this.#handle(input);
-    if (!this.#leader.limited.isEmpty) this.#overflow.enforce();
+    if (!this.#leader.limited.isEmpty) this.#parts.overflow.enforce();
     return this.#leader.takeEffects();
   }
 
@@ -153,10 +143,7 @@ export class QueuePartition {
     const undecided = this.#leader.pending.stepDown(this.#leader.leaderEpoch);
     const deferred = Object.values(this.#leader.deferred).flatMap((inputs): { id: number }[] => inputs.splice(0));
     for (const { id } of deferred) this.#leader.refuse(id, 'partition_unavailable');
-    this.#publishing.order.stepDown();
-    this.#receiving.stepDown();
-    this.#seeking.stepDown();
-    this.#inboxes.stepDown();
+    for (const part of this.#allParts) part.stepDown?.();
     // Reads are dropped, because nobody would take their results.
     return [...undecided, ...this.#leader.takeEffects().filter(({ type }) => type === 'reply')];
   }
@@ -171,38 +158,41 @@ export class QueuePartition {
   }
 
   readonly #handlers: { readonly [T in PartitionInput['type']]: (input: InputOf<T>) => void } = {
-    publish: (input) => this.#publishing.publish(input),
-    receive: (input) => this.#receiving.receive(input),
-    cancelReceive: (input) => this.#receiving.cancel(input),
-    settle: (input) => settle(this.#leader, input, this.#publishing.isDiskFull),
+    publish: (input) => this.#parts.publishing.publish(input),
+    receive: (input) => this.#parts.receiving.receive(input),
+    cancelReceive: (input) => this.#parts.receiving.cancel(input),
+    settle: (input) => settle(this.#leader, input, this.#parts.publishing.isDiskFull),
     endLeases: (input) => endLeases(this.#leader, input),
-    handOver: (input) => this.#handOver.begin(input),
-    applyDefinitions: (input) => applyDefinitions(this.#leader, this.#runs, input),
-    runSchedule: (input) => this.#runs.run(input),
+    handOver: (input) => this.#parts.handOver.begin(input),
+    applyDefinitions: (input) => applyDefinitions(this.#leader, this.#parts.runs, input),
+    runSchedule: (input) => this.#parts.runs.run(input),
     seal: (input) => (this.#leader.fold.topics.has(input.group) ? sealTopic : sealQueue)(this.#leader, input),
-    purgeTopic: (input) => this.#topics.purge(input),
-    purge: (input) => this.#operations.operate(input),
-    redrive: (input) => this.#operations.operate(input),
-    deleteMessage: (input) => this.#operations.operate(input),
-    seek: (input) => this.#operations.operate(input),
-    changeInboxes: (input) => this.#inboxes.change(input),
-    pollInboxes: (input) => this.#inboxes.poll(input),
+    purgeTopic: (input) => this.#parts.topics.purge(input),
+    purge: (input) => this.#parts.operations.operate(input),
+    redrive: (input) => this.#parts.operations.operate(input),
+    deleteMessage: (input) => this.#parts.operations.operate(input),
+    seek: (input) => this.#parts.operations.operate(input),
+    changeInboxes: (input) => this.#parts.inboxes.change(input),
+    pollInboxes: (input) => this.#parts.inboxes.poll(input),
     scanned: (input) => this.#read(input),
     rowsRead: (input) => this.#read(input),
-    logRead: (input) => (this.#leader.seeking.has(input.group) ? this.#seeking : this.#filling).logRead(input),
+    logRead: (input) =>
+      (this.#leader.seeking.has(input.group) ? this.#parts.seeking : this.#parts.filling).logRead(input),
     committed: ({ end }) => this.#advance(end),
     notStored: ({ from, code }) => this.#notStored(from, code),
     trim: ({ below }) => this.#leader.append({ trimmed: { below } }),
     watch: ({ what, on }) => (on ? this.#watched.add(what) : this.#watched.delete(what)),
-    tick: () => this.#tick(),
+    tick: () => {
+      for (const part of this.#allParts) part.tick?.();
+    },
     clockSet: ({ byMs }) => this.#clockSet(byMs),
     room: ({ freeBytes }) => {
-      this.#publishing.isDiskFull = lacksDiskSpace(freeBytes);
-      if (this.#publishing.isDiskFull) this.activity.diskFullSince ??= this.#leader.now;
+      this.#parts.publishing.isDiskFull = lacksDiskSpace(freeBytes);
+      if (this.#parts.publishing.isDiskFull) this.activity.diskFullSince ??= this.#leader.now;
       else this.activity.diskFullSince = undefined;
     },
     replicas: ({ areEnough }) => {
-      this.#publishing.lacksReplicas = !areEnough;
+      this.#parts.publishing.lacksReplicas = !areEnough;
       if (areEnough) this.activity.lacksCopiesSince = undefined;
       else this.activity.lacksCopiesSince ??= this.#leader.now;
     },
@@ -219,12 +209,12 @@ export class QueuePartition {
   #read(input: InputOf<'scanned' | 'rowsRead'>): void {
     const isScan = input.type === 'scanned';
     if (input.reader === 'seek') {
-      if (input.type === 'scanned') this.#seeking.scanned(input);
+      if (input.type === 'scanned') this.#parts.seeking.scanned(input);
       return;
     }
     if (input.reader === 'overflow') {
-      if (isScan) this.#overflow.scanned(input);
-      else this.#overflow.rowsRead(input);
+      if (isScan) this.#parts.overflow.scanned(input);
+      else this.#parts.overflow.rowsRead(input);
       this.#retry('publishes');
       return;
     }
@@ -234,13 +224,13 @@ export class QueuePartition {
   }
 
   #advance(end: number): void {
-    this.#publishing.storageWorks();
+    this.#parts.publishing.storageWorks();
     this.#leader.log.advance(end, (offset, entry) => this.#committed(offset, entry));
     if (!this.#leader.limited.isEmpty) this.#leader.limited.committed();
     this.#leader.pending.commit(this.#leader.log.highWatermark);
-    this.#inboxes.answerPolls();
+    this.#parts.inboxes.tick(); // Answers the long polls that this commit has news for.
     this.#continue();
-    this.#runBackgroundSlice();
+    for (const part of this.#backgroundParts) part.tick?.();
   }
 
   #committed(offset: number, entry: IEntry): void {
@@ -270,15 +260,15 @@ export class QueuePartition {
     this.totals.in.add(1, this.#leader.now);
     if (address) {
       this.activity.of(stream ?? 0).in.add(1, this.#leader.now);
-      this.#inboxes.committed(offset);
+      this.#parts.inboxes.committed(offset);
       this.totals.sessionDrops += this.#leader.fold.inboxes.displaced;
     }
     for (const group of this.#leader.fold.reached) {
       const { id } = group;
       this.activity.of(id).in.add(1, this.#leader.now);
-      if (dueAt) this.#schedule.add(dueAt, id, offset);
+      if (dueAt) this.#parts.dueMessages.add(dueAt, id, offset);
       else this.#wakeGroup(id);
-      this.#expiry.accepted(group, publishedAt, expiresAt ?? 0);
+      this.#parts.expiry.accepted(group, publishedAt, expiresAt ?? 0);
     }
   }
 
@@ -296,7 +286,7 @@ export class QueuePartition {
   #returnedCommitted({ group, messages }: IReturned): void {
     const ready: number[] = [];
     for (const { offset, dueAt } of messages ?? []) {
-      if (dueAt) this.#schedule.add(dueAt, group ?? 0, offset ?? 0);
+      if (dueAt) this.#parts.dueMessages.add(dueAt, group ?? 0, offset ?? 0);
       else ready.push(offset ?? 0);
     }
     this.#ready(group, ready);
@@ -306,7 +296,7 @@ export class QueuePartition {
     const dispatcher = this.#leader.dispatchers.get(group ?? 0);
     for (const offset of offsets ?? []) dispatcher?.returned(offset);
     const ready = this.#leader.fold.groups.get(group ?? 0);
-    if (ready) this.#expiry.changed(ready);
+    if (ready) this.#parts.expiry.changed(ready);
     this.#leader.limited.noteReturn(group ?? 0);
     this.#wakeGroup(group ?? 0);
   }
@@ -319,11 +309,11 @@ export class QueuePartition {
   #groupDefined(id: number): void {
     const group = this.#leader.fold.groups.get(id);
     if (group) {
-      this.#expiry.changed(group);
+      this.#parts.expiry.changed(group);
       this.#leader.limited.defined(group);
-      this.#receiving.groupDefined(group);
+      this.#parts.receiving.groupDefined(group);
     }
-    this.#filling.resume(id);
+    this.#parts.filling.resume(id);
     this.#wakeGroup(id);
   }
 
@@ -331,8 +321,9 @@ export class QueuePartition {
     const group = this.#leader.fold.groups.get(id ?? 0);
     if (group === undefined) return;
     this.activity.of(group.id).in.add(messages?.length ?? 0, this.#leader.now);
-    for (const { offset, dueAt } of messages ?? []) if (dueAt) this.#schedule.add(dueAt, group.id, offset ?? 0);
-    this.#expiry.changed(group);
+    for (const { offset, dueAt } of messages ?? [])
+      if (dueAt) this.#parts.dueMessages.add(dueAt, group.id, offset ?? 0);
+    this.#parts.expiry.changed(group);
     this.#wakeGroup(group.id);
   }
 
@@ -355,7 +346,7 @@ export class QueuePartition {
     this.#leader.log.truncate(from);
     this.#leader.limited.restore();
     this.#leader.pending.abort(from, code);
-    this.#publishing.storageRefused(code);
+    this.#parts.publishing.storageRefused(code);
     this.#continue();
   }
 
@@ -364,7 +355,7 @@ export class QueuePartition {
     this.#retry('definitions');
     this.#retry('operations');
     this.#retry('publishes');
-    this.#seeking.retryWaiting();
+    this.#parts.seeking.retryWaiting();
     this.#retry('topicPurges');
     for (const dispatcher of this.#leader.wake) {
       dispatcher.pump(this.#leader);
@@ -373,37 +364,14 @@ export class QueuePartition {
     this.#leader.wake.clear();
   }
 
-  /** Handles one batch of expired leases, expired messages and due scheduled messages. The next follows its commit. */
-  #runBackgroundSlice(): void {
-    expireLeases(this.#leader);
-    this.#expiry.sweep();
-    this.#schedule.wake();
-  }
-
-  #tick(): void {
-    this.#runBackgroundSlice();
-    this.#receiving.endWaits();
-    this.#publishing.order.expire();
-    this.#inboxes.answerPolls();
-    this.#topics.trim();
-    for (const part of [this.#filling, this.#seeking]) if (this.#leader.now >= part.next) part.restore();
-    if (this.#leader.now < this.#handOver.next) return;
-    this.#handOver.cancel();
-    this.#continue();
-  }
-
-  /** Shifts the deadlines of leases, long polls and retries after a clock jump, so that they keep their length. */
+  /**
+   * Handles a jump of the wall clock. A partition has no monotonic clock: due times and expiry times are dates, so all
+   * its timers are dates too. A timer that measures a duration, such as a lease, must therefore move with the clock:
+   * deadline += byMs. A date that a sender chose stays.
+   */
   #clockSet(byMs: number): void {
-    // A partition knows only the date, because the log and most decisions need dates. With a second clock, every line
-    // would have to choose between the two.
-    this.#leader.clockSet(byMs);
     this.activity.begin(this.#leader.now, this.totals);
-    this.#schedule.clockSet(byMs);
-    this.#expiry.clockSet(byMs);
-    this.#topics.clockSet(byMs);
-    this.#inboxes.clockSet(byMs);
-    this.#publishing.clockSet(byMs);
-    for (const part of [this.#filling, this.#seeking, this.#handOver]) part.next += byMs;
+    for (const part of this.#allParts) part.clockSet?.(byMs);
   }
 }
 

@@ -3,15 +3,29 @@ import type { GroupDispatcher, Waiter } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 /** Registers, cancels and times out consumers' receive requests (long polls). */
-export class Receiving {
+export class Receiving implements PartitionPart {
   readonly #leader: LeaderState;
   /** Consumers that wait on a new queue or subscription that this partition does not know yet, by request id. */
   readonly #early = new Map<number, Waiter>();
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
+  }
+
+  get next(): number {
+    return Math.min(this.#leader.waiterDeadlines.next, this.#leader.rateLimits.waiting.next);
+  }
+
+  clockSet(byMs: number): void {
+    const { rateLimits, waiterDeadlines, now } = this.#leader;
+    rateLimits.clockSet(byMs, now);
+    for (const waiter of waiterDeadlines.takeAll()) {
+      waiter.deadline += byMs;
+      waiterDeadlines.add(waiter, waiter.deadline);
+    }
   }
 
   receive(input: InputOf<'receive'>): void {
@@ -85,7 +99,7 @@ export class Receiving {
   }
 
   /** Serves the consumers that a rate limit held back, and sends an empty answer to long polls that timed out. */
-  endWaits(): void {
+  tick(): void {
     const { rateLimits, dispatchers, now } = this.#leader;
     for (const group of rateLimits.waiting.takeDue(now)) dispatchers.get(group)?.pump(this.#leader);
     for (const waiter of this.#leader.waiterDeadlines.takeDue(this.#leader.now)) {

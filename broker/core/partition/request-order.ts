@@ -2,6 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { ProducerTable } from '../group/producer-table.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 type Publish = InputOf<'publish'>;
 
@@ -16,7 +17,7 @@ interface EarlyRequest {
  * waits for it, because the producer table would call the overtaken numbers stale. Only requests with `decidedBelow`
  * take part (docs/format.md).
  */
-export class RequestOrder {
+export class RequestOrder implements PartitionPart {
   readonly #leader: LeaderState;
   readonly #producers: ProducerTable;
   /** The next sequence number of each producer whose last numbers were used up without being stored. */
@@ -68,7 +69,7 @@ export class RequestOrder {
   }
 
   /** Refuses the requests that have waited too long. */
-  expire(): void {
+  tick(): void {
     while (this.next <= this.#leader.now) this.#leader.refuse(this.#early.shift()!.input.id, 'sequence_early');
   }
 
@@ -77,7 +78,7 @@ export class RequestOrder {
     this.#expected.clear();
   }
 
-  stepDown(): void {
+  refuseAll(): void {
     for (const { input } of this.#early.splice(0)) this.#leader.refuse(input.id, 'partition_unavailable');
   }
 

@@ -5,6 +5,7 @@ import { messageSize } from '../group/group-fold.ts';
 import { orderFieldsOf } from '../group/indexed-messages.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 import { settledOf } from './settle-entries.ts';
 
 /** The pause before a subscription's seek is retried after a failed write. */
@@ -24,7 +25,7 @@ interface Slice {
  * Moves a subscription to another position. It reads the log in batches, and logs for each batch which messages to skip
  * and which to deliver again, so any leader can continue.
  */
-export class Seeking {
+export class Seeking implements PartitionPart {
   // A message that is delivered again counts as newly accepted. So the counts stay exact, and dead letters and other
   // messages stay as they are. All leases end when the seek begins, because nobody may settle a message that a batch
   // names. Until the seek is done, only messages that it has processed are delivered. A purge ends a seek, which may
@@ -56,12 +57,20 @@ export class Seeking {
     for (const id of [...this.#asked.keys()]) this.resume(id);
   }
 
+  tick(): void {
+    if (this.#leader.now >= this.next) this.restore();
+  }
+
+  clockSet(byMs: number): void {
+    this.next += byMs;
+  }
+
   retryWaiting(): void {
     for (const id of [...this.#waiting]) this.resume(id);
   }
 
   /** Answers open seek requests as unfinished when leadership is lost. The next leader continues the seeks. */
-  stepDown(): void {
+  answerUnfinished(): void {
     for (const group of [...this.#asked.keys()]) this.#answer(group, true);
   }
 

@@ -7,6 +7,7 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { isRecoveryBetween } from '../recovery/cluster-history.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 import { Acks, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
@@ -198,7 +199,31 @@ function appendEndings(
 }
 
 /** Ends the leases that ran out. Each counts as a failed attempt. */
-export function expireLeases(leader: LeaderState): void {
+export class LeaseExpiry implements PartitionPart {
+  readonly isBackground = true;
+  readonly #leader: LeaderState;
+
+  constructor(leader: LeaderState) {
+    this.#leader = leader;
+  }
+
+  get next(): number {
+    return this.#leader.leaseDeadlines.next;
+  }
+
+  tick(): void {
+    expireLeases(this.#leader);
+  }
+
+  clockSet(byMs: number): void {
+    const { leaseDeadlines, dispatchers } = this.#leader;
+    const running = leaseDeadlines.takeAll();
+    for (const { leases } of dispatchers.values()) for (const lease of leases.values()) lease.deadline += byMs;
+    for (const lease of running) leaseDeadlines.add(lease, lease.deadline);
+  }
+}
+
+function expireLeases(leader: LeaderState): void {
   const { leaseDeadlines, now } = leader;
   if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;
   const byGroup = Map.groupBy(leaseDeadlines.takeDue(now, leader.sliceBudget), (lease) => lease.group);

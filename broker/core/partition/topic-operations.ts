@@ -1,11 +1,12 @@
 import type { TopicStream } from '../group/topic-stream.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 const trimIntervalMs = 1_000;
 
 /** Enforces the retention of topics, and purges them. Both append a `TopicTrimmed` entry. */
-export class TopicOperations {
+export class TopicOperations implements PartitionPart {
   readonly #leader: LeaderState;
   #trimAt = 0;
   /** Topics with a trim that is appended and not committed. */
@@ -34,7 +35,7 @@ export class TopicOperations {
   }
 
   /** Trims each topic that exceeds its retention. */
-  trim(): void {
+  tick(): void {
     if (this.#leader.now < this.#trimAt) return;
     this.#trimAt = this.#leader.now + trimIntervalMs;
     for (const input of this.#leader.deferred.topicPurges.splice(0)) this.purge(input);

@@ -39,9 +39,9 @@ export const mutants: readonly Mutant[] = [
     killer: { simulator: 'standalone' },
   },
   {
-    name: 'schedule: a restart forgets scheduled messages',
-    find: 'this.#schedule.restore();',
-    replace: 'if (now < 0) this.#schedule.restore();',
+    name: 'due messages: a restart forgets scheduled messages',
+    find: 'of group.scheduled) this.add(at, group.id, offset);',
+    replace: 'of group.scheduled) if (at < 0) this.add(at, group.id, offset);',
     killer: { simulator: 'standalone' },
   },
   {
@@ -208,8 +208,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: a new leader ignores leases that were handed over',
-    find: 'this.#handOver.adopt();',
-    replace: '',
+    find: 'for (const group of this.#leader.fold.leasing)',
+    replace: 'for (const group of [...this.#leader.fold.leasing].slice(0, 0))',
     killer: { simulator: 'cluster' },
   },
   {

@@ -2,6 +2,7 @@ import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Exception } from '../group/exception-set.ts';
 import type { LeaderState } from './leader-state.ts';
+import type { PartitionPart } from './partition-part.ts';
 
 /** The pause before trying again to make due messages ready while an uncommitted operation blocks them. */
 const heldMs = 64;
@@ -13,13 +14,11 @@ const heapItemsMax = 10_000;
 const stepMs = 2_000;
 
 /** The due times of the delayed messages of one queue or subscription. */
-class GroupSchedule {
+class DueTimers {
   heap = new DueHeap();
   /** Offsets of scheduled messages that are due, while the log entry that makes them ready is uncommitted. */
   readonly woken = new Set<number>();
-  /**
-   * Retry times corrected after a clock jump, by message offset. `at` is the logged time, `dueAt` the corrected one.
-   */
+  /** Retry times corrected after a clock jump, by offset. `at` is the logged time, `dueAt` the corrected one. */
   #moved: ReadonlyMap<number, { readonly at: number; readonly dueAt: number }> = new Map();
 
   /** When a scheduled message is due, corrected for clock jumps. `at` is its due time in the log. */
@@ -41,12 +40,15 @@ class GroupSchedule {
   }
 }
 
-/** Makes scheduled messages ready when they are due, in batches shared among the queues and subscriptions. */
-export class Schedule {
+/**
+ * Makes messages ready when they are due: delayed messages, and failed messages that wait for a retry. Both have the
+ * state `scheduled`. The queues and subscriptions share each batch equally.
+ */
+export class DueMessages implements PartitionPart {
+  readonly isBackground = true;
   readonly #leader: LeaderState;
   /** The timers of delayed messages by queue or subscription, least recently served first. */
-  readonly #groups = new Map<number, GroupSchedule>();
-  /** When the next scheduled message is due, in ms since 1970. */
+  readonly #groups = new Map<number, DueTimers>();
   next = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState) {
@@ -54,16 +56,15 @@ export class Schedule {
   }
 
   add(dueAt: number, group: number, offset: number): void {
-    let schedule = this.#groups.get(group);
-    if (schedule === undefined) {
-      schedule = new GroupSchedule();
-      this.#groups.set(group, schedule);
+    let timers = this.#groups.get(group);
+    if (timers === undefined) {
+      timers = new DueTimers();
+      this.#groups.set(group, timers);
     }
-    schedule.heap.add(dueAt, offset);
+    timers.heap.add(dueAt, offset);
     this.next = Math.min(this.next, dueAt);
   }
 
-  /** Rebuilds the timers of scheduled messages from the committed state, when this node becomes leader. */
   restore(): void {
     for (const group of this.#leader.fold.groups.values()) {
       for (const { offset, at } of group.scheduled) this.add(at, group.id, offset);
@@ -73,41 +74,41 @@ export class Schedule {
   clockSet(byMs: number): void {
     if (Math.abs(byMs) <= stepMs) return;
     this.next = Number.POSITIVE_INFINITY;
-    for (const [id, schedule] of this.#groups) {
+    for (const [id, timers] of this.#groups) {
       const isPostponed = (offset: number) => this.#leader.lastEnds.isPostponed({ group: id, offset });
-      schedule.clockSet(this.#leader.fold.groups.get(id)?.scheduled ?? [], byMs, isPostponed);
-      this.next = Math.min(this.next, schedule.heap.next);
+      timers.clockSet(this.#leader.fold.groups.get(id)?.scheduled ?? [], byMs, isPostponed);
+      this.next = Math.min(this.next, timers.heap.next);
     }
   }
 
   /** Appends the log entries that make scheduled messages deliverable once they are due. */
-  wake(): void {
+  tick(): void {
     const { now } = this.#leader;
     if (this.next > now || this.#leader.sliceBudget <= 0) return;
     const budgetBefore = this.#leader.sliceBudget;
     const due = [...this.#groups].filter(([, { heap }]) => heap.next <= now);
-    for (const [index, [id, schedule]] of due.entries()) {
+    for (const [index, [id, timers]] of due.entries()) {
       const share = Math.ceil(this.#leader.sliceBudget / (due.length - index));
       if (share <= 0) break;
       this.#groups.delete(id);
       const group = this.#leader.fold.groups.get(id);
       if (group === undefined || group.scheduled.isEmpty) continue;
-      this.#groups.set(id, schedule);
-      if (!this.#leader.removing.has(id)) this.#wakeGroup(group, schedule, share);
+      this.#groups.set(id, timers);
+      if (!this.#leader.removing.has(id)) this.#wakeGroup(group, timers, share);
     }
     let next = Number.POSITIVE_INFINITY;
     for (const { heap } of this.#groups.values()) next = Math.min(next, heap.next);
     this.next = this.#leader.sliceBudget < budgetBefore ? next : Math.max(next, now + heldMs);
   }
 
-  #wakeGroup(group: DeliveryGroup, schedule: GroupSchedule, max: number): void {
+  #wakeGroup(group: DeliveryGroup, timers: DueTimers, max: number): void {
     const { dispatchers, pending } = this.#leader;
     const dispatcher = dispatchers.get(group.id);
-    const offsets = dispatcher?.held ? [] : this.#takeDue(group, schedule, dispatcher?.ending, max);
+    const offsets = dispatcher?.held ? [] : this.#takeDue(group, timers, dispatcher?.ending, max);
     if (offsets.length === 0) return;
     const entry = this.#leader.append({ due: { group: group.id, offsets } });
     this.#leader.spendBudget(offsets.length, entry);
-    const { woken } = schedule;
+    const { woken } = timers;
     const forget = () => {
       for (const offset of offsets) woken.delete(offset);
     };
@@ -119,20 +120,20 @@ export class Schedule {
 
   #takeDue(
     { scheduled }: DeliveryGroup,
-    schedule: GroupSchedule,
+    timers: DueTimers,
     ending: ReadonlySet<number> | undefined,
     max: number,
   ): number[] {
     const { now } = this.#leader;
-    const { heap, woken } = schedule;
+    const { heap, woken } = timers;
     const offsets: number[] = [];
     const later: number[] = [];
-    for (let looks = 0; looks < heapItemsMax && offsets.length < max; looks++) {
+    for (let examined = 0; examined < heapItemsMax && offsets.length < max; examined++) {
       const offset = heap.take(now);
       if (offset === undefined) break;
       const at = scheduled.get(offset)?.at;
       // Skips messages that are gone, rescheduled or already woken. A seek can put a message into the heap twice.
-      if (at === undefined || schedule.dueAtOf(offset, at) > now || woken.has(offset)) continue;
+      if (at === undefined || timers.dueAtOf(offset, at) > now || woken.has(offset)) continue;
       if (ending?.has(offset)) {
         later.push(offset);
         continue;

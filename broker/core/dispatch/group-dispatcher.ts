@@ -4,6 +4,7 @@ import { assert, fail } from '../assert.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Choice, DeliveryOrder } from '../group/delivery-order.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';
+import { isSeekStalled } from '../group/group-seek.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import { BacklogReader, scanLimit } from './backlog-reader.ts';
 import type { LeaseClaim } from './lease-token.ts';
@@ -209,9 +210,9 @@ export class GroupDispatcher {
 
   /** Starts reading up to `wanted` messages to deliver next, by priority, per-key order and round robin among keys. */
   #pickByOrder(order: DeliveryOrder, wanted: number, host: DispatchHost): void {
-    const { seek, isSeekStalled, live } = this.group;
+    const { seek, live } = this.group;
     // A seek may still find messages that must come first.
-    if (seek !== undefined && !isSeekStalled) return;
+    if (seek !== undefined && !isSeekStalled(this.group)) return;
     const plain: Candidate[] = [];
     const lookAhead = () => {
       if (live === order.live) return undefined;

@@ -53,7 +53,7 @@ export class RateLimits {
     for (const group of this.waiting.takeAll()) this.waiting.add(group, now);
   }
 
-  #slotsOf({ id, recentDeliveries }: DeliveryGroup, now: number): Slot[] {
+  #slotsOf({ id, handOver: { recentDeliveries } }: DeliveryGroup, now: number): Slot[] {
     let slots = this.#slots.get(id);
     if (slots === undefined) {
       slots = [];

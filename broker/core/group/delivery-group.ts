@@ -1,27 +1,26 @@
-import { limits } from '../../../proto/limits.ts';
 import {
   type IFilledMessage,
-  type ILeaseState,
-  type ILeases,
   type IRedriven,
   type IReturned,
-  type ISeekBegun,
   type ISettled,
-  type ISought,
   Outcome,
 } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import { type Exception, ExceptionSet } from './exception-set.ts';
 import { ExpirySet } from './expiry-set.ts';
 import type { FoldSize } from './fold-size.ts';
+import type { EndObserver } from './garbage.ts';
 import type { GroupDefinition } from './group-definition.ts';
+import { GroupHandOver } from './group-hand-over.ts';
 import { GroupSets } from './group-sets.ts';
 import type { OrderIndex } from './indexed-messages.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
-/** The target and progress of a subscription's running seek. */
+/**
+ * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp < `time`, and
+ * delivers the later ones. It has processed the log below `next`, and ends at `until`.
+ */
 export interface Seek {
-  // The target is the offset `from` and the date `time`. The log is read up to `next`, and the seek ends at `until`.
   readonly from: number;
   readonly time: number;
   readonly next: number;
@@ -35,20 +34,6 @@ export interface Seal {
 }
 
 export type FoldedState = 'waiting' | 'scheduled' | 'dead' | 'acked' | 'expired' | 'dropped';
-
-/** Learns which log entries a queue or subscription no longer needs, so that they can be deleted from the store. */
-export interface EndObserver {
-  /** Reports that a queue or subscription no longer needs any of its messages in the offset range [from, to). */
-  intervalEnded(group: number, from: number, to: number): void;
-  messageEnded(offset: number): void;
-  /**
-   * Reports that the messages at offsets [from, to) were requeued or dead-lettered, and are now tracked individually.
-   * Log entries in that range that a backfill or seek skipped can now be deleted.
-   */
-  movedToExceptions(from: number, to: number): void;
-  /** Adds `change` to the number of dead letters whose reason is in this log entry. The entry is kept until 0. */
-  deadLetters(entryOffset: number, change: number): void;
-}
 
 type Readable<S> = Omit<S, 'add' | 'remove' | 'trim'>;
 
@@ -74,9 +59,11 @@ const droppedReasons: readonly number[] = [
  * name a message by its interval [previous match + 1, offset + 1), so intervals merge across the offsets of other
  * groups.
  *
- * Invariants: Every match below `cursor` has ended or is in an exception set. The interval of every message in an
- * exception set is settled. Every message in `expiries` is live. live ≥ returned + scheduled. accepted = live + dead +
- * acked + expired + dropped.
+ * Invariants:
+ * - Every match below `cursor` has ended or is in an exception set.
+ * - The interval of every message in an exception set is settled.
+ * - Every message in `expiries` is live, and live ≥ returned + scheduled.
+ * - accepted = live + dead + acked + expired + dropped
  */
 export class DeliveryGroup {
   definition: GroupDefinition;
@@ -91,10 +78,7 @@ export class DeliveryGroup {
   nextMatchFrom = 0;
   /** The first offset of a subscription. Earlier messages belong to it only if a seek brought them back. */
   start = 0;
-  /**
-   * The next offset that a running backfill reads. While this is set, new messages do not reach the subscription
-   * directly.
-   */
+  /** The next offset that a running backfill reads. While it is set, new messages come only through the backfill. */
   fillFrom: number | undefined;
   seek: Seek | undefined;
   seal: Seal | undefined;
@@ -102,12 +86,7 @@ export class DeliveryGroup {
   movedAt = 0;
   /** The log offset of the last redrive of dead letters. Used to refuse lease tokens that may predate it. */
   redrivenAt = 0;
-  /** Leases that the current leader logged for its successor. Some may have been acked or have expired since. */
-  handedOver: readonly ILeaseState[] = [];
-  /** Leases that the previous leader logged, so that consumers keep their messages under the current one. */
-  adopted: readonly ILeaseState[] = [];
-  /** The rate limit's window as logged at the last planned leader change: flat pairs of time and delivery count. */
-  recentDeliveries: readonly number[] = [];
+  readonly handOver = new GroupHandOver();
   /** The keys, priorities and own retry options of the messages. Undefined until a message needs one of them. */
   index: OrderIndex | undefined;
   readonly settled: IntervalSet;
@@ -168,13 +147,6 @@ export class DeliveryGroup {
 
   get droppedTotal(): number {
     return this.dropped.reduce((sum, count) => sum + count, 0);
-  }
-
-  /** Whether a seek has requeued so many messages that it must wait for consumers to ack some. This bounds memory. */
-  get isSeekStalled(): boolean {
-    // Only messages that the seek has processed count, since consumers cannot receive the others.
-    if (this.seek === undefined || this.returned.indexFrom(this.seek.next) < limits.returnedMax / 2) return false;
-    return !this.index?.waitsForSeek(this.returned, this.seek.next);
   }
 
   maxAttemptsOf(offset: number): number {
@@ -239,9 +211,7 @@ export class DeliveryGroup {
     if (this.seal && definition.catalogOffset > this.seal.definedAt) this.seal = undefined;
   }
 
-  /**
-   * Adds a message to this queue or subscription. `dueAt` 0 means ready now, and `expiresAt` 0 no expiry of its own.
-   */
+  /** Adds a message. `dueAt` is 0 if it is ready now. `expiresAt` is 0 if it has no expiry time of its own. */
   accept(offset: number, size: number, dueAt: number, expiresAt: number): void {
     const from = this.nextMatchFrom;
     this.accepted += 1;
@@ -304,57 +274,31 @@ export class DeliveryGroup {
   redrive({ offsets, expiresAt }: IRedriven, entryOffset: number): void {
     this.redrivenAt = entryOffset;
     // The attempts restart at 0, so an old handed-over lease would look valid again.
-    const redriven = new Set(offsets);
-    this.handedOver = this.handedOver.filter(({ offset }) => !redriven.has(offset ?? 0));
+    this.handOver.withdraw(new Set(offsets));
     for (const offset of offsets ?? []) this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt ?? 0);
     this.index?.setState(offsets ?? [], 'ready');
   }
 
   /** Drops all ready, leased and scheduled messages, and ends a running seek. Dead letters stay. */
   purgeWaiting(): void {
-    this.#dropWaiting(Outcome.DROPPED_PURGED);
+    this.dropWaiting(Outcome.DROPPED_PURGED);
     this.seek = undefined;
-    this.handedOver = [];
+    this.handOver.withdrawAll();
   }
 
-  #dropWaiting(outcome: number): void {
+  dropWaiting(outcome: number): void {
     this.#count(outcome, this.live);
     for (const { offset } of this.returned) this.#endMessage(offset, outcome);
     for (const { offset } of this.scheduled) this.#endMessage(offset, outcome);
     this.#sets.returned = undefined;
     this.#sets.scheduled = undefined;
     this.index?.clear(this.dead.offsets());
-    if (this.live > 0) for (const [from, to] of this.#gaps()) this.#recordEnd(from, to, outcome);
+    for (const [from, to] of this.#inLogOrder()) this.#recordEnd(from, to, outcome);
     this.#removeLive(this.live, this.liveBytes);
   }
 
-  /** Starts moving the subscription to another position. A seek to the end of the log finishes at once. */
-  beginSeek({ from, time }: ISeekBegun, entryOffset: number): void {
-    const begin = from ?? 0;
-    this.movedAt = entryOffset;
-    this.handedOver = [];
-    if (begin >= entryOffset) {
-      this.#dropWaiting(Outcome.DROPPED_SEEK);
-      return;
-    }
-    const firsts = [this.returned.firstOffset(), this.scheduled.firstOffset(), this.live > 0 ? this.cursor : undefined];
-    const next = Math.min(begin, ...firsts.filter((first) => first !== undefined));
-    this.seek = { from: begin, time: time ?? 0, next, until: entryOffset };
-  }
-
-  /** Applies one batch of a subscription's seek: drops the skipped messages and requeues the ones to deliver again. */
-  sought(entry: ISought, entryOffset: number): void {
-    assert(this.seek !== undefined, `subscription ${this.id} is not being moved`);
-    const { intervals, exceptions, count, bytes } = entry;
-    const outcome = Outcome.DROPPED_SEEK;
-    if (count) this.settle({ intervals, exceptions, count, bytes, outcome } as ISettled, entryOffset);
-    for (const message of entry.again ?? []) this.#redeliver(message);
-    const found = entry.from ? { from: entry.from - 1, time: 0 } : {};
-    this.seek = entry.done ? undefined : { ...this.seek, ...found, next: entry.until ?? 0 };
-  }
-
   /** Accepts a message that a seek delivers again. It counts as a new message. */
-  #redeliver(message: IFilledMessage): void {
+  acceptAgain(message: IFilledMessage): void {
     const [offset, size, dueAt] = [message.offset ?? 0, message.size ?? 0, message.dueAt ?? 0];
     this.accepted += 1;
     this.#sets.forgetEnd(offset);
@@ -375,20 +319,8 @@ export class DeliveryGroup {
     this.#sets.add(dueAt > 0 ? 'scheduled' : 'returned', offset, { attempts: 0, size, at: dueAt });
   }
 
-  handOver({ leases, isFirst, recentDeliveries }: ILeases): void {
-    if (recentDeliveries?.length) this.recentDeliveries = recentDeliveries;
-    this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
-  }
-
-  /** Gives a new leader the leases that its predecessor logged. Returns whether there are any. */
-  takeOverLeases(): boolean {
-    this.adopted = this.handedOver;
-    this.handedOver = [];
-    return this.adopted.length > 0;
-  }
-
   purgeDead(): void {
-    this.dropped[1]! += this.dead.count;
+    this.#count(Outcome.DROPPED_PURGED, this.dead.count);
     for (const { offset, at } of this.dead) {
       this.#endMessage(offset, Outcome.DROPPED_PURGED);
       this.index?.end(offset, offset + 1, false);
@@ -404,7 +336,7 @@ export class DeliveryGroup {
       for (const { offset } of set) this.#observer.messageEnded(offset);
     }
     for (const { at } of this.dead) this.#observer.deadLetters(at, -1);
-    if (this.live > 0) for (const [from, to] of this.#gaps()) this.#observer.intervalEnded(this.id, from, to);
+    for (const [from, to] of this.#inLogOrder()) this.#observer.intervalEnded(this.id, from, to);
   }
 
   /** Forgets the outcomes of messages below the offset, because their history was trimmed. */
@@ -480,14 +412,9 @@ export class DeliveryGroup {
     this.cursor = this.nextMatchFrom;
   }
 
-  /** The offset ranges from the cursor on that are not settled yet. They hold the backlog that waits in log order. */
-  *#gaps(): Generator<readonly [from: number, to: number]> {
-    let from = this.cursor;
-    for (const [start, end] of this.settled) {
-      if (start > from) yield [from, start];
-      from = end;
-    }
-    if (from < this.nextMatchFrom) yield [from, this.nextMatchFrom];
+  /** The offset ranges that hold the messages that wait in log order. */
+  #inLogOrder(): Iterable<readonly [from: number, to: number]> {
+    return this.live > 0 ? this.settled.gaps(this.cursor, this.nextMatchFrom) : [];
   }
 
   #removeDead(offset: number): Exception {

@@ -1,5 +1,18 @@
-import type { EndObserver } from './delivery-group.ts';
 import { IntervalSet } from './interval-set.ts';
+
+/** Learns which log entries a queue or subscription no longer needs, so that they can be deleted from the store. */
+export interface EndObserver {
+  /** Reports that a queue or subscription no longer needs any of its messages in the offset range [from, to). */
+  intervalEnded(group: number, from: number, to: number): void;
+  messageEnded(offset: number): void;
+  /**
+   * Reports that the messages at offsets [from, to) were requeued or dead-lettered, and are now tracked individually.
+   * Log entries in that range that a backfill or seek skipped can now be deleted.
+   */
+  movedToExceptions(from: number, to: number): void;
+  /** Adds `change` to the number of dead letters whose reason is in this log entry. The entry is kept until 0. */
+  deadLetters(entryOffset: number, change: number): void;
+}
 
 /** The log entries and indexes that one round of garbage collection deletes. Later garbage waits for the next. */
 export interface GarbageRound {
@@ -27,11 +40,18 @@ export class Garbage implements EndObserver {
   readonly #intervals = new Map<number, IntervalSet>();
   readonly #offsets: number[] = [];
   readonly #removedGroups: RemovedGroup[] = [];
-  /** The number of dead letters whose reason is in the entry at each offset. */
+  /**
+   * Reference counts, by log offset. The entry that turns messages into dead letters also stores why they failed. It is
+   * kept until the last of these dead letters is gone.
+   */
   readonly #reasons = new Map<number, number>();
   /**
-   * How many old log offsets topics and subscriptions have released since the last scan for deletable entries. They
-   * share entries, so a high count triggers a scan. It starts infinite, to force one after a restart.
+   * The most topic messages below the floor that may have become garbage since the last sweep.
+   *
+   * A topic and its subscriptions share one stored copy of a message. When one of them releases it, another may still
+   * need it. So releases are only counted, and a sweep checks the stored messages once
+   *   sharedEnded ≥ max(sweepOffsets, sharedRows)
+   * or its timer is due. The count is not stored. It starts infinite, which forces a sweep after a restart.
    */
   sharedEnded = Number.POSITIVE_INFINITY;
   /** The number of topic messages that the last garbage sweep kept because they were still needed. */
@@ -72,9 +92,7 @@ export class Garbage implements EndObserver {
     this.sharedEnded += Math.max(0, Math.min(to, this.floor) - from);
   }
 
-  /**
-   * Marks a deleted queue's index and messages as garbage. A subscription's or topic's messages are shared, and stay.
-   */
+  /** Marks a deleted queue's index and messages as garbage. Topic messages are shared, so they stay. */
   removed(removed: RemovedGroup): void {
     this.#intervals.delete(removed.group);
     this.#removedGroups.push(removed);

@@ -20,9 +20,10 @@ import { scheduleOf } from '../schedule/schedule-record.ts';
 import { ScheduleTable } from '../schedule/schedule-table.ts';
 import { Inboxes } from '../session/inboxes.ts';
 import { DedupTable } from './dedup-table.ts';
-import { DeliveryGroup, type EndObserver } from './delivery-group.ts';
-import { Garbage } from './garbage.ts';
+import { DeliveryGroup } from './delivery-group.ts';
+import { type EndObserver, Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
+import { advanceSeek, beginSeek } from './group-seek.ts';
 import { decodeGroupState, encodeGroupState } from './group-state.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
@@ -255,7 +256,7 @@ export class GroupFold implements Fold {
   #add(group: DeliveryGroup): void {
     this.groups.set(group.id, group);
     this.#classify(group);
-    if (group.handedOver.length + group.adopted.length > 0) this.leasing.add(group);
+    if (group.handOver.hasLeases) this.leasing.add(group);
     if (group.isSubscription) this.#subscriptions.add(group.definition.filter.split('/'), group);
   }
 
@@ -311,14 +312,15 @@ export class GroupFold implements Fold {
 
   #handOver(leases: ILeases): void {
     const group = this.#group(leases.group);
-    group.handOver(leases);
+    group.handOver.record(leases);
     this.leasing.add(group);
   }
 
   #takeOverLeases(): void {
     for (const group of this.leasing) {
       this.#dirty.add(group.id);
-      if (!group.takeOverLeases()) this.leasing.delete(group);
+      group.handOver.adopt();
+      if (!group.handOver.hasLeases) this.leasing.delete(group);
     }
   }
 
@@ -390,8 +392,8 @@ export class GroupFold implements Fold {
 
   #seek(offset: number, { seekBegun, sought }: IEntry): void {
     const group = this.#group(seekBegun?.group ?? sought?.group);
-    if (seekBegun) group.beginSeek(seekBegun, offset);
-    else group.sought(sought!, offset);
+    if (seekBegun) beginSeek(group, seekBegun, offset);
+    else advanceSeek(group, sought!, offset);
     for (const message of sought?.again ?? []) this.orderIndexes.add(group, message, message.offset ?? 0, true);
     this.#classify(group);
   }

@@ -1,7 +1,8 @@
 import { GroupState } from '../../../proto/log-messages.ts';
-import { DeliveryGroup, type EndObserver, type Seek } from './delivery-group.ts';
+import { DeliveryGroup, type Seek } from './delivery-group.ts';
 import { ExceptionSet } from './exception-set.ts';
 import { ExpirySet } from './expiry-set.ts';
+import type { EndObserver } from './garbage.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { GroupSets } from './group-sets.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
@@ -23,9 +24,9 @@ export function encodeGroupState(group: DeliveryGroup, storedUntil: number): Uin
     seekTime: group.seek?.time ?? 0,
     seekNext: group.seek === undefined ? 0 : group.seek.next + 1,
     seekUntil: group.movedAt,
-    handedOver: [...group.handedOver],
-    adopted: [...group.adopted],
-    recentDeliveries: [...group.recentDeliveries],
+    handedOver: [...group.handOver.handedOver],
+    adopted: [...group.handOver.adopted],
+    recentDeliveries: [...group.handOver.recentDeliveries],
     sealDefinedAt: group.seal?.definedAt ?? null,
     sealedAt: group.seal?.at ?? null,
   }).finish();
@@ -42,9 +43,9 @@ export function decodeGroupState(
   group.fillFrom = state.fillFrom === 0 ? undefined : state.fillFrom - 1;
   group.seek = seekOf(state);
   group.movedAt = state.seekUntil;
-  group.handedOver = state.handedOver;
-  group.adopted = state.adopted;
-  group.recentDeliveries = state.recentDeliveries;
+  group.handOver.handedOver = state.handedOver;
+  group.handOver.adopted = state.adopted;
+  group.handOver.recentDeliveries = state.recentDeliveries;
   if (state.sealDefinedAt > 0) group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
   return { group, storedUntil: state.storedUntil };
 }

@@ -99,6 +99,16 @@ export class IntervalSet extends Intervals {
     return index < 0 ? undefined : this.to(index);
   }
 
+  /** The ranges within [from, to) that this set does not cover. All its intervals must lie within [from, to). */
+  *gaps(from: number, to: number): Generator<readonly [from: number, to: number]> {
+    let next = from;
+    for (const [start, end] of this) {
+      if (start > next) yield [next, start];
+      next = end;
+    }
+    if (next < to) yield [next, to];
+  }
+
   /** The end of the last interval that ends at or before the offset, or 0. */
   endBefore(offset: number): number {
     const index = this.firstEndingAfter(offset) - 1;

@@ -1,8 +1,7 @@
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Exception } from '../group/exception-set.ts';
-import type { LeaderState } from './leader-state.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 /** The pause before trying again to make due messages ready while an uncommitted operation blocks them. */
 const heldMs = 64;
@@ -44,16 +43,10 @@ class DueTimers {
  * Makes messages ready when they are due: delayed messages, and failed messages that wait for a retry. Both have the
  * state `scheduled`. The queues and subscriptions share each batch equally.
  */
-export class DueMessages implements PartitionPart {
-  readonly isBackground = true;
-  readonly #leader: LeaderState;
+export class DueMessages extends PartitionPart {
+  override readonly isBackground = true;
   /** The timers of delayed messages by queue or subscription, least recently served first. */
   readonly #groups = new Map<number, DueTimers>();
-  next = Number.POSITIVE_INFINITY;
-
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
-  }
 
   add(dueAt: number, group: number, offset: number): void {
     let timers = this.#groups.get(group);
@@ -62,59 +55,59 @@ export class DueMessages implements PartitionPart {
       this.#groups.set(group, timers);
     }
     timers.heap.add(dueAt, offset);
-    this.next = Math.min(this.next, dueAt);
+    this.tickAt = Math.min(this.tickAt, dueAt);
   }
 
-  restore(): void {
-    for (const group of this.#leader.fold.groups.values()) {
+  override restore(): void {
+    for (const group of this.leader.fold.groups.values()) {
       for (const { offset, at } of group.scheduled) this.add(at, group.id, offset);
     }
   }
 
-  clockSet(byMs: number): void {
+  override clockSet(byMs: number): void {
     if (Math.abs(byMs) <= stepMs) return;
-    this.next = Number.POSITIVE_INFINITY;
+    this.tickAt = Number.POSITIVE_INFINITY;
     for (const [id, timers] of this.#groups) {
-      const isPostponed = (offset: number) => this.#leader.lastEnds.isPostponed({ group: id, offset });
-      timers.clockSet(this.#leader.fold.groups.get(id)?.scheduled ?? [], byMs, isPostponed);
-      this.next = Math.min(this.next, timers.heap.next);
+      const isPostponed = (offset: number) => this.leader.lastEnds.isPostponed({ group: id, offset });
+      timers.clockSet(this.leader.fold.groups.get(id)?.scheduled ?? [], byMs, isPostponed);
+      this.tickAt = Math.min(this.tickAt, timers.heap.next);
     }
   }
 
   /** Appends the log entries that make scheduled messages deliverable once they are due. */
-  tick(): void {
-    const { now } = this.#leader;
-    if (this.next > now || this.#leader.sliceBudget <= 0) return;
-    const budgetBefore = this.#leader.sliceBudget;
+  override tick(): void {
+    const { now } = this.leader;
+    if (this.tickAt > now || this.leader.sliceBudget <= 0) return;
+    const budgetBefore = this.leader.sliceBudget;
     const due = [...this.#groups].filter(([, { heap }]) => heap.next <= now);
     for (const [index, [id, timers]] of due.entries()) {
-      const share = Math.ceil(this.#leader.sliceBudget / (due.length - index));
+      const share = Math.ceil(this.leader.sliceBudget / (due.length - index));
       if (share <= 0) break;
       this.#groups.delete(id);
-      const group = this.#leader.fold.groups.get(id);
+      const group = this.leader.fold.groups.get(id);
       if (group === undefined || group.scheduled.isEmpty) continue;
       this.#groups.set(id, timers);
-      if (!this.#leader.removing.has(id)) this.#wakeGroup(group, timers, share);
+      if (!this.leader.removing.has(id)) this.#wakeGroup(group, timers, share);
     }
     let next = Number.POSITIVE_INFINITY;
     for (const { heap } of this.#groups.values()) next = Math.min(next, heap.next);
-    this.next = this.#leader.sliceBudget < budgetBefore ? next : Math.max(next, now + heldMs);
+    this.tickAt = this.leader.sliceBudget < budgetBefore ? next : Math.max(next, now + heldMs);
   }
 
   #wakeGroup(group: DeliveryGroup, timers: DueTimers, max: number): void {
-    const { dispatchers, pending } = this.#leader;
+    const { dispatchers, pending } = this.leader;
     const dispatcher = dispatchers.get(group.id);
     const offsets = dispatcher?.held ? [] : this.#takeDue(group, timers, dispatcher?.ending, max);
     if (offsets.length === 0) return;
-    const entry = this.#leader.append({ due: { group: group.id, offsets } });
-    this.#leader.spendBudget(offsets.length, entry);
+    const entry = this.leader.append({ due: { group: group.id, offsets } });
+    this.leader.spendBudget(offsets.length, entry);
     const { woken } = timers;
     const forget = () => {
       for (const offset of offsets) woken.delete(offset);
     };
     pending.add(entry, forget, () => {
       forget();
-      for (const offset of offsets) this.add(this.#leader.now + retryMs, group.id, offset);
+      for (const offset of offsets) this.add(this.leader.now + retryMs, group.id, offset);
     });
   }
 
@@ -124,7 +117,7 @@ export class DueMessages implements PartitionPart {
     ending: ReadonlySet<number> | undefined,
     max: number,
   ): number[] {
-    const { now } = this.#leader;
+    const { now } = this.leader;
     const { heap, woken } = timers;
     const offsets: number[] = [];
     const later: number[] = [];

@@ -1,6 +1,5 @@
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-import type { LeaderState } from './leader-state.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 /** The minimum time between two searches for expired messages. */
 const sweepMs = 1_000;
@@ -12,98 +11,93 @@ const heldMs = 64;
  * individually, and the others are found at the head of their queue. A leased message expires only if it is requeued.
  * After a clock jump or leader change, a message behind one with a later timestamp expires late, but never early.
  */
-export class Expiry implements PartitionPart {
-  readonly isBackground = true;
-  readonly #leader: LeaderState;
+export class Expiry extends PartitionPart {
+  override readonly isBackground = true;
   #sweptAt = Number.NEGATIVE_INFINITY;
   /** Queues and subscriptions that may have more messages whose own time to live is over. */
   readonly #behind = new Set<DeliveryGroup>();
   /** When the next batch of overdue messages is expired, in ms since 1970. */
   #nextSlice = Number.POSITIVE_INFINITY;
 
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
-  }
-
-  get next(): number {
+  override get next(): number {
     return Math.min(this.#nextSlice, this.#nextSweep);
   }
 
   get #nextSweep(): number {
-    return Math.max(this.#leader.sweepAt, this.#sweptAt + sweepMs);
+    return Math.max(this.leader.sweepAt, this.#sweptAt + sweepMs);
   }
 
-  clockSet(byMs: number): void {
+  override clockSet(byMs: number): void {
     this.#sweptAt += byMs;
     this.#nextSlice += byMs;
   }
 
-  restore(): void {
-    for (const group of this.#leader.fold.groups.values()) {
+  override restore(): void {
+    for (const group of this.leader.fold.groups.values()) {
       if (group.live > 0) this.changed(group);
     }
   }
 
   /** Schedules an expiry check after the messages or options of a queue or subscription changed. */
   changed(group: DeliveryGroup): void {
-    this.#leader.checkHeadAt(group, this.#leader.now);
-    this.#leader.sweepBy(group.expiries.nextAt);
+    this.leader.checkHeadAt(group, this.leader.now);
+    this.leader.sweepBy(group.expiries.nextAt);
   }
 
   /** Schedules the expiry checks for a newly published message. */
   accepted(group: DeliveryGroup, publishedAt: number, expiresAt: number): void {
     const { ttlMs } = group.definition;
-    if (ttlMs > 0) this.#leader.checkHeadAt(group, publishedAt + ttlMs);
-    if (expiresAt > 0) this.#leader.sweepBy(expiresAt);
+    if (ttlMs > 0) this.leader.checkHeadAt(group, publishedAt + ttlMs);
+    if (expiresAt > 0) this.leader.sweepBy(expiresAt);
   }
 
-  tick(): void {
-    const { now } = this.#leader;
+  override tick(): void {
+    const { now } = this.leader;
     if (now >= this.#nextSweep) this.#findExpired();
     else if (now < this.#nextSlice) return;
-    const budgetBefore = this.#leader.sliceBudget;
+    const budgetBefore = this.leader.sliceBudget;
     this.#endSlice();
     if (this.#behind.size === 0) this.#nextSlice = Number.POSITIVE_INFINITY;
-    else this.#nextSlice = this.#leader.sliceBudget < budgetBefore ? now : now + heldMs;
+    else this.#nextSlice = this.leader.sliceBudget < budgetBefore ? now : now + heldMs;
   }
 
   #findExpired(): void {
-    const { now, fold } = this.#leader;
+    const { now, fold } = this.leader;
     this.#sweptAt = now;
-    this.#leader.sweepAt = Number.POSITIVE_INFINITY;
+    this.leader.sweepAt = Number.POSITIVE_INFINITY;
     for (const group of fold.groups.values()) {
-      if (!this.#leader.removing.has(group.id)) this.#sweepGroup(group);
+      if (!this.leader.removing.has(group.id)) this.#sweepGroup(group);
     }
   }
 
   #sweepGroup(group: DeliveryGroup): void {
-    const { now, headChecks } = this.#leader;
+    const { now, headChecks } = this.leader;
     if (group.expiries.nextAt <= now) this.#behind.add(group);
-    this.#leader.sweepBy(group.expiries.nextAt);
+    this.leader.sweepBy(group.expiries.nextAt);
     const checkHeadAt = headChecks.get(group.id);
     if (checkHeadAt === undefined) return;
     if (group.live === 0) headChecks.delete(group.id);
-    else if (checkHeadAt > now) this.#leader.sweepBy(checkHeadAt);
+    else if (checkHeadAt > now) this.leader.sweepBy(checkHeadAt);
     else this.#checkHead(group);
   }
 
   /** Starts checking the oldest messages of a queue or subscription for expiry, or postpones that while it is busy. */
   #checkHead(group: DeliveryGroup): void {
-    const dispatcher = this.#leader.dispatcherOf(group);
+    const dispatcher = this.leader.dispatcherOf(group);
     // A running check may miss requeued messages, so another follows it.
-    if (dispatcher.isCheckingHead || group.seek !== undefined) this.#leader.sweepBy(this.#leader.now);
+    if (dispatcher.isCheckingHead || group.seek !== undefined) this.leader.sweepBy(this.leader.now);
     else {
-      this.#leader.headChecks.delete(group.id);
-      dispatcher.checkHead(this.#leader);
+      this.leader.headChecks.delete(group.id);
+      dispatcher.checkHead(this.leader);
     }
   }
 
   /** Expires one batch of messages, shared among queues and subscriptions. The least recently served goes first. */
   #endSlice(): void {
-    const { fold, removing } = this.#leader;
+    const { fold, removing } = this.leader;
     const behind = [...this.#behind];
     for (const [index, group] of behind.entries()) {
-      const share = Math.ceil(this.#leader.sliceBudget / (behind.length - index));
+      const share = Math.ceil(this.leader.sliceBudget / (behind.length - index));
       if (share <= 0) return;
       this.#behind.delete(group);
       const isPresent = fold.groups.get(group.id) === group && !removing.has(group.id);
@@ -113,16 +107,16 @@ export class Expiry implements PartitionPart {
 
   /** Expires up to `max` messages, and returns whether more may be due. */
   #endDue(group: DeliveryGroup, max: number): boolean {
-    const dispatcher = this.#leader.dispatcherOf(group);
+    const dispatcher = this.leader.dispatcherOf(group);
     if (dispatcher.held) return true;
-    const due = group.expiries.due(this.#leader.now, max, (offset) => !dispatcher.isTaken(offset));
+    const due = group.expiries.due(this.leader.now, max, (offset) => !dispatcher.isTaken(offset));
     if (due.length > 0) {
       const messages = due.map(({ offset, from, size }) => {
         return { offset, from, size, isReturned: !group.isWaitingInOrder(offset) };
       });
-      this.#leader.spendBudget(due.length, this.#leader.expire(dispatcher, messages));
+      this.leader.spendBudget(due.length, this.leader.expire(dispatcher, messages));
     }
-    this.#leader.dropIfIdle(dispatcher);
+    this.leader.dropIfIdle(dispatcher);
     return due.length === max;
   }
 }

@@ -2,9 +2,8 @@ import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log-mess
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { orderFieldsOf } from '../group/indexed-messages.ts';
-import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 /** The pause before a subscription's backfill is retried after a failed write. */
 const retryMs = 1_000;
@@ -15,61 +14,50 @@ const retryMs = 1_000;
  * subscription during the backfill. The last entry covers the log up to itself, so no message is missed or counted
  * twice.
  */
-export class Filling implements PartitionPart {
-  readonly #leader: LeaderState;
+export class Filling extends PartitionPart {
   /** Subscriptions for which a batch of backfilled messages is being read or waits to be committed. */
   readonly #busy = new Set<number>();
-  /** When subscription backfills are retried after a failed write, in ms since 1970. */
-  next = Number.POSITIVE_INFINITY;
-
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
-  }
 
   /** Resumes the backfill of all subscriptions that start in the past and have not caught up. */
-  restore(): void {
-    this.next = Number.POSITIVE_INFINITY;
-    for (const group of this.#leader.fold.filling) this.resume(group.id);
+  override restore(): void {
+    this.tickAt = Number.POSITIVE_INFINITY;
+    for (const group of this.leader.fold.filling) this.resume(group.id);
   }
 
-  tick(): void {
-    if (this.#leader.now >= this.next) this.restore();
-  }
-
-  clockSet(byMs: number): void {
-    this.next += byMs;
+  override tick(): void {
+    if (this.leader.now >= this.tickAt) this.restore();
   }
 
   /** Reads the next batch of old messages for a subscription's backfill, unless one is under way. */
   resume(id: number): void {
-    const group = this.#leader.liveGroup(id);
+    const group = this.leader.liveGroup(id);
     if (group?.fillFrom === undefined || this.#busy.has(id)) return;
     this.#busy.add(id);
-    this.#leader.emit({ type: 'readLog', group: id, from: group.fillFrom, until: this.#leader.log.highWatermark });
+    this.leader.emit({ type: 'readLog', group: id, from: group.fillFrom, until: this.leader.log.highWatermark });
   }
 
   logRead({ group: id, rows, next }: InputOf<'logRead'>): void {
-    const group = this.#leader.liveGroup(id);
+    const group = this.leader.liveGroup(id);
     if (group?.fillFrom === undefined) {
       this.#busy.delete(id);
       return;
     }
-    const { highWatermark, logEnd } = this.#leader.log;
-    const suffix = this.#leader.log.suffix();
-    const kept = this.#leader.retentionStarts();
+    const { highWatermark, logEnd } = this.leader.log;
+    const suffix = this.leader.log.suffix();
+    const kept = this.leader.retentionStarts();
     const messages = rows.flatMap(({ offset, bytes }) => this.#matching(group, offset, Entry.decode(bytes), kept));
     const done = next >= highWatermark;
     if (!done && messages.length === 0) {
       // An empty slice gets no entry. Otherwise many parallel fills could grow the log faster than they read it.
-      this.#leader.emit({ type: 'readLog', group: id, from: next, until: highWatermark });
+      this.leader.emit({ type: 'readLog', group: id, from: next, until: highWatermark });
       return;
     }
     if (done) {
       for (const { offset, entry } of suffix) messages.push(...this.#matching(group, offset, entry, kept));
     }
     const until = done ? logEnd : next;
-    const offset = this.#leader.append({ filled: { group: id, messages, until, done } });
-    this.#leader.pending.add(
+    const offset = this.leader.append({ filled: { group: id, messages, until, done } });
+    this.leader.pending.add(
       offset,
       () => {
         this.#busy.delete(id);
@@ -77,7 +65,7 @@ export class Filling implements PartitionPart {
       },
       () => {
         this.#busy.delete(id);
-        this.next = this.#leader.now + retryMs;
+        this.tickAt = this.leader.now + retryMs;
       },
     );
   }
@@ -88,7 +76,7 @@ export class Filling implements PartitionPart {
     { timestamp, message }: IEntry,
     kept: ReadonlyMap<number, number>,
   ): IFilledMessage[] {
-    const { fold, now } = this.#leader;
+    const { fold, now } = this.leader;
     if (!message?.address || (timestamp ?? 0) < (group.definition.fill?.time ?? 0)) return [];
     if (offset < (kept.get(message.stream ?? 0) ?? Number.POSITIVE_INFINITY)) return [];
     if (!fold.subscriptionsOf(message.address).includes(group)) return [];

@@ -4,7 +4,7 @@ import type { EndingMessage, GroupDispatcher } from '../dispatch/group-dispatche
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 import type { Seeking } from './seeking.ts';
 import { settledEntry } from './settle-entries.ts';
 
@@ -16,16 +16,15 @@ type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>;
  * deliveries and other operations wait, so the entry is still true when it is applied. Large operations run in batches,
  * one per commit.
  */
-export class GroupOperations implements PartitionPart {
-  readonly #leader: LeaderState;
+export class GroupOperations extends PartitionPart {
   readonly #seeking: Seeking;
 
   constructor(leader: LeaderState, seeking: Seeking) {
-    this.#leader = leader;
+    super(leader);
     this.#seeking = seeking;
   }
 
-  stepDown(): void {
+  override stepDown(): void {
     this.#seeking.answerUnfinished();
   }
 
@@ -34,21 +33,21 @@ export class GroupOperations implements PartitionPart {
    * the messages that its earlier batches dropped.
    */
   operate(input: Operation, dropped = 0): void {
-    const group = this.#leader.liveGroup(input.group);
+    const group = this.leader.liveGroup(input.group);
     if (group === undefined) {
-      this.#leader.refuse(input.id, 'queue_not_found');
+      this.leader.refuse(input.id, 'queue_not_found');
       return;
     }
-    const dispatcher = this.#leader.dispatcherOf(group);
+    const dispatcher = this.leader.dispatcherOf(group);
     if (dispatcher.held) {
-      this.#leader.deferred.operations.push(input);
+      this.leader.deferred.operations.push(input);
       return;
     }
     if (input.type === 'purge') this.#purge(input, dispatcher, dropped);
     else if (input.type === 'redrive') this.#redrive(input, dispatcher);
     else if (input.type === 'seek') this.#seek(input, dispatcher, dropped);
     else this.#deleteMessage(input, dispatcher);
-    this.#leader.dropIfIdle(dispatcher);
+    this.leader.dropIfIdle(dispatcher);
   }
 
   /**
@@ -62,7 +61,7 @@ export class GroupOperations implements PartitionPart {
     dropped: number,
     sets: readonly Exceptions[],
   ): boolean {
-    const sliceMax = this.#leader.sliceMax;
+    const sliceMax = this.leader.sliceMax;
     const set = sets.find(({ count }) => count > sliceMax);
     // The operation's own log entry drops the few that are left, and the ordinary backlog at no cost.
     if (set === undefined) return false;
@@ -73,15 +72,15 @@ export class GroupOperations implements PartitionPart {
     }
     if (ended.length < sliceMax) return false;
     const { id, group, by } = input;
-    const last = this.#leader.endUnleased(dispatcher, ended, settledEntry(group, outcome, ended, by));
-    this.#leader.hold(dispatcher, last);
-    this.#leader.afterCommit(id, last, () => this.operate(input, dropped + ended.length));
+    const last = this.leader.endUnleased(dispatcher, ended, settledEntry(group, outcome, ended, by));
+    this.leader.hold(dispatcher, last);
+    this.leader.afterCommit(id, last, () => this.operate(input, dropped + ended.length));
     return true;
   }
 
   #seek(input: InputOf<'seek'>, dispatcher: GroupDispatcher, dropped: number): void {
     const { returned, scheduled } = dispatcher.group;
-    const skipsAll = input.from >= this.#leader.log.logEnd && this.#seeking.mayBegin(dispatcher);
+    const skipsAll = input.from >= this.leader.log.logEnd && this.#seeking.mayBegin(dispatcher);
     const isSlice =
       skipsAll && this.#dropSlice(input, dispatcher, Outcome.DROPPED_SEEK, dropped, [returned, scheduled]);
     if (!isSlice) this.#seeking.begin(input, dispatcher, dropped);
@@ -94,25 +93,25 @@ export class GroupOperations implements PartitionPart {
     if (this.#dropSlice(input, dispatcher, Outcome.DROPPED_PURGED, dropped, sets)) return;
     const scopes = { waiting: PurgeScope.PURGE_WAITING, dead: PurgeScope.PURGE_DEAD, all: PurgeScope.PURGE_ALL };
     const before = dispatcher.group.dropped[1]! - dropped;
-    const offset = this.#leader.append({ purged: { group, scope: scopes[scope], by } });
+    const offset = this.leader.append({ purged: { group, scope: scopes[scope], by } });
     if (scope !== 'dead') {
-      this.#leader.endLeasesWith(dispatcher.leases.values(), 'purge', offset);
+      this.leader.endLeasesWith(dispatcher.leases.values(), 'purge', offset);
       dispatcher.purgedBelow = offset;
     }
-    this.#leader.hold(dispatcher, offset);
-    this.#leader.answerWhenCommitted(id, offset, () => dispatcher.group.dropped[1]! - before);
+    this.leader.hold(dispatcher, offset);
+    this.leader.answerWhenCommitted(id, offset, () => dispatcher.group.dropped[1]! - before);
   }
 
   #redrive(input: InputOf<'redrive'>, dispatcher: GroupDispatcher): void {
     const { id, offsets } = input;
     const { dead, definition, expiries, returned, seek } = dispatcher.group;
     const chosen = offsets === undefined ? dead.offsets() : Float64Array.from(new Set(offsets)).sort();
-    const tooMany = (what: string) => this.#leader.refuse(id, 'limit_reached', `The queue holds too many ${what}.`);
+    const tooMany = (what: string) => this.leader.refuse(id, 'limit_reached', `The queue holds too many ${what}.`);
     const hasDeadlineSpace = definition.ttlMs === 0 || expiries.count + chosen.length <= limits.expiriesMax;
-    if (offsets?.some((offset) => !dead.has(offset))) this.#leader.refuse(id, 'not_dead');
-    else if (chosen.length === 0) this.#leader.done(id, 0);
+    if (offsets?.some((offset) => !dead.has(offset))) this.leader.refuse(id, 'not_dead');
+    else if (chosen.length === 0) this.leader.done(id, 0);
     // Whether a running seek skips the redriven messages would depend on its progress.
-    else if (seek !== undefined) this.#leader.refuse(id, 'seek_in_progress');
+    else if (seek !== undefined) this.leader.refuse(id, 'seek_in_progress');
     else if (returned.count + chosen.length > limits.returnedMax) tooMany('returned messages (returnedMax)');
     else if (!hasDeadlineSpace) tooMany('messages with a deadline (expiriesMax)');
     else if (this.#exceedsLimit(dispatcher, offsets)) this.#refuseFull(id);
@@ -122,17 +121,17 @@ export class GroupOperations implements PartitionPart {
   /** Requeues one batch of the dead letters in `chosen`, beginning at the index `start`. */
   #redriveSlice(input: InputOf<'redrive'>, dispatcher: GroupDispatcher, chosen: Float64Array, start: number): void {
     const { id, group, by } = input;
-    const sliceMax = this.#leader.sliceMax;
+    const sliceMax = this.leader.sliceMax;
     const offsets = [...chosen.subarray(start, start + sliceMax)];
     const { ttlMs } = dispatcher.group.definition;
-    const expiresAt = ttlMs > 0 ? this.#leader.now + ttlMs : 0;
-    const last = this.#leader.append({ redriven: { group, offsets, by, expiresAt } });
-    this.#leader.hold(dispatcher, last);
+    const expiresAt = ttlMs > 0 ? this.leader.now + ttlMs : 0;
+    const last = this.leader.append({ redriven: { group, offsets, by, expiresAt } });
+    this.leader.hold(dispatcher, last);
     const end = start + offsets.length;
-    this.#leader.afterCommit(id, last, () => {
+    this.leader.afterCommit(id, last, () => {
       const next = [...chosen.subarray(end, end + sliceMax)];
-      if (next.length === 0) this.#leader.done(id, end);
-      else if (this.#leader.liveGroup(group) === undefined) this.#leader.refuse(id, 'queue_not_found');
+      if (next.length === 0) this.leader.done(id, end);
+      else if (this.leader.liveGroup(group) === undefined) this.leader.refuse(id, 'queue_not_found');
       else if (this.#exceedsLimit(dispatcher, next)) this.#refuseFull(id, `${end} of ${chosen.length} were redriven.`);
       else this.#redriveSlice(input, dispatcher, chosen, end);
     });
@@ -141,7 +140,7 @@ export class GroupOperations implements PartitionPart {
   /** Whether redriving these dead letters (all if undefined) would exceed the queue's or subscription's size limit. */
   #exceedsLimit({ group: { id, dead } }: GroupDispatcher, offsets: readonly number[] | undefined): boolean {
     // This also applies to drop-oldest groups, which would drop the redriven messages first.
-    const limited = this.#leader.limited.get(id);
+    const limited = this.leader.limited.get(id);
     if (limited === undefined) return false;
     const { count, bytes } =
       offsets === undefined ? dead : { count: offsets.length, bytes: limited.sizeOfDead(offsets) };
@@ -149,23 +148,23 @@ export class GroupOperations implements PartitionPart {
   }
 
   #refuseFull(id: number, more = ''): void {
-    this.#leader.refuse(id, 'limit_reached', `The dead letters would exceed maxLength or maxBytes. ${more}`.trim());
+    this.leader.refuse(id, 'limit_reached', `The dead letters would exceed maxLength or maxBytes. ${more}`.trim());
   }
 
   #deleteMessage(input: InputOf<'deleteMessage'>, dispatcher: GroupDispatcher): void {
     const { id, group, offset, from, size, by } = input;
     const lease = dispatcher.leases.get(offset);
     if (lease?.settling !== undefined || dispatcher.ending.has(offset) || !dispatcher.group.isRetained(offset)) {
-      this.#leader.refuse(id, 'message_not_found');
+      this.leader.refuse(id, 'message_not_found');
       return;
     }
     const isReturned = !dispatcher.group.isWaitingInOrder(offset);
     const ended = { offset, from, size, isReturned };
     const entry = settledEntry(group, Outcome.DROPPED_DELETED, [ended], by);
-    const last = this.#leader.append(entry);
-    if (lease !== undefined) this.#leader.endLeasesWith([lease], 'delete', last);
-    this.#leader.hold(dispatcher, last);
+    const last = this.leader.append(entry);
+    if (lease !== undefined) this.leader.endLeasesWith([lease], 'delete', last);
+    this.leader.hold(dispatcher, last);
     dispatcher.deleting = offset;
-    this.#leader.answerWhenCommitted(id, last, () => 1);
+    this.leader.answerWhenCommitted(id, last, () => 1);
   }
 }

@@ -143,9 +143,10 @@ test('leases of messages redriven after the hand-over are not adopted, and the o
 
 test('the leader after the next one has nothing to adopt, and the state says so', () => {
   const { leader } = handedOver(2);
-  assert.is(leader.group.adopted.length, 2);
+  assert.is(leader.group.handOver.adopted.length, 2);
   leader.failOver();
-  assert.equal([leader.group.adopted.length, leader.group.handedOver.length, leader.fold.leasing.size], [0, 0, 0]);
+  const { handOver } = leader.group;
+  assert.equal([handOver.adopted.length, handOver.handedOver.length, leader.fold.leasing.size], [0, 0, 0]);
   assert.is(leader.receive(9).length, 2);
 });
 
@@ -154,7 +155,7 @@ test('many leases are written in slices', () => {
   const grants = [400, 400, 400].flatMap((count) => leader.lease(count));
   assert.equal(leader.ask({ type: 'handOver' }), { type: 'done', count: 1_200 });
   leader.failOver();
-  assert.is(leader.group.adopted.length, 1_200);
+  assert.is(leader.group.handOver.adopted.length, 1_200);
   assert.is(leader.receive(9).length, 0);
   assert.is(leader.log.filter(({ leases }) => leases != null).length, 2);
   leader.settle(grants, ack);
@@ -186,7 +187,7 @@ test('a checkpoint preserves handed-over and adopted leases', () => {
       const restored = new GroupFold();
       restored.restore(fold.header(), parts);
       assert.is(restored.hash(), fold.hash());
-      const { handedOver, adopted } = leader.group;
+      const { handedOver, adopted } = leader.group.handOver;
       assert.is(restored.leasing.size, handedOver.length + adopted.length > 0 ? 1 : 0);
       const { accepted, live, acked, droppedTotal, dead } = leader.group;
       assert.is(accepted, live + acked + droppedTotal + dead.count);

@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 /** The most leases in one log entry when a leader passes its leases to its successor. */
 const sliceMax = 1_000;
@@ -13,27 +13,20 @@ const handOverMs = 10_000;
  * Keeps leases alive across a planned leader change, so that nothing is redelivered. The old leader writes its leases
  * to the log and grants no more. The new leader adopts them with their tokens and deadlines.
  */
-export class HandOver implements PartitionPart {
-  readonly #leader: LeaderState;
+export class HandOver extends PartitionPart {
   readonly #resumeDelivery: () => void;
   /** Queues and subscriptions whose leases were logged for the next leader. */
   readonly #left = new Set<number>();
-  /** When the planned leader change times out, in ms since 1970. */
-  next = Number.POSITIVE_INFINITY;
 
   constructor(leader: LeaderState, resumeDelivery: () => void) {
-    this.#leader = leader;
+    super(leader);
     this.#resumeDelivery = resumeDelivery;
   }
 
-  tick(): void {
-    if (this.#leader.now < this.next) return;
+  override tick(): void {
+    if (this.leader.now < this.tickAt) return;
     this.#cancel();
     this.#resumeDelivery();
-  }
-
-  clockSet(byMs: number): void {
-    this.next += byMs;
   }
 
   /**
@@ -41,56 +34,56 @@ export class HandOver implements PartitionPart {
    * write cancels the change.
    */
   begin({ id }: InputOf<'handOver'>): void {
-    const { dispatchers, pending, log } = this.#leader;
-    this.#leader.isHandingOver = true;
-    this.next = this.#leader.now + handOverMs;
+    const { dispatchers, pending, log } = this.leader;
+    this.leader.isHandingOver = true;
+    this.tickAt = this.leader.now + handOverMs;
     let count = 0;
     for (const { group, leases } of dispatchers.values()) {
       const going = [...leases.values()].filter((lease) => lease.settling === undefined);
       const left = going.slice(0, limits.handedOverMax - count).sort((a, b) => a.offset - b.offset);
-      if (left.length === 0 || this.#leader.liveGroup(group.id) === undefined) continue;
+      if (left.length === 0 || this.leader.liveGroup(group.id) === undefined) continue;
       count += left.length;
       this.#append(group.id, left);
       this.#left.add(group.id);
     }
-    for (const [group, recentDeliveries] of this.#leader.rateLimits.recent()) {
-      if (this.#leader.liveGroup(group)?.definition.rate) this.#leader.append({ leases: { group, recentDeliveries } });
+    for (const [group, recentDeliveries] of this.leader.rateLimits.recent()) {
+      if (this.leader.liveGroup(group)?.definition.rate) this.leader.append({ leases: { group, recentDeliveries } });
     }
     // Uncommitted acks count too. Their leases are not logged, so the next leader would deliver these messages again.
     const last = log.logEnd - 1;
     if (last < log.highWatermark) {
-      this.#leader.done(id, count);
+      this.leader.done(id, count);
       return;
     }
     pending.add(
       last,
-      () => this.#leader.done(id, count),
+      () => this.leader.done(id, count),
       (code) => {
         this.#cancel();
-        this.#leader.refuse(id, code);
+        this.leader.refuse(id, code);
       },
     );
   }
 
   /** Cancels a planned leader change. Withdraws the logged leases, because they would become outdated. */
   #cancel(): void {
-    this.#leader.isHandingOver = false;
-    this.next = Number.POSITIVE_INFINITY;
-    for (const group of this.#left) if (this.#leader.liveGroup(group)) this.#append(group, []);
+    this.leader.isHandingOver = false;
+    this.tickAt = Number.POSITIVE_INFINITY;
+    for (const group of this.#left) if (this.leader.liveGroup(group)) this.#append(group, []);
     this.#left.clear();
-    for (const dispatcher of this.#leader.dispatchers.values()) this.#leader.wake.add(dispatcher);
+    for (const dispatcher of this.leader.dispatchers.values()) this.leader.wake.add(dispatcher);
   }
 
   /** Adopts the previous leader's leases, unless they have ended since. */
-  restore(): void {
-    for (const group of this.#leader.fold.leasing) {
-      for (const state of group.adopted) {
+  override restore(): void {
+    for (const group of this.leader.fold.leasing) {
+      for (const state of group.handOver.adopted) {
         const stored = stateOf(state as Lease); // No field is missing, because protobuf decodes an absent one as 0 or ''.
         const isReturned = group.returned.has(stored.offset);
         const lease = { ...stored, group: group.id, isReturned, settling: undefined };
         if (group.attemptsOfLive(lease.offset) !== lease.attempt - 1 || group.scheduled.has(lease.offset)) continue;
-        this.#leader.dispatcherOf(group).leases.set(lease.offset, lease);
-        this.#leader.leaseDeadlines.add(lease, lease.deadline);
+        this.leader.dispatcherOf(group).leases.set(lease.offset, lease);
+        this.leader.leaseDeadlines.add(lease, lease.deadline);
       }
     }
   }
@@ -99,7 +92,7 @@ export class HandOver implements PartitionPart {
     let start = 0;
     do {
       const leases = left.slice(start, start + sliceMax).map(stateOf);
-      this.#leader.append({ leases: { group, leases, isFirst: start === 0 } });
+      this.leader.append({ leases: { group, leases, isFirst: start === 0 } });
       start += sliceMax;
     } while (start < left.length);
   }

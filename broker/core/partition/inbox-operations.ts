@@ -3,7 +3,7 @@ import type { Inbox, IncomingMessage } from '../session/inbox.ts';
 import { incomingOf } from '../session/inboxes.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { ChangedInbox, InputOf, PublishOutcome } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 /** The timeout of the long poll with which a node learns that MQTT sessions have new messages. */
 const pollMs = 5_000;
@@ -21,8 +21,7 @@ interface Uncommitted {
  * Serves persistent MQTT sessions on a partition's leader: logs their acks and packet ids, detects repeated QoS 2
  * publishes, and tells nodes which sessions have new messages.
  */
-export class InboxOperations implements PartitionPart {
-  readonly #leader: LeaderState;
+export class InboxOperations extends PartitionPart {
   readonly #uncommitted = new Map<number, Uncommitted>();
   /** The open long polls for new messages of MQTT sessions, oldest first. Each node has one. */
   readonly #polls: { readonly id: number; readonly from: number; deadline: number }[] = [];
@@ -33,12 +32,12 @@ export class InboxOperations implements PartitionPart {
   #hasNews = false;
 
   constructor(leader: LeaderState) {
-    this.#leader = leader;
+    super(leader);
     this.#arrivalsFrom = leader.log.highWatermark;
   }
 
   /** When the oldest long poll for new messages of MQTT sessions times out, in ms since 1970. */
-  get next(): number {
+  override get next(): number {
     return this.#polls[0]?.deadline ?? Number.POSITIVE_INFINITY;
   }
 
@@ -47,15 +46,15 @@ export class InboxOperations implements PartitionPart {
    * no effect, and the reply says so.
    */
   change({ id, changes }: InputOf<'changeInboxes'>): void {
-    const offset = this.#leader.append({ inboxesChanged: { changes } });
+    const offset = this.leader.append({ inboxesChanged: { changes } });
     for (const { session, epoch } of changes) this.#note(session ?? 0, epoch ?? 0, offset);
-    this.#leader.afterCommit(id, offset, () => {
-      this.#leader.reply(id, { type: 'inboxesChanged', inboxes: changes.map((change) => this.#resultOf(change)) });
+    this.leader.afterCommit(id, offset, () => {
+      this.leader.reply(id, { type: 'inboxesChanged', inboxes: changes.map((change) => this.#resultOf(change)) });
     });
   }
 
   #resultOf({ session, epoch, sequence }: IInboxChange): ChangedInbox {
-    const inbox = this.#leader.fold.inboxes.bySession.get(session ?? 0);
+    const inbox = this.leader.fold.inboxes.bySession.get(session ?? 0);
     const isFenced = (inbox?.epoch ?? 0) > (epoch ?? 0);
     if (inbox === undefined || sequence !== 1) return { isFenced };
     return { isFenced, sent: [...inbox.sent.values()], releasing: [...inbox.releasing] };
@@ -64,7 +63,7 @@ export class InboxOperations implements PartitionPart {
   /** The outcome of a QoS 2 publish that is a repeat or comes from a replaced connection. Undefined for a new one. */
   judge(message: IMessage): PublishOutcome | undefined {
     const uncommitted = this.#uncommitted.get(message.session ?? 0);
-    const inbox = this.#leader.fold.inboxes.bySession.get(message.session ?? 0);
+    const inbox = this.leader.fold.inboxes.bySession.get(message.session ?? 0);
     if ((message.sessionEpoch ?? 0) < Math.max(uncommitted?.epoch ?? 0, inbox?.epoch ?? 0)) {
       return { refused: 'stale_lease', detail: 'A newer connection has taken over the session.' };
     }
@@ -78,7 +77,7 @@ export class InboxOperations implements PartitionPart {
     const { incoming } = this.#note(message.session ?? 0, message.sessionEpoch ?? 0, offset);
     const one = incomingOf(offset, message);
     incoming.set(one.packetId, one);
-    this.#leader.pending.add(offset, () => {
+    this.leader.pending.add(offset, () => {
       if (incoming.get(one.packetId) === one) incoming.delete(one.packetId);
     });
   }
@@ -88,7 +87,7 @@ export class InboxOperations implements PartitionPart {
     state.epoch = Math.max(state.epoch, epoch);
     state.entries += 1;
     this.#uncommitted.set(session, state);
-    this.#leader.pending.add(offset, () => {
+    this.leader.pending.add(offset, () => {
       state.entries -= 1;
       if (state.entries === 0) this.#uncommitted.delete(session);
     });
@@ -97,7 +96,7 @@ export class InboxOperations implements PartitionPart {
 
   /** Records which MQTT sessions got the newly committed message at `offset`, for the nodes that poll for them. */
   committed(offset: number): void {
-    const inboxes = this.#leader.fold.inboxes.reached;
+    const inboxes = this.leader.fold.inboxes.reached;
     if (inboxes.length === 0) return;
     if (this.#arrivalCount > arrivalsMax) {
       this.#arrivals = [];
@@ -111,12 +110,12 @@ export class InboxOperations implements PartitionPart {
 
   poll({ id, from }: InputOf<'pollInboxes'>): void {
     if (from < this.#arrivalsFrom || from <= (this.#arrivals.at(-1)?.offset ?? -1)) this.#answer(id, from);
-    else this.#polls.push({ id, from, deadline: this.#leader.now + pollMs });
+    else this.#polls.push({ id, from, deadline: this.leader.now + pollMs });
   }
 
   /** Answers the nodes' long polls if MQTT sessions have new messages, or if the polls have timed out. */
-  tick(): void {
-    while (this.#polls.length > 0 && (this.#hasNews || this.next <= this.#leader.now)) {
+  override tick(): void {
+    while (this.#polls.length > 0 && (this.#hasNews || this.next <= this.leader.now)) {
       const { id, from } = this.#polls.shift()!;
       this.#answer(id, from);
     }
@@ -124,21 +123,21 @@ export class InboxOperations implements PartitionPart {
   }
 
   #answer(id: number, from: number): void {
-    const { fold, log } = this.#leader;
+    const { fold, log } = this.leader;
     const first = this.#arrivals.findLastIndex(({ offset }) => offset < from) + 1;
     const reached =
       from < this.#arrivalsFrom
         ? [...fold.inboxes.bySession.values()].filter(({ waiting }) => waiting.indexFrom(from) < waiting.count)
         : new Set(this.#arrivals.slice(first).flatMap(({ inboxes }) => inboxes));
     const sessions = Array.from(reached, ({ session }) => session);
-    this.#leader.reply(id, { type: 'arrivals', sessions, end: log.highWatermark });
+    this.leader.reply(id, { type: 'arrivals', sessions, end: log.highWatermark });
   }
 
-  clockSet(byMs: number): void {
+  override clockSet(byMs: number): void {
     for (const poll of this.#polls) poll.deadline += byMs;
   }
 
-  stepDown(): void {
-    for (const { id } of this.#polls.splice(0)) this.#leader.refuse(id, 'partition_unavailable');
+  override stepDown(): void {
+    for (const { id } of this.#polls.splice(0)) this.leader.refuse(id, 'partition_unavailable');
   }
 }

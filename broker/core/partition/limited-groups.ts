@@ -58,7 +58,7 @@ export class LimitedGroup {
   }
 
   /** Adjusts the backlog size for messages that a seek skips or requeues. The size is recomputed at the commit. */
-  sought({ count, bytes, again }: NonNullable<IEntry['sought']>): void {
+  seekAdvanced({ count, bytes, again }: NonNullable<IEntry['sought']>): void {
     this.#count += (again?.length ?? 0) - (count ?? 0);
     this.#bytes -= bytes ?? 0;
     for (const { size } of again ?? []) this.#bytes += size ?? 0;
@@ -213,7 +213,7 @@ export class LimitedGroups {
     else if (settled) limited.settled(settled);
     else if (redriven) limited.redriven(redriven.offsets ?? []);
     else if (filled) limited.filled(offset, filled);
-    else if (sought) limited.sought(sought);
+    else if (sought) limited.seekAdvanced(sought);
     else if (seekBegun) {
       if ((seekBegun.from ?? 0) >= offset) limited.purged(offset);
     } else if (purged?.scope !== PurgeScope.PURGE_DEAD) limited.purged(offset);

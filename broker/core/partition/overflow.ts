@@ -3,11 +3,10 @@ import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { Candidate } from '../dispatch/match-window.ts';
 import { messageSize } from '../group/group-fold.ts';
 import type { MatchRun } from '../group/known-matches.ts';
-import type { LeaderState } from './leader-state.ts';
 import type { LimitedGroup } from './limited-groups.ts';
 import type { Amount } from './oldest-first.ts';
 import type { InputOf, PublishMessage, Refused } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
 /** The most messages read at a time to find the oldest ones of a full queue or subscription. */
@@ -26,16 +25,11 @@ interface Reading {
  * Keeps drop-oldest queues and subscriptions within their size limits. A publish and the drops that it causes are
  * stored together. If the oldest messages must be read first, the publish waits.
  */
-export class Overflow implements PartitionPart {
-  readonly #leader: LeaderState;
+export class Overflow extends PartitionPart {
   readonly #readings = new Map<number, Reading>();
 
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
-  }
-
-  restore(): void {
-    this.#leader.limited.restore();
+  override restore(): void {
+    this.leader.limited.restore();
     this.enforce();
   }
 
@@ -53,12 +47,12 @@ export class Overflow implements PartitionPart {
 
   /** Drops the oldest messages of overfull queues and subscriptions. A large excess goes in batches, one per commit. */
   enforce(): void {
-    const { due } = this.#leader.limited;
+    const { due } = this.leader.limited;
     let room = sliceMax;
     for (const limited of due) {
       if (room === 0) return;
       due.delete(limited);
-      if (!this.#leader.removing.has(limited.group.id)) room -= this.#dropOldest(limited, room);
+      if (!this.leader.removing.has(limited.group.id)) room -= this.#dropOldest(limited, room);
     }
   }
 
@@ -68,7 +62,7 @@ export class Overflow implements PartitionPart {
     const { limited, what } = reading;
     if (run === undefined) limited.oldest.found([], Math.max(limited.oldest.unreadFrom ?? 0, what.scanEnd));
     else if (this.#readRows(limited, run)) return;
-    this.#leader.limited.due.add(limited);
+    this.leader.limited.due.add(limited);
   }
 
   rowsRead({ group, rows }: InputOf<'rowsRead'>): void {
@@ -91,15 +85,15 @@ export class Overflow implements PartitionPart {
       if (size !== undefined && isWaiting) found.push({ offset, from, size, isReturned: false });
     }
     limited.oldest.found(found, until);
-    this.#leader.limited.due.add(limited);
+    this.leader.limited.due.add(limited);
   }
 
   /** The messages and bytes that a publish would add to each drop-oldest queue or subscription. */
   #amounts(messages: readonly PublishMessage[]): Map<LimitedGroup, Amount> {
     const amounts = new Map<LimitedGroup, Amount>();
     for (const { message } of messages) {
-      for (const limited of this.#leader.limited.reachedBy(message)) {
-        if (!limited.dropsOldest || this.#leader.removing.has(limited.group.id)) continue;
+      for (const limited of this.leader.limited.reachedBy(message)) {
+        if (!limited.dropsOldest || this.leader.removing.has(limited.group.id)) continue;
         const { count, bytes } = amounts.get(limited) ?? { count: 0, bytes: 0 };
         amounts.set(limited, { count: count + 1, bytes: bytes + messageSize(message) });
       }
@@ -110,17 +104,17 @@ export class Overflow implements PartitionPart {
   /** Drops up to `max` of the oldest messages of an overfull queue or subscription, and returns how many. */
   #dropOldest(limited: LimitedGroup, max: number): number {
     if (!limited.dropsOldest || !limited.isOver) return 0;
-    const dispatcher = this.#leader.dispatcherOf(limited.group);
+    const dispatcher = this.leader.dispatcherOf(limited.group);
     const messages = limited.takeExcess(max, this.#isFreeIn(limited));
     // Appending marks the group as due again if it is still over its limit.
     if (messages.length > 0) {
-      this.#leader.endUnleased(
+      this.leader.endUnleased(
         dispatcher,
         messages,
         settledEntry(limited.group.id, Outcome.DROPPED_OVERFLOW, messages, ''),
       );
     } else if (limited.oldest.unreadFrom !== undefined) this.#read(limited);
-    this.#leader.dropIfIdle(dispatcher);
+    this.leader.dropIfIdle(dispatcher);
     return messages.length;
   }
 
@@ -131,16 +125,16 @@ export class Overflow implements PartitionPart {
     while (!this.#readings.has(group.id)) {
       const after = Math.max(oldest.unreadFrom ?? 0, group.cursor);
       const from = group.settled.endOfIntervalAt(after) ?? after;
-      const run = this.#leader.fold.matches.after(group.id, from, readMax);
+      const run = this.leader.fold.matches.after(group.id, from, readMax);
       if (run === undefined) {
         oldest.foundAll();
-        this.#leader.limited.due.add(limited);
+        this.leader.limited.due.add(limited);
         return false;
       }
       if (run === 'stored') {
-        const scanEnd = this.#leader.fold.matches.storedUntil(group.id);
+        const scanEnd = this.leader.fold.matches.storedUntil(group.id);
         this.#readings.set(group.id, { limited, after: oldest.unreadFrom, what: { scanEnd } });
-        this.#leader.scan(group.id, from, readMax, 'overflow');
+        this.leader.scan(group.id, from, readMax, 'overflow');
       } else this.#readRows(limited, run);
     }
     return true;
@@ -158,7 +152,7 @@ export class Overflow implements PartitionPart {
     }
     this.#readings.set(group.id, { limited, after: oldest.unreadFrom, what: waiting });
     const wanted = waiting.map(({ offset }) => offset);
-    this.#leader.rows(group.id, wanted, false, 'overflow');
+    this.leader.rows(group.id, wanted, false, 'overflow');
     return true;
   }
 
@@ -166,15 +160,15 @@ export class Overflow implements PartitionPart {
   #endReading(id: number): Reading | undefined {
     const reading = this.#readings.get(id);
     this.#readings.delete(id);
-    const current = this.#leader.limited.get(id);
+    const current = this.leader.limited.get(id);
     if (reading !== undefined && reading.limited === current && reading.after === current.oldest.unreadFrom)
       return reading;
-    if (current) this.#leader.limited.due.add(current);
+    if (current) this.leader.limited.due.add(current);
     return undefined;
   }
 
   #isFreeIn({ group }: LimitedGroup): (offset: number) => boolean {
-    const dispatcher = this.#leader.dispatchers.get(group.id);
+    const dispatcher = this.leader.dispatchers.get(group.id);
     return (offset) => !dispatcher?.isTaken(offset) && offset !== dispatcher?.deleting;
   }
 }

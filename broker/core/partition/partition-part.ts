@@ -1,15 +1,33 @@
-/** One job of a partition's leader. `QueuePartition` calls each member on every part that has it. */
-export interface PartitionPart {
-  /** When the part needs its next `tick`, in ms since 1970. Infinity if no timer is running. */
-  readonly next?: number;
-  /** Whether `tick` does one batch of background work, within `LeaderState.sliceBudget`. It also runs after commits. */
-  readonly isBackground?: true;
+import type { LeaderState } from './leader-state.ts';
+
+/** One job of a partition's leader. `QueuePartition` calls these members on every part. */
+export abstract class PartitionPart {
+  /** Whether `tick` does one batch of background work, within `leader.sliceBudget`. It then also runs after commits. */
+  readonly isBackground: boolean = false;
+  protected readonly leader: LeaderState;
+  /** The timer of a part that needs only one. Other parts override `next` and `clockSet`. */
+  protected tickAt = Number.POSITIVE_INFINITY;
+
+  constructor(leader: LeaderState) {
+    this.leader = leader;
+  }
+
+  /** When the part needs its next `tick`, in ms since 1970. */
+  get next(): number {
+    return this.tickAt;
+  }
+
   /** Rebuilds the part's state from the fold when this node becomes leader. */
-  restore?(): void;
+  restore(): void {}
+
   /** Does the work that is due. May be called before `next`. */
-  tick?(): void;
+  tick(): void {}
+
   /** Shifts the part's timers after a clock jump, so that they keep their length. */
-  clockSet?(byMs: number): void;
+  clockSet(byMs: number): void {
+    this.tickAt += byMs;
+  }
+
   /** Answers the part's open requests when leadership is lost. */
-  stepDown?(): void;
+  stepDown(): void {}
 }

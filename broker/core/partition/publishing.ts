@@ -12,7 +12,7 @@ import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
 import type { InputOf, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 import { RequestOrder } from './request-order.ts';
 
 /** The refusal of a whole publish because of one of its queues or topics. */
@@ -51,8 +51,7 @@ const isNew: SequenceVerdict = { kind: 'new' };
 const storageRetryMs = 1_000;
 
 /** Handles publish requests: detects duplicates, checks limits, appends, and answers for each message after the commit. */
-export class Publishing implements PartitionPart {
-  readonly #leader: LeaderState;
+export class Publishing extends PartitionPart {
   readonly #overflow: Overflow;
   readonly #inboxes: InboxOperations;
   /** Producers' sequence numbers, including uncommitted ones, so that a retry also finds an uncommitted first try. */
@@ -66,15 +65,15 @@ export class Publishing implements PartitionPart {
   #storageRefusal: { readonly code: ErrorCode; until: number } | undefined;
 
   constructor(leader: LeaderState, overflow: Overflow, inboxes: InboxOperations) {
+    super(leader);
     this.#inboxes = inboxes;
-    this.#leader = leader;
     this.#overflow = overflow;
     this.order = new RequestOrder(leader, this.#producers);
   }
 
   /** Rebuilds duplicate detection from committed state and uncommitted entries, at the start and after a rollback. */
-  restore(): void {
-    const { fold, log } = this.#leader;
+  override restore(): void {
+    const { fold, log } = this.leader;
     this.#producers.restore(fold.producers.encode());
     this.#oneShots.restore(fold.oneShots.encode());
     this.#dedup.restore([]);
@@ -85,15 +84,15 @@ export class Publishing implements PartitionPart {
   }
 
   storageRefused(code: ErrorCode): void {
-    this.#storageRefusal = { code, until: this.#leader.now + storageRetryMs };
+    this.#storageRefusal = { code, until: this.leader.now + storageRetryMs };
     this.restore();
   }
 
-  clockSet(byMs: number): void {
+  override clockSet(byMs: number): void {
     if (this.#storageRefusal !== undefined) this.#storageRefusal.until += byMs;
   }
 
-  stepDown(): void {
+  override stepDown(): void {
     this.order.refuseAll();
   }
 
@@ -103,10 +102,10 @@ export class Publishing implements PartitionPart {
 
   publish(input: InputOf<'publish'>): void {
     const unknown = this.#unknownTargetIn(input.messages);
-    if (unknown !== undefined) this.#leader.reply(input.id, { type: 'refused', ...unknown });
+    if (unknown !== undefined) this.leader.reply(input.id, { type: 'refused', ...unknown });
     else if (this.order.isEarly(input)) this.order.hold(input);
-    else if (this.#leader.limited.isEmpty || this.#overflow.isReadyFor(input.messages)) this.#admit(input);
-    else this.#leader.deferred.publishes.push(input);
+    else if (this.leader.limited.isEmpty || this.#overflow.isReadyFor(input.messages)) this.#admit(input);
+    else this.leader.deferred.publishes.push(input);
   }
 
   /** Returns a refusal for the whole publish if this partition lacks one of its queues or topics, or is deleting it. */
@@ -126,8 +125,8 @@ export class Publishing implements PartitionPart {
   }
 
   #absenceOf(id: number, kind: 'topic' | 'queue'): TargetRefused | undefined {
-    const { fold, removing } = this.#leader;
-    const isSealed = this.#leader.isSealed(id) || fold.topics.get(id)?.isSealed;
+    const { fold, removing } = this.leader;
+    const isSealed = this.leader.isSealed(id) || fold.topics.get(id)?.isSealed;
     if (isSealed) {
       const detail = `The ${kind} is being deleted.`;
       return { refused: 'partition_unavailable', detail, ...(kind === 'topic' && { sealedTopic: id }) };
@@ -158,7 +157,7 @@ export class Publishing implements PartitionPart {
 
   /** Appends the messages that are new and allowed. Returns one outcome per message. */
   #appendAll(messages: readonly PublishMessage[], producer: Producer | undefined): PublishOutcome[] {
-    const { log, now } = this.#leader;
+    const { log, now } = this.leader;
     this.#dedup.forget(({ offset }) => offset < log.highWatermark);
     const judge = producer && this.#sequenceJudge(producer);
     const start = log.logEnd;
@@ -176,7 +175,7 @@ export class Publishing implements PartitionPart {
 
   /** Replies to a publish request as soon as all its messages are committed. */
   #answer(id: number, outcomes: readonly PublishOutcome[]): void {
-    const { log } = this.#leader;
+    const { log } = this.leader;
     let first = log.logEnd;
     let last = -1;
     for (const outcome of outcomes) {
@@ -187,11 +186,11 @@ export class Publishing implements PartitionPart {
     const published = (results: readonly PublishOutcome[]) =>
       ({ type: 'published', outcomes: results, copies: log.copies }) as const;
     if (last < 0) {
-      this.#leader.reply(id, published(outcomes));
+      this.leader.reply(id, published(outcomes));
       return;
     }
     const isOpen = (outcome: PublishOutcome) => 'offset' in outcome && outcome.offset >= log.highWatermark;
-    this.#leader.pending.answer({
+    this.leader.pending.answer({
       ...{ id, first, last },
       committed: () => published(outcomes),
       refused: (code) => published(outcomes.map((outcome) => (isOpen(outcome) ? { refused: code } : outcome))),
@@ -199,7 +198,7 @@ export class Publishing implements PartitionPart {
   }
 
   #append(item: PublishMessage, producer: Producer | undefined, isFirst: boolean): number {
-    const { now } = this.#leader;
+    const { now } = this.leader;
     const { message, sequence } = item;
     const ttlMs = this.#ttlOf(item);
     const stored: IMessage = { ...message };
@@ -212,7 +211,7 @@ export class Publishing implements PartitionPart {
       stored.fingerprint = producer.fingerprint;
       stored.decidedBelow = isFirst && producer.decidedBelow !== undefined ? producer.decidedBelow + 1 : null;
     }
-    const offset = this.#leader.append({ timestamp: now, message: stored }, message.stream ?? 0);
+    const offset = this.leader.append({ timestamp: now, message: stored }, message.stream ?? 0);
     this.#remember(stored, offset, now);
     if (message.packetId) this.#inboxes.appended(offset, message);
     return offset;
@@ -221,14 +220,14 @@ export class Publishing implements PartitionPart {
   /** The offset of an earlier message with the same dedup id, if its window is still open. */
   #findDuplicate({ stream, dedupId }: IMessage, now: number): number | undefined {
     if (!dedupId) return undefined;
-    return this.#dedup.find(stream ?? 0, dedupId, now) ?? this.#leader.fold.dedup.find(stream ?? 0, dedupId, now);
+    return this.#dedup.find(stream ?? 0, dedupId, now) ?? this.leader.fold.dedup.find(stream ?? 0, dedupId, now);
   }
 
   /** Records the sequence number and the dedup id of an appended message. */
   #remember(message: IMessage, offset: number, at: number): void {
     const { dedupId, producer } = message;
     if (producer) this.#table(message).record(offset, message);
-    if (dedupId) this.#leader.fold.recordDedupId(this.#dedup, offset, message, at);
+    if (dedupId) this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
   }
 
   #table({ oneShot }: Pick<IMessage, 'oneShot'>): ProducerTable {
@@ -263,7 +262,7 @@ export class Publishing implements PartitionPart {
   #ttlOf({ message, ttlMs = 0 }: PublishMessage): number {
     // The topic's is stored with each message because one subscription may read several topics. A queue's time to live
     // is checked at delivery instead.
-    const topicMs = message.address ? (this.#leader.fold.topics.get(message.stream ?? 0)?.definition.ttlMs ?? 0) : 0;
+    const topicMs = message.address ? (this.leader.fold.topics.get(message.stream ?? 0)?.definition.ttlMs ?? 0) : 0;
     return ttlMs === 0 || topicMs === 0 ? ttlMs + topicMs : Math.min(ttlMs, topicMs);
   }
 
@@ -274,33 +273,33 @@ export class Publishing implements PartitionPart {
     const contradiction = message.retry && retryContradiction(message.retry);
     if (contradiction) return { refused: 'invalid_options', detail: contradiction };
     if (this.lacksReplicas) return { refused: 'not_enough_replicas' };
-    if (this.#leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return tooManyUncommitted;
+    if (this.leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return tooManyUncommitted;
     if (this.isDiskFull) return { refused: 'storage_full' };
     const storage = this.#storageRefusal;
-    if (storage !== undefined && this.#leader.now < storage.until) return { refused: storage.code };
-    if (message.retain && !this.#leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
+    if (storage !== undefined && this.leader.now < storage.until) return { refused: storage.code };
+    if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
     return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
   }
 
   #queueRefusal(message: IMessage, ttlMs: number): Refused | undefined {
     const { stream, dueAt } = message;
-    const group = this.#leader.liveGroup(stream ?? 0);
+    const group = this.leader.liveGroup(stream ?? 0);
     if (group === undefined) return { refused: 'queue_not_found' };
     const least = Math.min(ttlMs || Number.POSITIVE_INFINITY, group.definition.ttlMs || Number.POSITIVE_INFINITY);
     const refusal = this.#dueRefusal(dueAt ?? 0, least) ?? groupRefusal(group, message, ttlMs);
-    if (refusal !== undefined || this.#leader.limited.isEmpty) return refusal;
-    const limited = this.#leader.limited.get(group.id);
+    if (refusal !== undefined || this.leader.limited.isEmpty) return refusal;
+    const limited = this.leader.limited.get(group.id);
     return limited && limitRefusal(limited, messageSize(message));
   }
 
   #topicRefusal(message: IMessage, address: string, ttlMs: number): Refused | undefined {
     const { stream, dueAt } = message;
     const id = stream ?? 0;
-    if (!this.#leader.fold.topics.has(id) || this.#leader.removing.has(id)) return { refused: topicRefusal(address) };
-    if (!dueAt && ttlMs === 0 && !this.#leader.fold.orderIndexes.mayBeFull) return undefined;
+    if (!this.leader.fold.topics.has(id) || this.leader.removing.has(id)) return { refused: topicRefusal(address) };
+    if (!dueAt && ttlMs === 0 && !this.leader.fold.orderIndexes.mayBeFull) return undefined;
     const refusal = this.#dueRefusal(dueAt ?? 0, ttlMs || Number.POSITIVE_INFINITY);
     if (refusal !== undefined) return refusal;
-    for (const group of this.#leader.fold.subscriptionsOf(address)) {
+    for (const group of this.leader.fold.subscriptionsOf(address)) {
       const full = groupRefusal(group, message, ttlMs);
       if (full !== undefined) return full;
     }
@@ -308,7 +307,7 @@ export class Publishing implements PartitionPart {
   }
 
   #dueRefusal(dueAt: number, ttlMs: number): Refused | undefined {
-    return dueAt >= this.#leader.now + ttlMs ? { refused: 'expires_before_due' } : undefined;
+    return dueAt >= this.leader.now + ttlMs ? { refused: 'expires_before_due' } : undefined;
   }
 }
 

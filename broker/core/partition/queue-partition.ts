@@ -83,7 +83,7 @@ export class QueuePartition {
   constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
     this.#leader = new LeaderState(log, { deadMax: limits.deadMax, sliceMax: limits.sliceMax, ...sizes });
     this.#parts = createParts(this.#leader, () => this.#continue());
-    this.#allParts = Object.values<PartitionPart & object>(this.#parts);
+    this.#allParts = Object.values(this.#parts);
     this.#backgroundParts = this.#allParts.filter((part) => part.isBackground);
   }
 
@@ -115,7 +115,7 @@ export class QueuePartition {
     // none of that work, and an overdue timer would fire again and again. So those timers wait for the commit.
     const hasBudget = this.#leader.sliceBudget > 0;
     let next = Number.POSITIVE_INFINITY;
-    for (const part of this.#allParts) if (hasBudget || !part.isBackground) next = Math.min(next, part.next ?? next);
+    for (const part of this.#allParts) if (hasBudget || !part.isBackground) next = Math.min(next, part.next);
     return next;
   }
 
@@ -123,7 +123,7 @@ export class QueuePartition {
   becomeLeader(now: number): PartitionEffect[] {
     this.#leader.now = now;
     this.activity.begin(this.#leader.now, this.totals);
-    for (const part of this.#allParts) part.restore?.();
+    for (const part of this.#allParts) part.restore();
     return this.#leader.takeEffects();
   }
 
@@ -143,7 +143,7 @@ export class QueuePartition {
     const undecided = this.#leader.pending.stepDown(this.#leader.leaderEpoch);
     const deferred = Object.values(this.#leader.deferred).flatMap((inputs): { id: number }[] => inputs.splice(0));
     for (const { id } of deferred) this.#leader.refuse(id, 'partition_unavailable');
-    for (const part of this.#allParts) part.stepDown?.();
+    for (const part of this.#allParts) part.stepDown();
     // Reads are dropped, because nobody would take their results.
     return [...undecided, ...this.#leader.takeEffects().filter(({ type }) => type === 'reply')];
   }
@@ -183,7 +183,7 @@ export class QueuePartition {
     trim: ({ below }) => this.#leader.append({ trimmed: { below } }),
     watch: ({ what, on }) => (on ? this.#watched.add(what) : this.#watched.delete(what)),
     tick: () => {
-      for (const part of this.#allParts) part.tick?.();
+      for (const part of this.#allParts) part.tick();
     },
     clockSet: ({ byMs }) => this.#clockSet(byMs),
     room: ({ freeBytes }) => {
@@ -230,7 +230,7 @@ export class QueuePartition {
     this.#leader.pending.commit(this.#leader.log.highWatermark);
     this.#parts.inboxes.tick(); // Answers the long polls that this commit has news for.
     this.#continue();
-    for (const part of this.#backgroundParts) part.tick?.();
+    for (const part of this.#backgroundParts) part.tick();
   }
 
   #committed(offset: number, entry: IEntry): void {
@@ -371,7 +371,7 @@ export class QueuePartition {
    */
   #clockSet(byMs: number): void {
     this.activity.begin(this.#leader.now, this.totals);
-    for (const part of this.#allParts) part.clockSet?.(byMs);
+    for (const part of this.#allParts) part.clockSet(byMs);
   }
 }
 

@@ -1,26 +1,20 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher, Waiter } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 /** Registers, cancels and times out consumers' receive requests (long polls). */
-export class Receiving implements PartitionPart {
-  readonly #leader: LeaderState;
+export class Receiving extends PartitionPart {
   /** Consumers that wait on a new queue or subscription that this partition does not know yet, by request id. */
   readonly #early = new Map<number, Waiter>();
 
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
+  override get next(): number {
+    return Math.min(this.leader.waiterDeadlines.next, this.leader.rateLimits.waiting.next);
   }
 
-  get next(): number {
-    return Math.min(this.#leader.waiterDeadlines.next, this.#leader.rateLimits.waiting.next);
-  }
-
-  clockSet(byMs: number): void {
-    const { rateLimits, waiterDeadlines, now } = this.#leader;
+  override clockSet(byMs: number): void {
+    const { rateLimits, waiterDeadlines, now } = this.leader;
     rateLimits.clockSet(byMs, now);
     for (const waiter of waiterDeadlines.takeAll()) {
       waiter.deadline += byMs;
@@ -29,19 +23,19 @@ export class Receiving implements PartitionPart {
   }
 
   receive(input: InputOf<'receive'>): void {
-    const group = this.#leader.liveGroup(input.group);
+    const group = this.leader.liveGroup(input.group);
     if (group === undefined) {
       this.#receiveEarly(input);
       return;
     }
-    const dispatcher = this.#leader.dispatcherOf(group);
+    const dispatcher = this.leader.dispatcherOf(group);
     if (dispatcher.waiters.size >= limits.waitersPerGroupMax) {
-      this.#leader.refuse(input.id, 'limit_reached', `The queue has ${limits.waitersPerGroupMax} waiting consumers.`);
+      this.leader.refuse(input.id, 'limit_reached', `The queue has ${limits.waitersPerGroupMax} waiting consumers.`);
       return;
     }
     const waiter = this.#waiterOf(input);
     dispatcher.waiters.set(waiter.id, waiter);
-    dispatcher.pump(this.#leader);
+    dispatcher.pump(this.leader);
     // A request without a wait is answered at once, unless a read is running for it.
     if (input.waitMs === 0 && !dispatcher.isReading) this.#endWait(waiter, dispatcher);
   }
@@ -49,7 +43,7 @@ export class Receiving implements PartitionPart {
   cancel({ id, group }: InputOf<'cancelReceive'>): void {
     const early = this.#early.get(id);
     if (early) this.#endEarly(early);
-    const dispatcher = this.#leader.dispatchers.get(group);
+    const dispatcher = this.leader.dispatchers.get(group);
     const waiter = dispatcher?.waiters.get(id);
     if (dispatcher && waiter) this.#endWait(waiter, dispatcher);
   }
@@ -59,55 +53,55 @@ export class Receiving implements PartitionPart {
     for (const waiter of this.#early.values()) {
       if (waiter.group !== group.id) continue;
       this.#early.delete(waiter.id);
-      this.#leader.dispatcherOf(group).waiters.set(waiter.id, waiter);
+      this.leader.dispatcherOf(group).waiters.set(waiter.id, waiter);
     }
   }
 
-  stepDown(): void {
-    for (const id of this.#early.keys()) this.#leader.refuse(id, 'partition_unavailable');
+  override stepDown(): void {
+    for (const id of this.#early.keys()) this.leader.refuse(id, 'partition_unavailable');
     this.#early.clear();
-    for (const { waiters } of this.#leader.dispatchers.values()) {
-      for (const id of waiters.keys()) this.#leader.refuse(id, 'partition_unavailable');
+    for (const { waiters } of this.leader.dispatchers.values()) {
+      for (const id of waiters.keys()) this.leader.refuse(id, 'partition_unavailable');
       waiters.clear();
     }
   }
 
   /** Handles a receive for an unknown queue or subscription: lets it wait if the definition may still arrive. */
   #receiveEarly(input: InputOf<'receive'>): void {
-    const isToCome = !this.#leader.fold.hasRemoved(input.group);
+    const isToCome = !this.leader.fold.hasRemoved(input.group);
     if (isToCome && input.waitMs > 0 && this.#early.size < limits.waitersPerGroupMax) {
       this.#early.set(input.id, this.#waiterOf(input));
-    } else this.#leader.refuse(input.id, 'queue_not_found');
+    } else this.leader.refuse(input.id, 'queue_not_found');
   }
 
   #endEarly(waiter: Waiter): void {
     this.#early.delete(waiter.id);
-    this.#leader.granted(waiter, []);
+    this.leader.granted(waiter, []);
   }
 
   #waiterOf({ id, group, max, leaseMs, waitMs, consumer, user, token }: InputOf<'receive'>): Waiter {
-    const deadline = this.#leader.now + waitMs;
+    const deadline = this.leader.now + waitMs;
     const waiter = { id, group, max, leaseMs, deadline, consumer, user, token };
-    this.#leader.waiterDeadlines.add(waiter, deadline);
+    this.leader.waiterDeadlines.add(waiter, deadline);
     return waiter;
   }
 
   #endWait(waiter: Waiter, dispatcher: GroupDispatcher): void {
     if (!dispatcher.waiters.delete(waiter.id)) return;
-    this.#leader.granted(waiter, []);
-    this.#leader.dropIfIdle(dispatcher);
+    this.leader.granted(waiter, []);
+    this.leader.dropIfIdle(dispatcher);
   }
 
   /** Serves the consumers that a rate limit held back, and sends an empty answer to long polls that timed out. */
-  tick(): void {
-    const { rateLimits, dispatchers, now } = this.#leader;
-    for (const group of rateLimits.waiting.takeDue(now)) dispatchers.get(group)?.pump(this.#leader);
-    for (const waiter of this.#leader.waiterDeadlines.takeDue(this.#leader.now)) {
+  override tick(): void {
+    const { rateLimits, dispatchers, now } = this.leader;
+    for (const group of rateLimits.waiting.takeDue(now)) dispatchers.get(group)?.pump(this.leader);
+    for (const waiter of this.leader.waiterDeadlines.takeDue(this.leader.now)) {
       if (this.#early.has(waiter.id)) this.#endEarly(waiter);
-      const dispatcher = this.#leader.dispatchers.get(waiter.group);
+      const dispatcher = this.leader.dispatchers.get(waiter.group);
       if (dispatcher === undefined || !dispatcher.waiters.has(waiter.id)) continue;
       // A running read may still bring messages, so the wait is extended.
-      if (dispatcher.isReading) this.#leader.waiterDeadlines.add(waiter, this.#leader.now + 64);
+      if (dispatcher.isReading) this.leader.waiterDeadlines.add(waiter, this.leader.now + 64);
       else this.#endWait(waiter, dispatcher);
     }
   }

@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { ProducerTable } from '../group/producer-table.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 type Publish = InputOf<'publish'>;
 
@@ -17,8 +17,7 @@ interface EarlyRequest {
  * waits for it, because the producer table would call the overtaken numbers stale. Only requests with `decidedBelow`
  * take part (docs/format.md).
  */
-export class RequestOrder implements PartitionPart {
-  readonly #leader: LeaderState;
+export class RequestOrder extends PartitionPart {
   readonly #producers: ProducerTable;
   /** The next sequence number of each producer whose last numbers were used up without being stored. */
   readonly #expected = new Map<string, number>();
@@ -26,12 +25,12 @@ export class RequestOrder implements PartitionPart {
   #early: EarlyRequest[] = [];
 
   constructor(leader: LeaderState, producers: ProducerTable) {
-    this.#leader = leader;
+    super(leader);
     this.#producers = producers;
   }
 
   /** When the oldest waiting request is refused, in ms since 1970. */
-  get next(): number {
+  override get next(): number {
     return this.#early[0]?.until ?? Number.POSITIVE_INFINITY;
   }
 
@@ -49,8 +48,8 @@ export class RequestOrder implements PartitionPart {
     const own = this.#early.filter((early) => early.input.producer!.id === input.producer!.id);
     const allBytes = this.#early.reduce((sum, early) => sum + early.bytes, bytes);
     const isFull = this.#early.length >= limits.earlyRequestsMax || allBytes > limits.batchBytesMax;
-    if (isFull || own.length + 1 >= limits.openRequestsMax) this.#leader.refuse(input.id, 'sequence_early');
-    else this.#early.push({ input, bytes, until: this.#leader.now + limits.earlyRequestMs });
+    if (isFull || own.length + 1 >= limits.openRequestsMax) this.leader.refuse(input.id, 'sequence_early');
+    else this.#early.push({ input, bytes, until: this.leader.now + limits.earlyRequestMs });
   }
 
   /** Records that the producer's numbers below `sequence` are stored, or refused for good. */
@@ -69,8 +68,8 @@ export class RequestOrder implements PartitionPart {
   }
 
   /** Refuses the requests that have waited too long. */
-  tick(): void {
-    while (this.next <= this.#leader.now) this.#leader.refuse(this.#early.shift()!.input.id, 'sequence_early');
+  override tick(): void {
+    while (this.next <= this.leader.now) this.leader.refuse(this.#early.shift()!.input.id, 'sequence_early');
   }
 
   /** Forgets the used-up numbers after a rollback, because the entries before them may be gone. */
@@ -78,11 +77,12 @@ export class RequestOrder implements PartitionPart {
     this.#expected.clear();
   }
 
+  /** Refuses the waiting requests when leadership is lost. */
   refuseAll(): void {
-    for (const { input } of this.#early.splice(0)) this.#leader.refuse(input.id, 'partition_unavailable');
+    for (const { input } of this.#early.splice(0)) this.leader.refuse(input.id, 'partition_unavailable');
   }
 
-  clockSet(byMs: number): void {
+  override clockSet(byMs: number): void {
     for (const early of this.#early) early.until += byMs;
   }
 }

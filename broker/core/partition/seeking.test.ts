@@ -82,7 +82,7 @@ class SeekingLeader extends TestLeader {
 }
 
 const counts = ({ group: { accepted, live, acked, dropped, dead } }: SeekingLeader) => {
-  return { accepted, live, acked, sought: dropped[3], dead: dead.count };
+  return { accepted, live, acked, skipped: dropped[3], dead: dead.count };
 };
 const offsetsOf = (grants: readonly Grant[]) => grants.map(({ lease }) => lease.offset);
 const ack = { kind: 'ack' } as const;
@@ -98,7 +98,7 @@ test('a seek to the end skips all messages, including leased ones', () => {
   const leased = leader.receive(1);
   const id = leader.seek(latest);
   assert.equal(leader.answers[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
-  assert.equal(counts(leader), { accepted: 4, live: 0, acked: 0, sought: 4, dead: 0 });
+  assert.equal(counts(leader), { accepted: 4, live: 0, acked: 0, skipped: 4, dead: 0 });
   assert.equal(leader.settle(leased, ack), { type: 'settled', outcomes: [{ refused: 'stale_lease' }] });
   leader.publish();
   assert.equal(offsetsOf(leader.receive(9)), [leader.published.at(-1)!.offset]);
@@ -122,7 +122,7 @@ test('a backward seek redelivers ended messages first, in order, and counts them
   const id = leader.seek(0);
   // The first message predates the subscription. The seek adds it.
   assert.equal(leader.answers[id], { type: 'sought', dropped: 0, again: 4, seeking: false });
-  assert.equal(counts(leader), { accepted: 9, live: 6, acked: 3, sought: 0, dead: 0 });
+  assert.equal(counts(leader), { accepted: 9, live: 6, acked: 3, skipped: 0, dead: 0 });
   const grants = leader.receive(4);
   assert.equal(offsetsOf(grants), [before, ...own.slice(0, 3)]);
   assert.is(grants[1]!.lease.attempt, 1);
@@ -140,7 +140,7 @@ test('a seek can go to a time, and leaves dead letters alone', () => {
   leader.settle(leader.receive(1), ack);
   const id = leader.seek(0, leader.now);
   assert.equal(leader.answers[id], { type: 'sought', dropped: 0, again: 1, seeking: false });
-  assert.equal(counts(leader), { accepted: 5, live: 2, acked: 2, sought: 0, dead: 1 });
+  assert.equal(counts(leader), { accepted: 5, live: 2, acked: 2, skipped: 0, dead: 1 });
   leader.seek(0);
   assert.equal(counts(leader).dead, 1);
   assert.is(leader.receive(9).length, 4);
@@ -203,7 +203,7 @@ test('a message from before the subscription keeps its deadline when the first r
   leader.seek(0);
   const [before] = leader.published;
   leader.settle(leader.receive(9).slice(1, 2), ack);
-  assert.equal(counts(leader), { accepted: 3, live: 2, acked: 1, sought: 0, dead: 0 });
+  assert.equal(counts(leader), { accepted: 3, live: 2, acked: 1, skipped: 0, dead: 0 });
   assert.is(leader.group.deadlineOf(before!.offset, before!.at), before!.at + 5_000);
 });
 
@@ -247,11 +247,11 @@ test('a publish during a seek hides no message from before the subscription', ()
   }
   leader.publish();
   leader.speedUp();
-  assert.equal(counts(leader), { accepted: 5, live: 5, acked: 0, sought: 0, dead: 0 });
+  assert.equal(counts(leader), { accepted: 5, live: 5, acked: 0, skipped: 0, dead: 0 });
   leader.settle(leader.receive(9).slice(1, 2), { kind: 'reject', reason: 'r' });
   assert.is(leader.group.isRetained(leader.published[1]!.offset), true);
   leader.request({ type: 'purge', group, scope: 'all', by: 'u' });
-  assert.equal(counts(leader), { accepted: 5, live: 0, acked: 0, sought: 0, dead: 0 });
+  assert.equal(counts(leader), { accepted: 5, live: 0, acked: 0, skipped: 0, dead: 0 });
 });
 
 test('returned messages later in the log do not block a seek', () => {

@@ -2,17 +2,17 @@ import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../..
 import type { EndingMessage, GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup, Seek } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
+import { isSeekStalled } from '../group/group-seek.ts';
 import { orderFieldsOf } from '../group/indexed-messages.ts';
-import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 import { settledOf } from './settle-entries.ts';
 
 /** The pause before a subscription's seek is retried after a failed write. */
 const retryMs = 1_000;
 
 interface Slice {
-  readonly over: EndingMessage[];
+  readonly skipped: EndingMessage[];
   readonly again: IFilledMessage[];
   readonly kept: ReadonlyMap<number, number>;
   /** In a seek by time, the offset of the first message to deliver, once it is found. */
@@ -24,20 +24,16 @@ interface Slice {
 /**
  * Moves a subscription to another position. It reads the log in batches, and logs for each batch which messages to skip
  * and which to deliver again, so any leader can continue.
+ * - A message that is delivered again counts as newly accepted, so the counts stay exact. Dead letters stay dead.
+ * - All leases end when the seek begins: a consumer must not settle a message that a batch names.
+ * - Until the seek is done, only messages that it has processed are delivered.
+ * - A purge ends a seek. Otherwise a stalled seek could wait for consumers for ever.
  */
-export class Seeking implements PartitionPart {
-  // A message that is delivered again counts as newly accepted. So the counts stay exact, and dead letters and other
-  // messages stay as they are. All leases end when the seek begins, because nobody may settle a message that a batch
-  // names. Until the seek is done, only messages that it has processed are delivered. A purge ends a seek, which may
-  // otherwise wait for consumers for ever.
-
-  readonly #leader: LeaderState;
+export class Seeking extends PartitionPart {
   /** The unanswered seek request of each subscription, with the numbers of messages skipped and requeued so far. */
   readonly #asked = new Map<number, { readonly id: number; dropped: number; again: number }>();
   /** For each subscription, the seek that started its running log read. Detects results of a cancelled seek. */
   readonly #readFor = new Map<number, Seek>();
-  /** When seeks are retried after a failed write, in ms since 1970. */
-  next = Number.POSITIVE_INFINITY;
   /** Batches of log entries read for a seek, waiting for an index scan to tell which belong to the subscription. */
   readonly #awaitingScan = new Map<
     number,
@@ -46,23 +42,15 @@ export class Seeking implements PartitionPart {
   /** Subscriptions whose seek waits for consumers or for another operation. */
   readonly #waiting = new Set<number>();
 
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
-  }
-
   /** Resumes all unfinished seeks, and answers requests whose seek has ended meanwhile. */
-  restore(): void {
-    this.next = Number.POSITIVE_INFINITY;
-    for (const group of this.#leader.fold.seeking) this.resume(group.id);
+  override restore(): void {
+    this.tickAt = Number.POSITIVE_INFINITY;
+    for (const group of this.leader.fold.seeking) this.resume(group.id);
     for (const id of [...this.#asked.keys()]) this.resume(id);
   }
 
-  tick(): void {
-    if (this.#leader.now >= this.next) this.restore();
-  }
-
-  clockSet(byMs: number): void {
-    this.next += byMs;
+  override tick(): void {
+    if (this.leader.now >= this.tickAt) this.restore();
   }
 
   retryWaiting(): void {
@@ -85,19 +73,19 @@ export class Seeking implements PartitionPart {
   begin({ id, group: groupId, from, time, by }: InputOf<'seek'>, dispatcher: GroupDispatcher, dropped: number): void {
     const { group } = dispatcher;
     if (!this.mayBegin(dispatcher)) {
-      this.#leader.refuse(id, 'seek_in_progress');
+      this.leader.refuse(id, 'seek_in_progress');
       return;
     }
     // A purge may have ended the previous seek during a read. Its request is answered now, before it is overwritten.
     this.#answer(groupId, false);
-    const at = this.#leader.log.logEnd;
+    const at = this.leader.log.logEnd;
     const seekBegun = { group: groupId, from: Math.min(from, at), time, by };
-    const offset = this.#leader.append({ seekBegun });
-    this.#leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);
+    const offset = this.leader.append({ seekBegun });
+    this.leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);
     dispatcher.purgedBelow = offset;
-    this.#leader.hold(dispatcher, offset);
+    this.leader.hold(dispatcher, offset);
     const droppedBefore = group.dropped[3]! - dropped;
-    this.#leader.afterCommit(id, offset, () => {
+    this.leader.afterCommit(id, offset, () => {
       this.#asked.set(groupId, { id, dropped: group.dropped[3]! - droppedBefore, again: 0 });
       this.#moved(group);
     });
@@ -105,28 +93,28 @@ export class Seeking implements PartitionPart {
 
   resume(id: number): void {
     this.#waiting.delete(id);
-    const group = this.#leader.liveGroup(id);
-    if (this.#leader.seeking.has(id)) return;
+    const group = this.leader.liveGroup(id);
+    if (this.leader.seeking.has(id)) return;
     if (group?.seek === undefined) {
       this.#answer(id, false);
       return;
     }
-    if (group.isSeekStalled || this.#leader.dispatchers.get(id)?.held) {
+    if (isSeekStalled(group) || this.leader.dispatchers.get(id)?.held) {
       this.#waiting.add(id);
-      if (!this.#leader.dispatchers.get(id)?.held) this.#answer(id, true);
+      if (!this.leader.dispatchers.get(id)?.held) this.#answer(id, true);
       return;
     }
-    this.#leader.seeking.add(id);
+    this.leader.seeking.add(id);
     this.#readFor.set(id, group.seek);
-    this.#leader.emit({ type: 'readLog', group: id, from: group.seek.next, until: group.seek.until });
+    this.leader.emit({ type: 'readLog', group: id, from: group.seek.next, until: group.seek.until });
   }
 
   /** Continues a seek with a batch of log entries. `matches` has the subscription's offsets in it below `knownEnd`. */
   logRead(slice: InputOf<'logRead'>, matches: ReadonlySet<number> = new Set(), knownEnd = 0): void {
     const { group: id, next } = slice;
-    this.#leader.seeking.delete(id);
-    const group = this.#leader.liveGroup(id);
-    const isHeld = group !== undefined && this.#leader.dispatcherOf(group).held;
+    this.leader.seeking.delete(id);
+    const group = this.leader.liveGroup(id);
+    const isHeld = group !== undefined && this.leader.dispatcherOf(group).held;
     if (group?.seek === undefined || group.seek !== this.#readFor.get(id) || isHeld) {
       this.resume(id);
       return;
@@ -136,9 +124,9 @@ export class Seeking implements PartitionPart {
       this.#append(group, this.#sliceOf(group, group.seek, rows), next, next >= group.seek.until);
       return;
     }
-    this.#leader.seeking.add(id);
-    this.#awaitingScan.set(id, { slice, matches, scanEnd: this.#leader.fold.matches.storedUntil(id) });
-    this.#leader.scan(id, Math.max(slice.rows[0]!.offset, knownEnd), slice.rows.length, 'seek');
+    this.leader.seeking.add(id);
+    this.#awaitingScan.set(id, { slice, matches, scanEnd: this.leader.fold.matches.storedUntil(id) });
+    this.leader.scan(id, Math.max(slice.rows[0]!.offset, knownEnd), slice.rows.length, 'seek');
   }
 
   scanned({ group: id, run }: InputOf<'scanned'>): void {
@@ -162,7 +150,7 @@ export class Seeking implements PartitionPart {
     knownEnd: number,
   ): readonly ReadRow[] | undefined {
     if (group.definition.fill === undefined) return rows;
-    // They lie inside the offset range of a waiting message, so only the index tells them apart.
+    // Such a message lies inside the interval of a waiting message, so only the index shows that it was skipped.
     const own: ReadRow[] = [];
     for (const row of rows) {
       const run = group.isWaitingInOrder(row.offset) && row.offset >= knownEnd && this.#matchAt(group, row.offset);
@@ -174,40 +162,40 @@ export class Seeking implements PartitionPart {
   }
 
   #matchAt({ id }: DeliveryGroup, offset: number): boolean | 'stored' {
-    const run = this.#leader.fold.matches.after(id, offset, 1);
+    const run = this.leader.fold.matches.after(id, offset, 1);
     return run === 'stored' ? run : run?.offsets[0] === offset;
   }
 
-  #append(group: DeliveryGroup, { over, again, begin }: Slice, until: number, done: boolean): void {
+  #append(group: DeliveryGroup, { skipped, again, begin }: Slice, until: number, done: boolean): void {
     const { id } = group;
-    const dispatcher = this.#leader.dispatcherOf(group);
-    const sought = { ...settledOf(id, over, ''), again, until, done, from: begin === undefined ? 0 : begin + 1 };
-    this.#leader.seeking.add(id);
-    const offset = this.#leader.endUnleased(dispatcher, over, { sought });
-    this.#leader.hold(dispatcher, offset);
-    this.#leader.pending.add(
+    const dispatcher = this.leader.dispatcherOf(group);
+    const batch = { ...settledOf(id, skipped, ''), again, until, done, from: begin === undefined ? 0 : begin + 1 };
+    this.leader.seeking.add(id);
+    const offset = this.leader.endUnleased(dispatcher, skipped, { sought: batch });
+    this.leader.hold(dispatcher, offset);
+    this.leader.pending.add(
       offset,
       () => {
-        this.#leader.seeking.delete(id);
+        this.leader.seeking.delete(id);
         const asked = this.#asked.get(id);
-        if (asked) asked.dropped += over.length;
+        if (asked) asked.dropped += skipped.length;
         if (asked) asked.again += again.length;
         this.#moved(group);
       },
       () => {
-        this.#leader.seeking.delete(id);
-        this.next = this.#leader.now + retryMs;
+        this.leader.seeking.delete(id);
+        this.tickAt = this.leader.now + retryMs;
       },
     );
   }
 
   /** Resets a subscription's read position after a step of its seek has committed, and continues the seek. */
   #moved(group: DeliveryGroup): void {
-    if (this.#leader.fold.groups.get(group.id) === group) {
-      const dispatcher = this.#leader.dispatcherOf(group);
+    if (this.leader.fold.groups.get(group.id) === group) {
+      const dispatcher = this.leader.dispatcherOf(group);
       dispatcher.reset();
-      this.#leader.limited.defined(group);
-      this.#leader.wake.add(dispatcher);
+      this.leader.limited.defined(group);
+      this.leader.wake.add(dispatcher);
     }
     this.resume(group.id);
   }
@@ -216,13 +204,13 @@ export class Seeking implements PartitionPart {
     const asked = this.#asked.get(id);
     if (asked === undefined) return;
     this.#asked.delete(id);
-    this.#leader.reply(asked.id, { type: 'sought', dropped: asked.dropped, again: asked.again, seeking });
+    this.leader.reply(asked.id, { type: 'sought', dropped: asked.dropped, again: asked.again, seeking });
   }
 
   #sliceOf(group: DeliveryGroup, seek: Seek, rows: readonly ReadRow[]): Slice {
-    const { fold } = this.#leader;
-    const kept = this.#leader.retentionStarts();
-    const slice: Slice = { over: [], again: [], kept, begin: undefined, waitingEnd: 0 };
+    const { fold } = this.leader;
+    const kept = this.leader.retentionStarts();
+    const slice: Slice = { skipped: [], again: [], kept, begin: undefined, waitingEnd: 0 };
     for (const { offset, bytes } of rows) {
       const entry = Entry.decode(bytes);
       const { message } = entry;
@@ -241,14 +229,14 @@ export class Seeking implements PartitionPart {
     const from = Math.max(group.cursor, group.settled.endBefore(offset), slice.waitingEnd);
     if (isInOrder) slice.waitingEnd = offset + 1;
     // Leaves out messages that another entry already ends.
-    if (!isBefore || this.#leader.dispatcherOf(group).isTaken(offset)) return;
-    slice.over.push({ offset, from, size: messageSize(message), isReturned: !isInOrder });
+    if (!isBefore || this.leader.dispatcherOf(group).isTaken(offset)) return;
+    slice.skipped.push({ offset, from, size: messageSize(message), isReturned: !isInOrder });
   }
 
   /** Adds a message to a seek's redelivery list (`again`), unless it has expired or its topic no longer keeps it. */
   #add({ again, kept }: Slice, group: DeliveryGroup, offset: number, { timestamp, message }: IEntry): void {
     if (offset < (kept.get(message?.stream ?? 0) ?? Number.POSITIVE_INFINITY)) return;
-    const { now } = this.#leader;
+    const { now } = this.leader;
     const expiresAt = message?.expiresAt ?? 0;
     const publishedAt = timestamp ?? 0;
     const { ttlMs } = group.definition;

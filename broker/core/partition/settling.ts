@@ -7,7 +7,7 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { isRecoveryBetween } from '../recovery/cluster-history.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 import { Acks, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
@@ -199,47 +199,39 @@ function appendEndings(
 }
 
 /** Ends the leases that ran out. Each counts as a failed attempt. */
-export class LeaseExpiry implements PartitionPart {
-  readonly isBackground = true;
-  readonly #leader: LeaderState;
+export class LeaseExpiry extends PartitionPart {
+  override readonly isBackground = true;
 
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
+  override get next(): number {
+    return this.leader.leaseDeadlines.next;
   }
 
-  get next(): number {
-    return this.#leader.leaseDeadlines.next;
-  }
-
-  tick(): void {
-    expireLeases(this.#leader);
-  }
-
-  clockSet(byMs: number): void {
-    const { leaseDeadlines, dispatchers } = this.#leader;
+  override clockSet(byMs: number): void {
+    const { leaseDeadlines, dispatchers } = this.leader;
     const running = leaseDeadlines.takeAll();
     for (const { leases } of dispatchers.values()) for (const lease of leases.values()) lease.deadline += byMs;
     for (const lease of running) leaseDeadlines.add(lease, lease.deadline);
   }
-}
 
-function expireLeases(leader: LeaderState): void {
-  const { leaseDeadlines, now } = leader;
-  if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;
-  const byGroup = Map.groupBy(leaseDeadlines.takeDue(now, leader.sliceBudget), (lease) => lease.group);
-  for (const [id, leases] of byGroup) {
-    const group = leader.liveGroup(id);
-    const dispatcher = leader.dispatchers.get(id);
-    if (group === undefined || dispatcher === undefined) continue;
-    const failed: FailedLease[] = [];
-    for (const lease of leases) {
-      if (lease.settling !== undefined || dispatcher.leases.get(lease.offset) !== lease) continue;
-      lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
-      leader.lastEnds.add(lease, 'lost');
-      failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error: '' });
+  override tick(): void {
+    const { leader } = this;
+    const { leaseDeadlines, now } = leader;
+    if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;
+    const byGroup = Map.groupBy(leaseDeadlines.takeDue(now, leader.sliceBudget), (lease) => lease.group);
+    for (const [id, leases] of byGroup) {
+      const group = leader.liveGroup(id);
+      const dispatcher = leader.dispatchers.get(id);
+      if (group === undefined || dispatcher === undefined) continue;
+      const failed: FailedLease[] = [];
+      for (const lease of leases) {
+        if (lease.settling !== undefined || dispatcher.leases.get(lease.offset) !== lease) continue;
+        lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
+        leader.lastEnds.add(lease, 'lost');
+        failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error: '' });
+      }
+      const last = appendEndings(leader, group, new Acks(), failed, '');
+      if (last >= 0) leader.spendBudget(failed.length, last);
     }
-    const last = appendEndings(leader, group, new Acks(), failed, '');
-    if (last >= 0) leader.spendBudget(failed.length, last);
   }
 }
 

@@ -1,78 +1,72 @@
 import type { TopicStream } from '../group/topic-stream.ts';
-import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
+import { PartitionPart } from './partition-part.ts';
 
 const trimIntervalMs = 1_000;
 
 /** Enforces the retention of topics, and purges them. Both append a `TopicTrimmed` entry. */
-export class TopicOperations implements PartitionPart {
-  readonly #leader: LeaderState;
+export class TopicOperations extends PartitionPart {
   #trimAt = 0;
   /** Topics with a trim that is appended and not committed. */
   readonly #trimming = new Set<number>();
 
-  constructor(leader: LeaderState) {
-    this.#leader = leader;
-  }
-
   /** The date of the next retention check, in ms. */
-  get next(): number {
-    return this.#leader.fold.topics.size === 0 ? Number.POSITIVE_INFINITY : this.#trimAt;
+  override get next(): number {
+    return this.leader.fold.topics.size === 0 ? Number.POSITIVE_INFINITY : this.#trimAt;
   }
 
-  clockSet(byMs: number): void {
+  override clockSet(byMs: number): void {
     this.#trimAt += byMs;
   }
 
   /** Drops all of the topic's messages, including uncommitted and retained ones. */
   purge(input: InputOf<'purgeTopic'>): void {
-    const { fold, removing } = this.#leader;
+    const { fold, removing } = this.leader;
     const topic = fold.topics.get(input.topic);
-    if (topic === undefined || removing.has(topic.id)) this.#leader.refuse(input.id, 'topic_not_found');
-    else if (this.#isLogBeingRead || this.#trimming.has(topic.id)) this.#leader.deferred.topicPurges.push(input);
+    if (topic === undefined || removing.has(topic.id)) this.leader.refuse(input.id, 'topic_not_found');
+    else if (this.#isLogBeingRead || this.#trimming.has(topic.id)) this.leader.deferred.topicPurges.push(input);
     else this.#purge(topic, input);
   }
 
   /** Trims each topic that exceeds its retention. */
-  tick(): void {
-    if (this.#leader.now < this.#trimAt) return;
-    this.#trimAt = this.#leader.now + trimIntervalMs;
-    for (const input of this.#leader.deferred.topicPurges.splice(0)) this.purge(input);
+  override tick(): void {
+    if (this.leader.now < this.#trimAt) return;
+    this.#trimAt = this.leader.now + trimIntervalMs;
+    for (const input of this.leader.deferred.topicPurges.splice(0)) this.purge(input);
     if (this.#isLogBeingRead) return;
-    for (const topic of this.#leader.fold.topics.values()) {
+    for (const topic of this.leader.fold.topics.values()) {
       // Each trim also drops the retained messages that have expired.
-      const hasExpired = this.#leader.fold.retained.nextExpiry(topic.id) <= this.#leader.now;
-      const below = topic.trimBelow(this.#leader.now) ?? (hasExpired ? topic.trimmed : undefined);
-      if (below === undefined || this.#trimming.has(topic.id) || this.#leader.removing.has(topic.id)) continue;
+      const hasExpired = this.leader.fold.retained.nextExpiry(topic.id) <= this.leader.now;
+      const below = topic.trimBelow(this.leader.now) ?? (hasExpired ? topic.trimmed : undefined);
+      if (below === undefined || this.#trimming.has(topic.id) || this.leader.removing.has(topic.id)) continue;
       this.#append(topic.id, below, '');
     }
   }
 
   /** Whether a backfill or seek is running. Retention waits for it, because the messages it has read must stay. */
   get #isLogBeingRead(): boolean {
-    return this.#leader.fold.filling.size + this.#leader.seeking.size > 0;
+    return this.leader.fold.filling.size + this.leader.seeking.size > 0;
   }
 
   #purge(topic: TopicStream, { id, by }: InputOf<'purgeTopic'>): void {
-    const coming = this.#leader.log.suffix().filter(({ entry }) => entry.message?.stream === topic.id);
+    const coming = this.leader.log.suffix().filter(({ entry }) => entry.message?.stream === topic.id);
     const last = coming.at(-1)?.offset;
     const below = last === undefined ? topic.nextMatchFrom : last + 1;
-    const { retained } = this.#leader.fold;
+    const { retained } = this.leader.fold;
     const count = topic.kept + coming.length + retained.countBelow(topic.id, topic.trimmed);
     const clearsRetained = retained.count(topic.id) > 0 || coming.some(({ entry }) => entry.message!.retain);
-    if (below <= topic.trimmed && !clearsRetained) this.#leader.done(id, 0);
-    else this.#leader.answerWhenCommitted(id, this.#append(topic.id, below, by, clearsRetained), () => count);
+    if (below <= topic.trimmed && !clearsRetained) this.leader.done(id, 0);
+    else this.leader.answerWhenCommitted(id, this.#append(topic.id, below, by, clearsRetained), () => count);
   }
 
   /** Appends the log entry that drops a topic's messages below an offset, and returns its offset. `by` is the user. */
   #append(topic: number, below: number, by: string, clearsRetained = false): number {
-    const offset = this.#leader.append({
+    const offset = this.leader.append({
       topicTrimmed: { topic, below, by, ...(clearsRetained && { clearsRetained }) },
     });
     // A topic has one uncommitted trim at most, because a later trim must not name a lower offset.
     this.#trimming.add(topic);
-    this.#leader.pending.add(offset, () => this.#trimming.delete(topic));
+    this.leader.pending.add(offset, () => this.#trimming.delete(topic));
     return offset;
   }
 }

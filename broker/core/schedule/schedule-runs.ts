@@ -1,6 +1,7 @@
 import type { LeaderState } from '../partition/leader-state.ts';
 import type { Overflow } from '../partition/overflow.ts';
 import type { InputOf } from '../partition/partition-input.ts';
+import { PartitionPart } from '../partition/partition-part.ts';
 import type { Publishing } from '../partition/publishing.ts';
 import { messageOfRun } from './schedule-record.ts';
 
@@ -8,22 +9,21 @@ import { messageOfRun } from './schedule-record.ts';
  * Appends the runs of schedules at a partition's leader. A run is appended only for the schedule's committed next time,
  * and only while no other entry about the schedule is uncommitted. So no time is run twice.
  */
-export class ScheduleRuns {
-  readonly #leader: LeaderState;
+export class ScheduleRuns extends PartitionPart {
   readonly #overflow: Overflow;
   readonly #publishing: Publishing;
   /** The number of uncommitted runs and definitions, by schedule id. */
   readonly #uncommitted = new Map<number, number>();
 
   constructor(leader: LeaderState, overflow: Overflow, publishing: Publishing) {
-    this.#leader = leader;
+    super(leader);
     this.#overflow = overflow;
     this.#publishing = publishing;
   }
 
   /** Appends the message or the skip of a planned run. Refuses an outdated plan with `partition_unavailable`. */
   run({ id, plan, stream }: InputOf<'runSchedule'>): void {
-    const leader = this.#leader;
+    const { leader } = this;
     const { schedule, definedAt, dueAt, nextAt, reason } = plan;
     const state = leader.fold.schedules.byId.get(schedule);
     const offset = leader.log.logEnd;
@@ -45,7 +45,7 @@ export class ScheduleRuns {
   holdUntil(schedule: number, offset: number): void {
     const counts = this.#uncommitted;
     counts.set(schedule, (counts.get(schedule) ?? 0) + 1);
-    this.#leader.pending.add(offset, () => {
+    this.leader.pending.add(offset, () => {
       const left = counts.get(schedule)! - 1;
       if (left > 0) counts.set(schedule, left);
       else counts.delete(schedule);

@@ -16,8 +16,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dispatch: leases never expire',
-    find: 'expireLeases(this.#leader);',
-    replace: '',
+    find: 'if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;',
+    replace: 'if (now > 0) return;',
     killer: { simulator: 'standalone' },
   },
   {
@@ -178,8 +178,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'seek: leases survive a seek',
-    find: "this.#leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);",
-    replace: "this.#leader.endLeasesWith([], 'seek', offset);",
+    find: "this.leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);",
+    replace: "this.leader.endLeasesWith([], 'seek', offset);",
     killer: { test: '/seeking.test.ts' },
   },
   {
@@ -208,8 +208,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: a new leader ignores leases that were handed over',
-    find: 'for (const group of this.#leader.fold.leasing)',
-    replace: 'for (const group of [...this.#leader.fold.leasing].slice(0, 0))',
+    find: 'for (const group of this.leader.fold.leasing)',
+    replace: 'for (const group of [...this.leader.fold.leasing].slice(0, 0))',
     killer: { simulator: 'cluster' },
   },
   {

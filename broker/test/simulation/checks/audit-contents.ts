@@ -1,4 +1,5 @@
 import type { GroupFold } from '../../../core/group/group-fold.ts';
+import { isSeekStalled } from '../../../core/group/group-seek.ts';
 import type { NaiveDefinition } from '../naive-catalog.ts';
 import { auditGroup, liveGroups } from './audit-groups.ts';
 import { auditTopics } from './audit-topics.ts';
@@ -20,7 +21,7 @@ export function isSettled(fold: GroupFold): boolean {
 
 /** Whether every remaining seek is blocked until consumers take the messages that it returned. */
 export function isInPlace(fold: GroupFold): boolean {
-  return [...fold.seeking].every((group) => group.isSeekStalled);
+  return [...fold.seeking].every(isSeekStalled);
 }
 
 /** Checks that listings match the catalog's log. */

@@ -1,0 +1,34 @@
+import type { ILeaseState, ILeases } from '../../../proto/log-messages.ts';
+
+/** The leases and recent deliveries of one group, as a leader logs them before a planned leader change. */
+export class GroupHandOver {
+  /** Leases that the current leader logged for its successor. Some may have been acked or have expired since. */
+  handedOver: readonly ILeaseState[] = [];
+  /** Leases that the previous leader logged, so that consumers keep their messages under the current one. */
+  adopted: readonly ILeaseState[] = [];
+  /** The rate limit's window: flat pairs of time and delivery count. */
+  recentDeliveries: readonly number[] = [];
+
+  get hasLeases(): boolean {
+    return this.handedOver.length + this.adopted.length > 0;
+  }
+
+  record({ leases, isFirst, recentDeliveries }: ILeases): void {
+    if (recentDeliveries?.length) this.recentDeliveries = recentDeliveries;
+    this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
+  }
+
+  /** Gives a new leader the leases that its predecessor logged. */
+  adopt(): void {
+    this.adopted = this.handedOver;
+    this.handedOver = [];
+  }
+
+  withdraw(offsets: ReadonlySet<number>): void {
+    this.handedOver = this.handedOver.filter(({ offset }) => !offsets.has(offset ?? 0));
+  }
+
+  withdrawAll(): void {
+    this.handedOver = [];
+  }
+}

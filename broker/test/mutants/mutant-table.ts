@@ -17,8 +17,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dispatch: leases never expire',
-    find: 'expireLeases(this.#leader);',
-    replace: '',
+    find: 'if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;',
+    replace: 'if (now > 0) return;',
     killer: { simulator: 'standalone' },
   },
   {
@@ -40,9 +40,9 @@ export const mutants: readonly Mutant[] = [
     killer: { simulator: 'standalone' },
   },
   {
-    name: 'schedule: a restart forgets scheduled messages',
-    find: 'this.#schedule.restore();',
-    replace: 'if (now < 0) this.#schedule.restore();',
+    name: 'due messages: a restart forgets scheduled messages',
+    find: 'of group.scheduled) this.add(at, group.id, offset);',
+    replace: 'of group.scheduled) if (at < 0) this.add(at, group.id, offset);',
     killer: { simulator: 'standalone' },
   },
   {
@@ -179,8 +179,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'seek: leases survive a seek',
-    find: "this.#leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);",
-    replace: "this.#leader.endLeasesWith([], 'seek', offset);",
+    find: "this.leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);",
+    replace: "this.leader.endLeasesWith([], 'seek', offset);",
     killer: { test: '/seeking.test.ts' },
   },
   {
@@ -209,8 +209,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: a new leader ignores leases that were handed over',
-    find: 'this.#handOver.adopt();',
-    replace: '',
+    find: 'for (const group of this.leader.fold.leasing)',
+    replace: 'for (const group of [...this.leader.fold.leasing].slice(0, 0))',
     killer: { simulator: 'cluster' },
   },
   {

@@ -1,4 +1,5 @@
 import type { Actor } from '../core/catalog/may.ts';
+import type { ListNames, ListPage } from './lists/list-types.ts';
 
 /** The state of one MQTT connection. It is plain data, because it travels between nodes. */
 export interface ConnectionFacts {
@@ -50,7 +51,7 @@ export interface ClientView extends Omit<ConnectionFacts, OfConnection>, Partial
   readonly why: readonly string[];
 }
 
-export interface ListClients {
+export interface ListClients extends Pick<ListNames, 'limit' | 'cursor' | 'part'> {
   /** Lists only the clients of this user. */
   readonly owner?: string;
   /** Lists only the clients with exactly this id. */
@@ -58,15 +59,9 @@ export interface ListClients {
   readonly connected?: boolean | undefined;
   /** Words that `user/client` must all contain, ignoring case. `!word` must be absent. */
   readonly search?: string | undefined;
-  readonly limit: number;
-  readonly cursor?: string;
-  readonly part?: 'first' | 'last' | { readonly around: string };
 }
 
-export interface ClientPage {
-  readonly items: readonly ClientView[];
-  readonly cursor: string | undefined;
-  readonly place?: { readonly start: number; readonly total: number } | undefined;
+export interface ClientPage extends ListPage<ClientView> {
   /**
    * The nodes that did not answer. The MQTT clients connected to them are listed only if they have a stored session.
    */

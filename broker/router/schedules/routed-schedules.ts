@@ -9,6 +9,7 @@ import type { LastRun } from '../../core/schedule/schedule-table.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
 import type { Directory } from '../directory.ts';
 import { checkName } from '../input-checks.ts';
+import type { ListPage } from '../lists/list-types.ts';
 import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
 import { Survey } from '../lists/survey.ts';
 import type { Receipt } from '../messages/message-types.ts';
@@ -57,7 +58,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
     return this.#view(this.#find(actor, 'browse', name));
   }
 
-  async list(actor: Actor, query: api.ListSchedules): Promise<api.SchedulePage> {
+  async list(actor: Actor, query: api.ListSchedules): Promise<ListPage<api.ScheduleView>> {
     const directory = this.#directory;
     directory.mustServe();
     const { catalog } = directory;

@@ -3,6 +3,7 @@ import type { ListSchedulesQuery } from '../../../proto/http/schedules.ts';
 import type { DeliveryOptions, OptionPatch, OptionValues } from '../../../proto/options.ts';
 import type { scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import type { ListNames, ListPage } from '../lists/list-types.ts';
 
 /** The message of each run of a schedule. Its delay counts from the run. */
 export interface ScheduleMessage extends DeliveryOptions {
@@ -48,21 +49,12 @@ export interface LastRunView {
   readonly skipped?: string;
 }
 
-export interface ListSchedules extends Omit<ListSchedulesQuery, 'part' | 'around'> {
-  readonly limit: number;
-  readonly part?: 'first' | 'last' | { readonly around: string };
-}
-
-export interface SchedulePage {
-  readonly items: readonly ScheduleView[];
-  readonly cursor: string | undefined;
-  readonly place?: { readonly start: number; readonly total: number } | undefined;
-}
+export type ListSchedules = Omit<ListSchedulesQuery, 'part' | 'around'> & Pick<ListNames, 'limit' | 'part'>;
 
 export interface ScheduleCalls {
   create(actor: Actor, name: string, schedule: NewSchedule): Promise<ScheduleView>;
   get(actor: Actor, name: string): Promise<ScheduleView>;
-  list(actor: Actor, query: ListSchedules): Promise<SchedulePage>;
+  list(actor: Actor, query: ListSchedules): Promise<ListPage<ScheduleView>>;
   update(actor: Actor, name: string, patch: SchedulePatch): Promise<ScheduleView>;
   delete(actor: Actor, name: string): Promise<void>;
   /** Sends the schedule's message now, in the caller's name. The next time stays as it is. */

@@ -1,6 +1,7 @@
 import { firstFeatureLevel } from '../../proto/feature-level.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
+import type { StorageStats } from '../../storage-adapters/storage-adapter.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
 import type { ClusterDescription, LedPartition } from '../runtime/membership/node-description.ts';
 
@@ -32,35 +33,26 @@ export interface ClusterView {
     /** Free space in the node's store, if known. */
     readonly freeBytes: number | undefined;
   }[];
-  readonly partitions: readonly {
-    readonly partition: number;
-    /** The name of the node that leads the partition. Empty while it has no leader. */
-    readonly leader: string;
-    readonly leaderEpoch: number;
-    readonly replicas: readonly string[];
-    /** For each replica, the number of entries missing on its disk. Undefined if the leader has not heard from it. */
-    readonly lag: readonly (number | undefined)[];
-    readonly target: readonly string[] | undefined;
-    readonly inSync: readonly string[];
-    readonly minInSync: number;
-    /** The partition has no leader, too few live replicas or too little disk space. */
-    readonly refusesSends: boolean;
-    readonly highWatermark: number;
-    readonly logEnd: number;
-  }[];
+  readonly partitions: readonly PartitionView[];
   /** The store of the node that answered. */
-  readonly storage: {
+  readonly storage: StorageStats & {
     readonly kind: string;
-    readonly bytes: number;
-    readonly freeBytes: number | undefined;
     /** The store is nearly full. Sends are refused, because the remaining space is reserved for acks and the like. */
     readonly full: boolean;
-    readonly durability: Readonly<Record<string, string>>;
   };
 }
 
+export interface PartitionView extends Omit<LedPartition, 'behind'> {
+  /** The name of the node that leads the partition. Empty while it has no leader. */
+  readonly leader: string;
+  /** For each replica, the number of entries missing on its disk. Undefined if the leader has not heard from it. */
+  readonly lag: readonly (number | undefined)[];
+  /** The partition has no leader, too few live replicas or too little disk space. */
+  readonly refusesSends: boolean;
+}
+
 type Topology = Omit<ClusterView, 'id' | 'storage'>;
-type Placement = Omit<ClusterView['partitions'][number], 'refusesSends'>;
+type Placement = Omit<PartitionView, 'refusesSends'>;
 
 /** Builds the cluster's status from the nodes' own reports. A leaderless partition shows its last known replicas. */
 export function clusterView(described: ClusterDescription, partitionCount: number): Topology {

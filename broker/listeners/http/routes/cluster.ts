@@ -11,7 +11,7 @@ import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
 import { exact } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/partition-hash.ts';
-import type { ClusterView } from '../../../router/cluster-view.ts';
+import type { ClusterView, PartitionView } from '../../../router/cluster-view.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
@@ -104,8 +104,6 @@ export const clusterRoutes = [
     handle: ({ auth }, { identity }) => auth.replaceSigningKey(identity),
   }),
 ];
-
-type PartitionView = ClusterView['partitions'][number];
 
 function toClusterJson({ nodes, partitions, copies, storage, ...view }: ClusterView) {
   return {

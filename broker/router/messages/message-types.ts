@@ -1,20 +1,24 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { DeliveryOptions } from '../../../proto/options.ts';
-import type { BrowseState, KeyOrder, StatusInGroup } from '../../runtime/queries/partition-query.ts';
+import type { Refused, SettleOutcome } from '../../core/partition/partition-input.ts';
+import type { BrowseState, DeliveryProgress, KeyOrder, StatusInGroup } from '../../runtime/queries/partition-query.ts';
+
+export interface MessageContent {
+  readonly payload: Uint8Array;
+  readonly contentType: string;
+  readonly headers: readonly { readonly name: string; readonly value: string }[];
+  readonly key: string;
+}
 
 /** A message to send. The payload is stored byte for byte; under a JSON content type it must be valid JSON. */
-export interface OutgoingMessage extends DeliveryOptions {
+export interface OutgoingMessage extends MessageContent, DeliveryOptions {
   /** The destination queue. Empty for a message to a topic. */
   readonly queue: string;
   /** The destination topic, and the path below it that subscription filters match. The path may be empty. */
   readonly topic?: { readonly name: string; readonly path: string } | undefined;
   /** The topic partition for which the producer chose the message's sequence number. */
   readonly partition?: number | undefined;
-  readonly payload: Uint8Array;
-  readonly contentType: string;
-  readonly headers: readonly { readonly name: string; readonly value: string }[];
-  readonly key: string;
   /** The earliest delivery time in ms since 1970, or 0 for "now". */
   readonly dueAt: number;
   /** Time to live. A shorter time to live of the queue wins. */
@@ -54,16 +58,12 @@ export interface Refusal {
 
 export type SendResult = Receipt | Refusal;
 
-export interface StoredMessage {
+export interface StoredMessage extends MessageContent {
   readonly id: string;
   readonly publishedAt: number;
   readonly publishedBy: string;
-  readonly contentType: string;
-  readonly headers: readonly { readonly name: string; readonly value: string }[];
-  readonly key: string;
   /** The `topic/path` to which the message was published. Undefined for a message of a queue. */
   readonly address?: string | undefined;
-  readonly payload: Uint8Array;
   /** The priority and retry options that the message was sent with, if any. */
   readonly options?: DeliveryOptions | undefined;
   /** The message was published as the retained message of its address. */
@@ -107,11 +107,7 @@ export interface SettleRequest {
   readonly ackWithResult?: readonly AckWithResult[];
 }
 
-export type SettleResult =
-  | { readonly outcome: 'acked' | 'dead' | 'released' }
-  | { readonly outcome: 'returned'; readonly delayMs?: number }
-  | { readonly outcome: 'extended'; readonly leaseUntil: number }
-  | Refusal;
+export type SettleResult = Exclude<SettleOutcome, Refused> | Refusal;
 
 export interface BrowseMessages {
   /** `blocking` selects the messages that hold back later messages of their key. */
@@ -122,15 +118,8 @@ export interface BrowseMessages {
   readonly cursor?: string;
 }
 
-export interface BrowsedMessage extends StoredMessage, KeyOrder {
+export interface BrowsedMessage extends StoredMessage, DeliveryProgress, KeyOrder {
   readonly state: BrowseState;
-  /** The number of failed deliveries so far. */
-  readonly attempts: number;
-  readonly dueAt: number | undefined;
-  readonly leaseUntil: number | undefined;
-  readonly consumer: string | undefined;
-  readonly reason: string | undefined;
-  readonly error: string | undefined;
 }
 
 export interface MessageStatus extends StoredMessage {

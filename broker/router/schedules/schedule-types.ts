@@ -4,13 +4,10 @@ import type { DeliveryOptions, OptionPatch, OptionValues } from '../../../proto/
 import type { scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../lists/list-types.ts';
+import type { MessageContent } from '../messages/message-types.ts';
 
 /** The message of each run of a schedule. Its delay counts from the run. */
-export interface ScheduleMessage extends DeliveryOptions {
-  readonly payload: Uint8Array;
-  readonly contentType: string;
-  readonly headers: readonly { readonly name: string; readonly value: string }[];
-  readonly key: string;
+export interface ScheduleMessage extends MessageContent, DeliveryOptions {
   readonly ttlMs?: number | undefined;
   readonly delayMs?: number | undefined;
 }

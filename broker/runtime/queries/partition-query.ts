@@ -243,10 +243,13 @@ export interface ConsumerPart {
 }
 
 /** A stored message and its delivery state in one queue or subscription, as listed by browsing. */
-export interface BrowsedRow extends ReadRow {
+export interface BrowsedRow extends ReadRow, DeliveryProgress {
   /** The message's delivery state. Set only in a list of the messages that hold back others with their key. */
   readonly state?: BrowseState;
   readonly keyOrder?: KeyOrder;
+}
+
+export interface DeliveryProgress {
   /** The number of failed deliveries. */
   readonly attempts: number;
   readonly dueAt: number | undefined;

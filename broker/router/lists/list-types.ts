@@ -3,6 +3,7 @@ import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { ListSort } from '../../../proto/list-search.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import type { Answers } from '../../runtime/queries/partition-query.ts';
 import type { QueueView, ViewsByKind } from './view-types.ts';
 
 export interface Page<T> {
@@ -72,16 +73,9 @@ export interface StatsQuery {
 export interface StatsView {
   readonly cursor: string;
   readonly at: number;
-  readonly node: {
+  readonly node: Omit<Answers['totals'], 'traffic'> & {
     /** The number of queues that the caller may see. */
     readonly queues: number;
-    readonly messages: number;
-    /** Dead letters of all queues and subscriptions. */
-    readonly dead: number;
-    readonly inPerSecond: number;
-    readonly outPerSecond: number;
-    /** Deliveries of messages that had been delivered before. */
-    readonly redeliveredPerSecond: number;
     readonly rssBytes: number;
     readonly topics?: number;
     readonly subscriptions?: number;

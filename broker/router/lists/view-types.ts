@@ -3,11 +3,15 @@ import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
 
-export interface GroupView {
+/** The fields that queues, subscriptions, topics and schedules have in common. */
+export interface ResourceView {
   readonly name: string;
   readonly id: number;
   readonly owner: string;
   readonly createdAt: number;
+}
+
+export interface GroupView extends ResourceView {
   readonly options: GroupOptions;
   readonly counts: GroupCounts;
   /** Bytes of the messages that are not settled. */
@@ -47,11 +51,7 @@ export interface SubscriptionView extends GroupView {
   readonly partitions: readonly number[];
 }
 
-export interface TopicView {
-  readonly name: string;
-  readonly id: number;
-  readonly owner: string;
-  readonly createdAt: number;
+export interface TopicView extends ResourceView {
   readonly partitions: readonly number[];
   readonly options: TopicOptions;
   /** The number of messages ever published to the topic. */

@@ -4,6 +4,7 @@ import type { DeliveryOptions, OptionPatch, OptionValues } from '../../../proto/
 import type { scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../lists/list-types.ts';
+import type { ResourceView } from '../lists/view-types.ts';
 import type { MessageContent } from '../messages/message-types.ts';
 
 /** The message of each run of a schedule. Its delay counts from the run. */
@@ -21,11 +22,7 @@ export interface SchedulePatch extends OptionPatch<typeof scheduleOptions> {
 
 export type NewSchedule = SchedulePatch & Required<Pick<SchedulePatch, 'queue' | 'message'>>;
 
-export interface ScheduleView extends OptionValues<typeof scheduleOptions> {
-  readonly name: string;
-  readonly id: number;
-  readonly owner: string;
-  readonly createdAt: number;
+export interface ScheduleView extends ResourceView, OptionValues<typeof scheduleOptions> {
   readonly queue: string;
   readonly paused: boolean;
   readonly message: ScheduleMessage;

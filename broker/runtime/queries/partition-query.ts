@@ -353,6 +353,7 @@ export interface Answers {
     readonly dead: number;
     readonly inPerSecond: number;
     readonly outPerSecond: number;
+    /** Deliveries of messages that had been delivered before. */
     readonly redeliveredPerSecond: number;
     readonly traffic?: TrafficPart;
   };

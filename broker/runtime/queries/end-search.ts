@@ -1,6 +1,6 @@
 import { streamOfEntry } from '../../../proto/encode-entries.ts';
 import { Entry, type ISettled, Outcome } from '../../../proto/log-messages.ts';
-import { droppedReasons } from './event-of.ts';
+import { droppedReasons, listsMessage } from './event-of.ts';
 import type { MessageEnd } from './partition-query.ts';
 import { firstKept, type QuerySource, readEntries } from './query-source.ts';
 
@@ -105,18 +105,14 @@ function endsIn(entry: ISettled, wanted: readonly WantedEnd[]): [number, FoundEn
   const results = new Map(entry.results?.map((result) => [result.offset, result]));
   // An interval also covers the offsets of other queues, so it counts only if the message's queue is known.
   const ended = wanted.filter(
-    (one) => results.has(one.offset) || (one.queue === queue && listsOffset(entry, one.offset)),
+    (one) =>
+      results.has(one.offset) || (one.queue === queue && listsMessage(entry, { offset: one.offset, isInOrder: true })),
   );
   return ended.map(({ offset }) => {
     const stored = results.get(offset);
     const result = stored && { contentType: stored.contentType ?? '', payload: stored.payload ?? new Uint8Array() };
     return [offset, { queue, end: result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0) }];
   });
-}
-
-function listsOffset({ exceptions, intervals }: ISettled, offset: number): boolean {
-  if (exceptions?.includes(offset)) return true;
-  return intervals?.some((from, at) => at % 2 === 0 && from <= offset && offset < intervals[at + 1]!) ?? false;
 }
 
 export function endOfOutcome(outcome: number): MessageEnd {

@@ -1,4 +1,4 @@
-import { type IEntry, Outcome, PurgeScope } from '../../../proto/log-messages.ts';
+import { type IEntry, type ISettled, Outcome, PurgeScope } from '../../../proto/log-messages.ts';
 import type { MessageEvent } from './partition-query.ts';
 
 export const droppedReasons: Readonly<Record<number, string>> = {
@@ -46,7 +46,7 @@ function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
     const { attempts, error, reason } = letter;
     return { type: 'dead', by, attempts: attempts ?? 0, reason: reason || undefined, error: error || undefined };
   }
-  if (!names(entry, place)) return undefined;
+  if (!listsMessage(entry, place)) return undefined;
   if (entry.outcome === Outcome.ACKED) return { type: 'acked', by };
   if (entry.outcome === Outcome.EXPIRED) return { type: 'expired' };
   return { type: 'dropped', by, reason: droppedReasons[entry.outcome ?? 0] };
@@ -73,7 +73,7 @@ function revived({ due, redriven, sought }: IEntry, place: Place): Event | undef
     return { type: 'redriven', by: redriven.by || undefined };
   if (sought?.group !== group) return undefined;
   if (sought.again?.some((each) => each.offset === offset)) return { type: 'again' };
-  return names(sought, place) ? { type: 'dropped', reason: 'seek' } : undefined;
+  return listsMessage(sought, place) ? { type: 'dropped', reason: 'seek' } : undefined;
 }
 
 /** Returns a `dropped` history event if a log entry removed the message in bulk, by a purge or a seek to the end. */
@@ -98,9 +98,10 @@ function swept(
 
 const liveTypes: ReadonlySet<MessageEvent['type']> = new Set(['returned', 'due', 'redriven', 'again']);
 
-function names(
-  { exceptions, intervals }: Pick<NonNullable<IEntry['settled']>, 'exceptions' | 'intervals'>,
-  { isInOrder, offset }: Place,
+/** Whether an entry lists a message. Its intervals cover only messages that are delivered in order. */
+export function listsMessage(
+  { exceptions, intervals }: Pick<ISettled, 'exceptions' | 'intervals'>,
+  { isInOrder, offset }: Omit<Place, 'group'>,
 ): boolean {
   if (exceptions?.includes(offset)) return true;
   const pairs = (isInOrder && intervals) || [];

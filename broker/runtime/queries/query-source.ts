@@ -42,8 +42,6 @@ interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'o
   readonly after: After;
 }
 
-const neverAborted = new AbortController().signal;
-
 /**
  * Gets the delivery state of a queue or subscription. Throws `queue_not_found` for either, because a partition treats
  * both alike.
@@ -62,11 +60,7 @@ export function topicIn({ log }: QuerySource, id: number): TopicStream {
 }
 
 /** Creates the view of a partition that queries read. */
-export function querySourceOf(
-  runner: QueueRunner,
-  runtime: QueriedNode,
-  signal: AbortSignal = neverAborted,
-): QuerySource {
+export function querySourceOf(runner: QueueRunner, runtime: QueriedNode, signal?: AbortSignal): QuerySource {
   // Getters, because a leader change replaces the objects.
   return {
     partition: runner.partition,

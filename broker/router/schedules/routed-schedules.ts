@@ -15,6 +15,7 @@ import { Survey } from '../lists/survey.ts';
 import type { Receipt } from '../messages/message-types.ts';
 import { resultOf } from '../messages/send-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import { ignoreRefusal } from '../topics/retry.ts';
 import { changedSchedule, messageOf } from './schedule-definition.ts';
 import type * as api from './schedule-types.ts';
 
@@ -47,14 +48,14 @@ export class RoutedSchedules implements api.ScheduleCalls {
     // Another creation of the same name came first in the log.
     if (record === undefined) throw new BrokerError('schedule_exists');
     // A failure shows as `pending`. After an error, the client would retry and get `schedule_exists`.
-    await this.#portOf(record).applyCatalog(record.catalogOffset).catch(ignoreBrokerError);
+    await this.#portOf(record).applyCatalog(record.catalogOffset).catch(ignoreRefusal);
     return this.#view(record);
   }
 
   async get(actor: Actor, name: string): Promise<api.ScheduleView> {
     const caughtUp = this.#catchUp();
     // While the catalog is unavailable, this node's copy is good enough for a schedule that it knows.
-    await (this.#directory.catalog.schedules.get(name) ? caughtUp.catch(ignoreBrokerError) : caughtUp);
+    await (this.#directory.catalog.schedules.get(name) ? caughtUp.catch(ignoreRefusal) : caughtUp);
     return this.#view(this.#find(actor, 'browse', name));
   }
 
@@ -139,17 +140,13 @@ export class RoutedSchedules implements api.ScheduleCalls {
   async #views(records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
     const survey = new Survey(this.#directory);
     const answers = [...Map.groupBy(records, (record) => this.#portOf(record))].map(([port, own]) =>
-      survey.ask(port, { type: 'schedules', ids: own.map(({ id }) => id) }).catch(ignoreBrokerError),
+      survey.ask(port, { type: 'schedules', ids: own.map(({ id }) => id) }).catch(ignoreRefusal),
     );
     const parts = new Map(
       (await Promise.all(answers)).flatMap((answer) => answer ?? []).map((part) => [part.id, part]),
     );
     return records.map((record) => viewOf(record, parts.get(record.id), this.#portOf(record).partition));
   }
-}
-
-function ignoreBrokerError(error: unknown): undefined {
-  if (!(error instanceof BrokerError)) throw error;
 }
 
 function viewOf(record: ScheduleRecord, part: SchedulePart | undefined, partition: number): api.ScheduleView {

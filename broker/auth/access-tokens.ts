@@ -194,11 +194,6 @@ function keyIdOf(token: string): string {
 /** The only signature algorithm that a node uses or accepts. */
 const signingAlgorithm = 'EdDSA';
 
-/** Creates the cluster's signing key if there is none. */
-export async function ensureSigningKey(env: AuthEnvironment): Promise<void> {
-  if (env.catalog.fold.signingKeys().length === 0) await createSigningKey(env);
-}
-
 /** Creates a signing key. With `replaces`, the id of the key in use, the new key becomes the only one. */
 export async function createSigningKey({ catalog, clock, random }: AuthEnvironment, replaces?: string): Promise<void> {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');

@@ -12,7 +12,7 @@ import type { Clock } from '../runtime/time/clock.ts';
 import {
   type AccessClaims,
   AccessTokens,
-  ensureSigningKey,
+  createSigningKey,
   isKeyReplaced,
   isToken,
   keyIdInUse,
@@ -283,8 +283,8 @@ export class NodeAuth implements Auth {
   }
 
   /** Creates the cluster's signing key if there is none. Must run before the first log-in. */
-  ensureSigningKey(): Promise<void> {
-    return ensureSigningKey(this.#env);
+  async ensureSigningKey(): Promise<void> {
+    if (this.#env.catalog.fold.signingKeys().length === 0) await createSigningKey(this.#env);
   }
 
   /** Returns the name of an admin. If there is none, creates `admin` with this password or a random one. */

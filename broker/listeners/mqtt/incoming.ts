@@ -153,7 +153,7 @@ export class Incoming {
       return undefined;
     }
     const { code, detail } = result.error;
-    return toMqttError(new BrokerError(code, detail === undefined ? {} : { detail }), this.#client.context.log);
+    return toMqttError(new BrokerError(code, { detail }), this.#client.context.log);
   }
 
   #answer({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {

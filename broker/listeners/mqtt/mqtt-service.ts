@@ -2,7 +2,6 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection as Login } from '../../auth/create-auth.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
-import { clientName } from '../../core/session/client-record.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { Client, type ClientHost } from './client.ts';
@@ -28,6 +27,9 @@ interface Takeovers {
   readonly lastAt: number;
   readonly addresses: string;
 }
+
+/** The map key of a client. User names contain no slash, so the key is unambiguous. */
+const keyOf = (user: string, client: string): string => `${user}/${client}`;
 
 /** Admits and tracks the MQTT clients of a node. All its MQTT listeners share one instance. */
 export class MqttService implements ClientHost, LocalConnections {
@@ -83,7 +85,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
   takeOver({ connection, actor, id }: Client, by: string): void {
     if (connection.isClosed) return;
-    const key = clientName(actor.user, id);
+    const key = keyOf(actor.user, id);
     const count = (this.#takeovers.get(key)?.count ?? 0) + 1;
     this.#takeovers.set(key, { count, lastAt: this.context.steady(), addresses: `${connection.from} and ${by}` });
     this.context.counts.takeovers += 1;
@@ -93,7 +95,7 @@ export class MqttService implements ClientHost, LocalConnections {
   onClientClosed(client: Client, error: MqttError | undefined): void {
     this.context.counts.connections -= 1;
     this.#forget(client.connection, error, client);
-    void client.ended!.then(() => this.#clients.delete(clientName(client.actor.user, client.id)));
+    void client.ended!.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
   }
 
   logProblem({ peer, from }: Connection, problem: string, client?: Client): void {
@@ -136,7 +138,7 @@ export class MqttService implements ClientHost, LocalConnections {
     const login = await this.#logIn(connection, connect);
     try {
       const client = new Client(this, connection, login, connect);
-      const key = clientName(login.user, client.id);
+      const key = keyOf(login.user, client.id);
       await this.#dampTakeovers(client, this.#takeovers.get(key));
       // A client that gave up waiting must not take over from its own next attempt.
       for (let old = this.#clients.get(key); old && !connection.isAbandoned; old = this.#clients.get(key)) {
@@ -218,7 +220,7 @@ export class MqttService implements ClientHost, LocalConnections {
   }
 
   #connected(user: string, id: string): Client | undefined {
-    const client = this.#clients.get(clientName(user, id));
+    const client = this.#clients.get(keyOf(user, id));
     return client?.connection.isClosed ? undefined : client;
   }
 

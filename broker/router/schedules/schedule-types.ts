@@ -3,13 +3,12 @@ import type { ListSchedulesQuery } from '../../../proto/http/schedules.ts';
 import type { DeliveryOptions, OptionPatch, OptionValues } from '../../../proto/options.ts';
 import type { scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import type { ListNames, ListPage } from '../lists/list-types.ts';
+import type { ResourceView } from '../lists/view-types.ts';
+import type { MessageContent } from '../messages/message-types.ts';
 
 /** The message of each run of a schedule. Its delay counts from the run. */
-export interface ScheduleMessage extends DeliveryOptions {
-  readonly payload: Uint8Array;
-  readonly contentType: string;
-  readonly headers: readonly { readonly name: string; readonly value: string }[];
-  readonly key: string;
+export interface ScheduleMessage extends MessageContent, DeliveryOptions {
   readonly ttlMs?: number | undefined;
   readonly delayMs?: number | undefined;
 }
@@ -23,11 +22,7 @@ export interface SchedulePatch extends OptionPatch<typeof scheduleOptions> {
 
 export type NewSchedule = SchedulePatch & Required<Pick<SchedulePatch, 'queue' | 'message'>>;
 
-export interface ScheduleView extends OptionValues<typeof scheduleOptions> {
-  readonly name: string;
-  readonly id: number;
-  readonly owner: string;
-  readonly createdAt: number;
+export interface ScheduleView extends ResourceView, OptionValues<typeof scheduleOptions> {
   readonly queue: string;
   readonly paused: boolean;
   readonly message: ScheduleMessage;
@@ -48,21 +43,12 @@ export interface LastRunView {
   readonly skipped?: string;
 }
 
-export interface ListSchedules extends Omit<ListSchedulesQuery, 'part' | 'around'> {
-  readonly limit: number;
-  readonly part?: 'first' | 'last' | { readonly around: string };
-}
-
-export interface SchedulePage {
-  readonly items: readonly ScheduleView[];
-  readonly cursor: string | undefined;
-  readonly place?: { readonly start: number; readonly total: number } | undefined;
-}
+export type ListSchedules = Omit<ListSchedulesQuery, 'part' | 'around'> & Pick<ListNames, 'limit' | 'part'>;
 
 export interface ScheduleCalls {
   create(actor: Actor, name: string, schedule: NewSchedule): Promise<ScheduleView>;
   get(actor: Actor, name: string): Promise<ScheduleView>;
-  list(actor: Actor, query: ListSchedules): Promise<SchedulePage>;
+  list(actor: Actor, query: ListSchedules): Promise<ListPage<ScheduleView>>;
   update(actor: Actor, name: string, patch: SchedulePatch): Promise<ScheduleView>;
   delete(actor: Actor, name: string): Promise<void>;
   /** Sends the schedule's message now, in the caller's name. The next time stays as it is. */

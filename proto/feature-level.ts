@@ -24,7 +24,7 @@ export const recoveryFeatureLevel = 5;
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;
 
-/** The log format version that the cluster must have enabled before this entry may enter its metadata log. */
+/** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;

@@ -1,4 +1,4 @@
-/** The partition that holds cluster metadata, such as users and queue definitions. Messages use partitions 1 … P. */
+/** The partition that holds the catalog: users, grants and definitions. Messages use partitions 1 … P. */
 export const catalogPartition = 0;
 
 /**

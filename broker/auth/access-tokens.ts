@@ -96,7 +96,7 @@ export class AccessTokens {
   }
 
   /**
-   * Whether a refused token could be valid once this node has the latest metadata. Another node may have just created
+   * Whether a refused token could be valid once this node has the latest catalog. Another node may have just created
    * its key, session or user.
    */
   mayBeNew(token: string): boolean {

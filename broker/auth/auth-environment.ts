@@ -1,15 +1,15 @@
 import type { IEntry } from '../../proto/log-messages.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 
-/** Read and write access to the catalog: the replicated metadata log with users, sessions and grants. */
+/** Read and write access to the catalog: the replicated log of users, sessions and grants. */
 export interface CatalogWriter {
   readonly fold: CatalogFold;
   /**
-   * Appends an entry to the metadata log and sets its `timestamp`. Resolves with the offset once it is committed and
-   * applied here. After `outcome_unknown` it may still commit. Overlapping calls append in call order.
+   * Appends an entry to the catalog and sets its `timestamp`. Resolves with the offset once it is committed and applied
+   * here. After `outcome_unknown` it may still commit. Overlapping calls append in call order.
    */
   append(entry: IEntry): Promise<number>;
-  /** Resolves when this node has applied all metadata committed so far. Rejects with `catalog_unavailable`. */
+  /** Resolves when this node has applied all catalog entries committed so far. Rejects with `catalog_unavailable`. */
   catchUp(): Promise<void>;
 }
 

@@ -47,8 +47,8 @@ export interface Auth {
   /** Checks the token's signature and expiry, its session and user, and the user's rate limit. */
   verify(accessToken: string): Identity;
   /**
-   * Fetches the latest cluster metadata and verifies an access token again. Call it after `invalid_token`: another node
-   * may have just issued the token.
+   * Fetches the latest catalog and verifies an access token again. Call it after `invalid_token`: another node may have
+   * just issued the token.
    */
   verifyAnew(accessToken: string): Promise<Identity>;
   user(identity: Identity): UserView;

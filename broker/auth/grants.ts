@@ -70,7 +70,7 @@ export class Grants {
 
   /**
    * Throws unless the caller may manage grants for this name: an admin, or the owner of every queue, topic and
-   * subscription of that name. Resources created after metadata offset `upTo` are ignored.
+   * subscription of that name. Resources created after catalog offset `upTo` are ignored.
    */
   #mustBeAllowed(by: Actor, name = '', upTo?: number): void {
     const { fold } = this.#env.catalog;

@@ -13,8 +13,8 @@ export interface Identity extends Actor {
 }
 
 /**
- * An authenticated user. Its rights are looked up in the current metadata at each use, so a revoked right also affects
- * open long-polls and streams. No metadata is cached, because a snapshot can replace it.
+ * An authenticated user. Its rights are looked up in the current catalog at each use, so a revoked right also affects
+ * open long-polls and streams. No definition is cached, because a snapshot can replace it.
  */
 export class KnownUser implements Identity {
   readonly user: string;

@@ -27,7 +27,7 @@ const unknownReason =
 /**
  * Knows which log-in sessions are valid, ends them, and notifies listeners.
  *
- * A recorded session is valid while the catalog (the metadata log) has it and its user is enabled. An unrecorded one
+ * A recorded session is valid while the catalog has it and its user is enabled. An unrecorded one
  * belongs to a connection, or to a log-in while the catalog could not commit. It ends when its token expires, or when
  * its user is disabled, changes the password or logs out at this node.
  */

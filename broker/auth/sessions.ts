@@ -248,8 +248,8 @@ const refusals: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * Builds the metadata log entry that updates a session's last use and expiry. The entry has no effect if the refresh
- * token has rotated meanwhile.
+ * Builds the catalog entry that updates a session's last use and expiry. The entry has no effect if the refresh token
+ * has rotated meanwhile.
  */
 function usedSession(
   session: SessionRecord,
@@ -261,7 +261,7 @@ function usedSession(
 
 const invalidRefreshToken = (detail?: string) => new BrokerError('invalid_refresh_token', detail ? { detail } : {});
 
-/** Whether the error means that a metadata write was refused, and will certainly never take effect. */
+/** Whether the error means that a catalog write was refused, and will certainly never take effect. */
 function isRefused(error: unknown): error is BrokerError {
   return error instanceof BrokerError && refusals.has(error.code);
 }

@@ -44,16 +44,16 @@ export type PeerCall =
   | { readonly type: 'request'; readonly partition: number; readonly input: Requests<PartitionInput> }
   /** Forwards a read-only query to a partition's leader. */
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
-  /** Asks the leader of the metadata log (the catalog) to append an entry. The answer is its offset. */
+  /** Asks the leader of the catalog to append an entry. The answer is its offset. */
   | { readonly type: 'appendToCatalog'; readonly entry: IEntry }
   /** Asks the catalog's leader to append encoded entries about MQTT sessions. The answer is the last offset. */
   | { readonly type: 'appendClientEntries'; readonly entries: readonly Uint8Array[] }
   | { readonly type: 'clients'; readonly question: ClientsQuestion }
   /** Tells a node that these MQTT clients have connected elsewhere, so that it closes their old connections. */
   | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
-  /** Asks the leader of the metadata log for its commit position, confirmed after the call arrived. */
+  /** Asks the leader of the catalog for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
-  /** Waits until a partition's leader has applied the metadata log (the catalog) up to this offset. */
+  /** Waits until a partition's leader has applied the catalog up to this offset. */
   | { readonly type: 'obey'; readonly partition: number; readonly catalogOffset: number }
   /** Sends a node's periodic health report to the cluster controller. */
   | { readonly type: 'report'; readonly report: NodeReport }

@@ -24,7 +24,7 @@ export type RecordOf<K extends Kind> = Records[K];
 
 const plurals = { queue: 'queues', subscription: 'subscriptions', topic: 'topics' } as const;
 const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_found', 'subscription_not_found'];
-/** Errors that stale metadata can cause: another node may have created or deleted the name, or granted a right. */
+/** Errors that a stale catalog can cause: another node may have created or deleted the name, or granted a right. */
 const outdatedCodes: readonly ErrorCode[] = [...unknownNameCodes, 'forbidden', 'queue_exists', 'topic_exists'];
 
 export const isUnknownName = (code: ErrorCode): boolean => unknownNameCodes.includes(code);
@@ -33,7 +33,7 @@ export const isNotFound = (error: unknown): error is BrokerError =>
 
 /**
  * Finds queues, topics and subscriptions by name, and changes their definitions. It reads this node's copy of the
- * metadata log (the catalog), and catches up with the leader when needed. Lists and statistics may be stale.
+ * catalog, and catches up with the leader when needed. Lists and statistics may be stale.
  */
 export class Directory {
   readonly runtime: NodeRuntime;
@@ -51,7 +51,7 @@ export class Directory {
   }
 
   /**
-   * Runs `attempt`. If stale metadata can explain its failure, updates this node's metadata and runs it once more. So a
+   * Runs `attempt`. If a stale catalog can explain its failure, updates this node's catalog and runs it once more. So a
    * queue created on one node works on all nodes at once. Rejects with `catalog_unavailable` if the update fails.
    */
   async retryIfOutdated<T>(attempt: (isCaughtUp: boolean) => T | Promise<T>): Promise<T> {
@@ -64,7 +64,7 @@ export class Directory {
     return attempt(true);
   }
 
-  /** Waits until this node's metadata is current. Call it first where stale data would do harm without an error. */
+  /** Waits until this node's catalog is current. Call it first where stale data would do harm without an error. */
   catchUp(): Promise<void> {
     return this.runtime.sharedCatalog.catchUp();
   }
@@ -151,7 +151,7 @@ export class Directory {
     throw new BrokerError('limit_reached', { detail: `The cluster has ${limits[limit]} ${kind}s (${limit}).` });
   }
 
-  /** Appends an entry to the metadata log. Resolves with its offset when it is committed and this node has it. */
+  /** Appends an entry to the catalog. Resolves with its offset when it is committed and this node has it. */
   append(entry: IEntry): Promise<number> {
     return this.runtime.sharedCatalog.append(entry);
   }
@@ -168,7 +168,7 @@ export class Directory {
     await Promise.all(ports.map((port) => port.applyCatalog(offset)));
   }
 
-  /** Creates a queue, topic or subscription by appending `entry` to the metadata log, and returns its definition. */
+  /** Creates a queue, topic or subscription by appending `entry` to the catalog, and returns its definition. */
   async create<K extends Kind>(kind: K, name: string, entry: IEntry): Promise<RecordOf<K>> {
     const id = await this.append(entry);
     const record = this.records(kind).get(name);
@@ -285,8 +285,8 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
   }
 
   /**
-   * Rejects with "not found" if no partition knows this queue, topic or subscription. Call it before answering from
-   * local metadata alone, which may be stale.
+   * Rejects with "not found" if no partition knows this queue, topic or subscription. Call it before answering from the
+   * local catalog alone, which may be stale.
    */
   async mustExist(): Promise<void> {
     const { kind, id } = this.record;

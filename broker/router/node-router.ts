@@ -205,7 +205,7 @@ export class NodeRouter implements Router {
   }
 }
 
-/** Deletes a queue only if it is empty, on behalf of user `by`. Returns the deletion's offset in the metadata log. */
+/** Deletes a queue only if it is empty, on behalf of user `by`. Returns the deletion's offset in the catalog. */
 async function removeIfEmpty(directory: Directory, record: QueueRecord, by: string): Promise<number> {
   // The queue is first sealed against new messages. Redefining it ends the seal, so the removal only counts if the
   // definition is unchanged.

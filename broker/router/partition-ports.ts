@@ -53,7 +53,7 @@ export class PartitionPort {
     return found !== undefined && found.live === found.scheduled.count;
   }
 
-  /** Waits until the partition has applied the metadata log up to this offset. If this fails, it catches up later. */
+  /** Waits until the partition has applied the catalog up to this offset. If this fails, it catches up later. */
   async applyCatalog(catalogOffset: number): Promise<void> {
     const runner = this.#ledHere();
     if (runner !== undefined) await this.#runtime.definitions.applyCatalog(runner, catalogOffset);

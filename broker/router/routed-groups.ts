@@ -220,14 +220,14 @@ function leaseKeyOf(secret: Uint8Array): SipKey {
   return { k0: [word(0), word(1)], k1: [word(2), word(3)] };
 }
 
-/** Builds the metadata log entry that gives a queue or subscription new options. */
+/** Builds the catalog entry that gives a queue or subscription new options. */
 function redefinition({ id, name, owner, createdAt, filter }: GroupRecord, options: LoggedOptions): IEntry {
   return { groupDefined: { id, name, owner, createdAt, filter, options } };
 }
 
 /**
- * Builds the metadata log entry that applies `patch` to the options of a queue or subscription. Changing `private`
- * needs a right of its own.
+ * Builds the catalog entry that applies `patch` to the options of a queue or subscription. Changing `private` needs a
+ * right of its own.
  */
 export function optionsUpdate(directory: Directory, actor: Actor, group: GroupRecord, patch: GroupPatch): IEntry {
   const { catalog, ports } = directory;

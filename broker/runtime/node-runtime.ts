@@ -404,7 +404,7 @@ export class NodeRuntime {
     this.hooks.tickSessions?.();
   }
 
-  /** Writes a new cluster's id and settings to the metadata log, if this node leads that log. */
+  /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */
   #createCluster(): void {
     const { isServing, log } = this.catalog;
     if (!isServing || log.fold.cluster !== undefined || this.#isCreatingCluster) return;

@@ -14,7 +14,7 @@ import type {
 
 export interface StandaloneOptions {
   readonly node: string;
-  /** Returns the number of data partitions. Call it only after the node has loaded its metadata. */
+  /** Returns the number of data partitions. Call it only after the node has loaded its catalog. */
   readonly partitions: () => number;
   /** Partition → highest leader epoch in the store. */
   readonly storedEpochs: ReadonlyMap<number, number>;

@@ -106,7 +106,7 @@ export class CatalogFold implements Fold {
     return this.#featureLevel?.level ?? firstFeatureLevel;
   }
 
-  /** Finds a queue or a subscription. */
+  /** Finds a group. */
   groupById(id: number): GroupRecord | undefined {
     const record = this.#records.get(id);
     return record?.kind === 'queue' || record?.kind === 'subscription' ? record : undefined;

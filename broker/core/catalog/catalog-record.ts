@@ -136,8 +136,8 @@ function startOf(start: Definition<'groupDefined'>['start']): SubscriptionStart 
 }
 
 /**
- * Builds a catalog entry that only raises the version of a queue or subscription. This cancels pending conditional
- * changes, such as a delete-if-empty.
+ * Builds a catalog entry that only raises the version of a group. This cancels pending conditional changes, such as a
+ * delete-if-empty.
  */
 export function definedAnew({ id, name, owner, createdAt, filter, options, catalogOffset }: GroupRecord): IEntry {
   return { groupDefined: { id, name, owner, createdAt, filter, options, ifDefinedAt: catalogOffset } };

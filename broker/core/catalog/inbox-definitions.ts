@@ -7,7 +7,7 @@ import type { CatalogFold } from './catalog-fold.ts';
 
 /**
  * Yields the log entries that create, update or remove a partition's inboxes (the message queues of MQTT sessions), to
- * match the sessions in the cluster's metadata.
+ * match the sessions in the catalog.
  */
 export function* inboxDefinitions(
   { fold: catalog, highWatermark }: { readonly fold: CatalogFold; readonly highWatermark: number },

@@ -5,7 +5,7 @@ import { type Candidate, MatchWindow } from './match-window.ts';
 /** The most message offsets that one read of the message index returns. */
 export const scanLimit = 1_000;
 
-/** Walks through the ready messages of a queue or subscription, oldest first. It picks each once, unless it is put back. */
+/** Walks through the ready messages of a group, oldest first. It picks each once, unless it is put back. */
 export class BacklogReader {
   readonly #group: DeliveryGroup;
   readonly #matches: KnownMatches;
@@ -18,7 +18,7 @@ export class BacklogReader {
   /** Where the stored index of message offsets ended when its scan began. The scan may miss blocks stored since. */
   #scanEnd = 0;
 
-  /** Creates a reader of a queue's or subscription's backlog. `skips` leaves out messages, such as leased ones. */
+  /** Creates a reader of a group's backlog. `skips` leaves out messages, such as leased ones. */
   constructor(group: DeliveryGroup, matches: KnownMatches, skips: (offset: number) => boolean) {
     this.#group = group;
     this.#matches = matches;

@@ -11,7 +11,7 @@ import type { LeaseClaim } from './lease-token.ts';
 import type { Candidate } from './match-window.ts';
 import type { RateLimits } from './rate-limits.ts';
 
-/** The user who holds leases in a queue or subscription, and the id of the service token used, if known. */
+/** The user who holds leases in a group, and the id of the service token used, if known. */
 export interface LeaseHolder {
   readonly group: number;
   readonly user: string;
@@ -31,7 +31,7 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
 export interface Waiter extends LeaseHolder {
   readonly id: number;
   readonly max: number;
-  /** How long the consumer may hold each message. Undefined means the default of the queue or subscription. */
+  /** How long the consumer may hold each message. Undefined means the default of the group. */
   readonly leaseMs: number | undefined;
   deadline: number;
   readonly consumer: string;
@@ -67,7 +67,7 @@ export interface DispatchHost {
   nextNonce(): number;
   /** Counts the consecutive times that a message's lease ran out. */
   readonly lastEnds: { lost(lease: Lease): number };
-  /** Starts reading up to `limit` message offsets of a queue or subscription from its stored index. */
+  /** Starts reading up to `limit` message offsets of a group from its stored index. */
   scan(group: number, from: number, limit: number): void;
   /** Starts reading the log entries at these ascending offsets. `inOrder` hints that reading ahead will pay off. */
   rows(group: number, offsets: readonly number[], inOrder: boolean): void;
@@ -84,7 +84,7 @@ interface Taken {
   readonly publishedAt: number;
 }
 
-/** A running check for expired messages at the head of a queue or subscription. Requeued messages come first. */
+/** A running check for expired messages at the head of a group. Requeued messages come first. */
 interface HeadCheck {
   at: 'returned' | 'order';
   /**
@@ -94,7 +94,7 @@ interface HeadCheck {
   deadline: number;
 }
 
-/** How many of a queue's or subscription's oldest messages are read at a time to check them for expiry. */
+/** How many of a group's oldest messages are read at a time to check them for expiry. */
 const headCheckRows = 100;
 
 /** A running read of the store: a scan for message offsets, or the messages picked for delivery or an expiry check. */
@@ -103,8 +103,8 @@ type Reading =
   | { readonly type: 'delivery' | 'check'; readonly picked: readonly Choice[] };
 
 /**
- * Delivers the messages of one queue or subscription to its waiting consumers, evenly and in order of arrival. It
- * exists only while in use, and reads messages only on demand, which bounds the memory use.
+ * Delivers the messages of one group to its waiting consumers, evenly and in order of arrival. It exists only while in
+ * use, and reads messages only on demand, which bounds the memory use.
  */
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
@@ -112,7 +112,7 @@ export class GroupDispatcher {
   /** Offsets of unleased messages whose expiry or removal is appended but not committed. */
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();
-  /** Whether delivery waits for a purge, seek or similar operation on this queue or subscription to commit. */
+  /** Whether delivery waits for a purge, seek or similar operation on this group to commit. */
   held = false;
   /** The offset of the last purge or seek. Lease tokens of earlier leaders for messages below it are stale. */
   purgedBelow = 0;
@@ -134,7 +134,7 @@ export class GroupDispatcher {
     return this.isUnused && !this.#backlog.hasReleased;
   }
 
-  /** Whether the queue or subscription has no waiting consumers, leases, reads or other pending work. */
+  /** Whether the group has no waiting consumers, leases, reads or other pending work. */
   get isUnused(): boolean {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     // A new dispatcher would have to walk past all messages with a priority again.
@@ -166,7 +166,7 @@ export class GroupDispatcher {
     this.#continueHeadCheck(host);
   }
 
-  /** Expires overdue messages at the head of the queue or subscription, even if no consumer waits. */
+  /** Expires overdue messages at the head of the group, even if no consumer waits. */
   checkHead(host: DispatchHost): void {
     this.#headCheck ??= { at: 'returned', backlog: this.#wholeBacklog(), deadline: Number.POSITIVE_INFINITY };
     this.pump(host);
@@ -344,7 +344,7 @@ export class GroupDispatcher {
     return Math.min(wanted, limits.receiveMax, this.#allowance(host));
   }
 
-  /** The number of messages that the limits of the queue or subscription allow to be delivered now. */
+  /** The number of messages that the limits of the group allow to be delivered now. */
   #allowance(host: DispatchHost): number {
     const { paused, maxLeased = limits.leasedMax } = this.group.definition;
     if (this.held || host.isHandingOver || paused) return 0;

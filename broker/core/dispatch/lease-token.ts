@@ -7,7 +7,7 @@ import { type SipKey, sipHash } from './sip-hash.ts';
 export interface LeaseClaim {
   readonly group: number;
   readonly offset: number;
-  /** The offset after the queue's or subscription's previous message. An ack covers the range from here. */
+  /** The offset after the group's previous message. An ack covers the range from here. */
   readonly from: number;
   readonly size: number;
   readonly attempt: number;

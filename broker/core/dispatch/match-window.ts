@@ -1,6 +1,6 @@
 import type { MatchRun } from '../group/known-matches.ts';
 
-/** A message to deliver: its offset, and the offset after the previous message of its queue or subscription. */
+/** A message to deliver: its offset, and the offset after the previous message of its group. */
 export interface Candidate {
   readonly offset: number;
   readonly from: number;
@@ -17,7 +17,7 @@ class Match implements Candidate {
   }
 }
 
-/** A buffer of the next message offsets of a queue or subscription, read from its index in log order. */
+/** A buffer of the next message offsets of a group, read from its index in log order. */
 export class MatchWindow {
   /** Buffered batches of message offsets from the index. Kept apart, because consumed messages may lie between two. */
   readonly #runs: MatchRun[] = [];

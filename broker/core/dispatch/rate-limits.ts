@@ -13,12 +13,12 @@ interface Slot {
 
 /** Enforces the `rate` option with a sliding window: no period has more deliveries than the rate allows. */
 export class RateLimits {
-  /** Ids of the queues and subscriptions that have hit their rate limit, by the time when delivery may resume. */
+  /** Ids of the groups that have hit their rate limit, by the time when delivery may resume. */
   readonly waiting = new Deadlines<number>(4);
-  /** The delivery counts within the rate limit's sliding window, oldest first, by queue or subscription id. */
+  /** The delivery counts within the rate limit's sliding window, oldest first, by group id. */
   readonly #slots = new Map<number, Slot[]>();
 
-  /** How many messages a queue's or subscription's rate limit allows now. At 0, it schedules the next try. */
+  /** How many messages a group's rate limit allows now. At 0, it schedules the next try. */
   allowance(group: DeliveryGroup, now: number): number {
     if (group.definition.rate === undefined) return Number.POSITIVE_INFINITY;
     const { count, periodMs } = parseRate(group.definition.rate)!;
@@ -37,7 +37,7 @@ export class RateLimits {
     slots.push({ at: now, count: count + (isSameSlot ? slots.pop()!.count : 0) });
   }
 
-  /** Exports the rate limit windows for the next leader: queue or subscription id → flat pairs of time and count. */
+  /** Exports the rate limit windows for the next leader: group id → flat pairs of time and count. */
   recent(): Map<number, number[]> {
     const pairs = (slots: readonly Slot[]) => slots.flatMap(({ at, count }) => [Math.ceil(at), count]);
     return new Map(Array.from(this.#slots, ([id, slots]) => [id, pairs(slots)]));

@@ -5,7 +5,7 @@ import type { LeaseClaim } from './lease-token.ts';
 
 /**
  * The pause after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own` retry delay ignores
- * the pauses of its queue or subscription.
+ * the pauses of its group.
  */
 export function retryPauseMs(shared: IRetry, own: IRetry | null | undefined, delivery: LeaseClaim): number {
   const { retryDelayMs, retryMaxDelayMs, retryJitter } = own?.retryDelayMs ? own : shared;

@@ -74,7 +74,7 @@ export class DeliveryGroup {
   live = 0;
   liveBytes = 0;
   cursor = 0;
-  /** The offset after the newest message of this queue or subscription. */
+  /** The offset after the newest message of this group. */
   nextMatchFrom = 0;
   /** The first offset of a subscription. Earlier messages belong to it only if a seek brought them back. */
   start = 0;
@@ -93,7 +93,7 @@ export class DeliveryGroup {
   readonly #sets: GroupSets;
   readonly #observer: EndObserver;
 
-  /** Creates the delivery state of a queue or subscription. Pass `settled` and `sets` to restore a checkpoint. */
+  /** Creates the delivery state of a group. Pass `settled` and `sets` to restore a checkpoint. */
   constructor(
     definition: GroupDefinition,
     observer: EndObserver,
@@ -115,7 +115,7 @@ export class DeliveryGroup {
     return this.definition.filter !== '';
   }
 
-  /** Adds the memory use of this queue or subscription to `size`. Must be cheap: there may be 100,000 of them. */
+  /** Adds the memory use of this group to `size`. Must be cheap: there may be 100,000 of them. */
   addSize(size: FoldSize): void {
     if (!this.settled.isEmpty) {
       size.intervals += this.settled.count;
@@ -166,7 +166,7 @@ export class DeliveryGroup {
     return this.returned.get(offset)?.attempts ?? this.scheduled.get(offset)?.attempts;
   }
 
-  /** The delivery state of a message, which must belong to this queue or subscription. */
+  /** The delivery state of a message, which must belong to this group. */
   stateOf(offset: number): FoldedState {
     if (this.scheduled.has(offset)) return 'scheduled';
     if (this.dead.has(offset)) return 'dead';
@@ -176,7 +176,7 @@ export class DeliveryGroup {
     return outcome === Outcome.EXPIRED ? 'expired' : 'dropped';
   }
 
-  /** When a message expires, in ms. Its own expiry time overrides the time to live of its queue or subscription. */
+  /** When a message expires, in ms. Its own expiry time overrides the time to live of its group. */
   deadlineOf(offset: number, publishedAt: number): number {
     const own = this.#sets.expiries?.deadlineOf(offset);
     if (own !== undefined) return own;
@@ -185,8 +185,8 @@ export class DeliveryGroup {
   }
 
   /**
-   * A message's own expiry time, capped by the time to live of its queue or subscription. 0 if it has none: the shared
-   * time to live needs no memory per message.
+   * A message's own expiry time, capped by the time to live of its group. 0 if it has none: the shared time to live
+   * needs no memory per message.
    */
   ownDeadline(expiresAt: number, publishedAt: number): number {
     const { ttlMs } = this.definition;
@@ -329,7 +329,7 @@ export class DeliveryGroup {
     this.#sets.dead = undefined;
   }
 
-  /** Releases all log entries of a deleted queue or subscription for garbage collection. */
+  /** Releases all log entries of a deleted group for garbage collection. */
   end(): void {
     this.index?.clear();
     for (const set of [this.returned, this.scheduled, this.dead]) {

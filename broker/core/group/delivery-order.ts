@@ -12,7 +12,7 @@ export const indexedStates = ['ready', 'delayed', 'retrying', 'dead'] as const;
 /** A message's key, priority and state, which decide its place in the order of delivery. */
 export interface OrderedMessage {
   readonly offset: number;
-  /** The offset after the previous message of the same queue or subscription. */
+  /** The offset after the previous message of the same group. */
   readonly from: number;
   /** The hash of the message's key, or 0 if it has none. */
   readonly key: number;
@@ -69,12 +69,12 @@ export interface Chooser {
   takePlain(): Choice;
 }
 
-/** Whether a queue or subscription delivers by message key: in order per key, or round robin among keys. */
+/** Whether a group delivers by message key: in order per key, or round robin among keys. */
 export const usesKeys = ({ ordered, fairBy }: GroupOptions): boolean => ordered === 'key' || fairBy === 'key';
 
 /**
- * Decides which message a queue or subscription delivers next, by priority, per-key order and round robin among keys.
- * It is derived state and is not stored. Every replica keeps it current, so a new leader has nothing to build.
+ * Decides which message a group delivers next, by priority, per-key order and round robin among keys. It is derived
+ * state and is not stored. Every replica keeps it current, so a new leader has nothing to build.
  */
 export class DeliveryOrder {
   /** The number of ready, leased and scheduled messages that are delivered by key or priority. */

@@ -19,7 +19,7 @@ type Columns = readonly [offset: Float64Array, attempts: Uint16Array, size: Uint
 
 const EMPTY: Columns = [new Float64Array(0), new Uint16Array(0), new Uint32Array(0), new Float64Array(0)];
 
-/** The requeued, scheduled or dead messages of a queue or subscription, sorted by offset. Each takes 22 bytes. */
+/** The requeued, scheduled or dead messages of a group, sorted by offset. Each takes 22 bytes. */
 export class ExceptionSet extends PackedRows<Columns> {
   /** The total size of the requeued, scheduled or dead messages in this set. */
   bytes = 0;

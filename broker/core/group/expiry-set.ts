@@ -5,7 +5,7 @@ import { VarintReader } from './varint.ts';
 /** A message with its own expiry time. It has all data needed to expire it without reading the log. */
 export interface Expiry {
   readonly offset: number;
-  /** The offset after the previous message of the same queue or subscription. */
+  /** The offset after the previous message of the same group. */
   readonly from: number;
   readonly size: number;
   /** When the message expires, in ms since 1970. */
@@ -16,7 +16,7 @@ type Columns = readonly [offset: Float64Array, gap: Uint32Array, size: Uint32Arr
 
 const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0), new Uint32Array(0), new Float64Array(0)];
 
-/** The messages of a queue or subscription that have their own expiry time, sorted by offset. Each takes 24 bytes. */
+/** The messages of a group that have their own expiry time, sorted by offset. Each takes 24 bytes. */
 export class ExpirySet extends PackedRows<Columns> {
   /** No tracked message expires before this time. */
   #nextAt = Number.POSITIVE_INFINITY;

@@ -21,7 +21,7 @@ type MeasuredFold = Record<'producers' | 'oneShots' | 'dedup', { readonly size: 
   readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
 };
 
-/** Adds the memory use of one partition's state to `size`. Visits every queue and subscription. */
+/** Adds the memory use of one partition's state to `size`. Visits every group. */
 export function addFoldSize(size: FoldSize, { groups, producers, oneShots, dedup }: MeasuredFold): void {
   size.groups += groups.size;
   size.senders += producers.size + oneShots.size + dedup.size;

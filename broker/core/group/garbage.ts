@@ -1,8 +1,8 @@
 import { IntervalSet } from './interval-set.ts';
 
-/** Learns which log entries a queue or subscription no longer needs, so that they can be deleted from the store. */
+/** Learns which log entries a group no longer needs, so that they can be deleted from the store. */
 export interface EndObserver {
-  /** Reports that a queue or subscription no longer needs any of its messages in the offset range [from, to). */
+  /** Reports that a group no longer needs any of its messages in the offset range [from, to). */
   intervalEnded(group: number, from: number, to: number): void;
   messageEnded(offset: number): void;
   /**

@@ -47,7 +47,7 @@ export class GroupFold implements Fold {
   readonly seeking = new Set<DeliveryGroup>();
   /** Empty queues that accept no messages because their removal is under way. */
   readonly sealed = new Set<DeliveryGroup>();
-  /** Queues and subscriptions that may have leases logged for a planned leader change. */
+  /** Groups that may have leases logged for a planned leader change. */
   readonly leasing = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
@@ -120,7 +120,7 @@ export class GroupFold implements Fold {
     return id <= this.catalogApplied || this.#removedEarly.has(id);
   }
 
-  /** The number of ready, leased and scheduled messages in all queues and subscriptions of the partition. */
+  /** The number of ready, leased and scheduled messages in all groups of the partition. */
   get liveTotal(): number {
     let total = 0;
     for (const group of this.groups.values()) total += group.live;
@@ -365,7 +365,7 @@ export class GroupFold implements Fold {
     this.#classify(group);
   }
 
-  /** Updates the sets of queues and subscriptions that are backfilling, seeking or closed for deletion. */
+  /** Updates the sets of groups that are backfilling, seeking or closed for deletion. */
   #classify(group: DeliveryGroup): void {
     const include = (set: Set<DeliveryGroup>, isMember: boolean) => (isMember ? set.add(group) : set.delete(group));
     include(this.filling, group.fillFrom !== undefined);

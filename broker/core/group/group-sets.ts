@@ -7,8 +7,8 @@ import { EndedIntervals } from './interval-set.ts';
 type ExceptionKind = 'returned' | 'scheduled' | 'dead';
 
 /**
- * The per-message state of a queue or subscription: requeued, scheduled, dead, expired and dropped messages, and expiry
- * times. Each set exists only while it has members, so an idle queue stays small.
+ * The per-message state of a group: requeued, scheduled, dead, expired and dropped messages, and expiry times. Each set
+ * exists only while it has members, so an idle queue stays small.
  */
 export class GroupSets {
   returned: ExceptionSet | undefined;

@@ -7,7 +7,7 @@ import { decodeDefinition, encodeDefinition, type GroupDefinition } from './grou
 import { GroupSets } from './group-sets.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
-/** Encodes a queue's or subscription's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
+/** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
 export function encodeGroupState(group: DeliveryGroup, storedUntil: number): Uint8Array {
   return GroupState.encode({
     definition: encodeDefinition(group.definition),
@@ -52,7 +52,7 @@ export function decodeGroupState(
 
 type State = ReturnType<typeof GroupState.decode>;
 
-/** Picks the counters and offsets of a queue or subscription that a checkpoint stores without conversion. */
+/** Picks the counters and offsets of a group that a checkpoint stores without conversion. */
 function plainFields(source: DeliveryGroup | State) {
   const { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt } = source;
   return { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt };

@@ -12,17 +12,15 @@ export interface IndexedMessage extends OrderedMessage {
   readonly retry: IRetry | undefined;
 }
 
-/** A message's priority (`lane`), key hash and retry options, as far as its queue or subscription needs them. */
+/** A message's priority (`lane`), key hash and retry options, as far as its group needs them. */
 export type OrderFields = Pick<IFilledMessage, 'lane' | 'keyHash' | 'retry'>;
 
-/** Whether a queue or subscription with these options must track the message's key, priority or retry options. */
+/** Whether a group with these options must track the message's key, priority or retry options. */
 export function isIndexed(options: GroupOptions, { lane, retry }: OrderFields): boolean {
   return Boolean(lane || retry) || usesKeys(options);
 }
 
-/**
- * Extracts a message's priority (`lane`), retry options and key hash, as far as its queue or subscription uses them.
- */
+/** Extracts a message's priority (`lane`), retry options and key hash, as far as its group uses them. */
 export function orderFieldsOf(options: GroupOptions, { lane, retry, key, keyHash, stream }: IMessage): OrderFields {
   const fields: OrderFields = {};
   if (lane) fields.lane = lane;
@@ -57,13 +55,13 @@ function fromRow(row: Row): IndexedMessage {
 }
 
 /**
- * The key, priority and retry options of the unacked messages and dead letters of one queue or subscription, by offset.
- * Part of the replicated state. Messages that need none of the three are left out.
+ * The key, priority and retry options of the unacked messages and dead letters of one group, by offset. Part of the
+ * replicated state. Messages that need none of the three are left out.
  */
 export class OrderIndex {
   order: DeliveryOrder;
   readonly #rows: SortedTable;
-  /** The queue's or subscription's options. Only the ones for delivery by key are read, and they never change. */
+  /** The group's options. Only the ones for delivery by key are read, and they never change. */
   readonly #options: GroupOptions;
 
   /**
@@ -100,7 +98,7 @@ export class OrderIndex {
 
   /**
    * Indexes a message behind the others with its key, or in log order if a seek redelivers it (`isSought`). `from` is
-   * the offset after the previous message of the queue or subscription.
+   * the offset after the previous message of the group.
    */
   add(message: IFilledMessage, from: number, isSought: boolean): void {
     const [offset, size, key, priority] = [
@@ -189,8 +187,8 @@ interface IndexOwner {
 }
 
 /**
- * Manages the indexes of message keys and priorities for a partition's queues and subscriptions. A checkpoint stores
- * them in blocks, and writes only the changed ones.
+ * Manages the indexes of message keys and priorities for a partition's groups. A checkpoint stores them in blocks, and
+ * writes only the changed ones.
  */
 export class OrderIndexes {
   /** The number of index blocks ever created. It gives each block a unique key in checkpoints. */
@@ -209,8 +207,8 @@ export class OrderIndexes {
   }
 
   /**
-   * Records a new message's key, priority and retry options, if its queue or subscription (`owner`) needs them. `from`
-   * is the offset after the previous message. `isSought` means that a seek redelivers this one.
+   * Records a new message's key, priority and retry options, if its group (`owner`) needs them. `from` is the offset
+   * after the previous message. `isSought` means that a seek redelivers this one.
    */
   add(owner: IndexOwner, message: IFilledMessage, from: number, isSought = false): void {
     if (!isIndexed(owner.definition, message)) return;
@@ -223,14 +221,14 @@ export class OrderIndexes {
     return found && { group: found.group, rows: found.block.encode() };
   }
 
-  /** Loads one block of a queue's or subscription's key and priority index. `part` is its key in the checkpoint. */
+  /** Loads one block of a group's key and priority index. `part` is its key in the checkpoint. */
   restore(part: number, { group, rows }: IOrderBlock): void {
     const block = TableBlock.decode(rows!, rowWidth);
     block.part = part;
     this.parts.set(part, { group: group ?? 0, block });
   }
 
-  /** Gives restored queues and subscriptions their key and priority indexes. Call it once all blocks are loaded. */
+  /** Gives restored groups their key and priority indexes. Call it once all blocks are loaded. */
   attach(owners: ReadonlyMap<number, IndexOwner>): void {
     for (const [id, parts] of Map.groupBy(this.parts.values(), ({ group }) => group)) {
       const owner = owners.get(id)!;

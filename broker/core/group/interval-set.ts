@@ -137,7 +137,7 @@ export class IntervalSet extends Intervals {
   }
 }
 
-/** The offset ranges of a queue's or subscription's expired and dropped messages, each with the reason. */
+/** The offset ranges of a group's expired and dropped messages, each with the reason. */
 export class EndedIntervals extends Intervals {
   constructor() {
     super(WITH_OUTCOME);

@@ -1,6 +1,6 @@
 import { packOffsets } from './offset-pack.ts';
 
-/** A batch of successive message offsets from the index of a queue or subscription. */
+/** A batch of successive message offsets from the index of a group. */
 export interface MatchRun {
   // The offset after the message that precedes the batch.
   readonly from: number;

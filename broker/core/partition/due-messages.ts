@@ -12,7 +12,7 @@ const heapItemsMax = 10_000;
 /** Clock jumps up to this size are ignored, because shifting all retry delays is expensive. */
 const stepMs = 2_000;
 
-/** The due times of the delayed messages of one queue or subscription. */
+/** The due times of the delayed messages of one group. */
 class DueTimers {
   heap = new DueHeap();
   /** Offsets of scheduled messages that are due, while the log entry that makes them ready is uncommitted. */
@@ -41,11 +41,11 @@ class DueTimers {
 
 /**
  * Makes messages ready when they are due: delayed messages, and failed messages that wait for a retry. Both have the
- * state `scheduled`. The queues and subscriptions share each batch equally.
+ * state `scheduled`. The groups share each batch equally.
  */
 export class DueMessages extends PartitionPart {
   override readonly isBackground = true;
-  /** The timers of delayed messages by queue or subscription, least recently served first. */
+  /** The timers of delayed messages by group, least recently served first. */
   readonly #groups = new Map<number, DueTimers>();
 
   add(dueAt: number, group: number, offset: number): void {

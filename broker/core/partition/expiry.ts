@@ -14,7 +14,7 @@ const heldMs = 64;
 export class Expiry extends PartitionPart {
   override readonly isBackground = true;
   #sweptAt = Number.NEGATIVE_INFINITY;
-  /** Queues and subscriptions that may have more messages whose own time to live is over. */
+  /** Groups that may have more messages whose own time to live is over. */
   readonly #behind = new Set<DeliveryGroup>();
   /** When the next batch of overdue messages is expired, in ms since 1970. */
   #nextSlice = Number.POSITIVE_INFINITY;
@@ -38,7 +38,7 @@ export class Expiry extends PartitionPart {
     }
   }
 
-  /** Schedules an expiry check after the messages or options of a queue or subscription changed. */
+  /** Schedules an expiry check after the messages or options of a group changed. */
   changed(group: DeliveryGroup): void {
     this.leader.checkHeadAt(group, this.leader.now);
     this.leader.sweepBy(group.expiries.nextAt);
@@ -81,7 +81,7 @@ export class Expiry extends PartitionPart {
     else this.#checkHead(group);
   }
 
-  /** Starts checking the oldest messages of a queue or subscription for expiry, or postpones that while it is busy. */
+  /** Starts checking the oldest messages of a group for expiry, or postpones that while it is busy. */
   #checkHead(group: DeliveryGroup): void {
     const dispatcher = this.leader.dispatcherOf(group);
     // A running check may miss requeued messages, so another follows it.
@@ -92,7 +92,7 @@ export class Expiry extends PartitionPart {
     }
   }
 
-  /** Expires one batch of messages, shared among queues and subscriptions. The least recently served goes first. */
+  /** Expires one batch of messages, shared among groups. The least recently served goes first. */
   #endSlice(): void {
     const { fold, removing } = this.leader;
     const behind = [...this.#behind];

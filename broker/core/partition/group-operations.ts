@@ -12,9 +12,9 @@ type Exceptions = DeliveryGroup['returned'];
 type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>;
 
 /**
- * Purge, redrive, seek and the deletion of one message. Each locks its queue or subscription until it is committed:
- * deliveries and other operations wait, so the entry is still true when it is applied. Large operations run in batches,
- * one per commit.
+ * Purge, redrive, seek and the deletion of one message. Each locks its group until it is committed: deliveries and
+ * other operations wait, so the entry is still true when it is applied. Large operations run in batches, one per
+ * commit.
  */
 export class GroupOperations extends PartitionPart {
   readonly #seeking: Seeking;
@@ -137,7 +137,7 @@ export class GroupOperations extends PartitionPart {
     });
   }
 
-  /** Whether redriving these dead letters (all if undefined) would exceed the queue's or subscription's size limit. */
+  /** Whether redriving these dead letters (all if undefined) would exceed the group's size limit. */
   #exceedsLimit({ group: { id, dead } }: GroupDispatcher, offsets: readonly number[] | undefined): boolean {
     // This also applies to drop-oldest groups, which would drop the redriven messages first.
     const limited = this.leader.limited.get(id);

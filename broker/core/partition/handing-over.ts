@@ -15,7 +15,7 @@ const handOverMs = 10_000;
  */
 export class HandOver extends PartitionPart {
   readonly #resumeDelivery: () => void;
-  /** Queues and subscriptions whose leases were logged for the next leader. */
+  /** Groups whose leases were logged for the next leader. */
   readonly #left = new Set<number>();
 
   constructor(leader: LeaderState, resumeDelivery: () => void) {

@@ -21,7 +21,7 @@ import { expiredEntry, settledEntry } from './settle-entries.ts';
 
 /** A partition's limits on dead letters and on the batch size of background work. Tests lower them. */
 export interface PartitionSizes {
-  /** The maximum number of dead letters per queue or subscription. */
+  /** The maximum number of dead letters per group. */
   readonly deadMax: number;
   /** The most messages in one batch of bulk work, such as expiry. It keeps a batch at about a millisecond. */
   readonly sliceMax: number;
@@ -63,9 +63,9 @@ export class LeaderState implements DispatchHost {
   readonly seeking = new Set<number>();
   /** A planned leader change is under way, so no leases are granted. */
   isHandingOver = false;
-  /** The dispatchers of queues and subscriptions that should try to deliver after the next commit or rollback. */
+  /** The dispatchers of groups that should try to deliver after the next commit or rollback. */
   readonly wake = new Set<GroupDispatcher>();
-  /** For each queue or subscription id, when its oldest message must be checked for expiry. */
+  /** For each group id, when its oldest message must be checked for expiry. */
   readonly headChecks = new Map<number, number>();
   /** The earliest date at which any message may expire, in ms. */
   sweepAt = Number.POSITIVE_INFINITY;
@@ -139,7 +139,7 @@ export class LeaderState implements DispatchHost {
     if (dispatcher.isUnused && !dispatcher.held) this.#drop(dispatcher);
   }
 
-  /** Schedules an expiry check of the oldest messages of a queue or subscription, if it has a time to live. */
+  /** Schedules an expiry check of the oldest messages of a group, if it has a time to live. */
   checkHeadAt({ id, definition }: DeliveryGroup, at: number): void {
     if (definition.ttlMs === 0) return;
     this.headChecks.set(id, Math.min(at, this.headChecks.get(id) ?? at));
@@ -243,7 +243,7 @@ export class LeaderState implements DispatchHost {
     return starts;
   }
 
-  /** Blocks deliveries and operations on a queue or subscription until the entry at `offset` commits or rolls back. */
+  /** Blocks deliveries and operations on a group until the entry at `offset` commits or rolls back. */
   hold(dispatcher: GroupDispatcher, offset: number): void {
     dispatcher.held = true;
     this.pending.add(offset, () => {

@@ -8,8 +8,8 @@ import { type Amount, OldestFirst } from './oldest-first.ts';
 const nothing: Amount = { count: 0, bytes: 0 };
 
 /**
- * Tracks the backlog of a queue or subscription that has `maxLength` or `maxBytes`. It counts uncommitted entries too,
- * so the limit is exact. Only the leader has this state, and can rebuild it from the log.
+ * Tracks the backlog of a group that has `maxLength` or `maxBytes`. It counts uncommitted entries too, so the limit is
+ * exact. Only the leader has this state, and can rebuild it from the log.
  */
 export class LimitedGroup {
   readonly group: DeliveryGroup;
@@ -36,7 +36,7 @@ export class LimitedGroup {
     return this.overBy(nothing) !== undefined;
   }
 
-  /** By how much a queue or subscription would exceed its size limits with `more` added. Undefined if it fits. */
+  /** By how much a group would exceed its size limits with `more` added. Undefined if it fits. */
   overBy(more: Amount): Amount | undefined {
     const { maxLength, maxBytes } = this.group.definition;
     const count = maxLength === 0 ? 0 : Math.max(0, this.#count + more.count - maxLength);
@@ -108,15 +108,15 @@ export class LimitedGroup {
   }
 }
 
-/** Tracks the backlog of a partition's size-limited queues and subscriptions as entries are appended. */
+/** Tracks the backlog of a partition's size-limited groups as entries are appended. */
 export class LimitedGroups {
-  /** True if no queue or subscription in the partition has a size limit, so that limit checks can be skipped. */
+  /** True if no group in the partition has a size limit, so that limit checks can be skipped. */
   isEmpty = true;
-  /** Queues and subscriptions that may exceed their size limit, and must drop messages after the current input. */
+  /** Groups that may exceed their size limit, and must drop messages after the current input. */
   readonly due = new Set<LimitedGroup>();
   readonly #log: PartitionLog<GroupFold>;
   readonly #groups = new Map<number, LimitedGroup>();
-  /** Size-limited queues and subscriptions that have uncommitted log entries. */
+  /** Size-limited groups that have uncommitted log entries. */
   readonly #touched = new Set<LimitedGroup>();
   #subscriptions = 0;
 
@@ -128,7 +128,7 @@ export class LimitedGroups {
     return this.#groups.get(id);
   }
 
-  /** Recomputes the backlog of size-limited queues and subscriptions from committed state and uncommitted entries. */
+  /** Recomputes the backlog of size-limited groups from committed state and uncommitted entries. */
   restore(): void {
     this.#groups.clear();
     this.isEmpty = true;
@@ -140,7 +140,7 @@ export class LimitedGroups {
     for (const { offset, entry } of this.#log.suffix()) this.appended(offset, entry);
   }
 
-  /** Recomputes the backlog of a queue or subscription whose size limits may have changed. */
+  /** Recomputes the backlog of a group whose size limits may have changed. */
   defined(group: DeliveryGroup): void {
     this.removed(group.id);
     const limited = this.#add(group);
@@ -181,7 +181,7 @@ export class LimitedGroups {
     this.#markIfOver(limited);
   }
 
-  /** Rechecks a queue or subscription for overflow, because a requeued or scheduled message may be droppable again. */
+  /** Rechecks a group for overflow, because a requeued or scheduled message may be droppable again. */
   noteReturn(id: number): void {
     const limited = this.#groups.get(id);
     if (limited === undefined) return;
@@ -189,7 +189,7 @@ export class LimitedGroups {
     this.#markIfOver(limited);
   }
 
-  /** The size-limited queues and subscriptions that would receive this message. */
+  /** The size-limited groups that would receive this message. */
   reachedBy({ stream, address }: IMessage): readonly LimitedGroup[] {
     if (!address) return this.#named(stream);
     if (this.#subscriptions === 0) return [];

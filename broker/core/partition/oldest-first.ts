@@ -16,9 +16,9 @@ interface Prioritized extends EndingMessage {
 const knownMax = 2_000;
 
 /**
- * Chooses the messages that a full queue or subscription drops: ready ones, then scheduled ones, which would otherwise
- * evade the limit. Of each kind, the oldest of the lowest priority goes first. Leased messages stay. So does the newest,
- * for a consumer that has leased the whole limit, unless a ready message of a higher priority would go in its place.
+ * Chooses the messages that a full group drops: ready ones, then scheduled ones, which would otherwise evade the limit.
+ * Of each kind, the oldest of the lowest priority goes first. Leased messages stay. So does the newest, for a consumer
+ * that has leased the whole limit, unless a ready message of a higher priority would go in its place.
  */
 export class OldestFirst {
   // All uncommitted messages are cached, and the committed ones that were read. So a small group needs no reads, and a
@@ -51,7 +51,7 @@ export class OldestFirst {
     this.unreadFrom = group.live > 0 ? group.cursor : undefined;
   }
 
-  /** The offset after the last message, purge or backfill entry of this queue or subscription. */
+  /** The offset after the last message, purge or backfill entry of this group. */
   get end(): number {
     return Math.max(this.#nextMatchFrom, this.#purgedBelow, this.#filledEnd);
   }
@@ -85,7 +85,7 @@ export class OldestFirst {
     if (this.unreadFrom === undefined && this.#known.length > knownMax) this.#forgetNewer();
   }
 
-  /** Forgets all cached messages, because the log entry at `offset` purges the queue or subscription. */
+  /** Forgets all cached messages, because the log entry at `offset` purges the group. */
   purged(offset: number): void {
     this.#purgedBelow = offset + 1;
     this.#known = [];

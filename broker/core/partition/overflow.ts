@@ -9,9 +9,9 @@ import type { InputOf, PublishMessage, Refused } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
-/** The most messages read at a time to find the oldest ones of a full queue or subscription. */
+/** The most messages read at a time to find the oldest ones of a full group. */
 const readMax = 500;
-/** The most messages dropped at a time from queues and subscriptions that exceed their size limits. */
+/** The most messages dropped at a time from groups that exceed their size limits. */
 const sliceMax = 10_000;
 
 interface Reading {
@@ -22,8 +22,8 @@ interface Reading {
 }
 
 /**
- * Keeps drop-oldest queues and subscriptions within their size limits. A publish and the drops that it causes are
- * stored together. If the oldest messages must be read first, the publish waits.
+ * Keeps drop-oldest groups within their size limits. A publish and the drops that it causes are stored together. If the
+ * oldest messages must be read first, the publish waits.
  */
 export class Overflow extends PartitionPart {
   readonly #readings = new Map<number, Reading>();
@@ -45,7 +45,7 @@ export class Overflow extends PartitionPart {
     return isReady;
   }
 
-  /** Drops the oldest messages of overfull queues and subscriptions. A large excess goes in batches, one per commit. */
+  /** Drops the oldest messages of overfull groups. A large excess goes in batches, one per commit. */
   enforce(): void {
     const { due } = this.leader.limited;
     let room = sliceMax;
@@ -88,7 +88,7 @@ export class Overflow extends PartitionPart {
     this.leader.limited.due.add(limited);
   }
 
-  /** The messages and bytes that a publish would add to each drop-oldest queue or subscription. */
+  /** The messages and bytes that a publish would add to each drop-oldest group. */
   #amounts(messages: readonly PublishMessage[]): Map<LimitedGroup, Amount> {
     const amounts = new Map<LimitedGroup, Amount>();
     for (const { message } of messages) {
@@ -101,7 +101,7 @@ export class Overflow extends PartitionPart {
     return amounts;
   }
 
-  /** Drops up to `max` of the oldest messages of an overfull queue or subscription, and returns how many. */
+  /** Drops up to `max` of the oldest messages of an overfull group, and returns how many. */
   #dropOldest(limited: LimitedGroup, max: number): number {
     if (!limited.dropsOldest || !limited.isOver) return 0;
     const dispatcher = this.leader.dispatcherOf(limited.group);

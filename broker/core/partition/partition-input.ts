@@ -91,7 +91,7 @@ interface Requests {
   /** `follows` marks a later part of a large request. It is the last sequence number of the part before. */
   publish: { messages: readonly PublishMessage[]; producer: Producer | undefined; follows?: number };
   receive: LeaseHolder & { max: number; waitMs: number; leaseMs: number | undefined; consumer: string };
-  /** Cancels a consumer's long poll on this queue or subscription. Sent with the id of that receive request. */
+  /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
   settle: { group: number; items: readonly SettleItem[]; by: string };
   /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
@@ -111,9 +111,7 @@ interface Requests {
   redrive: { group: number; offsets: readonly number[] | undefined; by: string };
   /** Moves a subscription to the first message that is at or after both the offset `from` and the date `time`. */
   seek: { group: number; from: number; time: number; by: string };
-  /**
-   * Deletes one message. `from` is the offset after the queue's or subscription's previous one, read from the index.
-   */
+  /** Deletes one message. `from` is the offset after the group's previous one, read from the index. */
   deleteMessage: { group: number; offset: number; from: number; size: number; by: string };
 }
 
@@ -121,7 +119,7 @@ interface Requests {
 interface Notices {
   /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
   endLeases: LeaseHolder;
-  /** The requested message offsets of a queue or subscription, read from its stored index. */
+  /** The requested message offsets of a group, read from its stored index. */
   scanned: { group: number; run: MatchRun | undefined; reader: Reader };
   /** The log entries that were requested by offset, read from the store. */
   rowsRead: { group: number; rows: readonly ReadRow[]; reader: Reader };
@@ -172,7 +170,7 @@ export type ReplyValue =
 /** An action, such as a write, read or reply, that a partition's leader asks the runtime to perform in order. */
 export type PartitionEffect = Variants<{
   append: { batch: AppendedEntries };
-  /** Reads up to `limit` message offsets of a queue or subscription from its stored index. */
+  /** Reads up to `limit` message offsets of a group from its stored index. */
   scan: { group: number; from: number; limit: number; reader: Reader };
   /** Reads rows of the log. With `inOrder`, the following rows will be needed next and can be read ahead. */
   rows: { group: number; offsets: readonly number[]; inOrder: boolean; reader: Reader };
@@ -194,7 +192,7 @@ export type PartitionEffect = Variants<{
   };
   /** Tells live feeds of a committed message. `groups` are the watched queues and subscriptions that it reached. */
   accepted: { offset: number; entry: IEntry; groups: readonly number[] };
-  /** Tells live feeds that a queue or subscription which they watch was deleted. */
+  /** Tells live feeds that a group which they watch was deleted. */
   watchEnded: { group: number };
 }>;
 

@@ -323,7 +323,7 @@ function reachedLimit(group: DeliveryGroup, message: IMessage, ttlMs: number): s
   return `${limits.indexedMax} messages with key order, fair turns, a priority or their own retries (indexedMax)`;
 }
 
-/** Refuses a message if its queue or subscription has too many delayed, expiring, or keyed and prioritised ones. */
+/** Refuses a message if its group has too many delayed, expiring, or keyed and prioritised ones. */
 function groupRefusal(group: DeliveryGroup, message: IMessage, ttlMs: number): Refused | undefined {
   const held = reachedLimit(group, message, ttlMs);
   if (held === undefined) return undefined;

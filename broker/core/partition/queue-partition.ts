@@ -64,7 +64,7 @@ function createParts(leader: LeaderState, resumeDelivery: () => void) {
  * actions to perform. It decides from the committed state plus its own uncommitted entries, never an earlier leader's.
  */
 export class QueuePartition {
-  /** Message rates and failure counts, summed over the partition's queues and subscriptions. */
+  /** Message rates and failure counts, summed over the partition's groups. */
   readonly totals = {
     in: new RateMeter(),
     out: new RateMeter(),
@@ -98,7 +98,7 @@ export class QueuePartition {
     return count;
   }
 
-  /** The distinct users and service tokens that hold leases, for each queue and subscription. */
+  /** The distinct users and service tokens that hold leases, for each group. */
   get holders(): readonly LeaseHolder[] {
     const holders = new Map<string, LeaseHolder>();
     for (const { leases } of this.#leader.dispatchers.values()) {

@@ -6,7 +6,7 @@ import { PartitionPart } from './partition-part.ts';
 
 /** Registers, cancels and times out consumers' receive requests (long polls). */
 export class Receiving extends PartitionPart {
-  /** Consumers that wait on a new queue or subscription that this partition does not know yet, by request id. */
+  /** Consumers that wait on a new group that this partition does not know yet, by request id. */
   readonly #early = new Map<number, Waiter>();
 
   override get next(): number {
@@ -48,7 +48,7 @@ export class Receiving extends PartitionPart {
     if (dispatcher && waiter) this.#endWait(waiter, dispatcher);
   }
 
-  /** Attaches consumers that were waiting for a new queue or subscription, once this partition learns of it. */
+  /** Attaches consumers that were waiting for a new group, once this partition learns of it. */
   groupDefined(group: DeliveryGroup): void {
     for (const waiter of this.#early.values()) {
       if (waiter.group !== group.id) continue;
@@ -66,7 +66,7 @@ export class Receiving extends PartitionPart {
     }
   }
 
-  /** Handles a receive for an unknown queue or subscription: lets it wait if the definition may still arrive. */
+  /** Handles a receive for an unknown group: lets it wait if the definition may still arrive. */
   #receiveEarly(input: InputOf<'receive'>): void {
     const isToCome = !this.leader.fold.hasRemoved(input.group);
     if (isToCome && input.waitMs > 0 && this.#early.size < limits.waitersPerGroupMax) {

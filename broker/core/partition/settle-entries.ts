@@ -92,7 +92,7 @@ export function deadEntry(group: number, failed: readonly FailedLease[], by: str
   return { settled: { ...settledOf(group, leases, by), outcome: Outcome.DEAD, dead } };
 }
 
-/** Builds the log entry that expires the messages, or dead-letters them if their queue or subscription says so. */
+/** Builds the log entry that expires the messages, or dead-letters them if their group says so. */
 export function expiredEntry(group: DeliveryGroup, messages: readonly EndingMessage[]): IEntry {
   const sorted = messages.toSorted(byOffset);
   const settled = settledOf(group.id, sorted, '');

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
+import { backoffMs } from '../backoff.ts';
 import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import { retryPauseMs } from '../dispatch/retry-policy.ts';
@@ -158,7 +159,7 @@ function postpone(
   failed: FailedLease[],
 ): SettleOutcome {
   const times = leader.lastEnds.add(lease, 'postponed');
-  const pauseMs = times === 1 ? 0 : Math.min(postponeMsMax, postponeMs * 2 ** (times - 2));
+  const pauseMs = times === 1 ? 0 : backoffMs(postponeMs, times - 2, postponeMsMax);
   const longerMs = Math.max(pauseMs, delayMs);
   const dueAt = longerMs > 0 ? leader.now + longerMs : 0;
   failed.push({ lease, dueAt, reason: 'nacked', error, isFree: true });

@@ -20,13 +20,13 @@ export type Will = ReturnType<typeof willOf>;
 /** An MQTT session that is persistent or has a will. */
 export interface ClientRecord {
   readonly kind: 'client';
-  /** The MQTT session's id: the offset of its creation in the metadata log. */
+  /** The MQTT session's id: the offset of its creation in the catalog. */
   readonly id: number;
   /** The MQTT session's unique name: `<user>/<client id>`. */
   readonly name: string;
   readonly user: string;
   readonly client: string;
-  /** The fencing token of the MQTT session's latest connection: the metadata log offset at which it began. */
+  /** The fencing token of the MQTT session's latest connection: the catalog offset at which it began. */
   readonly epoch: number;
   readonly node: string;
   /** The id of the broker process that accepted the MQTT session's latest connection. */
@@ -44,7 +44,7 @@ export interface ClientRecord {
   /** The will can no longer be cancelled. The session accepts no connection until the will is published. */
   readonly isWillDue: boolean;
   readonly filters: readonly SessionFilter[];
-  /** The metadata log offset at which the MQTT session's subscriptions or partitions last changed. */
+  /** The catalog offset at which the MQTT session's subscriptions or partitions last changed. */
   readonly version: number;
   /** The partitions that queue messages for the MQTT session, or once did. */
   readonly partitions: readonly number[];

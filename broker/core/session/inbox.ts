@@ -60,7 +60,7 @@ export class Inbox {
   readonly session: number;
   /** The topic filters whose messages this partition queues for the MQTT session. */
   routes: readonly string[] = [];
-  /** The version (metadata log offset) of the MQTT session's filters. 0 if it has only published to this partition. */
+  /** The version (catalog offset) of the MQTT session's filters. 0 if it has only published to this partition. */
   version = 0;
   /** The fencing token of the MQTT session's newest known connection. Changes with a lower one are ignored. */
   epoch = 0;

@@ -14,7 +14,7 @@ export type Ending = Pick<NonNullable<IEntry['clientDetached']>, 'dropsWill' | '
 /** Timeout of one attempt to publish an MQTT will. It is far below the deduplication window, so retries are safe. */
 const willAttemptMs = 5_000;
 
-/** Records MQTT connects and disconnects in the metadata log, and publishes last wills. Each call is safe to retry. */
+/** Records MQTT connects and disconnects in the catalog, and publishes last wills. Each call is safe to retry. */
 export class ClientLog {
   readonly runtime: NodeRuntime;
   readonly #topics: Pick<MqttTopics, 'publish'>;
@@ -32,13 +32,13 @@ export class ClientLog {
     return this.runtime.catalog.log.fold;
   }
 
-  /** Appends an MQTT session change to the metadata log. Resolves when it is committed and applied on this node. */
+  /** Appends an MQTT session change to the catalog. Resolves when it is committed and applied on this node. */
   append(entry: IEntry): Promise<void> {
     const bytes = Entry.encode(entry).finish();
     return this.#entries.add(bytes, bytes.length);
   }
 
-  /** Records an MQTT connect in the metadata log. First publishes the will of the previous connection, if it is due. */
+  /** Records an MQTT connect in the catalog. First publishes the will of the previous connection, if it is due. */
   async attach(connection: NonNullable<IEntry['clientAttached']>): Promise<ClientRecord> {
     const name = clientName(connection.user!, connection.client!);
     if (this.catalog.clients.get(name) === undefined) this.#mustHaveRoom();

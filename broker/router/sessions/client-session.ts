@@ -34,7 +34,7 @@ const leftOpenMs = 1_000;
 export class ClientSession {
   /** The session's key: `user/client`. */
   readonly name: string;
-  /** The MQTT session's id in the metadata log. 0 for a clean session without a will, which is not stored. */
+  /** The MQTT session's id in the catalog. 0 for a clean session without a will, which is not stored. */
   readonly id: number;
   readonly epoch: number;
   readonly attachedAt: number;
@@ -125,7 +125,7 @@ export class ClientSession {
     onEnded?.(why, by);
   }
 
-  /** Reloads the MQTT session from the metadata. If this connection no longer owns it, closes it and returns false. */
+  /** Reloads the MQTT session from the catalog. If this connection no longer owns it, closes it and returns false. */
   refresh(): boolean {
     const { fold, highWatermark } = this.#host.log.runtime.catalog.log;
     // The catalog is empty while a snapshot replaces it.

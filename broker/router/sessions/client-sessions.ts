@@ -42,7 +42,7 @@ export class ClientSessions implements SessionHost {
   readonly #byName = new Map<string, ClientSession>();
   /** This node's MQTT connections with a stored session, by epoch: the unique number of each recorded connect. */
   readonly #byEpoch = new Map<number, ClientSession>();
-  /** The serial numbers of this node's MQTT connections whose CONNECT is being written to the metadata log. */
+  /** The serial numbers of this node's MQTT connections whose CONNECT is being written to the catalog. */
   readonly #attaching = new Set<number>();
   /** MQTT connections that a newer one has replaced. Each promise resolves when the disconnect is recorded. */
   readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
@@ -50,7 +50,7 @@ export class ClientSessions implements SessionHost {
   readonly #discarding = new Set<number>();
   readonly #announcements = new Batched<NewConnection, undefined>((connections) => this.#announce(connections));
   #serial = 0;
-  /** The metadata log offset at which this node last checked whether its MQTT connections still own their sessions. */
+  /** The catalog offset at which this node last checked whether its MQTT connections still own their sessions. */
   #compared = -1;
 
   constructor(directory: Directory, topics: Pick<MqttTopics, 'publish'>) {
@@ -156,8 +156,8 @@ export class ClientSessions implements SessionHost {
   }
 
   /**
-   * Asks the other nodes to close older MQTT connections with these client ids, and updates this node's metadata. A
-   * node that is down causes a short delay, not an error.
+   * Asks the other nodes to close older MQTT connections with these client ids, and updates this node's catalog. A node
+   * that is down causes a short delay, not an error.
    */
   async #announce(connections: NewConnection[]): Promise<[]> {
     const { name, membership, sharedCatalog, after } = this.log.runtime;
@@ -167,7 +167,7 @@ export class ClientSessions implements SessionHost {
     return [];
   }
 
-  /** Records an MQTT connect in the metadata log, unless there is no session or will to store and none to replace. */
+  /** Records an MQTT connect in the catalog, unless there is no session or will to store and none to replace. */
   async #record({ user, token }: Actor, attachment: Attachment, serial: number): Promise<ClientRecord | undefined> {
     const { runtime, catalog } = this.log;
     const { client, from, cleanStart, expiryMs, will } = attachment;

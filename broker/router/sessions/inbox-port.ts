@@ -51,7 +51,7 @@ export class InboxPort {
   readonly #port: PartitionPort;
   readonly #runtime: NodeRuntime;
   readonly #watchers = new Map<number, () => void>();
-  /** The metadata log offset up to which the partition is known to have the MQTT sessions' subscriptions. */
+  /** The catalog offset up to which the partition is known to have the MQTT sessions' subscriptions. */
   #applied = 0;
   /** The log offset up to which MQTT sessions have been notified of their new messages. */
   #polled = 0;
@@ -63,7 +63,7 @@ export class InboxPort {
     this.#runtime = runtime;
   }
 
-  /** Waits until the partition has applied the MQTT subscription changes up to metadata log offset `version`. */
+  /** Waits until the partition has applied the MQTT subscription changes up to catalog offset `version`. */
   async applyCatalog(version: number): Promise<void> {
     if (version > this.#applied) await this.#versions.add(version);
   }

@@ -60,7 +60,7 @@ export class AutomaticTopics {
   }
 }
 
-/** Builds the metadata log entry that changes a topic's options. An auto-created topic also gets `user` as owner. */
+/** Builds the catalog entry that changes a topic's options. An auto-created topic also gets `user` as owner. */
 export function topicUpdate(topic: TopicRecord, user: string, options: TopicOptions): IEntry {
   const { id, name, owner, createdAt, partitions } = topic;
   const adoption = topic.automatic && { owner: user, ifDefinedAt: topic.catalogOffset };

@@ -335,7 +335,7 @@ class PartitionTail {
     this.#isRunning = false;
   }
 
-  /** Reads a partition's next new messages. Updates this node's metadata if one is of a private topic new to it. */
+  /** Reads a partition's next new messages. Updates this node's catalog if one is of a private topic new to it. */
   async #read(): Promise<LivePage> {
     const page = await this.#ask();
     const messages = page.rows.map((row) => liveMessage(this.#port.partition, row));

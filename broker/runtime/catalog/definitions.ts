@@ -7,12 +7,12 @@ import type { Clock } from '../time/clock.ts';
 
 /** Interval at which partition leaders copy changed queue, topic and subscription definitions without being asked. */
 const catchUpMs = 1_000;
-/** How long a caller waits for this node's replica of the metadata log to reach an offset. */
+/** How long a caller waits for this node's replica of the catalog to reach an offset. */
 const catalogWaitMs = 5_000;
 
 /** The progress of one partition leader in copying definitions from the catalog. */
 interface Following {
-  /** The partition leader's state machine when the copying of metadata began. A different one means a new term. */
+  /** The partition leader's state machine when the copying of definitions began. A different one means a new term. */
   machine: QueueRunner['machine'];
   compared: number;
   /** The task that is copying queue, topic and subscription definitions into the partition. Only one runs at a time. */
@@ -20,20 +20,20 @@ interface Following {
 }
 
 /**
- * Copies definitions of queues, topics and subscriptions from the catalog (the metadata log) into the logs of the
- * partitions that this node leads. Only changes newer than the partition's last one are copied, in order. So a leader
- * with a stale catalog can neither undo a change nor bring a deleted queue back.
+ * Copies definitions of queues, topics and subscriptions from the catalog into the logs of the partitions that this
+ * node leads. Only changes newer than the partition's last one are copied, in order. So a leader with a stale catalog
+ * can neither undo a change nor bring a deleted queue back.
  */
 export class Definitions {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #partitions: () => number;
   readonly #clock: Clock;
   readonly #following = new WeakMap<QueueRunner, Following>();
-  /** Callers that wait for this node to apply more of the metadata log. */
+  /** Callers that wait for this node to apply more of the catalog. */
   readonly #waiting = new Set<() => void>();
   #catchUpAt = 0;
 
-  /** Sets up the copying of metadata into this node's partitions. `partitions` returns the data partition count. */
+  /** Sets up the copying of definitions into this node's partitions. `partitions` returns the data partition count. */
   constructor(hosted: Pick<HostedPartitions, 'catalog' | 'data'>, partitions: () => number, clock: Clock) {
     this.#hosted = hosted;
     this.#partitions = partitions;
@@ -41,8 +41,8 @@ export class Definitions {
   }
 
   /**
-   * Copies definitions from the metadata log, up to offset `upTo`, into a partition that this node leads. Rejects with
-   * `BrokerError`, such as `catalog_unavailable` if this node's metadata stays behind.
+   * Copies definitions from the catalog, up to offset `upTo`, into a partition that this node leads. Rejects with
+   * `BrokerError`, such as `catalog_unavailable` if this node's catalog stays behind.
    */
   async applyCatalog(runner: QueueRunner, upTo: number): Promise<void> {
     const until = this.#clock.steady() + catalogWaitMs;
@@ -66,7 +66,7 @@ export class Definitions {
     this.catchUp();
   }
 
-  /** Wakes the callers that wait for this node to apply more of the catalog (the metadata log). */
+  /** Wakes the callers that wait for this node to apply more of the catalog. */
   catalogMoved(): void {
     if (this.#waiting.size === 0) return;
     const waiting = [...this.#waiting];
@@ -79,16 +79,14 @@ export class Definitions {
     await new Promise<void>((wake) => this.#waiting.add(wake));
   }
 
-  /**
-   * Returns the metadata log offset up to which the partition's queue, topic and subscription definitions are current.
-   */
+  /** Returns the catalog offset up to which the partition's queue, topic and subscription definitions are current. */
   #appliedBy(runner: QueueRunner): number {
     if (runner.machine === undefined) throw new BrokerError('partition_unavailable');
     const { compared } = this.#followingOf(runner);
     return Math.max(compared, runner.log.fold.catalogApplied);
   }
 
-  /** Copies the next batch of metadata changes into the partition's log. Concurrent callers share one run. */
+  /** Copies the next batch of catalog changes into the partition's log. Concurrent callers share one run. */
   #follow(runner: QueueRunner): Promise<void> {
     const following = this.#followingOf(runner);
     following.running ??= this.#copyChanges(runner, following).finally(() => {
@@ -104,7 +102,7 @@ export class Definitions {
     following.compared = next.upTo;
   }
 
-  /** Returns a partition's progress in copying metadata. Each leader term restarts from the offset in the log. */
+  /** Returns a partition's progress in copying definitions. Each leader term restarts from the offset in the log. */
   #followingOf(runner: QueueRunner): Following {
     let following = this.#following.get(runner);
     if (following === undefined || following.machine !== runner.machine) {

@@ -9,7 +9,7 @@ const lookMs = 1_000;
 
 /**
  * Reopens queues that were sealed (closed to sends) for a "delete if empty" that never finished, for example because
- * the deleting node died. It writes the queue's definition to the metadata log again, which voids a late deletion.
+ * the deleting node died. It writes the queue's definition to the catalog again, which voids a late deletion.
  */
 export class OldSeals {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;

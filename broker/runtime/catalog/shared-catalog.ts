@@ -10,7 +10,7 @@ import type { CatalogRunner } from '../partition/partition-runner.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
-/** How long a call waits for this node's replica of the metadata log to reach an offset. */
+/** How long a call waits for this node's replica of the catalog to reach an offset. */
 const copyWaitMs = 5_000;
 
 interface CatalogNode {
@@ -23,7 +23,7 @@ interface CatalogNode {
   onChange(callback: () => void): () => void;
 }
 
-/** Writes to the catalog (the replicated metadata log) and catches up with it, whichever node leads it. */
+/** Writes to the catalog and catches up with it, whichever node leads it. */
 export class SharedCatalog {
   readonly #runtime: CatalogNode;
   readonly #catchUp = new Coalesced(() => this.#learn());
@@ -33,7 +33,7 @@ export class SharedCatalog {
   }
 
   /**
-   * Appends an entry to the metadata log, and resolves with its offset once this node has applied it. Rejects with
+   * Appends an entry to the catalog, and resolves with its offset once this node has applied it. Rejects with
    * `BrokerError`, such as `upgrade_needed` for an entry above the cluster's feature level.
    */
   async append(entry: IEntry): Promise<number> {

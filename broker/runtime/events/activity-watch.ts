@@ -2,7 +2,7 @@ import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { EventLog } from './event-log.ts';
 
 const lookMs = 2_000;
-/** A burst is at least this many dead letters of one queue or subscription within a minute. */
+/** A burst is at least this many dead letters of one group within a minute. */
 const burstMin = 10;
 const minuteMs = 60_000;
 /** The most bursts of dead letters that a node reports in a minute, so that they cannot flood its event log. */

@@ -74,7 +74,7 @@ export class FeedHub {
     for (const feed of this.#filters.matches(address.split('/'))) this.#add(feed, shown);
   }
 
-  /** Ends the live feed of a deleted queue or subscription. Its remaining messages can still be read. */
+  /** Ends the live feed of a deleted group. Its remaining messages can still be read. */
   groupRemoved(group: number): void {
     this.#byGroup.get(group)?.finish();
   }

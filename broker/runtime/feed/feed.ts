@@ -4,8 +4,8 @@ import { messageSize } from '../../core/group/group-fold.ts';
 import type { Levels } from '../../core/routing/filter.ts';
 
 /**
- * The messages that a live feed shows: those of a queue or subscription, or of all addresses that match a filter. A
- * filter's `name` is its canonical form.
+ * The messages that a live feed shows: those of a group, or of all addresses that match a filter. A filter's `name` is
+ * its canonical form.
  */
 export type FeedSubject =
   | { readonly kind: 'queue' | 'subscription'; readonly name: string; readonly group: number }
@@ -49,7 +49,7 @@ export class Feed {
   usedAt = 0;
   /** The total size of the messages in the feed. */
   bytes = 0;
-  /** Whether the queue or subscription was deleted. */
+  /** Whether the group was deleted. */
   hasEnded = false;
   readonly #entries: FeedEntry[] = [];
   /** The index of the oldest message in `#entries`. Earlier slots are dropped. */

@@ -12,7 +12,7 @@ import type { GroupPart, OldestMessage, RankedQueue } from '../queries/partition
 import { isBefore, Nearest } from '../queries/rank-queues.ts';
 import { withinTime } from '../time/clock.ts';
 
-/** The metrics of one queue or subscription, or the sum over all that the caller may not see. */
+/** The metrics of one group, or the sum over all that the caller may not see. */
 export interface QueueFigures {
   readonly kind: 'queue' | 'subscription' | 'private';
   readonly name: string;
@@ -27,7 +27,7 @@ export interface QueueFigures {
 /** How long a scrape waits for the store to read the ages of messages. */
 const timeoutMs = 1_000;
 
-/** Collects metrics for each selected queue and subscription, counting only the partitions that this node leads. */
+/** Collects metrics for each selected group, counting only the partitions that this node leads. */
 export async function queueFigures(
   runtime: NodeRuntime,
   max: number,
@@ -82,17 +82,17 @@ function ageOf(oldest: readonly OldestMessage[], now: number): number {
 export interface QueueMetricsQuery {
   /** The caller of `/metrics`. Undefined without a token. */
   readonly caller?: Actor | undefined;
-  /** A name pattern for queues and subscriptions that get their own metrics even if they are not among the busiest. */
+  /** A name pattern for groups that get their own metrics even if they are not among the busiest. */
   readonly match?: string | undefined;
 }
 
 /**
- * Besides the busiest queues and subscriptions, at most this many without consumers get their own metrics. The same
- * limit applies to those selected by name.
+ * Besides the busiest groups, at most this many without consumers get their own metrics. The same limit applies to
+ * those selected by name.
  */
 const extraMax = 500;
 
-/** The number of queues and subscriptions that a metrics scrape examines before it yields to the event loop. */
+/** The number of groups that a metrics scrape examines before it yields to the event loop. */
 const sliceSize = 1_000;
 
 interface Load {
@@ -105,8 +105,8 @@ interface Load {
 const anyone: Actor = { user: '', admin: false };
 
 /**
- * Chooses the queues and subscriptions that get their own metrics: the `max` busiest, those with a backlog and no
- * consumers, and those named by `query`. Also returns one sum over all that the caller may not see.
+ * Chooses the groups that get their own metrics: the `max` busiest, those with a backlog and no consumers, and those
+ * named by `query`. Also returns one sum over all that the caller may not see.
  */
 async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, max: number, query: QueueMetricsQuery) {
   const { now } = runtime;

@@ -32,7 +32,7 @@ const snapshotIdleMs = 20_000;
 const rowCacheBytesDefault = 16 * 1024 * 1024;
 const readAheadBytesMax = 4 * 1024 * 1024;
 
-/** The partition replicas on this node, with the caches that they share. Every node hosts the metadata partition. */
+/** The partition replicas on this node, with the caches that they share. Every node hosts the catalog. */
 export class HostedPartitions {
   readonly catalog: CatalogRunner;
   /** The data partitions, in ascending order. */

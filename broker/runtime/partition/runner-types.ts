@@ -9,7 +9,9 @@ import type { Clock } from '../time/clock.ts';
 import type { ReadTools } from './leader-reads.ts';
 import type { StoreTools } from './log-store.ts';
 
-/** The inputs that a leader's state machine accepts in both metadata and data partitions, such as commits and ticks. */
+/**
+ * The inputs that a leader's state machine accepts in the catalog and in data partitions, such as commits and ticks.
+ */
 export type CommonInput =
   | { readonly type: 'committed'; readonly end: number }
   | { readonly type: 'notStored'; readonly from: number; readonly code: ErrorCode }
@@ -28,7 +30,7 @@ export interface LeaderMachine<I> {
   stepDown(): PartitionEffect[];
 }
 
-/** Creates a partition's log and its leader's state machine, which differ between metadata and data partitions. */
+/** Creates a partition's log and its leader's state machine, which differ between the catalog and data partitions. */
 export interface PartitionFactory<F extends Fold, I, M> {
   newLog(stored: StoredLog): PartitionLog<F>;
   newMachine(log: PartitionLog<F>): M;

@@ -17,9 +17,7 @@ import {
 /** The number of messages that a search examines before it lets other work run. */
 const examinedAtOnce = 500;
 
-/**
- * Lists messages of a queue or subscription without consuming them. Rejects with `queue_not_found` or `invalid_search`.
- */
+/** Lists messages of a group without consuming them. Rejects with `queue_not_found` or `invalid_search`. */
 export async function browseGroup(
   source: QuerySource,
   { group: id, state, from: start, until, search }: QueryOf<'browse'>,

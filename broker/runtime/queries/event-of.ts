@@ -19,8 +19,8 @@ interface Place {
 }
 
 /**
- * Tells what a log entry did to one message of a queue or subscription, such as an ack, if anything. `before` is the
- * message's previous event, or `unknown` if that was pruned.
+ * Tells what a log entry did to one message of a group, such as an ack, if anything. `before` is the message's previous
+ * event, or `unknown` if that was pruned.
  */
 export function eventOf(
   entry: IEntry,

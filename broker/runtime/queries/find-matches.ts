@@ -28,7 +28,7 @@ export async function matchesFrom(
   }
 }
 
-/** Finds the offsets of messages in a queue or subscription that were never settled, requeued or scheduled. */
+/** Finds the offsets of messages in a group that were never settled, requeued or scheduled. */
 export async function waitingInOrder(
   source: QuerySource,
   group: DeliveryGroup,

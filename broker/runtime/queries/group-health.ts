@@ -6,14 +6,14 @@ import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { TrafficPart, TrafficSpan } from './partition-query.ts';
 import { type QuerySource, readEntries } from './query-source.ts';
 
-/** Caches the time and error of each queue's or subscription's newest dead letter, until its dead letters change. */
+/** Caches the time and error of each group's newest dead letter, until its dead letters change. */
 const lastDeadCache = new WeakMap<
   DeliveryGroup,
   { count: number; died: number; last: NonNullable<Symptoms['lastDead']> }
 >();
 const errorLengthMax = 100;
 
-/** Reads and caches the time and error of each queue's or subscription's newest dead letter, before a health check. */
+/** Reads and caches the time and error of each group's newest dead letter, before a health check. */
 export async function loadLastDead(source: QuerySource, groups: Iterable<DeliveryGroup>): Promise<void> {
   const wanted = new Map<number, { group: DeliveryGroup; offset: number; count: number; died: number }>();
   for (const group of groups) {
@@ -39,7 +39,7 @@ function firstLine(text: string): string {
   return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
 }
 
-/** Whether a queue or subscription is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
+/** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
 export function isCalm({ leader }: QuerySource, { live, dead }: DeliveryGroup): boolean {
   return live + dead.count === 0 && (leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince) === undefined;
 }

@@ -78,8 +78,8 @@ function stateOf({ leader }: QuerySource, group: DeliveryGroup, offset: number):
 }
 
 /**
- * Finds a message to delete from a queue or subscription. Rejects with `queue_not_found`, `message_gone`, or
- * `message_not_found`, also if the message belongs elsewhere.
+ * Finds a message to delete from a group. Rejects with `queue_not_found`, `message_gone`, or `message_not_found`, also
+ * if the message belongs elsewhere.
  */
 export async function locateMessage(
   source: QuerySource,
@@ -92,7 +92,7 @@ export async function locateMessage(
   return { from, size: messageSize(message) };
 }
 
-/** Whether the message at this offset belongs to the queue or subscription. */
+/** Whether the message at this offset belongs to the group. */
 async function isMatch(source: QuerySource, group: DeliveryGroup, offset: number, message: IMessage): Promise<boolean> {
   const { fold } = source.log;
   if (!message.address) return group.id === message.stream;
@@ -126,10 +126,10 @@ async function readMessage({ partition, log, storage }: QuerySource, offset: num
 /** The most log entries scanned for a message's history. The scan skips bodies and pauses so other work can run. */
 const examinedMax = 50_000;
 const examinedAtOnce = 2_000;
-/** The most events in a message's delivery history, per queue or subscription. The newest are kept. */
+/** The most events in a message's delivery history, per group. The newest are kept. */
 const eventsMax = 200;
 
-/** The state of a log scan that collects a message's delivery history in one queue or subscription. */
+/** The state of a log scan that collects a message's delivery history in one group. */
 export interface HistorySearch {
   readonly group: number;
   /** The offset at which the scan for a message's history stops: the commit position when it began. */

@@ -13,7 +13,7 @@ import type {
 } from './partition-query.ts';
 import { groupIn, type QuerySource, readEntries } from './query-source.ts';
 
-/** The message counts of the requested queues and subscriptions in this partition. Only health details need I/O. */
+/** The message counts of the requested groups in this partition. Only health details need I/O. */
 export async function groupParts(
   source: QuerySource,
   { ids, symptoms, skipIdle, span }: QueryOf<'groups'>,
@@ -121,7 +121,7 @@ export function partitionTotals(source: QuerySource, { hidden = [], span }: Quer
 
 type Consumer = { -readonly [Key in keyof ConsumerPart]: ConsumerPart[Key] };
 
-/** Lists the consumers of a queue or subscription that wait or hold leases. @throws BrokerError `queue_not_found` */
+/** Lists the consumers of a group that wait or hold leases. @throws BrokerError `queue_not_found` */
 export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>): readonly ConsumerPart[] {
   const dispatcher = source.leader?.dispatcher(groupIn(source, group).id);
   if (dispatcher === undefined) return [];
@@ -159,14 +159,14 @@ interface CachedOldest {
   readonly publishedAt: number;
 }
 
-/** Caches the oldest message of each queue or subscription, so that a backlog without consumers costs only one read. */
+/** Caches the oldest message of each group, so that a backlog without consumers costs only one read. */
 const oldestCache = new WeakMap<DeliveryGroup, CachedOldest>();
 
-/** The cached publish time of a queue's or subscription's oldest message. It may be stale or missing. */
+/** The cached publish time of a group's oldest message. It may be stale or missing. */
 export const cachedOldest = (group: DeliveryGroup): number | undefined =>
   group.live > 0 ? oldestCache.get(group)?.publishedAt : undefined;
 
-/** The publish time of the oldest unsettled message in each of these queues or subscriptions, except empty ones. */
+/** The publish time of the oldest unsettled message in each of these groups, except empty ones. */
 export async function oldestMessages(source: QuerySource, { ids }: QueryOf<'oldest'>): Promise<Answers['oldest']> {
   const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []).filter(({ live }) => live > 0);
   const stale = groups.filter((group) => oldestCache.get(group)?.key !== cacheKey(group));
@@ -187,7 +187,7 @@ export async function oldestMessages(source: QuerySource, { ids }: QueryOf<'olde
   });
 }
 
-/** A cache key that changes whenever the oldest message of a queue or subscription may have changed. */
+/** A cache key that changes whenever the oldest message of a group may have changed. */
 function cacheKey({ cursor, movedAt, nextMatchFrom, returned, scheduled }: DeliveryGroup): string {
   return [cursor, cursor < nextMatchFrom, returned.firstOffset(), scheduled.firstOffset(), movedAt].join(' ');
 }
@@ -199,7 +199,7 @@ async function oldestOffset(source: QuerySource, group: DeliveryGroup): Promise<
   return offsets.length === 0 ? undefined : Math.min(...offsets);
 }
 
-/** The queues and subscriptions that may have messages or recent traffic. */
+/** The groups that may have messages or recent traffic. */
 export function activeGroups({ leader, log }: QuerySource): DeliveryGroup[] {
   const { groups } = log.fold;
   const ids = leader?.activity.activeIds(groups);

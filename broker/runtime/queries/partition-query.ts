@@ -80,7 +80,7 @@ export type PartitionQuery =
       readonly type: 'groups';
       readonly ids: readonly number[];
       readonly symptoms?: true;
-      /** Leaves out queues and subscriptions that have no messages, consumers, traffic or health problems. */
+      /** Leaves out groups that have no messages, consumers, traffic or health problems. */
       readonly skipIdle?: true;
       readonly span?: TrafficSpan | undefined;
     }
@@ -105,9 +105,9 @@ export type PartitionQuery =
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'schedules'; readonly ids: readonly number[] }
   | { readonly type: 'consumers'; readonly group: number }
-  /** Gets the publish time of the oldest unsettled message of each queue or subscription. */
+  /** Gets the publish time of the oldest unsettled message of each group. */
   | { readonly type: 'oldest'; readonly ids: readonly number[] }
-  /** Lists a page of the messages of a queue or subscription that are in one state, from offset `from` on. */
+  /** Lists a page of the messages of a group that are in one state, from offset `from` on. */
   | {
       readonly type: 'browse';
       readonly group: number;
@@ -129,7 +129,7 @@ export type PartitionQuery =
       readonly waitMs: number;
       readonly waiter?: string | undefined;
     }
-  /** Gets the offset range and size that are needed to delete one message from a queue or subscription. */
+  /** Gets the offset range and size that are needed to delete one message from a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
   /** Lists a page of a topic's messages, from offset `from` on. */
   | (TopicSelection & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
@@ -178,9 +178,7 @@ export interface GroupCounts {
 /** The statistics of a queue or subscription within one partition. */
 export interface GroupPart {
   readonly id: number;
-  /**
-   * The version of the queue's or subscription's settings that the partition uses, as an offset in the metadata log.
-   */
+  /** The version of the group's settings that the partition uses, as an offset in the catalog. */
   readonly catalogOffset: number;
   readonly counts: GroupCounts;
   /** The size of the unsettled messages. */
@@ -196,7 +194,7 @@ export interface GroupPart {
 }
 
 export interface OldestMessage {
-  /** The id of the message's queue or subscription. */
+  /** The id of the message's group. */
   readonly id: number;
   readonly publishedAt: number;
 }
@@ -242,7 +240,7 @@ export interface ConsumerPart {
   readonly leaseUntil: number | undefined;
 }
 
-/** A stored message and its delivery state in one queue or subscription, as listed by browsing. */
+/** A stored message and its delivery state in one group, as listed by browsing. */
 export interface BrowsedRow extends ReadRow, DeliveryProgress {
   /** The message's delivery state. Set only in a list of the messages that hold back others with their key. */
   readonly state?: BrowseState;
@@ -259,7 +257,7 @@ export interface DeliveryProgress {
   readonly error: string | undefined;
 }
 
-/** A message's place among the messages of its key, in a queue or subscription that is ordered by key. */
+/** A message's place among the messages of its key, in a group that is ordered by key. */
 export interface KeyOrder {
   /** The number of messages with the same key that wait behind this one. */
   readonly blocks?: number | undefined;
@@ -284,7 +282,7 @@ export interface StatusInGroup extends KeyOrder {
   readonly eventsMissing?: boolean | undefined;
 }
 
-/** One step in the delivery history of a message in a queue or subscription, such as a retry or an ack. */
+/** One step in the delivery history of a message in a group, such as a retry or an ack. */
 export interface MessageEvent {
   readonly at: number;
   /** The kind of event. `returned` is a failed delivery, and `again` a redelivery caused by a seek. */
@@ -329,7 +327,7 @@ export interface PageOf<Row> {
 }
 
 export interface Answers {
-  /** The statistics of the requested queues and subscriptions that exist in this partition. */
+  /** The statistics of the requested groups that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];
   /** The answer to a read for MQTT sessions: each one's next message offsets, the messages, and the high watermark. */
@@ -347,7 +345,7 @@ export interface Answers {
   readonly schedules: readonly SchedulePart[];
   readonly ranking: RankedPart;
   readonly measure: number | undefined;
-  /** Sums over all queues and subscriptions of the partition. `messages` counts the unsettled messages. */
+  /** Sums over all groups of the partition. `messages` counts the unsettled messages. */
   readonly totals: {
     readonly messages: number;
     readonly dead: number;
@@ -364,7 +362,7 @@ export interface Answers {
   readonly ends: readonly EndReport[];
   /**
    * The data needed to delete a message: its size, and the start of the offset range to mark as settled. That range
-   * begins just after the previous message of the same queue or subscription.
+   * begins just after the previous message of the same group.
    */
   readonly locate: { readonly from: number; readonly size: number };
   readonly topicPage: PageOf<ReadRow>;

@@ -42,10 +42,7 @@ interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'o
   readonly after: After;
 }
 
-/**
- * Gets the delivery state of a queue or subscription. Throws `queue_not_found` for either, because a partition treats
- * both alike.
- */
+/** Gets the delivery state of a group. Throws `queue_not_found`, for a subscription too. */
 export function groupIn({ log }: QuerySource, id: number): DeliveryGroup {
   const group = log.fold.groups.get(id);
   if (group === undefined) throw new BrokerError('queue_not_found');

@@ -278,7 +278,7 @@ function ignoreAborted(error: unknown): void {
   if (!(error instanceof PruningAborted)) throw error;
 }
 
-/** The first offset still needed by each queue or subscription in the checkpoint. */
+/** The first offset still needed by each group in the checkpoint. */
 function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, number> {
   const cursors = new Map<number, number>();
   for (const { group } of parts) {

@@ -24,7 +24,7 @@ export class Pruner {
 
   /**
    * Deletes obsolete messages from the compacted part of the log, and the remaining messages and index blocks of
-   * deleted queues and subscriptions.
+   * deleted groups.
    */
   async deleteGarbage({ offsets, intervals, removedGroups, floor }: GarbageRound): Promise<void> {
     await this.#deleteRows(offsets);
@@ -42,8 +42,8 @@ export class Pruner {
   }
 
   /**
-   * Deletes fully consumed blocks of the message offset index. `cursors` maps the id of a queue or subscription to the
-   * first offset that it still needs.
+   * Deletes fully consumed blocks of the message offset index. `cursors` maps the id of a group to the first offset
+   * that it still needs.
    */
   async deletePassedBlocks({ matches }: GroupFold, cursors: ReadonlyMap<number, number>): Promise<void> {
     for (const [group, cursor] of cursors) {
@@ -60,7 +60,7 @@ export class Pruner {
 
   /**
    * Compacts the log up to offset `target`, keeping only the entries that the partition's state (`fold`) still needs.
-   * The metadata log passes no state and keeps none.
+   * The catalog passes no state and keeps none.
    */
   async raiseFloor(log: { floor: number }, fold: GroupFold | undefined, target: number): Promise<void> {
     for await (const { found, next } of this.#slices(log.floor, target)) {
@@ -115,7 +115,7 @@ export class Pruner {
     return unneeded.sort((a, b) => a - b);
   }
 
-  /** Reads the blocks of a queue's or subscription's offset index that overlap [start, end), one at a time. */
+  /** Reads the blocks of a group's offset index that overlap [start, end), one at a time. */
   async *#blocks(group: number, start: number, end: number): AsyncGenerator<IndexBlock> {
     for (let from = start; from < end; ) {
       const block = await this.#blockAt(group, from);

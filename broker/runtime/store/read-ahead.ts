@@ -14,14 +14,14 @@ interface Ahead {
 }
 
 /**
- * Prefetches the next messages of a queue or subscription while its consumers work. Without it a consumer of a backlog
- * waits for the disk half of the time. All queues share one byte limit, and the oldest messages are evicted. A queue
- * whose messages were evicted unused starts again with small reads.
+ * Prefetches the next messages of a group while its consumers work. Without it a consumer of a backlog waits for the
+ * disk half of the time. All queues share one byte limit, and the oldest messages are evicted. A queue whose messages
+ * were evicted unused starts again with small reads.
  */
 export class ReadAhead {
   readonly #storage: Store;
   readonly #bytesMax: number;
-  /** Prefetched messages by partition and queue or subscription. The same offsets can occur in several partitions. */
+  /** Prefetched messages by partition and group. The same offsets can occur in several partitions. */
   readonly #ahead = new Map<string, Ahead>();
   readonly #reading = new Map<string, Promise<void>>();
   bytes = 0;
@@ -32,8 +32,8 @@ export class ReadAhead {
   }
 
   /**
-   * Takes the messages at `offsets` from the prefetch buffer of a queue or subscription, up to the first missing one.
-   * Undefined if that gives fewer than half of them.
+   * Takes the messages at `offsets` from the prefetch buffer of a group, up to the first missing one. Undefined if that
+   * gives fewer than half of them.
    */
   async take(partition: number, group: number, offsets: readonly number[]): Promise<ReadRow[] | undefined> {
     const key = keyOf(partition, group);

@@ -94,7 +94,7 @@ export async function takeSnapshot(
   }
 }
 
-/** Reads a partition's stored index blocks, which list the message offsets of each queue or subscription. */
+/** Reads a partition's stored index blocks, which list the message offsets of each group. */
 export async function* storedBlocks(
   storage: StorageAdapter,
   partition: number,
@@ -112,7 +112,7 @@ export async function* storedBlocks(
   }
 }
 
-/** Restores the state of a partition's queues and subscriptions from a checkpoint. Undefined for the metadata log. */
+/** Restores the state of a partition's groups from a checkpoint. Undefined for the catalog. */
 export function groupsAt(partition: number, { header, parts }: Checkpoint): GroupFold | undefined {
   if (partition === catalogPartition) return undefined;
   const fold = new GroupFold();

@@ -36,7 +36,7 @@ export class ClusterMap {
     return this.#controller;
   }
 
-  /** The partitions that hold messages: all but the metadata partition 0. */
+  /** The partitions that hold messages: all but the catalog. */
   get partitions(): readonly number[] {
     return this.#partitions.map(({ partition }) => partition).filter((partition) => partition > 0);
   }

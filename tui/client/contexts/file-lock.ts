@@ -68,7 +68,7 @@ function isStale(held: string, staleMs: number): boolean {
   return Number.isNaN(pid) || Number.isNaN(since) || Date.now() - since! > staleMs || !isAlive(pid!);
 }
 
-function isAlive(pid: number): boolean {
+export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

@@ -1,9 +1,10 @@
+import { isAlive } from '../../client/contexts/file-lock.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
 import { readHeldNote } from './cluster/cluster-note.ts';
-import { isAlive, type LocalNode, readNote } from './local-node.ts';
+import { type LocalNode, readNote } from './local-node.ts';
 import { isFree } from './plan-node.ts';
 import { pollUntil } from './poll-until.ts';
 

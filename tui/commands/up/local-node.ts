@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isAlive } from '../../client/contexts/file-lock.ts';
 import { CommandError } from '../command-error.ts';
 import { pollUntil } from './poll-until.ts';
 
@@ -67,13 +68,4 @@ export function refuseWithoutRight(error: unknown, data: string): void {
     `You may not read the data folder ${data} (${code}). Do this as the user who runs the node, or log in with a password: chasqui login USER --url ADDRESS`,
     { cause: error },
   );
-}
-
-export function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }

@@ -1,6 +1,7 @@
+import { isAlive } from '../../../client/contexts/file-lock.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
-import { isAlive, isReady } from '../local-node.ts';
+import { isReady } from '../local-node.ts';
 import { pollUntil } from '../poll-until.ts';
 import {
   type ClusterClaim,

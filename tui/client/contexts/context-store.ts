@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
-import { withFileLock } from './file-lock.ts';
+import { contentOf, withFileLock } from './file-lock.ts';
 
 /** A saved client connection. Without a refresh token the access token is used as it is (a service token). */
 export interface Context extends ContextMark {
@@ -64,14 +64,8 @@ export class ContextStore {
    * @throws ChasquiError `invalid_request` when the file is damaged.
    */
   async read(): Promise<Contexts> {
-    let text: string;
-    try {
-      text = await readFile(this.file, 'utf8');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { contexts: {} };
-      throw error;
-    }
-    return parseContexts(text, this.file);
+    const text = await contentOf(this.file);
+    return text === undefined ? { contexts: {} } : parseContexts(text, this.file);
   }
 
   /**

@@ -77,7 +77,8 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-async function contentOf(path: string): Promise<string | undefined> {
+/** Reads a text file. Returns undefined if it does not exist. */
+export async function contentOf(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {

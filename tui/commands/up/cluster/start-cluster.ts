@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { contentOf } from '../../../client/contexts/file-lock.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import { shellLine } from '../../print/shell-line.ts';
@@ -196,20 +197,10 @@ const secretBytes = 32;
 /** Returns the path of the cluster's secret file. Creates the file if needed, readable only by its owner. */
 async function ensureClusterSecret(data: string): Promise<string> {
   const file = join(data, 'cluster.secret');
-  if (await isThere(file)) return file;
+  // An empty file is safe to replace: no data in ZooKeeper can depend on an empty secret.
+  if ((await contentOf(file))?.trim()) return file;
   const draft = `${file}.${process.pid}`;
   await writeFile(draft, `${randomBytes(secretBytes).toString('base64url')}\n`, { mode: 0o600, flush: true });
   await rename(draft, file);
   return file;
-}
-
-/** Whether the cluster's secret file exists and is not empty. */
-async function isThere(file: string): Promise<boolean> {
-  // An empty file is safe to replace: no data in ZooKeeper can depend on an empty secret.
-  try {
-    return (await readFile(file, 'utf8')).trim() !== '';
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    throw error;
-  }
 }
